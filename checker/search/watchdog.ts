@@ -2,6 +2,7 @@
 // thread, so neither a time limit nor Ctrl-C could stop it. Only a `node:vm` timeout can, so
 // there is no watchdog in a browser.
 import { getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
+import { endAudit } from "../model/audit/spec-audit.ts";
 
 /**
  * The default timeout. Watched work normally takes milliseconds, but growing a table of many
@@ -40,9 +41,10 @@ const MIN_CPU_SHARE = 0.05;
  */
 export const runWithWatchdog = <T>(run: () => T, timeoutMs = WATCHDOG_MS): T => {
   const cpuBeforeMs = getCpuTimeMs();
-  return runWithTimeout(run, timeoutMs, () =>
-    getCpuTimeMs() - cpuBeforeMs < MIN_CPU_SHARE * timeoutMs
+  return runWithTimeout(run, timeoutMs, () => {
+    endAudit();
+    return getCpuTimeMs() - cpuBeforeMs < MIN_CPU_SHARE * timeoutMs
       ? new Suspended()
-      : new WatchdogTimeout(timeoutMs),
-  );
+      : new WatchdogTimeout(timeoutMs);
+});
 };

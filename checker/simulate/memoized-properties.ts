@@ -17,6 +17,7 @@ import type { Model, StateProperty, StepProperty } from "../model/definition/mod
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PropertyKind } from "../result.ts";
 import type { EnabledStep } from "./successors.ts";
+import { PathAudit } from "../engines/compiled/memo/path-audit.ts";
 
 export interface ViolatedProperty {
   readonly kind: PropertyKind;
@@ -49,6 +50,7 @@ export class MemoizedProperties {
   readonly #within: readonly StateCheck[];
   readonly #allow: readonly StepCheck[];
   readonly #witnesses: readonly StateCheck[];
+  readonly #auditTerminal: () => void;
   readonly #createRefinements: () => readonly RefinementChecker[];
   #refinements: readonly RefinementChecker[];
 
@@ -58,6 +60,8 @@ export class MemoizedProperties {
     const { view: tracingView } = getAccessors(layout.root, tracingStore);
     const { view: tracingViewBefore } = getAccessors(layout.root, tracingBeforeStore);
     const messageIndex = getMessageIndex(layout);
+    const audit = new PathAudit(model, layout);
+    this.#auditTerminal = audit.createUntracedCheck(model.terminal ? [model.terminal] : []);
     const register = <P>(predicate: MemoizedPredicate<P>): P => {
       this.#predicates.push(predicate);
       return predicate.holds;
@@ -68,7 +72,7 @@ export class MemoizedProperties {
           `${model.spec.name}: ${name}`,
           holds,
           tracingView,
-          undefined,
+(path) => audit.checkPredicate(holds, path),
           undefined,
           messageIndex,
         ),
@@ -82,7 +86,7 @@ export class MemoizedProperties {
           property,
           tracingViewBefore,
           tracingView,
-          undefined,
+(path) => audit.checkStepProperty(property, path),
           undefined,
           messageIndex,
         ),
@@ -102,7 +106,7 @@ export class MemoizedProperties {
         const { holds } = step.memoize(
           tracingViewBefore,
           tracingView,
-          undefined,
+(path) => audit.checkStepProperty(step, path),
           undefined,
           messageIndex,
         );
@@ -146,6 +150,7 @@ export class MemoizedProperties {
   /** Call this when no protocol action is enabled. That is a deadlock unless `terminal` holds. */
   checkDeadlock(): ViolatedProperty | undefined {
     const { deadlock, terminal } = this.#model;
+    if (deadlock) this.#auditTerminal();
     if (!deadlock || (terminal !== undefined && requireBooleanResult(terminal(this.#view))))
       return undefined;
     return { kind: "deadlock", property: DEADLOCK };

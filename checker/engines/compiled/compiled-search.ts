@@ -390,7 +390,7 @@ class CompiledSearch implements Search {
     return buildStateGraph(this.#stepper, labeler);
   }
   evaluateLiveness(properties = this.#model.liveness): readonly LivenessTable[] {
-    return buildLivenessTables(this.#kernel, this.#stepper.view, properties, (state) =>
+    return buildLivenessTables(this.#stepper, properties, (state) =>
       this.#traces.stateAt(state),
     );
   }

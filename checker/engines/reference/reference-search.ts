@@ -28,6 +28,8 @@ import type { Finding, Search, SearchCoverage, StepLabeler } from "../../search/
 import { CUT, GraphBuilder } from "../../search/state-graph.ts";
 import { VisitedStates } from "../../search/visited-states.ts";
 import { CoverageTally } from "./coverage-tally.ts";
+import { getAudit, type SpecAudit } from "../../model/audit/spec-audit.ts";
+import { StateNovelty } from "../../model/audit/novelty.ts";
 
 /** Creates a search of the model by the reference engine. */
 export const createReferenceSearch = (model: Model): Search => new ReferenceSearch(model);
@@ -59,6 +61,10 @@ class ReferenceSearch implements Search {
   private readonly model: Model;
   private readonly evaluator: PropertyEvaluator;
   private readonly tally: CoverageTally;
+  private readonly audit: SpecAudit;
+  private readonly novelty: StateNovelty;
+  /** The states that were unlike all earlier ones. The audit examines their steps. */
+  private readonly novelStates = new WeakSet<PlainState>();
   private readonly visited = new VisitedStates<PlainState>();
   private readonly findingsByProperty = new Map<string, Finding>();
   private readonly orbits: Orbits | undefined;
@@ -79,6 +85,8 @@ class ReferenceSearch implements Search {
   constructor(model: Model) {
     this.model = model;
     this.evaluator = new PropertyEvaluator(model);
+    this.audit = getAudit(model);
+    this.novelty = new StateNovelty(model.variables);
     this.tally = new CoverageTally(model, this.evaluator.refinements);
     this.cut = Object.fromEntries(
       [...model.within, ...model.allow, ...listLossyNetworks(model.variables)].map(({ name }) => [
@@ -222,6 +230,7 @@ class ReferenceSearch implements Search {
       for (const args of listArguments(model, action, state)) {
         const refused = findFailedCondition(model, action, state, args);
         this.tally.recordGuard(action, refused);
+        this.audit.checkAction(action, () => state, args, this.novelStates.has(state));
         if (refused) continue;
         hasProtocolStep ||= !action.environment;
         yield* this.takeStep(stateIndex, state, action, args);
@@ -265,6 +274,7 @@ class ReferenceSearch implements Search {
     if (isSampled(this.generated)) assertDeterministicStep(this.model, action, before, args, after);
     const step = { name: action.name, args };
     const refused = this.evaluator.findFailedAllow(before, after, step);
+    this.audit.checkStep(() => before, () => after, step, this.novelStates.has(before));
     if (refused !== undefined) {
       this.cut[refused]++;
     } else {
@@ -286,6 +296,8 @@ class ReferenceSearch implements Search {
 
   private *store(state: PlainState, key: string, parent: number): Generator<"store", void> {
     const failedBound = this.evaluator.findFailedWithin(state);
+    if (this.novelty.isNew(state)) this.novelStates.add(state);
+    this.audit.checkState(() => state, this.novelStates.has(state));
     if (failedBound !== undefined) {
       this.orbits?.checkProperties(state);
       this.cut[failedBound]++;

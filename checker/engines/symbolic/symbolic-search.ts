@@ -31,6 +31,7 @@ import { countSteps, type StepCounts } from "./step-counts.ts";
 import { TaskRunner, type Workspace } from "./task-runner.ts";
 import { DEFAULT_TUNING, type SymbolicTuning } from "./tuning.ts";
 import { isWorthTrials, listCandidateOrders, runTrials } from "./variable-order.ts";
+import { auditPaths } from "./audit-paths.ts";
 
 export { TooWideError };
 
@@ -249,6 +250,7 @@ export class SymbolicSearch implements RunnableSearch {
     if (breadthFirst.job.isDone && breadthFirst.seen !== states)
       throw new Error("internal error: saturation and breadth-first search found different states");
     yield* this.#countStates(states);
+    yield* auditPaths(this.#space.symbolic, states);
     const counts = yield* countSteps(this.#space, expanded);
     yield* this.#compareSamples(expanded, counts.examples);
     this.#counts = counts;

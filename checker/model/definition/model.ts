@@ -5,6 +5,7 @@
 // - state/ represents a state as frozen JavaScript objects, called a plain state.
 // - definition/ builds a `Model` from an instance, starting in build-model.ts.
 // - semantics/ defines steps and properties on plain states. It is the meaning of a spec.
+// - audit/ finds mistakes that JavaScript lets a spec make in silence.
 // - symmetry/ permutes ids in plain states, and checks that a spec is symmetric.
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";

@@ -20,6 +20,7 @@ import { encodeChanges } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { type AttemptedStep, GhostCheck } from "./ghost-check.ts";
 import { type ComparedStep, PropertyCheck } from "./property-check.ts";
+import { getAudit } from "../../../model/audit/spec-audit.ts";
 
 /** A step that the compiled engine took, with the packed successor state. */
 export interface RecordedStep {
@@ -67,6 +68,9 @@ export class DifferentialCheck {
     const steps: ComparedStep[] = [];
     /** The actions with a step that does not fit the types and is cut off. It is not recorded. */
     const cutActions = new Set<ModelAction>();
+    // This covers the functions that are not memoized. memo/path-audit.ts covers the others.
+    const audit = getAudit(this.#model);
+    const getState = () => state;
     let choices = 0;
     let next = 0;
     for (const action of this.#model.actions) {
@@ -91,9 +95,11 @@ export class DifferentialCheck {
         const after = isEnabled
           ? this.#compareStep(action, args, state, parent, taken.words)
           : undefined;
+        audit.checkAction(action, getState, args);
         if (this.#ghosts !== undefined) attempts.push({ action, args, after });
         if (after !== undefined) {
           steps.push({ action: action.index, args, after, words: taken.words });
+          audit.checkStep(getState, () => after, { name: action.name, args });
           next++;
         }
       }
@@ -104,6 +110,7 @@ export class DifferentialCheck {
     }
     this.#ghosts?.check(state, attempts, cutActions);
     this.#properties.check(state, parent, steps);
+    audit.checkState(getState);
     this.#observer?.check(state, steps);
     return choices;
   }

@@ -36,6 +36,7 @@ import { tracingBeforeStore, tracingStore } from "../state/tracer.ts";
 import type { PropertyBits } from "./action-source.ts";
 import type { KernelListener } from "./listener.ts";
 import { buildQueries, type QueriesByKind } from "./queries.ts";
+import { PathAudit } from "../memo/path-audit.ts";
 
 /** The methods of a network's view that are used here. */
 interface NetworkView {
@@ -149,18 +150,23 @@ export const createBindings = (
   }
   const { view: tracingView } = getAccessors(layout.root, tracingStore);
   const { terminal } = model;
+  const audit = new PathAudit(model, layout);
+  const auditTerminal = audit.createUntracedCheck(terminal ? [terminal] : []);
   const terminalName = `${model.spec.name}: terminal`;
   const isTerminal = memoizeStatePredicate(
     terminalName,
     terminal ?? (() => false),
     tracingView,
-    undefined,
+    auditTerminal,
     terminal && equivariance,
     messageIndex,
   );
   bindings.TERMINAL = equivariance
     ? isTerminal.holds
-    : (state: unknown) => requireBooleanResult(runAndRethrowCaught(() => terminal!(state)));
+    : (state: unknown) => {
+auditTerminal();
+return requireBooleanResult(runAndRethrowCaught(() => terminal!(state)));
+};
   const stateProperties = {
     within: model.within,
     invariant: model.invariants,
@@ -173,7 +179,10 @@ export const createBindings = (
         `${model.spec.name}: ${name}`,
         holds,
         tracingView,
-        () => dependencies.onNewPath(bit),
+(path) => {
+dependencies.onNewPath(bit);
+audit.checkPredicate(holds, path);
+},
         equivariance,
         messageIndex,
       );
@@ -190,7 +199,10 @@ export const createBindings = (
       step,
       tracingViewBefore,
       tracingView,
-      onNewPath,
+(path) => {
+onNewPath?.();
+audit.checkStepProperty(step, path);
+},
       equivariance,
       messageIndex,
     );

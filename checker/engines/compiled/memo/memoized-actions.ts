@@ -48,6 +48,7 @@ import { CostMeter } from "./cost-meter.ts";
 import type { DecisionLeaf, LeafOperation } from "./decision-tree.ts";
 import type { ActionRunner, Equivariance, TracedAction } from "./equivariance.ts";
 import type { PropertyDependencies } from "./property-dependencies.ts";
+import { PathAudit } from "./path-audit.ts";
 
 /** Adding a path costs about as much as a hundred direct runs, so memos are reviewed this often. */
 const PATHS_PER_REVIEW = 4_096;
@@ -134,6 +135,7 @@ export interface StepSink {
 export class MemoizedActions implements ActionRunner {
   readonly #model: Model;
   readonly #verify: StepVerifier;
+  readonly #audit: PathAudit;
   readonly #equivariance: Equivariance | undefined;
   /** The leaves that were already considered for verification. */
   readonly #verified = new WeakSet<DecisionLeaf>();
@@ -170,6 +172,7 @@ export class MemoizedActions implements ActionRunner {
   ) {
     this.#equivariance = equivariance;
     this.#verify = verify;
+    this.#audit = new PathAudit(model, layout);
     this.#model = model;
     this.#sink = sink;
     this.#savedWords = new Int32Array(layout.words);
@@ -362,6 +365,8 @@ export class MemoizedActions implements ActionRunner {
     if (this.#nodeCounts[instance.action] > MAX_NODES || this.#isWasted(instance.action))
       this.#giveUp(instance.action);
     this.#verifyLeaf(leaf, instance);
+    const action = this.#model.actions[instance.action];
+    this.#audit.checkAction(action, instance.step.args, reads, leaf.isEnabled);
     // The verifier may have used `CURRENT` for a state of another spec.
     this.messageIndex?.update();
     return leaf;

@@ -19,6 +19,7 @@ import {
 } from "./equivariance.ts";
 import { FAILS, HOLDS, PredicateMemo } from "./predicate-memo.ts";
 import { dependsOnSharing } from "./structural-sharing.ts";
+import { type TracedPath } from "./path-audit.ts";
 
 /** Pseudo-words in a list of reads: the action's name, and the action with its arguments. */
 export const NAME_WORD = 2 * MAX_WORDS;
@@ -89,7 +90,7 @@ export const memoizeStatePredicate = (
   name: string,
   holds: Predicate,
   tracingView: unknown,
-  onNewPath: () => void = () => {},
+  onNewPath: (path?: TracedPath) => void = () => {},
   equivariance?: Equivariance,
   messageIndex?: MessageIndex,
 ): MemoizedPredicate<Predicate> => {
@@ -120,9 +121,10 @@ export const memoizeStatePredicate = (
       messageIndex?.update();
       const known = memo.lookUp();
       if (known >= 0) return known === 1;
-      const result = meter.timeTracedRun(() => addPath(name, tree, run()));
+      const traced = meter.timeTracedRun(run);
+const result = addPath(name, tree, traced);
       if (memo.tree.size > MAX_NODES) memo = undefined;
-      onNewPath();
+      onNewPath(traced);
       return result;
     },
     get reads() {
@@ -141,7 +143,7 @@ export interface MemoizableStepProperty {
   memoize?(
     before: unknown,
     after: unknown,
-    onNewPath?: () => void,
+    onNewPath?: (path?: TracedPath) => void,
     equivariance?: Equivariance,
     messageIndex?: MessageIndex,
   ): MemoizedPredicate<StepPredicate>;
@@ -153,7 +155,7 @@ export const memoizeStepProperty = (
   step: MemoizableStepProperty,
   before: unknown,
   after: unknown,
-  onNewPath?: () => void,
+  onNewPath?: (path?: TracedPath) => void,
   equivariance?: Equivariance,
   messageIndex?: MessageIndex,
 ): MemoizedPredicate<StepPredicate> =>
@@ -178,7 +180,7 @@ const memoizeStepPredicate = (
   holds: StepPredicate,
   before: unknown,
   after: unknown,
-  onNewPath: () => void = () => {},
+  onNewPath: (path?: TracedPath) => void = () => {},
   equivariance?: Equivariance,
   messageIndex?: MessageIndex,
 ): MemoizedPredicate<StepPredicate> => {
@@ -275,7 +277,7 @@ const memoizeStepPredicate = (
       nodes += memo.tree.size - size;
       if (traced.readsStep) sharedMemo = undefined;
       if (nodes > MAX_NODES || memosByStep.size > MAX_STEP_MEMOS) memosByStep = undefined;
-      onNewPath();
+      onNewPath({ reads: traced.reads, step });
       return result;
     },
     holdsOnStutter: () => {

@@ -15,6 +15,7 @@ import { MAX_WORDS } from "../state/encoding/words.ts";
 import { runTraced } from "../state/tracer.ts";
 import { AbstractSpec } from "./abstract-spec.ts";
 import { ImageCache } from "./image-cache.ts";
+import { type TracedPath } from "../memo/path-audit.ts";
 
 /**
  * Returns the model with its refinements turned into step properties. If an initial state violates
@@ -79,7 +80,7 @@ export class RefinedStep implements StepProperty {
   memoize(
     before: unknown,
     after: unknown,
-    onNewPath: () => void = () => {},
+    onNewPath: (path?: TracedPath) => void = () => {},
     equivariance?: Equivariance,
     messageIndex?: MessageIndex,
   ): MemoizedPredicate<StepProperty["holds"]> {
@@ -111,6 +112,7 @@ export class RefinedStep implements StepProperty {
       // The trace may have added queries, whose bits the cache's keys need in both states.
       messageIndex?.updateStep();
       if (this.#images.add(at, reads, result)) onNewReads();
+      if (at === 0) onNewPath({ reads });
       return result;
     };
     const { reads } = this.#images;

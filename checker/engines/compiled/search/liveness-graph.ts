@@ -5,12 +5,12 @@ import { LivenessRecorder, type LivenessTable } from "../../../search/liveness-t
 import type { StepLabeler } from "../../../search/search.ts";
 import { GraphBuilder } from "../../../search/state-graph.ts";
 import type { BatchExpander } from "../kernel/batch-source.ts";
-import type { Kernel } from "../kernel/kernel.ts";
 import { withoutCounting } from "../kernel/kernel.ts";
 import { MAX_BATCH_SUCCESSORS } from "../kernel/wasm/memory-layout.ts";
 import type { InternedStep } from "../memo/action-instances.ts";
 import { runAndRethrowCaught } from "../state/encoding/errors.ts";
 import type { Stepper } from "./stepper.ts";
+import { PathAudit } from "../memo/path-audit.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
@@ -101,12 +101,12 @@ class EdgeCollector {
 
 /** Evaluates the liveness properties in every stored state. */
 export const buildLivenessTables = (
-  kernel: Kernel,
-  view: unknown,
+  { kernel, view, model, layout }: Stepper,
   liveness: readonly LivenessProperty[],
   decodeState: (state: number) => unknown,
 ): readonly LivenessTable[] => {
   const recorder = new LivenessRecorder(liveness, kernel.count);
+  const audit = new PathAudit(model, layout).createUntracedCheck(liveness.map(({ of }) => of));
   for (let state = 0; state < kernel.count; state++) {
     kernel.load(state);
     try {
@@ -116,6 +116,7 @@ export const buildLivenessTables = (
       recorder.record(state, decodeState(state));
       throw error;
     }
+    audit();
   }
   return recorder.tables;
 };

@@ -70,6 +70,8 @@ export class PathExplorer {
   mergesQuantifiers = false;
   /** What the function threw last. */
   lastError: unknown;
+  /** Called after each path, while its reads and writes are still known. */
+  onPathEnd: (() => void) | undefined;
   /** The bits that the path has read, and those that it has written, in order. */
   readonly reads: number[] = [];
   readonly writes: number[] = [];
@@ -160,6 +162,7 @@ export class PathExplorer {
       this.lastError = error;
       result = ERROR;
     }
+    this.onPathEnd?.();
     this.#path = outer;
     UNCATCHABLE.error = outerError;
     this.#rewind(readCount, writeCount);

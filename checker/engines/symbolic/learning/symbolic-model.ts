@@ -29,6 +29,7 @@ import { FunctionGroup, LearnedFunction } from "./learned-function.ts";
 import { toLeaf } from "./quantifiers.ts";
 import { type Guard, prepareGuards } from "./step-guards.ts";
 import { SymbolicState } from "./symbolic-state.ts";
+import { PathSamples } from "./path-samples.ts";
 
 /** The flags in the leaves of a step. A disabled step ends in `FALSE`, and a faulty one in `ERROR`. */
 export const INSIDE = 1;
@@ -77,6 +78,7 @@ export class SymbolicModel {
   /** The flag of each bound, by name. */
   readonly boundFlags: ReadonlyMap<string, number>;
   readonly groups = new Map<string, FunctionGroup>();
+  readonly paths: PathSamples = new PathSamples();
   readonly #state: SymbolicState;
   readonly #tuning: SymbolicTuning;
   readonly #effects: EffectRunner;
@@ -106,6 +108,7 @@ export class SymbolicModel {
     });
     this.boundFlags = assignBoundFlags(model);
     this.#state = new SymbolicState(this.layout, this.diagrams, sideEffects);
+    this.#state.explorer.onPathEnd = () => this.paths.record(this.#state.explorer);
     this.#effects = new EffectRunner(model, this.#state, this.initialStates[0].bits);
     this.#sideEffects = sideEffects;
     this.#guards = new Map(
@@ -204,9 +207,10 @@ export class SymbolicModel {
   }
 
   #createPredicate(kind: string, { name, holds }: StateProperty): LearnedFunction {
-    return this.#createFunction(kind, name, [{ holds }], () =>
-      this.#evaluate(holds, this.#state.current.view),
-    );
+    return this.#createFunction(kind, name, [{ holds }], () => {
+      this.paths.subject = { holds };
+      return this.#evaluate(holds, this.#state.current.view);
+    });
   }
 
   #evaluate(holds: SpecFunction, ...args: unknown[]): Diagram {
@@ -217,11 +221,13 @@ export class SymbolicModel {
     const predicates = [...this.#guards.get(action)!, ...this.model.allow, ...this.model.within];
     const transition = this.#createFunction("action", action.name, predicates, () => {
       const args = readArguments();
+      this.paths.subject = args && { action, args };
       return args && this.#isEnabled(action, args) ? this.#takeStep(action, args) : FALSE;
     });
     const properties = this.model.steps.map((property) =>
       this.#createFunction("step property", property.name, [property], () => {
         const args = readArguments();
+        this.paths.subject = args && { action, args };
         if (args === undefined) return TRUE;
         this.#effects.run(action, args);
         return this.#holdsForStep(property, action, args) ? TRUE : FALSE;

@@ -1,0 +1,98 @@
+// Audits single calls of one function of a spec.
+//
+// The first id is 0, so `if (s.owner)` takes it for null, and JavaScript cannot intercept a truth
+// test. The function therefore runs with `0n` and with `Object(0n)` in place of that id. They are
+// the same as keys, as text and in comparisons, but only the first is falsy.
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { getCpuTimeMs, runWithTimeout } from "../../platform/runtime.ts";
+import type { ScalarSchema } from "../schema/schema.ts";
+import { DOMAIN_SOURCE, restoreDomains, ShadowRun } from "./shadow-run.ts";
+
+const FALSY_ID: unknown = BigInt(0);
+const TRUTHY_ID: unknown = Object(FALSY_ID);
+/** Tells a truth test from a test of `typeof`, since it is truthy but not an object. */
+const TRUTHY_PRIMITIVE_ID = "0";
+
+/** The cost of starting a run, counted in accesses. */
+const WORK_PER_RUN = 10;
+/** A difference must repeat this often, so that a random function is not blamed for a truth test. */
+const CONFIRMATIONS = 8;
+
+/** A stand-in does not equal an id that a helper has kept, so a loop that seeks one may not end. */
+const TIMEOUT_MS = 200;
+const TIMEOUT = new Error("a run with stand-ins did not end");
+
+export type ShadowCall = (run: ShadowRun) => unknown;
+
+export class FunctionAudit {
+  /** The number of accesses in all runs so far. */
+  work = 0;
+  readonly #domains: readonly ScalarSchema[];
+  /** For each combination of sources of first ids, whether the runs with stand-ins have ended. */
+  readonly #terminates = new Map<string, boolean>();
+
+  constructor(domains: readonly ScalarSchema[]) {
+    this.#domains = domains;
+  }
+
+  /** Returns the function's result. Throws if it hides an error or tests the truth of an id. */
+  check(call: ShadowCall): unknown {
+    const real = this.#run(call);
+    if (real.hiddenError !== undefined) throw real.hiddenError;
+    if (this.#domains.length === 0) return real.result;
+    const subject = this.#withTimeout(real, () => this.#findTruthTest(call, real));
+    if (subject === undefined) return real.result;
+    throw new SpecError(
+      `${subject} is used as a truth value. The first id is 0, so it would count as false. Compare with null, as in s.owner !== null, or with undefined after find, shift or pop. For a default, use ?? instead of ||.`,
+    );
+  }
+
+  /** A timeout costs a thread, so it is set only for the first call with these sources. */
+  #withTimeout<T>({ sources }: ShadowRun, run: () => T): T | undefined {
+    const key = [...sources].sort().join();
+    let spentMs = 0;
+    while (!this.#terminates.has(key)) {
+      const cpuBeforeMs = getCpuTimeMs();
+      try {
+        const result = runWithTimeout(run, TIMEOUT_MS, () => TIMEOUT);
+        this.#terminates.set(key, true);
+        return result;
+      } catch (error) {
+        if (error !== TIMEOUT) throw error;
+        restoreDomains();
+        // On a busy machine the run may just not have had its turn.
+        spentMs += getCpuTimeMs() - cpuBeforeMs;
+        if (spentMs >= TIMEOUT_MS) this.#terminates.set(key, false);
+      }
+    }
+    return this.#terminates.get(key) ? run() : undefined;
+  }
+
+  /** Describes the id whose truth is tested, if there is one. */
+  #findTruthTest(call: ShadowCall, real: ShadowRun): string | undefined {
+    const truthy = this.#run(call, TRUTHY_ID);
+    if (truthy.hasSameLog(real)) return undefined;
+    // The run may have turned off at a comparison with a constant, before it got to a truth test.
+    // Replacing the ids of one source at a time gets past that, and also names the source.
+    for (const source of [...real.sources, DOMAIN_SOURCE])
+      if (this.#dependsOnTruth(call, real, source)) return `an id from ${source}`;
+    return this.#dependsOnTruth(call, real) ? "an id" : undefined;
+  }
+
+  #dependsOnTruth(call: ShadowCall, real: ShadowRun, source?: string): boolean {
+    const truthy = this.#run(call, TRUTHY_ID, source);
+    if (truthy.hasSameLog(real)) return false;
+    for (let i = 0; i < CONFIRMATIONS; i++) {
+      if (this.#run(call, FALSY_ID, source).hasSameLog(truthy)) return false;
+      if (!this.#run(call, TRUTHY_PRIMITIVE_ID, source).hasSameLog(truthy)) return false;
+      if (!this.#run(call, TRUTHY_ID, source).hasSameLog(truthy)) return false;
+    }
+    return true;
+  }
+
+  #run(call: ShadowCall, standIn?: unknown, source?: string): ShadowRun {
+    const run = new ShadowRun(standIn, source).execute(call, this.#domains);
+    this.work += WORK_PER_RUN + run.log.length;
+    return run;
+  }
+}

@@ -1,0 +1,283 @@
+// Runs a function of the spec on proxies of a plain state, and logs what it does. The proxies can
+// show another value in place of the first id. Writes go to private copies, so the run has no effect.
+import { createReadOnlyError } from "../../../specs/language/rejected-write.ts";
+import type { ScalarSchema, Schema, Untyped } from "../schema/schema.ts";
+import { PlainCollection } from "../state/collections.ts";
+import { MAP_METHODS } from "../state/map-methods.ts";
+import { describeIdPlaces, isFirstId, unwrapType } from "./id-types.ts";
+
+/** "draft" is a part that an effect edits in place, and "editable" is inside an optional record. */
+type Access = "frozen" | "draft" | "editable";
+
+/** A run that makes more accesses is ended, since it may be in an endless loop. */
+const MAX_ACCESSES = 50_000;
+const TOO_LONG = new Error("the run was ended");
+
+/** The source of the ids that a function takes from domains, as with `Node.values.find(...)`. */
+export const DOMAIN_SOURCE = "a domain";
+
+/** The domains whose first value is currently replaced. */
+let replacedDomains: readonly ScalarSchema[] = [];
+
+const setFirstIds = (value: unknown): void => {
+  for (const { values } of replacedDomains) Reflect.set(values, 0, value);
+};
+
+/** Gives the domains their first ids back. */
+export const restoreDomains = (): void => {
+  setFirstIds(0);
+  replacedDomains = [];
+};
+
+export class ShadowRun {
+  /** The reads, the writes and the result, with real ids. */
+  readonly log: unknown[] = [];
+  /** The variables, fields and parameters from which the function has read a first id. */
+  readonly sources: Set<string> = new Set();
+  result: unknown;
+  /** An error that the function did not end with, due to a `catch` or to sloppy mode. */
+  hiddenError: unknown;
+  readonly #standIn: unknown;
+  readonly #onlySource: string | undefined;
+  /** Equal immutable values have one proxy, so that `===` still compares them. */
+  readonly #frozen = new Map<object, ShadowPart[]>();
+  readonly #parts = new Map<unknown, ShadowPart>();
+
+  /** `standIn` replaces the first ids from `onlySource`, or from all sources. */
+  constructor(standIn: unknown = 0, onlySource?: string) {
+    this.#standIn = standIn;
+    this.#onlySource = onlySource;
+  }
+
+  /** `call` must pass the function what `show` returns. */
+  execute(call: (run: ShadowRun) => unknown, domains: readonly ScalarSchema[]): this {
+    if ((this.#onlySource ?? DOMAIN_SOURCE) === DOMAIN_SOURCE) replacedDomains = domains;
+    setFirstIds(this.#standIn);
+    try {
+      this.result = call(this);
+      if (this.result instanceof Promise) this.result.catch(() => {});
+      this.#logValue(this.restore(this.result));
+    } catch {
+      // The engine reports the errors that reach it.
+      this.hiddenError = undefined;
+      this.log.push("threw");
+    } finally {
+      restoreDomains();
+    }
+    return this;
+  }
+
+  hasSameLog({ log }: ShadowRun): boolean {
+    return log.length === this.log.length && log.every((entry, i) => Object.is(entry, this.log[i]));
+  }
+
+  /** Returns what the function sees of a value. */
+  show(schema: Schema, value: unknown, source: string, access: Access = "frozen"): Untyped {
+    if (isFirstId(schema, value)) {
+      this.sources.add(source);
+      return (this.#onlySource ?? source) === source ? this.#standIn : value;
+    }
+    if (typeof value !== "object" || value === null || schema.kind === "listed") return value;
+    const type = unwrapType(schema);
+    const known = access === "frozen" ? (this.#frozen.get(value) ?? []) : [];
+    let part = known.find((one) => describeIdPlaces(one.type) === describeIdPlaces(type));
+    if (part === undefined) {
+      part = new ShadowPart(this, type, value, source, access);
+      this.#parts.set(part.proxy, part);
+      if (access === "frozen") this.#frozen.set(value, [...known, part]);
+    }
+    return part.proxy;
+  }
+
+  /** Copies a value that the function has produced, with real ids and without proxies. */
+  readonly restore = (value: Untyped): Untyped => {
+    if (value === this.#standIn) return 0;
+    if (typeof value !== "object" || value === null) return value;
+    const part = this.#parts.get(value);
+    if (part !== undefined) return part.getContent();
+    if (Symbol.iterator in value) return Array.from(value, this.restore);
+    const copy: Untyped = {};
+    for (const name of Object.keys(value)) copy[name] = this.restore(value[name]);
+    return copy;
+  };
+
+  logAccess(name: PropertyKey, written?: unknown): void {
+    if (this.log.push(name) > MAX_ACCESSES) throw TOO_LONG;
+    if (written !== undefined) this.#logValue(written);
+  }
+
+  #logValue(value: unknown): void {
+    this.log.push(Object(value) === value ? JSON.stringify(value) : value);
+  }
+
+  /** Runs code of the checker, which needs the real domains. */
+  withRealIds<T>(run: () => T): T {
+    setFirstIds(0);
+    try {
+      return run();
+    } catch (error) {
+      this.hiddenError ??= error;
+      throw error;
+    } finally {
+      setFirstIds(this.#standIn);
+    }
+  }
+}
+
+/** One object of the state or the arguments, and the handler of its proxy. */
+class ShadowPart implements ProxyHandler<object> {
+  readonly type: Schema;
+  readonly proxy: object;
+  readonly #run: ShadowRun;
+  readonly #source: string;
+  readonly #access: Access;
+  #content: Untyped;
+  #isCopied = false;
+  /** The proxies of the objects in it. */
+  #children: Map<PropertyKey, unknown> | undefined;
+
+  constructor(run: ShadowRun, type: Schema, content: object, source: string, access: Access) {
+    this.#run = run;
+    this.type = type;
+    this.#content = content;
+    this.#source = source;
+    this.#access = access;
+    // The target is empty, because a proxy must return the real parts of a frozen target.
+    this.proxy = new Proxy(Array.isArray(content) ? [] : {}, this);
+  }
+
+  getContent(): unknown {
+    if (this.#access === "frozen") return this.#content;
+    const copy = copyShallowly(this.#content);
+    for (const [name, child] of this.#children ?? []) copy[name] = this.#run.restore(child);
+    return copy;
+  }
+
+  get(_: object, name: string | symbol): unknown {
+    const run = this.#run;
+    const content = this.#content;
+    const { type } = this;
+    run.logAccess(name);
+    const known = this.#children?.get(name);
+    if (known !== undefined) return known;
+    if (typeof name === "symbol" || !Object.hasOwn(content, name)) return this.#getInherited(name);
+    const value = content[name];
+    if (value !== 0 && (typeof value !== "object" || value === null)) return value;
+    const schema = findPartType(type, content, name);
+    if (schema === undefined) return value;
+    const isField = "fields" in type || type.kind === "variants";
+    const source = isField ? `${this.#source}${this.#source && "."}${name}` : this.#source;
+    const shown = run.show(schema, value, source, this.#getAccess(schema));
+    if (value !== 0) (this.#children ??= new Map()).set(name, shown);
+    return shown;
+  }
+
+  #getInherited(name: string | symbol): unknown {
+    const content = this.#content;
+    if (this.type.kind === "map" && Object.hasOwn(MAP_METHODS, name))
+      return MAP_METHODS[name as keyof typeof MAP_METHODS];
+    const member = name in content ? content[name] : this.#run.withRealIds(() => content[name]);
+    const isMethod = typeof member === "function" && name !== "constructor";
+    if (!isMethod || !(content instanceof PlainCollection)) return member;
+    return (...args: unknown[]) => this.#callMethod(name, args);
+  }
+
+  /** Calls a method of a set or a network. */
+  #callMethod(name: string | symbol, args: Untyped[]): unknown {
+    const run = this.#run;
+    const collection = this.#access === "frozen" ? this.#content : this.#getWritableContent();
+    const show = (member: unknown) => run.show(collection.collectionType.of, member, this.#source);
+    let result: Untyped;
+    if (typeof args[0] === "function") {
+      result = collection[name]((member: unknown) => args[0](show(member)));
+    } else {
+      const restored = args.map(run.restore);
+      run.logAccess(name, restored);
+      result = run.withRealIds(() => collection[name](...restored));
+    }
+    if (name === Symbol.iterator) return Array.from(result, show).values();
+    return Array.isArray(result) ? result.map(show) : result;
+  }
+
+  #getAccess(part: Schema): Access {
+    if (this.#access === "frozen" || this.type.kind === "list") return "frozen";
+    if (this.#access === "draft" && DRAFT_KINDS.includes(part.kind)) return "draft";
+    const { kind } = part.kind === "optional" ? (part.of as Schema) : part;
+    return kind === "record" ? "editable" : "frozen";
+  }
+
+  #getWritableContent(): Untyped {
+    if (!this.#isCopied) this.#content = copyShallowly(this.#content);
+    this.#isCopied = true;
+    return this.#content;
+  }
+
+  set(_: object, name: string | symbol, value: unknown): boolean {
+    if (this.#access === "frozen") return this.#reject(createReadOnlyError(name));
+    const restored = this.#run.restore(value);
+    this.#run.logAccess(name, restored);
+    this.#getWritableContent()[name] = restored;
+    if (name === "length") this.#children = undefined;
+    else this.#children?.delete(name);
+    return true;
+  }
+
+  deleteProperty(_: object, name: string | symbol): boolean {
+    if (this.#access !== "draft" && Object.hasOwn(this.#content, name))
+      return this.#reject(new TypeError(`Cannot delete property '${String(name)}'`));
+    this.#children?.delete(name);
+    return Reflect.deleteProperty(this.#getWritableContent(), name);
+  }
+
+  /** As with a frozen object, JavaScript then throws only in strict mode. */
+  #reject(error: TypeError): false {
+    this.#run.hiddenError ??= error;
+    return false;
+  }
+
+  has(_: object, name: string | symbol): boolean {
+    return name in this.#content;
+  }
+
+  ownKeys(): (string | symbol)[] {
+    return Reflect.ownKeys(this.#content);
+  }
+
+  getPrototypeOf(): object | null {
+    return Reflect.getPrototypeOf(this.#content);
+  }
+
+  getOwnPropertyDescriptor(target: object, name: string | symbol): PropertyDescriptor | undefined {
+    const own = Reflect.getOwnPropertyDescriptor(this.#content, name);
+    if (own === undefined) return undefined;
+    const shown = { enumerable: own.enumerable === true, configurable: true, writable: true };
+    return Reflect.getOwnPropertyDescriptor(target, name) ?? shown;
+  }
+}
+
+const DRAFT_KINDS = ["record", "ghost", "map", "list", "set", "network"];
+
+const copyShallowly = (content: Untyped): Untyped =>
+  Array.isArray(content)
+    ? Array.from(content)
+    : Object.assign(Object.create(Object.getPrototypeOf(content)), content);
+
+const findPartType = (type: Schema, content: Untyped, name: string): Schema | undefined => {
+  if (name === "length" && Array.isArray(content)) return undefined;
+  switch (type.kind) {
+    case "record":
+    case "ghost":
+      return type.fields[name];
+    case "variants":
+      return type.shapes[content.type]?.[name];
+    case "tuple":
+      return type.items[Number(name)];
+    case "map":
+      return type.values;
+    case "list":
+    case "subsets":
+      return type.of;
+    default:
+      return undefined;
+  }
+};

@@ -1,0 +1,202 @@
+// Looks for mistakes that JavaScript lets a spec make in silence: a truth test of an id, a write to
+// a frozen object outside strict mode, and an error of the checker that a `catch` swallows.
+//
+// This is the main file of audit/. function-audit.ts examines one call by running it again on the
+// proxies of shadow-run.ts. That is too slow for every call. But these are mistakes in the code, so
+// it is enough to cover the code: a function's first calls are audited, then those in which the
+// engine sees something new (novelty.ts), and a thinning sample of the others.
+import { equal } from "../../../specs/language/equal.ts";
+import { callSpec, tryPredicate } from "../call-spec.ts";
+import { buildModel } from "../definition/build-model.ts";
+import { unwrapIdentityCheck } from "../definition/identity-check.ts";
+import { type Arguments, getParameterSchema, listRefinements, type Model, type ModelAction, type Refinement } from "../definition/model.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
+import type { RecordSchema, ScalarSchema, Schema, Untyped } from "../schema/schema.ts";
+import { getVariableSchemas } from "../schema/variables.ts";
+import { formatStep, listArguments } from "../semantics/step.ts";
+import { buildState } from "../state/build-state.ts";
+import type { PlainState } from "../state/plain-state.ts";
+import { FunctionAudit, type ShadowCall } from "./function-audit.ts";
+import { listIdDomains } from "./id-types.ts";
+import { DOMAIN_SOURCE, restoreDomains, type ShadowRun } from "./shadow-run.ts";
+
+/** Every call of a function is audited until that has taken this many accesses. */
+const INITIAL_WORK = 1_500;
+/** Calls with something new are audited until this many. */
+const MAX_WORK = 200_000;
+/** Of the other calls, one is audited whenever their number has grown by this factor. */
+const SAMPLE_GROWTH = 1.25;
+
+type SpecFunction = (...inputs: Untyped[]) => Untyped;
+type StepLabel = { readonly name: string; readonly args: Arguments };
+/** Engines with packed states decode them only for a call that is audited. */
+type LazyState = () => PlainState;
+
+interface Subject {
+  readonly audit: FunctionAudit;
+  calls: number;
+  nextSample: number;
+}
+
+/** Each method throws a SpecError that names the function with the mistake. */
+export class SpecAudit {
+  readonly #model: Model;
+  readonly #stateType: RecordSchema;
+  readonly #domains: readonly ScalarSchema[];
+  /** The name in messages of each predicate of states, and of each predicate of steps. */
+  readonly #stateNames = new Map<SpecFunction, string>();
+  readonly #stepNames = new Map<SpecFunction, string>();
+  readonly #subjects = new Map<object, Subject>();
+  readonly #getAbstractAudit = memoizeByObject(({ of }: Refinement) => new SpecAudit(buildModel(of, [])));
+
+  constructor(model: Model) {
+    this.#model = model;
+    this.#stateType = { kind: "record", fields: getVariableSchemas(model.variables) };
+    this.#domains = listIdDomains(model);
+    for (const { name, holds } of model.invariants) this.#stateNames.set(holds, `invariant ${name}`);
+    for (const { name, holds } of model.witnesses) this.#stateNames.set(holds, `witness ${name}`);
+    for (const { name, holds } of model.within) this.#stateNames.set(holds, `within ${name}`);
+    for (const { name, of } of model.liveness) this.#stateNames.set(of, `liveness property ${name}`);
+    if (model.terminal) this.#stateNames.set(model.terminal, "terminal");
+    for (const { name, holds } of model.allow) this.#stepNames.set(holds, `allow ${name}`);
+    for (const { name, holds, refines } of model.steps)
+      if (refines === undefined) this.#stepNames.set(holds, `step property ${name}`);
+  }
+
+  /** Audits an action's `from` functions and its guard, and its effect if it is enabled. */
+  checkAction(action: ModelAction, getState: LazyState, args: Arguments, isNew = false): void {
+    const audit = this.#findDueAudit(action, isNew);
+    if (audit === undefined) return;
+    const state = getState();
+    const location = () => formatStep(this.#model, action, args);
+    const showArgs = (run: ShadowRun) => run.show(getArgumentsType(action), args, "");
+    for (const { name, source } of action.parameters) {
+      if (source.kind !== "from") continue;
+      const isOffered = runAudit(audit, () => `${location()}: parameter ${name}`, "guard", (run) => {
+        const values = run.restore(unwrap(source.from)(this.#show(run, state), showArgs(run)));
+        run.logAccess(name, values);
+        return values.some((value: unknown) => equal(value, args[name]));
+      });
+      if (isOffered !== true) return;
+    }
+    const check = (role: "guard" | "effect", fn: SpecFunction) =>
+      runAudit(audit, location, role, (run) => {
+        const shown = run.show(this.#stateType, state, "", role === "effect" ? "draft" : "frozen");
+        return unwrap(fn)(action.upon === undefined ? shown : shown[action.upon], showArgs(run));
+      });
+    if (action.conditions.every(({ holds }) => check("guard", holds) === true))
+      check("effect", action.effect);
+  }
+
+  /** Audits all functions of one state: properties, bounds and refinement mappings. */
+  checkState(getState: LazyState, isNew = false): void {
+    for (const holds of this.#stateNames.keys()) this.checkPredicate(holds, getState, isNew);
+    for (const refinement of listRefinements(this.#model)) this.checkMapping(refinement, getState, isNew);
+  }
+
+  checkPredicate(holds: SpecFunction, getState: LazyState, isNew = false): void {
+    const audit = this.#findDueAudit(holds, isNew);
+    if (audit === undefined) return;
+    const state = getState();
+    const location = () => `${this.#model.spec.name}: ${this.#stateNames.get(holds)}`;
+    runAudit(audit, location, "predicate", (run) => unwrap(holds)(this.#show(run, state)));
+  }
+
+  /** Audits all step properties and `allow` bounds. */
+  checkStep(getBefore: LazyState, getAfter: LazyState, step: StepLabel, isNew = false): void {
+    for (const holds of this.#stepNames.keys()) this.checkStepPredicate(holds, getBefore, getAfter, step, isNew);
+  }
+
+  checkStepPredicate(holds: SpecFunction, getBefore: LazyState, getAfter: LazyState, { name, args }: StepLabel, isNew = false): void {
+    const audit = this.#findDueAudit(holds, isNew);
+    if (audit === undefined) return;
+    const [before, after] = [getBefore(), getAfter()];
+    const action = this.#model.actions.find((one) => one.name === name) as ModelAction;
+    const location = () => `${this.#model.spec.name}: ${this.#stepNames.get(holds)}`;
+    runAudit(audit, location, "predicate", (run) => {
+      const step = { name, args: run.show(getArgumentsType(action), args, "") };
+      return unwrap(holds)(this.#show(run, before), this.#show(run, after), step);
+    });
+  }
+
+  /** Audits a refinement mapping, and the actions of the abstract spec in the mapped state. */
+  checkMapping(refinement: Refinement, getState: LazyState, isNew = false): void {
+    const audit = this.#findDueAudit(refinement, isNew);
+    if (audit === undefined) return;
+    const state = getState();
+    const abstract = this.#getAbstractAudit(refinement);
+    const location = () => `${this.#model.spec.name}: refinement ${refinement.name}`;
+    runAudit(audit, location, "mapping", (run) =>
+      expandMaps(abstract.#stateType, unwrap(refinement.mapping)(this.#show(run, state)), run),
+    );
+    const { variables } = abstract.#model;
+    const image = tryPredicate(() => buildState(variables, refinement.mapping(state), ""));
+    if (image !== undefined) abstract.#checkAllActions(image as PlainState);
+  }
+
+  #checkAllActions(state: PlainState): void {
+    for (const action of this.#model.actions) {
+      const choices = tryPredicate(() => listArguments(this.#model, action, state)) ?? [];
+      for (const args of choices as Arguments[]) this.checkAction(action, () => state, args);
+    }
+  }
+
+  #show(run: ShadowRun, state: PlainState): unknown {
+    return run.show(this.#stateType, state, "");
+  }
+
+  /** Counts a call, and returns the function's audit if this call is to be examined. */
+  #findDueAudit(key: object, isNew: boolean): FunctionAudit | undefined {
+    let subject = this.#subjects.get(key);
+    if (subject === undefined) {
+      subject = { audit: new FunctionAudit(this.#domains), calls: 0, nextSample: 0 };
+      this.#subjects.set(key, subject);
+    }
+    const isSampled = ++subject.calls >= subject.nextSample;
+    if (!isSampled && subject.audit.work >= (isNew ? MAX_WORK : INITIAL_WORK)) return undefined;
+    subject.nextSample = subject.calls * SAMPLE_GROWTH;
+    return subject.audit;
+  }
+}
+
+/** Returns the audit of a model, which all parts of an engine share. */
+export const getAudit: (model: Model) => SpecAudit = memoizeByObject((model: Model) => new SpecAudit(model));
+
+const unwrap = (fn: SpecFunction): SpecFunction => unwrapIdentityCheck(fn) as SpecFunction;
+
+const getArgumentsType = memoizeByObject(
+  ({ parameters }: ModelAction): RecordSchema => ({
+    kind: "record",
+    fields: Object.fromEntries(parameters.map(({ name, source }) => [name, getParameterSchema(source)])),
+  }),
+);
+
+/** Calls the functions that stand for maps in the result of a refinement mapping. */
+const expandMaps = (type: Schema, value: Untyped, run: ShadowRun): unknown => {
+  if ("fields" in type)
+    return Object.entries(type.fields).map(([name, field]) => expandMaps(field, value[name], run));
+  if (type.kind !== "map") return value;
+  if (typeof value !== "function") return expandMaps(type.values, value, run);
+  return type.keys.values.map((key) => expandMaps(type.values, value(run.show(type.keys, key, DOMAIN_SOURCE)), run));
+};
+
+/** Keeps a spec that logs its state from printing the stand-ins for ids. */
+const SILENT_CONSOLE = new Proxy({}, { get: () => () => {} });
+let savedConsole: Console | undefined;
+
+const runAudit = (audit: FunctionAudit, location: () => string, role: Parameters<typeof callSpec>[1], call: ShadowCall): unknown => {
+  savedConsole = console;
+  Reflect.set(globalThis, "console", SILENT_CONSOLE);
+  try {
+    return callSpec(location, role, () => audit.check(call));
+  } finally {
+    endAudit();
+  }
+};
+
+/** Restores what an audit replaces. The watchdog can end one without its `finally` blocks. */
+export const endAudit = (): void => {
+  restoreDomains();
+  if (savedConsole !== undefined) Reflect.set(globalThis, "console", savedConsole);
+  savedConsole = undefined;
+};
