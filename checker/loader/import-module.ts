@@ -4,6 +4,8 @@
 // module. A worker thread or process (start-worker.ts) finds an instance again through
 // instance-locator.ts, and digest/ checks that it got the same code. source-text.ts reads the
 // sources for reports.
+import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
 import { isInstance } from "./exported-instances.ts";
 
 export type Module = Record<string, unknown>;
@@ -37,7 +39,9 @@ const getTypeScriptImporter = (): Promise<Import> => {
     const [commonJs, modules] = await Promise.all([import("tsx/cjs/api"), import("tsx/esm/api")]);
     commonJs.register();
     modules.register();
-    return async (url) => unwrapCommonJs(await import(url));
+    // If a .cts file is imported, Node 20 gives it a `require` that cannot load ES modules.
+    return async (url) =>
+      url.endsWith(".cts") ? createRequire(url)(fileURLToPath(url)) : unwrapCommonJs(await import(url));
   })();
   return typeScriptImporter;
 };

@@ -120,9 +120,10 @@ export interface Search {
   checkpoint?(): Checkpoint | undefined;
   /**
    * Names a part of the model that differs from the one that wrote the checkpoint. Finding no
-   * difference does not prove that the spec is unchanged.
+   * difference does not prove that the spec is unchanged. The first `statesToExpand` of the states
+   * that the checkpoint has expanded are searched again.
    */
-  findDifference?(checkpoint: Checkpoint): string | undefined;
+  findDifference?(checkpoint: Checkpoint, statesToExpand?: number): string | undefined;
   /** Before the first slice: resumes from a checkpoint of the same search. */
   restoreCheckpoint?(checkpoint: Checkpoint): void;
   /** The profile of each action and property, measured in this thread only. */

@@ -3,6 +3,7 @@
 // there is no watchdog in a browser.
 import { getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
 import { endAudit } from "../model/audit/spec-audit.ts";
+import { setAuditTimer } from "../model/audit/function-audit.ts";
 
 /**
  * The default timeout. Watched work normally takes milliseconds, but growing a table of many
@@ -40,6 +41,7 @@ const MIN_CPU_SHARE = 0.05;
  * if the process was hardly running. There is no timeout while a debugger may be attached.
  */
 export const runWithWatchdog = <T>(run: () => T, timeoutMs = WATCHDOG_MS): T => {
+  setAuditTimer({ getCpuTimeMs, runWithTimeout });
   const cpuBeforeMs = getCpuTimeMs();
   return runWithTimeout(run, timeoutMs, () => {
     endAudit();

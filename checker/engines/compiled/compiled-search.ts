@@ -155,7 +155,7 @@ class CompiledSearch implements Search {
     return { findings: this.#findings, witnessed: this.#witnessed };
   }
 
-  findDifference(checkpoint: Checkpoint): string | undefined {
+  findDifference(checkpoint: Checkpoint, statesToExpand?: number): string | undefined {
     const part = findDifferingPart(
       checkpoint.of,
       hashModelParts(this.#model, this.#stepper.layout),
@@ -164,6 +164,7 @@ class CompiledSearch implements Search {
     return reproducesFirstStates(
       checkpoint,
       new CompiledSearch(this.#declared, this.#tuning, undefined),
+statesToExpand,
     )
       ? undefined
       : ACTION_BEHAVIOR;

@@ -4,7 +4,6 @@
 // test. The function therefore runs with `0n` and with `Object(0n)` in place of that id. They are
 // the same as keys, as text and in comparisons, but only the first is falsy.
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { getCpuTimeMs, runWithTimeout } from "../../platform/runtime.ts";
 import type { ScalarSchema } from "../schema/schema.ts";
 import { DOMAIN_SOURCE, restoreDomains, ShadowRun } from "./shadow-run.ts";
 
@@ -21,6 +20,18 @@ const CONFIRMATIONS = 8;
 /** A stand-in does not equal an id that a helper has kept, so a loop that seeks one may not end. */
 const TIMEOUT_MS = 200;
 const TIMEOUT = new Error("a run with stand-ins did not end");
+
+/** The part of platform/runtime.ts that can end such a loop. This folder may not import it. */
+interface AuditTimer {
+  getCpuTimeMs(): number;
+  runWithTimeout<T>(run: () => T, timeoutMs: number, createError: () => Error): T;
+}
+
+let timer: AuditTimer = { getCpuTimeMs: () => 0, runWithTimeout: (run) => run() };
+
+export const setAuditTimer = (platform: AuditTimer): void => {
+  timer = platform;
+};
 
 export type ShadowCall = (run: ShadowRun) => unknown;
 
@@ -52,16 +63,16 @@ export class FunctionAudit {
     const key = [...sources].sort().join();
     let spentMs = 0;
     while (!this.#terminates.has(key)) {
-      const cpuBeforeMs = getCpuTimeMs();
+      const cpuBeforeMs = timer.getCpuTimeMs();
       try {
-        const result = runWithTimeout(run, TIMEOUT_MS, () => TIMEOUT);
+        const result = timer.runWithTimeout(run, TIMEOUT_MS, () => TIMEOUT);
         this.#terminates.set(key, true);
         return result;
       } catch (error) {
         if (error !== TIMEOUT) throw error;
         restoreDomains();
         // On a busy machine the run may just not have had its turn.
-        spentMs += getCpuTimeMs() - cpuBeforeMs;
+        spentMs += timer.getCpuTimeMs() - cpuBeforeMs;
         if (spentMs >= TIMEOUT_MS) this.#terminates.set(key, false);
       }
     }

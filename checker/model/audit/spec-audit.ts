@@ -21,7 +21,7 @@ import { listIdDomains } from "./id-types.ts";
 import { DOMAIN_SOURCE, restoreDomains, type ShadowRun } from "./shadow-run.ts";
 
 /** Every call of a function is audited until that has taken this many accesses. */
-const INITIAL_WORK = 1_500;
+const INITIAL_WORK = 1_000;
 /** Calls with something new are audited until this many. */
 const MAX_WORK = 200_000;
 /** Of the other calls, one is audited whenever their number has grown by this factor. */

@@ -7,7 +7,7 @@ import type { CheckpointReport } from "../../result.ts";
 import type { SearchOutcome } from "../run-search.ts";
 import { ACTION_BEHAVIOR, type Search } from "../search.ts";
 import { CheckpointFolder, type StoredCheckpoint } from "./checkpoint-folder.ts";
-import { findCorrection, SEMANTICS_VERSION } from "./corrections.ts";
+import { countStatesToRecheck, findCorrection, SEMANTICS_VERSION } from "./corrections.ts";
 
 /** The interval is at least 1 s and at least 20 times the last save's time, to limit overhead. */
 const MIN_INTERVAL_MS = 1_000;
@@ -60,9 +60,9 @@ export class Checkpointer {
   /** Returns undefined if the search can resume. Throws if the checkpoint is of another search. */
   #findRestartReason(checkpoint: StoredCheckpoint, model: Model): string | undefined {
     const { spec, semantics = 0 } = checkpoint.origin;
-    const correction = findCorrection(model, semantics);
+    const correction = findCorrection(model, semantics, checkpoint.states);
     if (correction !== undefined) return correction;
-    const difference = this.#search.findDifference!(checkpoint);
+    const difference = this.#search.findDifference!(checkpoint, countStatesToRecheck(model, semantics));
     if (difference === ACTION_BEHAVIOR && semantics < SEMANTICS_VERSION)
       return "it was written by an earlier release of Quorate, and the spec now behaves differently";
     if (difference !== undefined)

@@ -52,8 +52,26 @@ export class PathAudit {
     else if (step) this.#audit.checkStepPredicate(holds, this.#getBefore, this.#getCurrent, step as never, isNew);
   }
 
-  /** Returns a check for predicates that are not traced. A state is new if one of its bytes is. */
+  /** Returns a check for predicates that are not traced. */
   createUntracedCheck(predicates: readonly Predicate[]): () => void {
+    const hasNewByte = this.#createByteTest();
+    return () => {
+      const isNew = hasNewByte();
+      for (const holds of predicates) this.#audit.checkPredicate(holds, this.#getCurrent, isNew);
+    };
+  }
+
+  /** Returns a check for steps that are not traced in the states that a search reaches. */
+  createStepsCheck(steps: readonly { action: ModelAction; step: { args: Arguments } }[]): () => void {
+    const hasNewByte = this.#createByteTest();
+    return () => {
+      if (!hasNewByte()) return;
+      for (const { action, step } of steps) this.#audit.checkAction(action, this.#getCurrent, step.args, true);
+    };
+  }
+
+  /** Without a trace, a state counts as new if one of its bytes has a new value. */
+  #createByteTest(): () => boolean {
     const byteCount = 4 * this.#words;
     const seen = new Uint8Array(256 * byteCount);
     return () => {
@@ -63,7 +81,7 @@ export class PathAudit {
         if (seen[feature] === 0) isNew = true;
         seen[feature] = 1;
       }
-      for (const holds of predicates) this.#audit.checkPredicate(holds, this.#getCurrent, isNew);
+      return isNew;
     };
   }
 

@@ -216,10 +216,11 @@ const UNLIMITED = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INF
 export const reproducesFirstStates = (
   { states, rows, progress }: Checkpoint,
   search: Search,
+  statesToExpand = 0,
 ): boolean => {
   const { mark } = progress as SavedProgress;
   try {
-    while (search.states - search.queue < STATES_TO_REPRODUCE) {
+    while (search.states - search.queue < Math.max(STATES_TO_REPRODUCE, Math.min(statesToExpand, mark.head))) {
       const status = search.advance(0, UNLIMITED);
       // The stored search went on after this violation if it has expanded more states.
       if (status === "violated" && search.states - search.queue < mark.head)

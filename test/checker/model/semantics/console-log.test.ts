@@ -1,0 +1,44 @@
+import { inspect } from "node:util";
+import { expect, test, vi } from "vitest";
+import { check } from "../../../../checker/index.ts";
+import { ghost, ids, instance, listOf, mapOf, optional, range, record, setOf, spec } from "../../../../specs/language/index.ts";
+
+const Node = ids("node", 2);
+const Count = range(0, 7);
+const Row = record({ n: Count });
+
+const logAll = (s: Record<string, unknown>): boolean => {
+  console.log(s);
+  for (const name of Object.keys(s)) if (name !== "past") console.log(s[name]);
+  return true;
+};
+
+const logging = () =>
+  spec({
+    name: "logging",
+    state: { owner: Node, maybe: optional(Row), rows: mapOf(Node, Row), list: listOf(Count, { atMost: 1 }), seen: setOf(Count), past: ghost({ n: Count }) },
+    init: { owner: Node.values[0], maybe: { n: 1 }, rows: { n: 2 }, list: [3], seen: [4], past: { n: 5 } },
+    actions: {
+      act: {
+        guard: logAll,
+        effect: (s) => {
+          logAll(s);
+          s.maybe!.n = 1;
+        },
+      },
+    },
+    invariants: { logAll },
+  });
+
+test.each(["compiled", "reference"] as const)("console.log prints the state and its parts in the %s engine", async (engine) => {
+  const lines = new Set<string>();
+  const log = vi.spyOn(console, "log").mockImplementation((value) => {
+    lines.add(inspect(value).replace(/\s+/g, " ").replace("[ghost]", "{ n: 5 }"));
+  });
+  const result = await check(instance(logging, {}), { engine }).finally(() => log.mockRestore());
+  expect(result.verdict, result.message).toBe("verified");
+  expect([...lines]).toEqual([
+    "{ owner: 0, maybe: { n: 1 }, rows: [ { n: 2 }, { n: 2 } ], list: [ 3 ], seen: [ 4 ], past: { n: 5 } }",
+    "0", "{ n: 1 }", "[ { n: 2 }, { n: 2 } ]", "[ 3 ]", "[ 4 ]",
+  ]);
+});

@@ -1,0 +1,177 @@
+// Runs generated effects on plain JavaScript data and in every engine, in strict and sloppy mode.
+// The engines share their semantics, so only JavaScript itself can show that they are wrong.
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { check, simulate } from "../../../../checker/index.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
+import { buildState } from "../../../../checker/model/state/build-state.ts";
+import { boolean, equal, ids, instance, listOf, mapOf, optional, range, record, setOf, spec, tuple } from "../../../../specs/language/index.ts";
+import { isLarge } from "../../../large.ts";
+
+const Node = ids("node", 2);
+const Count = range(0, 3);
+const Row = record({ n: Count });
+const state = {
+  done: boolean,
+  flag: boolean,
+  count: Count,
+  owner: optional(Node),
+  row: Row,
+  a: optional(Row),
+  b: optional(Row),
+  big: record({ row: Row, maybe: optional(Row) }),
+  nested: optional(record({ row: Row })),
+  rows: mapOf(Node, Row),
+  cache: mapOf(Node, optional(Row)),
+  list: listOf(Row, { atMost: 6 }),
+  seen: setOf(Count),
+  pair: tuple(Count, Count),
+};
+
+const createData = (): Untyped => ({
+  done: false,
+  flag: false,
+  count: 0,
+  owner: 0,
+  row: { n: 1 },
+  a: { n: 0 },
+  b: { n: 0 },
+  big: { row: { n: 2 }, maybe: { n: 0 } },
+  nested: { row: { n: 0 } },
+  rows: [{ n: 3 }, { n: 3 }],
+  cache: [{ n: 1 }, { n: 1 }],
+  list: [{ n: 0 }],
+  seen: new Set(),
+  pair: [0, 1],
+});
+
+/**
+ * The marks for the three rules in which a spec differs from plain JavaScript: storing copies, equal
+ * optional records are identical, and an id is never false. In Quorate the marks do nothing.
+ */
+const MARKS = {
+  plain: [structuredClone, equal, (id: unknown) => id !== null],
+  quorate: [(value: unknown) => value, Object.is, (id: unknown) => id],
+};
+const MODES = { strict: '"use strict";', sloppy: "" };
+
+const compile = (body: string, mode: string, marks: unknown[]): Untyped =>
+  new Function("copy", "same", "truth", `${mode} return (s) => { ${body}; s.done = true; };`)(...marks);
+
+const createInstance = (body: string, mode: string, expected: unknown) =>
+  instance(
+    () =>
+      spec({
+        name: "generated",
+        state,
+        init: { ...createData(), rows: { n: 3 }, cache: { n: 1 } },
+        actions: { run: { guard: (s) => !s.done, effect: compile(body, mode, MARKS.quorate) } },
+        terminal: (s) => s.done,
+        invariants: { asInJavaScript: (s) => !s.done || equal(s, expected) },
+      }),
+    {},
+  );
+
+/** Returns the error if Quorate refuses the effect. Fails if it computes another state. */
+const compare = async (body: string, usesSlowEngines = true): Promise<string | undefined> => {
+  const expected = createData();
+  compile(body, MODES.strict, MARKS.plain)(expected);
+  const errors: (string | undefined)[] = [];
+  for (const mode of Object.values(MODES)) {
+    const subject = createInstance(body, mode, expected);
+    const results: Untyped[] = [await check(subject, { engine: "reference" }), await check(subject, { workers: 1 })];
+    if (usesSlowEngines)
+      results.push(await check(subject, { engine: "symbolic" }), await simulate(subject, { runs: 1, seed: 1 }));
+    for (const { verdict, message } of results) {
+      expect(verdict, mode).not.toBe("violated");
+      errors.push(verdict === "error" ? message : undefined);
+    }
+    if (errors[0] !== undefined) continue;
+    expect(results[0]).toMatchObject({ verdict: "verified", states: 2 });
+    const model = buildModel(subject);
+    const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+    inPlace.apply(model.actions[0], {});
+    expect(equal(inPlace.snapshot(), expected), "in place").toBe(true);
+  }
+  expect(new Set(errors.map(Boolean)).size, errors.join("\n")).toBe(1);
+  return errors[0];
+};
+
+const PLACES = ["s.row", "s.a", "s.b", "s.big.row", "s.big.maybe", "s.nested.row", "s.rows[1]", "s.cache[0]", "s.list[0]"];
+const place = fc.constantFrom(...PLACES);
+const row = fc.constantFrom(...PLACES, "held", "held", "own");
+
+const TEMPLATES: ((place: string, row: string) => string)[] = [
+  (_, r) => `${r}.n = (${r}.n + 1) % 4`,
+  (p, r) => `${p}.n = (${r}.n + 1) % 4`,
+  (_, r) => `while (${r}.n < 2 && s.count < 3) { ${r}.n++; s.count++ }`,
+  (_, r) => `Object.assign(${r}, { n: 3 })`,
+  (p, r) => `${p} = { ...${r} }`,
+  // Assigning a record to its own place changes nothing, so nothing is copied.
+  (p, r) => (p === r || r === "held" ? `${p} = ${p}` : `${p} = copy(${r})`),
+  (_, r) => `s.list.push(copy(${r}))`,
+  (_, r) => `s.list = [copy(${r}), ...s.list]`,
+  (_, r) => `s.nested = { row: copy(${r}) }`,
+  (_, r) => `s.cache = [copy(${r}), null]`,
+  (_, r) => `s.count = ${r}.n`,
+  (_, r) => `s.seen.add(${r}.n)`,
+  () => "s.big = { ...s.big }",
+  () => "s.list.reverse()",
+];
+const simple = fc.oneof(
+  { weight: 12, arbitrary: fc.tuple(fc.constantFrom(...TEMPLATES), place, row).map(([write, p, r]) => write(p, r)) },
+  { weight: 1, arbitrary: fc.constantFrom("s.flag = wereSame", "s.pair[0] = 2", "s.flag = !truth(s.owner)", "s.owner = 1") },
+);
+const statement = fc.oneof(
+  simple,
+  simple,
+  fc.tuple(simple, simple).map(([tried, handler]) => `try { ${tried} } catch { ${handler} }`),
+  fc.tuple(row, simple, simple).map(([r, yes, no]) => `if (${r}.n > 0) { ${yes} } else { ${no} }`),
+);
+const effect = fc
+  .tuple(place, fc.array(statement, { minLength: 1, maxLength: 5, size: "max" }))
+  .map(([held, statements]) =>
+    [`const held = ${held}, own = { n: 2 }, wereSame = same(s.a, s.b)`, ...statements].join("; "),
+  );
+
+test("generated effects compute what JavaScript does, or are refused in every mode", async () => {
+  const numRuns = isLarge ? 1_500 : 200;
+  let runs = 0;
+  let accepted = 0;
+  const agrees = fc.asyncProperty(effect, async (body) => {
+    if ((await compare(body, runs++ % 20 === 0)) === undefined) accepted++;
+  });
+  await fc.assert(agrees, { numRuns });
+  expect(accepted / numRuns).toBeGreaterThan(0.6);
+}, 900_000);
+
+describe("in every engine and mode", () => {
+  test.each([
+    "s.a.n++",
+    "s.row = { n: 3 }; s.rows[0] = { n: 0 }",
+    "try { s.a.n++; s.b.n = 2 } catch { s.count = 9 }",
+    "try { s.row = { n: 3 } } catch (error) { throw new Error('wrapped') }",
+    "s.list.push(copy(s.row)); s.row = { n: 3 }",
+    "s.list[0] = copy(s.row); s.cache[1] = copy(s.row); s.row.n++",
+    "const { maybe } = s.big; s.big = { ...s.big }; maybe.n++",
+    "const own = { n: 0 }; s.list.push(copy(own)); own.n++; s.list.push(copy(own))",
+  ])("%s is accepted", async (body) => {
+    expect(await compare(body)).toBeUndefined();
+  });
+
+  test.each([
+    ["s.flag = same(s.a, s.b); s.a.n = 1", "equal(a, b)"],
+    ["const { a } = s, was = same(a, s.b); a.n++; s.seen.add(was ? 1 : 2)", "equal(a, b)"],
+    ["s.list[0].n++", "immutable"],
+    ["try { s.pair[0]++ } catch {}", "immutable"],
+    ["delete s.a.n", "immutable"],
+    ["try { s.a.m = 1 } catch {}", "no such field"],
+    ["try { s.seen.add(7) } catch {}", "outside range(0, 3)"],
+    ["const own = { n: 0 }; s.cache[0] = own; own.n++", "after it has stored it"],
+    ["s.a = null; (s.a ??= { n: 0 }).n++", "after it has stored it"],
+  ])("%s is refused", async (body, message) => {
+    expect(await compare(body)).toContain(message);
+  });
+});
