@@ -27,3 +27,17 @@ makePrintable(ArrayTarget.prototype);
 
 /** Creates an empty, printable target for a proxy that stands for `part`. */
 export const createProxyTarget = (part: object): object => (Array.isArray(part) ? new ArrayTarget() : new RecordTarget());
+
+/**
+ * Like `new Proxy`, but slower. Some versions of Node read member 0 of the target before they print a proxy. That throws for a
+ * strict object, and null makes them print `<Revoked Proxy>`. So the member is hidden from them.
+ */
+export const createPrintableProxy = <T extends object>(content: T, traps: ProxyHandler<T>): T => {
+  const target = new Proxy(content, { get: (_, name) => (name === INSPECT ? inspect : undefined) });
+  const { get = Reflect.get, set = Reflect.set } = traps;
+  return new Proxy(target, {
+    ...traps,
+    get: (_, name, receiver) => get(content, name, receiver),
+    set: (_, name, value, receiver) => set(content, name, value, receiver),
+  });
+};

@@ -39,6 +39,8 @@ import {
 } from "./case-tree.ts";
 import type { Cells } from "./cells.ts";
 import { Unproven } from "./unproven.ts";
+import { PathAudit } from "../compiled/memo/path-audit.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
 
 /** Tests whether the message that a step receives is present. `cell` holds that information. */
 export interface MessageGate {
@@ -59,7 +61,17 @@ const captureOutcome = (name: string, isActive: () => boolean): CaseOutcome => {
   }
 };
 
+/** The case may be unreachable, so a mistake in it is left for a full search to report. */
+const requireCleanAudit = (audit: () => void): void => {
+  try {
+    audit();
+  } catch (error) {
+    throw error instanceof SpecError ? new Unproven(error.message) : error;
+  }
+};
+
 export class CellEvaluator {
+  readonly #audit: PathAudit;
   readonly #cells: Cells;
   readonly #width: number;
   readonly #accessors: ReturnType<typeof getAccessors>;
@@ -70,6 +82,7 @@ export class CellEvaluator {
   constructor(model: Model, layout: Layout, cells: Cells) {
     const { root, words } = layout;
     this.#actions = createCheckedActions(model, layout, tracingStore);
+    this.#audit = new PathAudit(model, layout);
     this.#cells = cells;
     this.#width = words;
     this.#accessors = getAccessors(root, tracingStore);
@@ -89,6 +102,7 @@ export class CellEvaluator {
           () => requireBooleanResult(holds(this.#accessors.view, this.#viewBefore)) === answer,
         ),
       );
+      requireCleanAudit(() => this.#audit.checkState(holds, reads));
       return { reads: this.#cells.findDeciding(reads, BOTH_STATES), outcome: result };
     };
   }
@@ -129,6 +143,7 @@ export class CellEvaluator {
           ...(LOSSES.size === 0 ? {} : { losses: [...LOSSES] }),
         };
       CURRENT.set(words);
+      requireCleanAudit(() => this.#audit.checkAction(action, root.step.args, trace.reads, outcome.isActive));
       // A cell that is only partly overwritten also counts as read, since its old value matters.
       const partlyWritten = written.filter((cell) => !this.#isOverwritten(cell, trace.writes));
       return {

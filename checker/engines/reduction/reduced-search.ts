@@ -25,7 +25,6 @@ import type { ProofBudget } from "./case-tree.ts";
 import { buildProof, type Proof } from "./proof.ts";
 import { StubbornSets } from "./stubborn-sets.ts";
 import { Unproven } from "./unproven.ts";
-import { PathAudit } from "../compiled/memo/path-audit.ts";
 
 /** This many states are cross-checked with the reference semantics, and then only a sample. */
 const FULLY_COMPARED_STATES = 100;
@@ -34,7 +33,6 @@ const FULLY_COMPARED_STATES = 100;
 export class ReducedStepper extends Stepper {
   readonly #proof: Proof;
   readonly #stubborn: StubbornSets;
-  readonly #auditSteps: () => void;
   readonly #differential: DifferentialCheck;
   readonly #compareInterval: number;
   #nextCompared = 0;
@@ -46,9 +44,6 @@ export class ReducedStepper extends Stepper {
     this.#proof = proof;
     this.#stubborn = new StubbornSets(proof, model.deadlock);
     this.#differential = new DifferentialCheck(model, this.layout);
-    this.#auditSteps = new PathAudit(model, this.layout).createStepsCheck(
-      proof.transitions.map(({ action, step }) => ({ action: model.actions[action.index], step })),
-    );
     this.#compareInterval = tuning.comparedStates;
     this.kernel.setStepFunctions(() => this.#takeSteps());
     // A premise may hold only in a skipped state, so none is reported as never having held.
@@ -65,7 +60,6 @@ export class ReducedStepper extends Stepper {
   }
 
   #takeSteps(): void {
-    this.#auditSteps();
     const enabled = this.#stubborn.findEnabled(CURRENT);
     const taken = this.#stubborn.reduce(enabled);
     this.skipped += enabled.length - taken.length;

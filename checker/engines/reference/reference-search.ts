@@ -227,6 +227,7 @@ class ReferenceSearch implements Search {
     let hasProtocolStep = false;
     for (const action of model.actions) {
       this.currentAction = action.name;
+      this.audit.checkParameters(action, () => state, this.novelStates.has(state));
       for (const args of listArguments(model, action, state)) {
         const refused = findFailedCondition(model, action, state, args);
         this.tally.recordGuard(action, refused);

@@ -12,9 +12,19 @@ import type { SymbolicModel } from "./learning/symbolic-model.ts";
 /** The search for a state that takes one path gives up after this many nodes. */
 const MAX_VISITED_NODES = 10_000;
 
-export function* auditPaths(symbolic: SymbolicModel, states: Diagram): Work {
-  if (states === NONE) return;
-  for (const sample of symbolic.paths.list()) yield* runTask(() => auditPath(symbolic, states, sample));
+/** Returns the first error, if there is one. */
+export function* auditPaths(symbolic: SymbolicModel, states: Diagram): Work<unknown> {
+  for (const sample of states === NONE ? [] : symbolic.paths.list()) {
+    const error = yield* runTask(() => {
+      try {
+        return auditPath(symbolic, states, sample);
+      } catch (thrown) {
+        return thrown;
+      }
+    });
+    if (error !== undefined) return error;
+  }
+  return undefined;
 }
 
 const auditPath = ({ model, layout, diagrams }: SymbolicModel, states: Diagram, { subject, bits }: PathSample): void => {
@@ -26,6 +36,10 @@ const auditPath = ({ model, layout, diagrams }: SymbolicModel, states: Diagram, 
     return;
   }
   const { action, args } = subject;
+  if (args === undefined) {
+audit.checkParameters(action, getState, true);
+return;
+}
   audit.checkAction(action, getState, args, true);
   if (model.steps.length + model.allow.length + model.within.length === 0) return;
   const after = tryPredicate(

@@ -61,6 +61,8 @@ export class SymbolicSearch implements RunnableSearch {
   #witnessExamples: readonly StateBits[] = [];
   /** The order on trial, while there are trials. */
   #trial: StateSpace | undefined;
+  /** A mistake in the spec. It may be the cause of any violation, so those are not reported. */
+  #auditError: unknown;
   #isCountFinal = false;
   #elapsedMs = 0;
   #nextCountMs = 0;
@@ -103,7 +105,7 @@ export class SymbolicSearch implements RunnableSearch {
     return toNumbers(this.#counts?.taken);
   }
   get findings(): readonly Finding[] {
-    return this.#breadthFirst.findings;
+    return this.#auditError === undefined ? this.#breadthFirst.findings : [];
   }
   get witnessed(): ReadonlyMap<string, Witnessed> {
     const distant = this.#distantWitnesses.map((name) => [name, { run: () => [] }] as const);
@@ -250,7 +252,8 @@ export class SymbolicSearch implements RunnableSearch {
     if (breadthFirst.job.isDone && breadthFirst.seen !== states)
       throw new Error("internal error: saturation and breadth-first search found different states");
     yield* this.#countStates(states);
-    yield* auditPaths(this.#space.symbolic, states);
+    this.#auditError = yield* auditPaths(this.#space.symbolic, states);
+    if (this.#auditError !== undefined) throw this.#auditError;
     const counts = yield* countSteps(this.#space, expanded);
     yield* this.#compareSamples(expanded, counts.examples);
     this.#counts = counts;

@@ -15,13 +15,34 @@ export const mix = (hash: number, value: number): number => {
   return ((product ^ (product >>> 15)) + 1) & 0x3fffffff;
 };
 
-export class FeatureSet {
+class FeatureSet {
   readonly #seen = new Set<number>();
 
   /** Adds a hash, and returns whether it is new. */
   add(feature: number): boolean {
     const { size } = this.#seen;
     return size < MAX_FEATURES && this.#seen.add(feature).size > size;
+  }
+}
+
+/** A function's first paths all count as new, so that a small spec is audited completely. */
+const FIRST_PATHS = 32;
+
+/** The edges of the paths that one function has taken. */
+export class PathNovelty {
+  readonly #edges = new FeatureSet();
+  #paths = 0;
+  #hasNewEdge = false;
+
+  addEdge(from: number, to: number): void {
+    if (this.#edges.add(mix(from, to))) this.#hasNewEdge = true;
+  }
+
+  /** Ends the path whose edges were added, and returns whether it is new. */
+  endPath(): boolean {
+    const isNew = ++this.#paths <= FIRST_PATHS || this.#hasNewEdge;
+    this.#hasNewEdge = false;
+    return isNew;
   }
 }
 

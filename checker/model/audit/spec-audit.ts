@@ -9,7 +9,7 @@ import { equal } from "../../../specs/language/equal.ts";
 import { callSpec, tryPredicate } from "../call-spec.ts";
 import { buildModel } from "../definition/build-model.ts";
 import { unwrapIdentityCheck } from "../definition/identity-check.ts";
-import { type Arguments, getParameterSchema, listRefinements, type Model, type ModelAction, type Refinement } from "../definition/model.ts";
+import { type Arguments, getParameterSchema, listRefinements, type Model, type ModelAction, type Parameter, type Refinement } from "../definition/model.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import type { RecordSchema, ScalarSchema, Schema, Untyped } from "../schema/schema.ts";
 import { getVariableSchemas } from "../schema/variables.ts";
@@ -70,15 +70,10 @@ export class SpecAudit {
     const state = getState();
     const location = () => formatStep(this.#model, action, args);
     const showArgs = (run: ShadowRun) => run.show(getArgumentsType(action), args, "");
-    for (const { name, source } of action.parameters) {
-      if (source.kind !== "from") continue;
-      const isOffered = runAudit(audit, () => `${location()}: parameter ${name}`, "guard", (run) => {
-        const values = run.restore(unwrap(source.from)(this.#show(run, state), showArgs(run)));
-        run.logAccess(name, values);
-        return values.some((value: unknown) => equal(value, args[name]));
-      });
-      if (isOffered !== true) return;
-    }
+    const isOffered = ({ name, source }: Parameter) =>
+      source.kind !== "from" ||
+      this.#listOffered(audit, action, name, source.from, state, args).some((value) => equal(value, args[name]));
+    if (!action.parameters.every(isOffered)) return;
     const check = (role: "guard" | "effect", fn: SpecFunction) =>
       runAudit(audit, location, role, (run) => {
         const shown = run.show(this.#stateType, state, "", role === "effect" ? "draft" : "frozen");
@@ -86,6 +81,30 @@ export class SpecAudit {
       });
     if (action.conditions.every(({ holds }) => check("guard", holds) === true))
       check("effect", action.effect);
+  }
+
+  /** Audits an action's `from` functions, which may offer no arguments at all. */
+  checkParameters(action: ModelAction, getState: LazyState, isNew = false): void {
+    action.parameters.forEach(({ name, source }, i) => {
+      if (source.kind !== "from") return;
+      const audit = this.#findDueAudit(source, isNew);
+      if (audit === undefined) return;
+      const earlier = { ...action, parameters: action.parameters.slice(0, i) };
+      for (const args of this.#listArguments(earlier, getState()))
+        this.#listOffered(audit, action, name, source.from, getState(), args);
+    });
+  }
+
+  #listOffered(audit: FunctionAudit, action: ModelAction, name: string, from: SpecFunction, state: PlainState, args: Arguments): unknown[] {
+    const location = () => `${this.#model.spec.name}.${action.name}: parameter ${name}`;
+    const values = runAudit(audit, location, "guard", (run) =>
+      run.restore([...unwrap(from)(this.#show(run, state), run.show(getArgumentsType(action), args, ""))]),
+    );
+    return (values ?? []) as unknown[];
+  }
+
+  #listArguments(action: ModelAction, state: PlainState): readonly Arguments[] {
+    return (tryPredicate(() => listArguments(this.#model, action, state)) ?? []) as Arguments[];
   }
 
   /** Audits all functions of one state: properties, bounds and refinement mappings. */
@@ -136,8 +155,8 @@ export class SpecAudit {
 
   #checkAllActions(state: PlainState): void {
     for (const action of this.#model.actions) {
-      const choices = tryPredicate(() => listArguments(this.#model, action, state)) ?? [];
-      for (const args of choices as Arguments[]) this.checkAction(action, () => state, args);
+      this.checkParameters(action, () => state);
+      for (const args of this.#listArguments(action, state)) this.checkAction(action, () => state, args);
     }
   }
 

@@ -4,7 +4,7 @@
 // replaced and put back, which the compiled engine rejects. It also returns undefined for unknown
 // fields, and returns drafts of immutable values, which would break `===`.
 
-import { createProxyTarget } from "../../../specs/language/inspect.ts";
+import { createPrintableProxy, makePrintable, createProxyTarget } from "../../../specs/language/inspect.ts";
 import { rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isProbedName } from "../../../specs/language/strict.ts";
@@ -50,7 +50,7 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
   if (Object.isFrozen(container)) return copyWithInternedElements(container, element);
   const cached = proxies.get(container);
   if (cached) return cached as T;
-  const proxy = new Proxy(container, {
+  const traps: ProxyHandler<T> = {
     get: (target: Untyped, name) => {
       const value = target[name];
       if (typeof value === "object" && value !== null && typeof name === "string") {
@@ -62,12 +62,17 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
         value.call(proxy, normalize(element, sought), ...rest);
     },
     set: (target, name, value) => Reflect.set(target, name, copyOnStore(element, value)),
-  }) as T;
+  };
+  const proxy: T = createElementsProxy(container, element, traps);
   DRAFT_ARRAYS.add(proxy);
   targets.set(proxy, container);
   proxies.set(container, proxy);
   return proxy;
 };
+
+/** Creates a proxy of a list or a map. Only one that Node would misprint gets the slower kind. */
+export const createElementsProxy = <T extends object>(container: T, element: Schema, traps: ProxyHandler<T>): T =>
+  Array.isArray(container) && !extendsType(element) ? new Proxy(container, traps) : createPrintableProxy(container, traps);
 
 const copyWithInternedElements = <T extends object>(container: T, element: Schema): T => {
   const entries = Object.entries(container).map(([key, value]) => [key, normalize(element, value)]);
@@ -207,6 +212,8 @@ export const createUnknownMemberError = (schema: Schema, path: string, name: str
   );
 };
 
+const IMMER_STATE = Symbol.for("immer-state");
+
 /** Intercepts the reads and writes of one run of an effect. */
 export class DraftGuard {
   readonly #proxies = new Map<unknown, Untyped>();
@@ -269,7 +276,11 @@ export class DraftGuard {
     const { schema } = part;
     if (part.hasNamedParts) return this.wrap(value, part);
     if (schema.kind === "list") return withInternedElements(value, schema.of);
-    return isImmutable(schema) ? normalize(schema, value) : value;
+    if (isImmutable(schema)) return normalize(schema, value);
+    // Node prints the target of a proxy, which for the draft of a set is immer's own state.
+    const target = (value as Untyped)[IMMER_STATE];
+    if (target !== undefined) makePrintable(target);
+    return value;
   }
 
   /**

@@ -6,7 +6,7 @@
 // and calls `retryWithRecordEdits`, which runs it again behind proxies that translate these writes
 // into the other kind.
 
-import { createProxyTarget } from "../../../specs/language/inspect.ts";
+import { createPrintableProxy, createProxyTarget } from "../../../specs/language/inspect.ts";
 import {
   createReadOnlyError,
   REJECTED_WRITE,
@@ -250,7 +250,7 @@ class RecordEditor {
         : normalize(schema.fields[name], field);
     };
     for (const name of Object.keys(schema.fields)) store(name, value[name]);
-    const copy = new Proxy(fields, {
+    const copy = createPrintableProxy(fields, {
       set: (_, name, field) => {
         // The effect has caught the error for another write, so it may be on the wrong path.
         if (REJECTED_WRITE.error !== undefined) return true;

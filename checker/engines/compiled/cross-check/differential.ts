@@ -74,6 +74,7 @@ export class DifferentialCheck {
     let choices = 0;
     let next = 0;
     for (const action of this.#model.actions) {
+      audit.checkParameters(action, getState);
       for (const args of listArguments(this.#model, action, state)) {
         choices++;
         const taken = recorded[next];

@@ -1,6 +1,6 @@
 // Hands the calls of the compiled engine to the audit (model/audit/). As in a fuzzer, a traced call
 // is new if it has a new edge: it reads some value directly after some place for the first time.
-import { FeatureSet, hashZeros, mix } from "../../../model/audit/novelty.ts";
+import { PathNovelty, hashZeros, mix } from "../../../model/audit/novelty.ts";
 import { getAudit, type SpecAudit } from "../../../model/audit/spec-audit.ts";
 import type { Arguments, Model, ModelAction, StepProperty } from "../../../model/definition/model.ts";
 import { memoizeByObject } from "../../../model/schema/memoize.ts";
@@ -25,7 +25,7 @@ export class PathAudit {
   readonly #words: number;
   readonly #getCurrent: () => PlainState;
   readonly #getBefore: () => PlainState;
-  readonly #getEdges = memoizeByObject((_function: object) => new FeatureSet());
+  readonly #getEdges = memoizeByObject((_function: object) => new PathNovelty());
 
   constructor(model: Model, layout: Layout) {
     this.#audit = getAudit(model);
@@ -52,26 +52,13 @@ export class PathAudit {
     else if (step) this.#audit.checkStepPredicate(holds, this.#getBefore, this.#getCurrent, step as never, isNew);
   }
 
-  /** Returns a check for predicates that are not traced. */
+  /** Audits all functions of the state for a call whose function is not known. */
+  checkState(key: object, reads: TracedPath["reads"]): void {
+    if (this.#hasNewEdge(key, reads)) this.#audit.checkState(this.#getCurrent, true);
+  }
+
+  /** Returns a check for predicates that are not traced. A state is new if one of its bytes is. */
   createUntracedCheck(predicates: readonly Predicate[]): () => void {
-    const hasNewByte = this.#createByteTest();
-    return () => {
-      const isNew = hasNewByte();
-      for (const holds of predicates) this.#audit.checkPredicate(holds, this.#getCurrent, isNew);
-    };
-  }
-
-  /** Returns a check for steps that are not traced in the states that a search reaches. */
-  createStepsCheck(steps: readonly { action: ModelAction; step: { args: Arguments } }[]): () => void {
-    const hasNewByte = this.#createByteTest();
-    return () => {
-      if (!hasNewByte()) return;
-      for (const { action, step } of steps) this.#audit.checkAction(action, this.#getCurrent, step.args, true);
-    };
-  }
-
-  /** Without a trace, a state counts as new if one of its bytes has a new value. */
-  #createByteTest(): () => boolean {
     const byteCount = 4 * this.#words;
     const seen = new Uint8Array(256 * byteCount);
     return () => {
@@ -81,20 +68,20 @@ export class PathAudit {
         if (seen[feature] === 0) isNew = true;
         seen[feature] = 1;
       }
-      return isNew;
+      for (const holds of predicates) this.#audit.checkPredicate(holds, this.#getCurrent, isNew);
     };
   }
 
   /** `ending` counts as one more value that was read. */
   #hasNewEdge(fn: object, reads: TracedPath["reads"], ending = 0): boolean {
     const edges = this.#getEdges(fn);
-    let isNew = false;
     let previous = 0;
     for (const { word, mask, value } of reads) {
       const place = mix(word + 1, mask);
-      if (edges.add(mix(mix(previous, place), value))) isNew = true;
+      edges.addEdge(previous, mix(place, value));
       previous = place;
     }
-    return edges.add(mix(previous, ending)) || isNew;
+    edges.addEdge(mix(previous, reads.at(-1)?.value ?? 0), ending);
+return edges.endPath();
   }
 }

@@ -1,6 +1,6 @@
 // Keeps the explored paths that have a new edge: they read some value of a bit directly after some
 // other bit for the first time. The audit (model/audit/) later runs on states that take these paths.
-import { FeatureSet, hashZeros, mix } from "../../../model/audit/novelty.ts";
+import { PathNovelty, hashZeros } from "../../../model/audit/novelty.ts";
 import type { Arguments, ModelAction } from "../../../model/definition/model.ts";
 import type { SpecFunction } from "../source/closures.ts";
 import type { PathExplorer } from "./path-explorer.ts";
@@ -10,7 +10,7 @@ const MAX_SAMPLES_PER_FUNCTION = 256;
 /** What runs on a path: a predicate of the state, or a step and the predicates that follow it. */
 export type PathSubject =
   | { readonly holds: SpecFunction }
-  | { readonly action: ModelAction; readonly args: Arguments };
+  | { readonly action: ModelAction; readonly args: Arguments | undefined };
 
 export interface PathSample {
   readonly subject: PathSubject;
@@ -21,24 +21,24 @@ export interface PathSample {
 export class PathSamples {
   /** Set this at the start of each path. */
   subject: PathSubject | undefined;
-  readonly #byFunction = new Map<object, { edges: FeatureSet; samples: PathSample[] }>();
+  readonly #byFunction = new Map<object, { edges: PathNovelty; samples: PathSample[] }>();
 
   /** Call this at the end of a path, also of one through the callback of a quantifier. */
   record(explorer: PathExplorer): void {
     const { subject } = this;
     if (subject === undefined) return;
     const key = "holds" in subject ? subject.holds : subject.action;
-    if (!this.#byFunction.has(key)) this.#byFunction.set(key, { edges: new FeatureSet(), samples: [] });
+    if (!this.#byFunction.has(key)) this.#byFunction.set(key, { edges: new PathNovelty(), samples: [] });
     const { edges, samples } = this.#byFunction.get(key)!;
     if (samples.length >= MAX_SAMPLES_PER_FUNCTION) return;
-    let isNew = "args" in subject && edges.add(mix(hashZeros(subject.args), explorer.writes.length));
     let previous = -1;
     for (const bit of explorer.reads) {
       const read = 2 * bit + explorer.readBefore(bit);
-      if (edges.add(mix(previous, read))) isNew = true;
+      edges.addEdge(previous, read);
       previous = read;
     }
-    if (isNew) samples.push({ subject, bits: new Map(explorer.reads.map((bit) => [bit, explorer.readBefore(bit)])) });
+    if ("args" in subject) edges.addEdge(previous, hashZeros(subject.args ?? {}));
+    if (edges.endPath()) samples.push({ subject, bits: new Map(explorer.reads.map((bit) => [bit, explorer.readBefore(bit)])) });
   }
 
   list(): PathSample[] {

@@ -221,13 +221,13 @@ export class SymbolicModel {
     const predicates = [...this.#guards.get(action)!, ...this.model.allow, ...this.model.within];
     const transition = this.#createFunction("action", action.name, predicates, () => {
       const args = readArguments();
-      this.paths.subject = args && { action, args };
+      this.paths.subject = { action, args };
       return args && this.#isEnabled(action, args) ? this.#takeStep(action, args) : FALSE;
     });
     const properties = this.model.steps.map((property) =>
       this.#createFunction("step property", property.name, [property], () => {
         const args = readArguments();
-        this.paths.subject = args && { action, args };
+        this.paths.subject = { action, args };
         if (args === undefined) return TRUE;
         this.#effects.run(action, args);
         return this.#holdsForStep(property, action, args) ? TRUE : FALSE;

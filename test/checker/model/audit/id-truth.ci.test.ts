@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { boolean, equal, eventually, ids, instance, listOf, majorities, mapOf, optional, process, program, range, record, refinement, setOf, spec, tuple, unordered } from "../../../../specs/language/index.ts";
+import { boolean, equal, eventually, ids, instance, listOf, majorities, mapOf, optional, program, range, record, refinement, setOf, spec, tuple, unordered } from "../../../../specs/language/index.ts";
 
 const Node = ids("node", 2);
 const [first] = Node.values;
@@ -110,7 +110,7 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
         name: "locals",
         state: { flag: boolean },
         init: { flag: false },
-        processes: {
+        processes: (process) => ({
           worker: process({
             each: Node,
             locals: { seen: optional(Node) },
@@ -118,8 +118,8 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
               read: (_, me) => void (me.seen = me.id),
               write: (s, me) => void (s.flag = !me.seen),
             },
-          }),
-        },
+}),
+}),
       });
     expect(await run(instance(locals, {}))).toMatchObject(REJECTED);
   });

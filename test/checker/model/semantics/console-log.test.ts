@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { expect, test, vi } from "vitest";
 import { check } from "../../../../checker/index.ts";
-import { ghost, ids, instance, listOf, mapOf, optional, range, record, setOf, spec } from "../../../../specs/language/index.ts";
+import { ghost, ids, instance, listOf, mapOf, oneOf, optional, range, record, setOf, spec } from "../../../../specs/language/index.ts";
 
 const Node = ids("node", 2);
 const Count = range(0, 7);
@@ -16,8 +16,8 @@ const logAll = (s: Record<string, unknown>): boolean => {
 const logging = () =>
   spec({
     name: "logging",
-    state: { owner: Node, maybe: optional(Row), rows: mapOf(Node, Row), list: listOf(Count, { atMost: 1 }), seen: setOf(Count), past: ghost({ n: Count }) },
-    init: { owner: Node.values[0], maybe: { n: 1 }, rows: { n: 2 }, list: [3], seen: [4], past: { n: 5 } },
+    state: { owner: Node, maybe: optional(Row), rows: mapOf(Node, Row), list: listOf(Count, { atMost: 1 }), seen: setOf(Count), votes: mapOf(Node, optional(Row)), named: mapOf(oneOf("x"), Count), past: ghost({ n: Count }) },
+    init: { owner: Node.values[0], maybe: { n: 1 }, rows: { n: 2 }, list: [3], seen: [4], votes: null, named: 6, past: { n: 5 } },
     actions: {
       act: {
         guard: logAll,
@@ -38,7 +38,7 @@ test.each(["compiled", "reference"] as const)("console.log prints the state and 
   const result = await check(instance(logging, {}), { engine }).finally(() => log.mockRestore());
   expect(result.verdict, result.message).toBe("verified");
   expect([...lines]).toEqual([
-    "{ owner: 0, maybe: { n: 1 }, rows: [ { n: 2 }, { n: 2 } ], list: [ 3 ], seen: [ 4 ], past: { n: 5 } }",
-    "0", "{ n: 1 }", "[ { n: 2 }, { n: 2 } ]", "[ 3 ]", "[ 4 ]",
+    "{ owner: 0, maybe: { n: 1 }, rows: [ { n: 2 }, { n: 2 } ], list: [ 3 ], seen: [ 4 ], votes: [ null, null ], named: { x: 6 }, past: { n: 5 } }",
+    "0", "{ n: 1 }", "[ { n: 2 }, { n: 2 } ]", "[ 3 ]", "[ 4 ]", "[ null, null ]", "{ x: 6 }",
   ]);
 });

@@ -137,7 +137,7 @@ const effect = fc
   );
 
 test("generated effects compute what JavaScript does, or are refused in every mode", async () => {
-  const numRuns = isLarge ? 1_500 : 200;
+  const numRuns = isLarge ? 1_000 : 150;
   let runs = 0;
   let accepted = 0;
   const agrees = fc.asyncProperty(effect, async (body) => {

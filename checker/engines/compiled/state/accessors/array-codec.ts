@@ -4,18 +4,21 @@
 // That keeps a memo independent of the other elements.
 
 import { makePrintable } from "../../../../../specs/language/inspect.ts";
-import { isDense, isScalar } from "../../../../model/schema/schema.ts";
+import { isDense, isScalar, type Schema } from "../../../../model/schema/schema.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { type Codec, isNarrow } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
 import { makeStrictMap } from "./strict-objects.ts";
+import { createElementsProxy } from "../../../../model/semantics/draft.ts";
 
 export type ArrayValue = unknown[] & Record<PropertyKey, unknown>;
 
 /** Decoded elements are cached only if their type has at most this many values. */
 const MAX_CACHED_ELEMENTS = 4_096;
+
+const getElementType = ({ schema }: ArrayLayout): Schema => schema.kind === "list" ? schema.of : schema.values;
 
 export class ArrayCodec {
   readonly part: ArrayLayout;
@@ -32,7 +35,7 @@ export class ArrayCodec {
     this.#store = store;
     this.#codec = part.codec;
     const { schema, codec } = part;
-    const isComposite = !isScalar(schema.kind === "list" ? schema.of : schema.values);
+    const isComposite = !isScalar(getElementType(part));
     if (isComposite && isNarrow(codec) && codec.sizes[0] <= MAX_CACHED_ELEMENTS)
       this.#decoded = part.items.map(() => []);
     this.keys =
@@ -129,7 +132,7 @@ export class TracedArrayCodec extends ArrayCodec {
     this.part.items.map((_, i) => [String(this.keys?.[i] ?? i), i]),
   );
   readonly #target = makePrintable(super.empty());
-  readonly #proxy = new Proxy(this.#target, this.#traps());
+  readonly #proxy = createElementsProxy(this.#target, getElementType(this.part), this.#traps());
   /** The length in the packed state, when the array was loaded. */
   #length = 0;
   /** By index: whether `#target` has the element's value, and whether the effect changed it. */

@@ -60,6 +60,12 @@ export const wrapCollection = (collection: Untyped, schema: SetSchema | NetworkS
   const members: PropertyDescriptorMap = {
     [COLLECTION_KIND]: { value: kind },
     toJSON: { value: toJSON },
+    // Some versions of Node read this member of the target before they print a proxy.
+    0: {
+      get() {
+        return this === proxy ? rejectUnknownKey("0") : undefined;
+      },
+    },
   };
   for (
     let owner = Object.getPrototypeOf(collection);
@@ -73,5 +79,6 @@ export const wrapCollection = (collection: Untyped, schema: SetSchema | NetworkS
     }
   }
   // With different prototypes, isDeepStrictEqual would return false without listing the keys.
-  return new Proxy(Object.freeze(Object.create(STRICT_OBJECT, members)), NO_REFLECTION);
+  const proxy: object = new Proxy(Object.freeze(Object.create(STRICT_OBJECT, members)), NO_REFLECTION);
+  return proxy;
 };
