@@ -5,6 +5,9 @@ import { getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
 import { endAudit } from "../model/audit/spec-audit.ts";
 import { setAuditTimer } from "../model/audit/function-audit.ts";
 
+// Every search imports this file, and the audit has a short timeout of its own.
+setAuditTimer({ getCpuTimeMs, runWithTimeout });
+
 /**
  * The default timeout. Watched work normally takes milliseconds, but growing a table of many
  * millions of states, or a garbage collection, can take several seconds.
@@ -41,7 +44,6 @@ const MIN_CPU_SHARE = 0.05;
  * if the process was hardly running. There is no timeout while a debugger may be attached.
  */
 export const runWithWatchdog = <T>(run: () => T, timeoutMs = WATCHDOG_MS): T => {
-  setAuditTimer({ getCpuTimeMs, runWithTimeout });
   const cpuBeforeMs = getCpuTimeMs();
   return runWithTimeout(run, timeoutMs, () => {
     endAudit();

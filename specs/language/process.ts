@@ -200,7 +200,11 @@ const compileEffect = (
       next = target;
     };
     const frame = getFrame(process, state, args);
-    for (const choice of kept) frame[choice] = args[choice];
+    for (const choice of kept) {
+      const { kind } = process.locals[choice];
+      if (kind === "set") frame[choice].assign(args[choice]);
+      else frame[choice] = kind === "list" ? [...args[choice]] : args[choice];
+    }
     const returned = effect?.(state, createContext(process, state, args, { ...pick(args, transient), goto }));
     moveTo(process, frame, next);
     // The checker rejects an effect that returns a value or a promise.

@@ -106,7 +106,7 @@ export const buildLivenessTables = (
   decodeState: (state: number) => unknown,
 ): readonly LivenessTable[] => {
   const recorder = new LivenessRecorder(liveness, kernel.count);
-  const audit = new PathAudit(model, layout).createUntracedCheck(liveness.map(({ of }) => of));
+  const audit = new PathAudit(model, layout).createUntracedCheck(model.liveness.map(({ of }) => of));
   for (let state = 0; state < kernel.count; state++) {
     kernel.load(state);
     try {
