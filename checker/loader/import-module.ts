@@ -41,7 +41,9 @@ const getTypeScriptImporter = (): Promise<Import> => {
     modules.register();
     // If a .cts file is imported, Node 20 gives it a `require` that cannot load ES modules.
     return async (url) =>
-      url.endsWith(".cts") ? createRequire(url)(fileURLToPath(url)) : unwrapCommonJs(await import(url));
+      url.endsWith(".cts")
+        ? createRequire(url)(fileURLToPath(url))
+        : unwrapCommonJs(await import(url));
   })();
   return typeScriptImporter;
 };

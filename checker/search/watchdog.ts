@@ -1,9 +1,10 @@
 // A watchdog for synchronous code. A guard, effect or property with an endless loop blocks the
 // thread, so neither a time limit nor Ctrl-C could stop it. Only a `node:vm` timeout can, so
 // there is no watchdog in a browser.
-import { getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
-import { endAudit } from "../model/audit/spec-audit.ts";
+
 import { setAuditTimer } from "../model/audit/function-audit.ts";
+import { endAudit } from "../model/audit/spec-audit.ts";
+import { getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
 
 // Every search imports this file, and the audit has a short timeout of its own.
 setAuditTimer({ getCpuTimeMs, runWithTimeout });
@@ -50,5 +51,5 @@ export const runWithWatchdog = <T>(run: () => T, timeoutMs = WATCHDOG_MS): T => 
     return getCpuTimeMs() - cpuBeforeMs < MIN_CPU_SHARE * timeoutMs
       ? new Suspended()
       : new WatchdogTimeout(timeoutMs);
-});
+  });
 };

@@ -7,6 +7,7 @@ import {
   memoizeStepProperty,
   requireBooleanResult,
 } from "../engines/compiled/memo/memoized-predicates.ts";
+import { PathAudit } from "../engines/compiled/memo/path-audit.ts";
 import { RefinedStep } from "../engines/compiled/refinement/refined-step.ts";
 import { getAccessors } from "../engines/compiled/state/accessors/accessors.ts";
 import { getMessageIndex } from "../engines/compiled/state/accessors/message-index.ts";
@@ -17,7 +18,6 @@ import type { Model, StateProperty, StepProperty } from "../model/definition/mod
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PropertyKind } from "../result.ts";
 import type { EnabledStep } from "./successors.ts";
-import { PathAudit } from "../engines/compiled/memo/path-audit.ts";
 
 export interface ViolatedProperty {
   readonly kind: PropertyKind;
@@ -72,7 +72,7 @@ export class MemoizedProperties {
           `${model.spec.name}: ${name}`,
           holds,
           tracingView,
-(path) => audit.checkPredicate(holds, path),
+          (path) => audit.checkPredicate(holds, path),
           undefined,
           messageIndex,
         ),
@@ -86,7 +86,7 @@ export class MemoizedProperties {
           property,
           tracingViewBefore,
           tracingView,
-(path) => audit.checkStepProperty(property, path),
+          (path) => audit.checkStepProperty(property, path),
           undefined,
           messageIndex,
         ),
@@ -106,7 +106,7 @@ export class MemoizedProperties {
         const { holds } = step.memoize(
           tracingViewBefore,
           tracingView,
-(path) => audit.checkStepProperty(step, path),
+          (path) => audit.checkStepProperty(step, path),
           undefined,
           messageIndex,
         );

@@ -27,7 +27,8 @@ export const startsEmpty = ({ kind }: AnyType): boolean => kind === "set" || kin
 /** Whether null means that the local has not been assigned. For an optional local it is an ordinary value. */
 export const canBeUnset = (type: AnyType): boolean => !startsEmpty(type) && !allowsNull(type);
 
-const allowsNull = ({ kind, of }: Untyped): boolean => kind === "optional" || (kind === "union" && of !== undefined && allowsNull(of));
+const allowsNull = ({ kind, of }: Untyped): boolean =>
+  kind === "optional" || (kind === "union" && of !== undefined && allowsNull(of));
 
 /** Returns the record that holds the position and the locals of the acting process. */
 export const getFrame = ({ name, each }: ProcessScope, state: Untyped, args: Untyped): Untyped =>

@@ -164,7 +164,7 @@ class CompiledSearch implements Search {
     return reproducesFirstStates(
       checkpoint,
       new CompiledSearch(this.#declared, this.#tuning, undefined),
-statesToExpand,
+      statesToExpand,
     )
       ? undefined
       : ACTION_BEHAVIOR;
@@ -391,9 +391,7 @@ statesToExpand,
     return buildStateGraph(this.#stepper, labeler);
   }
   evaluateLiveness(properties = this.#model.liveness): readonly LivenessTable[] {
-    return buildLivenessTables(this.#stepper, properties, (state) =>
-      this.#traces.stateAt(state),
-    );
+    return buildLivenessTables(this.#stepper, properties, (state) => this.#traces.stateAt(state));
   }
   stateAt(index: number): PlainState {
     return this.#traces.stateAt(index);

@@ -1,11 +1,13 @@
 // Runs actions and predicates through the compiled engine's tracing accessors, and translates the
 // bits that they read and write into cells.
 
+import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { indexInDomain } from "../../model/schema/domain-index.ts";
 import type { ActionInstance } from "../compiled/memo/action-instances.ts";
 import { createCheckedActions } from "../compiled/memo/checked-actions.ts";
 import { requireBooleanResult } from "../compiled/memo/memoized-predicates.ts";
+import { PathAudit } from "../compiled/memo/path-audit.ts";
 import { getAccessors } from "../compiled/state/accessors/accessors.ts";
 import {
   discardArrays,
@@ -39,8 +41,6 @@ import {
 } from "./case-tree.ts";
 import type { Cells } from "./cells.ts";
 import { Unproven } from "./unproven.ts";
-import { PathAudit } from "../compiled/memo/path-audit.ts";
-import { SpecError } from "../../../specs/language/spec-error.ts";
 
 /** Tests whether the message that a step receives is present. `cell` holds that information. */
 export interface MessageGate {
@@ -143,7 +143,9 @@ export class CellEvaluator {
           ...(LOSSES.size === 0 ? {} : { losses: [...LOSSES] }),
         };
       CURRENT.set(words);
-      requireCleanAudit(() => this.#audit.checkAction(action, root.step.args, trace.reads, outcome.isActive));
+      requireCleanAudit(() =>
+        this.#audit.checkAction(action, root.step.args, trace.reads, outcome.isActive),
+      );
       // A cell that is only partly overwritten also counts as read, since its old value matters.
       const partlyWritten = written.filter((cell) => !this.#isOverwritten(cell, trace.writes));
       return {

@@ -6,6 +6,8 @@
 // reached. coverage-tally.ts records what the search exercised.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { StateNovelty } from "../../model/audit/novelty.ts";
+import { getAudit, type SpecAudit } from "../../model/audit/spec-audit.ts";
 import { getInitialChoices } from "../../model/definition/initial-list.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
@@ -28,8 +30,6 @@ import type { Finding, Search, SearchCoverage, StepLabeler } from "../../search/
 import { CUT, GraphBuilder } from "../../search/state-graph.ts";
 import { VisitedStates } from "../../search/visited-states.ts";
 import { CoverageTally } from "./coverage-tally.ts";
-import { getAudit, type SpecAudit } from "../../model/audit/spec-audit.ts";
-import { StateNovelty } from "../../model/audit/novelty.ts";
 
 /** Creates a search of the model by the reference engine. */
 export const createReferenceSearch = (model: Model): Search => new ReferenceSearch(model);
@@ -275,7 +275,12 @@ class ReferenceSearch implements Search {
     if (isSampled(this.generated)) assertDeterministicStep(this.model, action, before, args, after);
     const step = { name: action.name, args };
     const refused = this.evaluator.findFailedAllow(before, after, step);
-    this.audit.checkStep(() => before, () => after, step, this.novelStates.has(before));
+    this.audit.checkStep(
+      () => before,
+      () => after,
+      step,
+      this.novelStates.has(before),
+    );
     if (refused !== undefined) {
       this.cut[refused]++;
     } else {

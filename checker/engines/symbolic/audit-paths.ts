@@ -27,7 +27,11 @@ export function* auditPaths(symbolic: SymbolicModel, states: Diagram): Work<unkn
   return undefined;
 }
 
-const auditPath = ({ model, layout, diagrams }: SymbolicModel, states: Diagram, { subject, bits }: PathSample): void => {
+const auditPath = (
+  { model, layout, diagrams }: SymbolicModel,
+  states: Diagram,
+  { subject, bits }: PathSample,
+): void => {
   const audit = getAudit(model);
   let state: PlainState | undefined;
   const getState = () => (state ??= layout.decode(pickStateOnPath(diagrams.table, states, bits)));
@@ -37,13 +41,15 @@ const auditPath = ({ model, layout, diagrams }: SymbolicModel, states: Diagram, 
   }
   const { action, args } = subject;
   if (args === undefined) {
-audit.checkParameters(action, getState, true);
-return;
-}
+    audit.checkParameters(action, getState, true);
+    return;
+  }
   audit.checkAction(action, getState, args, true);
   if (model.steps.length + model.allow.length + model.within.length === 0) return;
   const after = tryPredicate(
-    () => isActionEnabled(model, action, getState(), args) && applyAction(model, action, getState(), args),
+    () =>
+      isActionEnabled(model, action, getState(), args) &&
+      applyAction(model, action, getState(), args),
   );
   if (!after) return;
   const getAfter = () => after as PlainState;
@@ -52,7 +58,11 @@ return;
 };
 
 /** Returns a state of the set with the given values, or a similar one if none is found. */
-const pickStateOnPath = (table: NodeTable, states: Diagram, values: PathSample["bits"]): StateBits => {
+const pickStateOnPath = (
+  table: NodeTable,
+  states: Diagram,
+  values: PathSample["bits"],
+): StateBits => {
   const getBit = (node: Diagram) => table.level(node) >> 1;
   const required = [...values.keys()].filter((bit) => values.get(bit) === 1).sort((a, b) => a - b);
   const visited = new Set<Diagram>();
@@ -69,7 +79,8 @@ const pickStateOnPath = (table: NodeTable, states: Diagram, values: PathSample["
     if (bit > (required[found] ?? bit) || visited.has(node)) continue;
     visited.add(node);
     const value = values.get(bit);
-    if (value !== 0) stack.push({ node: table.high(node), found: found + (value ?? 0), chosen: [...chosen, bit] });
+    if (value !== 0)
+      stack.push({ node: table.high(node), found: found + (value ?? 0), chosen: [...chosen, bit] });
     if (value !== 1) stack.push({ node: table.low(node), found, chosen });
   }
   return pickState(table, states, (node) => values.get(getBit(node)) === 1);

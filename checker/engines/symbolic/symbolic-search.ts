@@ -16,6 +16,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { CheckOptions } from "../../result.ts";
 import type { Finding, RunnableSearch, Search, Witnessed } from "../../search/search.ts";
+import { auditPaths } from "./audit-paths.ts";
 import { BreadthFirstSearch } from "./breadth-first.ts";
 import { CrossCheck } from "./cross-check.ts";
 import { type Diagram, OutOfMemory } from "./diagrams/node-table.ts";
@@ -31,7 +32,6 @@ import { countSteps, type StepCounts } from "./step-counts.ts";
 import { TaskRunner, type Workspace } from "./task-runner.ts";
 import { DEFAULT_TUNING, type SymbolicTuning } from "./tuning.ts";
 import { isWorthTrials, listCandidateOrders, runTrials } from "./variable-order.ts";
-import { auditPaths } from "./audit-paths.ts";
 
 export { TooWideError };
 

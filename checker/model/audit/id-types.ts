@@ -14,7 +14,8 @@ export const isFirstId = (schema: Schema, value: unknown): boolean =>
 export const describeIdPlaces: (schema: Schema) => string = memoizeByObject((schema: Schema) => {
   const type = unwrapType(schema);
   if (type.kind === "ids") return "id";
-  const names = "fields" in type ? [type.fields] : "shapes" in type ? Object.values(type.shapes) : [];
+  const names =
+    "fields" in type ? [type.fields] : "shapes" in type ? Object.values(type.shapes) : [];
   return `(${names.flatMap(Object.keys)}:${listChildSchemas(type).map(describeIdPlaces)})`;
 });
 
@@ -22,7 +23,9 @@ export const describeIdPlaces: (schema: Schema) => string = memoizeByObject((sch
 export const listIdDomains = ({ variables, actions }: Model): ScalarSchema[] => {
   const schemas = new Set([
     ...variables.map(({ schema }) => schema),
-    ...actions.flatMap(({ parameters }) => parameters.map(({ source }) => getParameterSchema(source))),
+    ...actions.flatMap(({ parameters }) =>
+      parameters.map(({ source }) => getParameterSchema(source)),
+    ),
   ]);
   for (const schema of schemas) for (const child of listChildSchemas(schema)) schemas.add(child);
   return [...schemas].filter(

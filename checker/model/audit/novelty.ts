@@ -1,7 +1,13 @@
 // Tells which calls of a function may run code that no earlier call has, and so deserve an audit.
 import type { Arguments } from "../definition/model.ts";
 import { indexInDomain } from "../schema/domain-index.ts";
-import { getMessageSchema, type ListSchema, type ScalarSchema, type Schema, type Untyped } from "../schema/schema.ts";
+import {
+  getMessageSchema,
+  type ListSchema,
+  type ScalarSchema,
+  type Schema,
+  type Untyped,
+} from "../schema/schema.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { isFirstId, unwrapType } from "./id-types.ts";
@@ -76,9 +82,13 @@ export class StateNovelty {
         return;
       }
       const inner = unwrapType(type);
-      const fields = inner.kind === "variants" ? inner.shapes[value.type] : "fields" in inner && inner.fields;
+      const fields =
+        inner.kind === "variants" ? inner.shapes[value.type] : "fields" in inner && inner.fields;
       if (fields) {
-        let next = inner.kind === "variants" ? mix(place, Object.keys(inner.shapes).indexOf(value.type)) : place;
+        let next =
+          inner.kind === "variants"
+            ? mix(place, Object.keys(inner.shapes).indexOf(value.type))
+            : place;
         values.push(next);
         for (const name in fields) {
           next = mix(next, -1);
@@ -91,7 +101,12 @@ export class StateNovelty {
         values.push(mix(place, -3 - items.length));
         items.forEach((item, i) => {
           if (inner.kind === "tuple") visit(inner.items[i], item, mix(place, i));
-          else visit(inner.kind === "network" ? getMessageSchema(inner) : (inner as ListSchema).of, item, place);
+          else
+            visit(
+              inner.kind === "network" ? getMessageSchema(inner) : (inner as ListSchema).of,
+              item,
+              place,
+            );
         });
       }
     };

@@ -9,7 +9,15 @@ import { equal } from "../../../specs/language/equal.ts";
 import { callSpec, tryPredicate } from "../call-spec.ts";
 import { buildModel } from "../definition/build-model.ts";
 import { unwrapIdentityCheck } from "../definition/identity-check.ts";
-import { type Arguments, getParameterSchema, listRefinements, type Model, type ModelAction, type Parameter, type Refinement } from "../definition/model.ts";
+import {
+  type Arguments,
+  getParameterSchema,
+  listRefinements,
+  type Model,
+  type ModelAction,
+  type Parameter,
+  type Refinement,
+} from "../definition/model.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import type { RecordSchema, ScalarSchema, Schema, Untyped } from "../schema/schema.ts";
 import { getVariableSchemas } from "../schema/variables.ts";
@@ -47,16 +55,20 @@ export class SpecAudit {
   readonly #stateNames = new Map<SpecFunction, string>();
   readonly #stepNames = new Map<SpecFunction, string>();
   readonly #subjects = new Map<object, Subject>();
-  readonly #getAbstractAudit = memoizeByObject(({ of }: Refinement) => new SpecAudit(buildModel(of, [])));
+  readonly #getAbstractAudit = memoizeByObject(
+    ({ of }: Refinement) => new SpecAudit(buildModel(of, [])),
+  );
 
   constructor(model: Model) {
     this.#model = model;
     this.#stateType = { kind: "record", fields: getVariableSchemas(model.variables) };
     this.#domains = listIdDomains(model);
-    for (const { name, holds } of model.invariants) this.#stateNames.set(holds, `invariant ${name}`);
+    for (const { name, holds } of model.invariants)
+      this.#stateNames.set(holds, `invariant ${name}`);
     for (const { name, holds } of model.witnesses) this.#stateNames.set(holds, `witness ${name}`);
     for (const { name, holds } of model.within) this.#stateNames.set(holds, `within ${name}`);
-    for (const { name, of } of model.liveness) this.#stateNames.set(of, `liveness property ${name}`);
+    for (const { name, of } of model.liveness)
+      this.#stateNames.set(of, `liveness property ${name}`);
     if (model.terminal) this.#stateNames.set(model.terminal, "terminal");
     for (const { name, holds } of model.allow) this.#stepNames.set(holds, `allow ${name}`);
     for (const { name, holds, refines } of model.steps)
@@ -72,7 +84,9 @@ export class SpecAudit {
     const showArgs = (run: ShadowRun) => run.show(getArgumentsType(action), args, "");
     const isOffered = ({ name, source }: Parameter) =>
       source.kind !== "from" ||
-      this.#listOffered(audit, action, name, source.from, state, args).some((value) => equal(value, args[name]));
+      this.#listOffered(audit, action, name, source.from, state, args).some((value) =>
+        equal(value, args[name]),
+      );
     if (!action.parameters.every(isOffered)) return;
     const check = (role: "guard" | "effect", fn: SpecFunction) =>
       runAudit(audit, location, role, (run) => {
@@ -95,10 +109,19 @@ export class SpecAudit {
     });
   }
 
-  #listOffered(audit: FunctionAudit, action: ModelAction, name: string, from: SpecFunction, state: PlainState, args: Arguments): unknown[] {
+  #listOffered(
+    audit: FunctionAudit,
+    action: ModelAction,
+    name: string,
+    from: SpecFunction,
+    state: PlainState,
+    args: Arguments,
+  ): unknown[] {
     const location = () => `${this.#model.spec.name}.${action.name}: parameter ${name}`;
     const values = runAudit(audit, location, "guard", (run) =>
-      run.restore([...unwrap(from)(this.#show(run, state), run.show(getArgumentsType(action), args, ""))]),
+      run.restore([
+        ...unwrap(from)(this.#show(run, state), run.show(getArgumentsType(action), args, "")),
+      ]),
     );
     return (values ?? []) as unknown[];
   }
@@ -110,7 +133,8 @@ export class SpecAudit {
   /** Audits all functions of one state: properties, bounds and refinement mappings. */
   checkState(getState: LazyState, isNew = false): void {
     for (const holds of this.#stateNames.keys()) this.checkPredicate(holds, getState, isNew);
-    for (const refinement of listRefinements(this.#model)) this.checkMapping(refinement, getState, isNew);
+    for (const refinement of listRefinements(this.#model))
+      this.checkMapping(refinement, getState, isNew);
   }
 
   checkPredicate(holds: SpecFunction, getState: LazyState, isNew = false): void {
@@ -123,10 +147,17 @@ export class SpecAudit {
 
   /** Audits all step properties and `allow` bounds. */
   checkStep(getBefore: LazyState, getAfter: LazyState, step: StepLabel, isNew = false): void {
-    for (const holds of this.#stepNames.keys()) this.checkStepPredicate(holds, getBefore, getAfter, step, isNew);
+    for (const holds of this.#stepNames.keys())
+      this.checkStepPredicate(holds, getBefore, getAfter, step, isNew);
   }
 
-  checkStepPredicate(holds: SpecFunction, getBefore: LazyState, getAfter: LazyState, { name, args }: StepLabel, isNew = false): void {
+  checkStepPredicate(
+    holds: SpecFunction,
+    getBefore: LazyState,
+    getAfter: LazyState,
+    { name, args }: StepLabel,
+    isNew = false,
+  ): void {
     const audit = this.#findDueAudit(holds, isNew);
     if (audit === undefined) return;
     const [before, after] = [getBefore(), getAfter()];
@@ -156,7 +187,8 @@ export class SpecAudit {
   #checkAllActions(state: PlainState): void {
     for (const action of this.#model.actions) {
       this.checkParameters(action, () => state);
-      for (const args of this.#listArguments(action, state)) this.checkAction(action, () => state, args);
+      for (const args of this.#listArguments(action, state))
+        this.checkAction(action, () => state, args);
     }
   }
 
@@ -179,14 +211,18 @@ export class SpecAudit {
 }
 
 /** Returns the audit of a model, which all parts of an engine share. */
-export const getAudit: (model: Model) => SpecAudit = memoizeByObject((model: Model) => new SpecAudit(model));
+export const getAudit: (model: Model) => SpecAudit = memoizeByObject(
+  (model: Model) => new SpecAudit(model),
+);
 
 const unwrap = (fn: SpecFunction): SpecFunction => unwrapIdentityCheck(fn) as SpecFunction;
 
 const getArgumentsType = memoizeByObject(
   ({ parameters }: ModelAction): RecordSchema => ({
     kind: "record",
-    fields: Object.fromEntries(parameters.map(({ name, source }) => [name, getParameterSchema(source)])),
+    fields: Object.fromEntries(
+      parameters.map(({ name, source }) => [name, getParameterSchema(source)]),
+    ),
   }),
 );
 
@@ -196,14 +232,21 @@ const expandMaps = (type: Schema, value: Untyped, run: ShadowRun): unknown => {
     return Object.entries(type.fields).map(([name, field]) => expandMaps(field, value[name], run));
   if (type.kind !== "map") return value;
   if (typeof value !== "function") return expandMaps(type.values, value, run);
-  return type.keys.values.map((key) => expandMaps(type.values, value(run.show(type.keys, key, DOMAIN_SOURCE)), run));
+  return type.keys.values.map((key) =>
+    expandMaps(type.values, value(run.show(type.keys, key, DOMAIN_SOURCE)), run),
+  );
 };
 
 /** Keeps a spec that logs its state from printing the stand-ins for ids. */
 const SILENT_CONSOLE = new Proxy({}, { get: () => () => {} });
 let savedConsole: Console | undefined;
 
-const runAudit = (audit: FunctionAudit, location: () => string, role: Parameters<typeof callSpec>[1], call: ShadowCall): unknown => {
+const runAudit = (
+  audit: FunctionAudit,
+  location: () => string,
+  role: Parameters<typeof callSpec>[1],
+  call: ShadowCall,
+): unknown => {
   savedConsole = console;
   Reflect.set(globalThis, "console", SILENT_CONSOLE);
   try {

@@ -4,7 +4,11 @@
 // replaced and put back, which the compiled engine rejects. It also returns undefined for unknown
 // fields, and returns drafts of immutable values, which would break `===`.
 
-import { createPrintableProxy, makePrintable, createProxyTarget } from "../../../specs/language/inspect.ts";
+import {
+  createPrintableProxy,
+  createProxyTarget,
+  makePrintable,
+} from "../../../specs/language/inspect.ts";
 import { rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isProbedName } from "../../../specs/language/strict.ts";
@@ -71,8 +75,14 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
 };
 
 /** Creates a proxy of a list or a map. Only one that Node would misprint gets the slower kind. */
-export const createElementsProxy = <T extends object>(container: T, element: Schema, traps: ProxyHandler<T>): T =>
-  Array.isArray(container) && !extendsType(element) ? new Proxy(container, traps) : createPrintableProxy(container, traps);
+export const createElementsProxy = <T extends object>(
+  container: T,
+  element: Schema,
+  traps: ProxyHandler<T>,
+): T =>
+  Array.isArray(container) && !extendsType(element)
+    ? new Proxy(container, traps)
+    : createPrintableProxy(container, traps);
 
 const copyWithInternedElements = <T extends object>(container: T, element: Schema): T => {
   const entries = Object.entries(container).map(([key, value]) => [key, normalize(element, value)]);

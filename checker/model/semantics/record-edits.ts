@@ -6,7 +6,7 @@
 // and calls `retryWithRecordEdits`, which runs it again behind proxies that translate these writes
 // into the other kind.
 
-import { createPrintableProxy, createProxyTarget } from "../../../specs/language/inspect.ts";
+import { createPrintableProxy, createProxyTarget, INSPECT } from "../../../specs/language/inspect.ts";
 import {
   createReadOnlyError,
   REJECTED_WRITE,
@@ -213,7 +213,7 @@ class RecordEditor {
     const inner = part.at(name);
     if (inner === undefined || typeof name === "symbol") {
       const member = draft[name];
-      if (typeof member !== "function") return member;
+      if (typeof member !== "function" || name === INSPECT) return member;
       this.#log(`${part.path}.${String(name)}`);
       if (part.schema.kind !== "set" && part.schema.kind !== "network") return member;
       return (...args: unknown[]) => {

@@ -62,7 +62,10 @@ export class Checkpointer {
     const { spec, semantics = 0 } = checkpoint.origin;
     const correction = findCorrection(model, semantics, checkpoint.states);
     if (correction !== undefined) return correction;
-    const difference = this.#search.findDifference!(checkpoint, countStatesToRecheck(model, semantics));
+    const difference = this.#search.findDifference!(
+      checkpoint,
+      countStatesToRecheck(model, semantics),
+    );
     if (difference === ACTION_BEHAVIOR && semantics < SEMANTICS_VERSION)
       return "it was written by an earlier release of Quorate, and the spec now behaves differently";
     if (difference !== undefined)

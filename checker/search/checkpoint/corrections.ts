@@ -59,7 +59,11 @@ const CORRECTIONS: readonly Correction[] = [
 ];
 
 /** Explains why a checkpoint of the given version cannot be trusted for this model, if so. */
-export const findCorrection = (model: Model, writtenVersion: number, states = 0): string | undefined => {
+export const findCorrection = (
+  model: Model,
+  writtenVersion: number,
+  states = 0,
+): string | undefined => {
   if (writtenVersion > SEMANTICS_VERSION) return "it was written by a later release of Quorate";
   const correction = CORRECTIONS.find(
     ({ version, affects }) => version > writtenVersion && affects(model, states),

@@ -5,6 +5,7 @@
 // samples feed property-check.ts (impure properties) and ghost-check.ts (actions that read ghosts).
 
 import { SpecError } from "../../../../specs/language/spec-error.ts";
+import { getAudit } from "../../../model/audit/spec-audit.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { findCutStep } from "../../../model/semantics/overflow.ts";
 import {
@@ -20,7 +21,6 @@ import { encodeChanges } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { type AttemptedStep, GhostCheck } from "./ghost-check.ts";
 import { type ComparedStep, PropertyCheck } from "./property-check.ts";
-import { getAudit } from "../../../model/audit/spec-audit.ts";
 
 /** A step that the compiled engine took, with the packed successor state. */
 export interface RecordedStep {

@@ -18,6 +18,7 @@ import {
   memoizeStepProperty,
   requireBooleanResult,
 } from "../memo/memoized-predicates.ts";
+import { PathAudit } from "../memo/path-audit.ts";
 import { PropertyDependencies } from "../memo/property-dependencies.ts";
 import { ReferenceFallback } from "../memo/reference-fallback.ts";
 import { getAccessors } from "../state/accessors/accessors.ts";
@@ -36,7 +37,6 @@ import { tracingBeforeStore, tracingStore } from "../state/tracer.ts";
 import type { PropertyBits } from "./action-source.ts";
 import type { KernelListener } from "./listener.ts";
 import { buildQueries, type QueriesByKind } from "./queries.ts";
-import { PathAudit } from "../memo/path-audit.ts";
 
 /** The methods of a network's view that are used here. */
 interface NetworkView {
@@ -164,9 +164,9 @@ export const createBindings = (
   bindings.TERMINAL = equivariance
     ? isTerminal.holds
     : (state: unknown) => {
-auditTerminal();
-return requireBooleanResult(runAndRethrowCaught(() => terminal!(state)));
-};
+        auditTerminal();
+        return requireBooleanResult(runAndRethrowCaught(() => terminal!(state)));
+      };
   const stateProperties = {
     within: model.within,
     invariant: model.invariants,
@@ -179,10 +179,10 @@ return requireBooleanResult(runAndRethrowCaught(() => terminal!(state)));
         `${model.spec.name}: ${name}`,
         holds,
         tracingView,
-(path) => {
-dependencies.onNewPath(bit);
-audit.checkPredicate(holds, path);
-},
+        (path) => {
+          dependencies.onNewPath(bit);
+          audit.checkPredicate(holds, path);
+        },
         equivariance,
         messageIndex,
       );
@@ -199,10 +199,10 @@ audit.checkPredicate(holds, path);
       step,
       tracingViewBefore,
       tracingView,
-(path) => {
-onNewPath?.();
-audit.checkStepProperty(step, path);
-},
+      (path) => {
+        onNewPath?.();
+        audit.checkStepProperty(step, path);
+      },
       equivariance,
       messageIndex,
     );

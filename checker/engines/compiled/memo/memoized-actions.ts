@@ -47,8 +47,8 @@ import { createCheckedActions } from "./checked-actions.ts";
 import { CostMeter } from "./cost-meter.ts";
 import type { DecisionLeaf, LeafOperation } from "./decision-tree.ts";
 import type { ActionRunner, Equivariance, TracedAction } from "./equivariance.ts";
-import type { PropertyDependencies } from "./property-dependencies.ts";
 import { PathAudit } from "./path-audit.ts";
+import type { PropertyDependencies } from "./property-dependencies.ts";
 
 /** Adding a path costs about as much as a hundred direct runs, so memos are reviewed this often. */
 const PATHS_PER_REVIEW = 4_096;

@@ -17,9 +17,9 @@ import {
   type TracedResult,
   type TracedStepResult,
 } from "./equivariance.ts";
+import type { TracedPath } from "./path-audit.ts";
 import { FAILS, HOLDS, PredicateMemo } from "./predicate-memo.ts";
 import { dependsOnSharing } from "./structural-sharing.ts";
-import { type TracedPath } from "./path-audit.ts";
 
 /** Pseudo-words in a list of reads: the action's name, and the action with its arguments. */
 export const NAME_WORD = 2 * MAX_WORDS;
@@ -122,7 +122,7 @@ export const memoizeStatePredicate = (
       const known = memo.lookUp();
       if (known >= 0) return known === 1;
       const traced = meter.timeTracedRun(run);
-const result = addPath(name, tree, traced);
+      const result = addPath(name, tree, traced);
       if (memo.tree.size > MAX_NODES) memo = undefined;
       onNewPath(traced);
       return result;

@@ -1,8 +1,13 @@
 // Hands the calls of the compiled engine to the audit (model/audit/). As in a fuzzer, a traced call
 // is new if it has a new edge: it reads some value directly after some place for the first time.
-import { PathNovelty, hashZeros, mix } from "../../../model/audit/novelty.ts";
+import { hashZeros, mix, PathNovelty } from "../../../model/audit/novelty.ts";
 import { getAudit, type SpecAudit } from "../../../model/audit/spec-audit.ts";
-import type { Arguments, Model, ModelAction, StepProperty } from "../../../model/definition/model.ts";
+import type {
+  Arguments,
+  Model,
+  ModelAction,
+  StepProperty,
+} from "../../../model/definition/model.ts";
 import { memoizeByObject } from "../../../model/schema/memoize.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import { createStateDecoder } from "../state/encoding/decode.ts";
@@ -35,13 +40,19 @@ export class PathAudit {
     this.#getBefore = () => decode(BEFORE);
   }
 
-  checkAction(action: ModelAction, args: Arguments, reads: TracedPath["reads"], isEnabled: boolean): void {
+  checkAction(
+    action: ModelAction,
+    args: Arguments,
+    reads: TracedPath["reads"],
+    isEnabled: boolean,
+  ): void {
     const isNew = this.#hasNewEdge(action, reads, mix(hashZeros(args), Number(isEnabled)));
     this.#audit.checkAction(action, this.#getCurrent, args, isNew);
   }
 
   checkPredicate(holds: Predicate, path: TracedPath | undefined): void {
-    if (path) this.#audit.checkPredicate(holds, this.#getCurrent, this.#hasNewEdge(holds, path.reads));
+    if (path)
+      this.#audit.checkPredicate(holds, this.#getCurrent, this.#hasNewEdge(holds, path.reads));
   }
 
   checkStepProperty({ holds, refines }: StepProperty, path: TracedPath | undefined): void {
@@ -49,7 +60,14 @@ export class PathAudit {
     const { reads, step } = path;
     const isNew = this.#hasNewEdge(holds, reads, step && hashZeros(step.args as Arguments));
     if (refines) this.#audit.checkMapping(refines, this.#getCurrent, isNew);
-    else if (step) this.#audit.checkStepPredicate(holds, this.#getBefore, this.#getCurrent, step as never, isNew);
+    else if (step)
+      this.#audit.checkStepPredicate(
+        holds,
+        this.#getBefore,
+        this.#getCurrent,
+        step as never,
+        isNew,
+      );
   }
 
   /** Audits all functions of the state for a call whose function is not known. */
@@ -82,6 +100,6 @@ export class PathAudit {
       previous = place;
     }
     edges.addEdge(mix(previous, reads.at(-1)?.value ?? 0), ending);
-return edges.endPath();
+    return edges.endPath();
   }
 }

@@ -10,12 +10,12 @@ import { buildState } from "../../../model/state/build-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Equivariance, TracedResult } from "../memo/equivariance.ts";
 import type { MemoizedPredicate } from "../memo/memoized-predicates.ts";
+import type { TracedPath } from "../memo/path-audit.ts";
 import { type MessageIndex, traceWithIndex } from "../state/accessors/message-index.ts";
 import { MAX_WORDS } from "../state/encoding/words.ts";
 import { runTraced } from "../state/tracer.ts";
 import { AbstractSpec } from "./abstract-spec.ts";
 import { ImageCache } from "./image-cache.ts";
-import { type TracedPath } from "../memo/path-audit.ts";
 
 /**
  * Returns the model with its refinements turned into step properties. If an initial state violates

@@ -220,7 +220,10 @@ export const reproducesFirstStates = (
 ): boolean => {
   const { mark } = progress as SavedProgress;
   try {
-    while (search.states - search.queue < Math.max(STATES_TO_REPRODUCE, Math.min(statesToExpand, mark.head))) {
+    while (
+      search.states - search.queue <
+      Math.max(STATES_TO_REPRODUCE, Math.min(statesToExpand, mark.head))
+    ) {
       const status = search.advance(0, UNLIMITED);
       // The stored search went on after this violation if it has expanded more states.
       if (status === "violated" && search.states - search.queue < mark.head)

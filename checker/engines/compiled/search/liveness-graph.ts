@@ -8,9 +8,9 @@ import type { BatchExpander } from "../kernel/batch-source.ts";
 import { withoutCounting } from "../kernel/kernel.ts";
 import { MAX_BATCH_SUCCESSORS } from "../kernel/wasm/memory-layout.ts";
 import type { InternedStep } from "../memo/action-instances.ts";
+import { PathAudit } from "../memo/path-audit.ts";
 import { runAndRethrowCaught } from "../state/encoding/errors.ts";
 import type { Stepper } from "./stepper.ts";
-import { PathAudit } from "../memo/path-audit.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
@@ -106,7 +106,9 @@ export const buildLivenessTables = (
   decodeState: (state: number) => unknown,
 ): readonly LivenessTable[] => {
   const recorder = new LivenessRecorder(liveness, kernel.count);
-  const audit = new PathAudit(model, layout).createUntracedCheck(model.liveness.map(({ of }) => of));
+  const audit = new PathAudit(model, layout).createUntracedCheck(
+    model.liveness.map(({ of }) => of),
+  );
   for (let state = 0; state < kernel.count; state++) {
     kernel.load(state);
     try {

@@ -1,6 +1,6 @@
 // Keeps the explored paths that have a new edge: they read some value of a bit directly after some
 // other bit for the first time. The audit (model/audit/) later runs on states that take these paths.
-import { PathNovelty, hashZeros } from "../../../model/audit/novelty.ts";
+import { hashZeros, PathNovelty } from "../../../model/audit/novelty.ts";
 import type { Arguments, ModelAction } from "../../../model/definition/model.ts";
 import type { SpecFunction } from "../source/closures.ts";
 import type { PathExplorer } from "./path-explorer.ts";
@@ -28,7 +28,8 @@ export class PathSamples {
     const { subject } = this;
     if (subject === undefined) return;
     const key = "holds" in subject ? subject.holds : subject.action;
-    if (!this.#byFunction.has(key)) this.#byFunction.set(key, { edges: new PathNovelty(), samples: [] });
+    if (!this.#byFunction.has(key))
+      this.#byFunction.set(key, { edges: new PathNovelty(), samples: [] });
     const { edges, samples } = this.#byFunction.get(key)!;
     if (samples.length >= MAX_SAMPLES_PER_FUNCTION) return;
     let previous = -1;
@@ -38,7 +39,11 @@ export class PathSamples {
       previous = read;
     }
     if ("args" in subject) edges.addEdge(previous, hashZeros(subject.args ?? {}));
-    if (edges.endPath()) samples.push({ subject, bits: new Map(explorer.reads.map((bit) => [bit, explorer.readBefore(bit)])) });
+    if (edges.endPath())
+      samples.push({
+        subject,
+        bits: new Map(explorer.reads.map((bit) => [bit, explorer.readBefore(bit)])),
+      });
   }
 
   list(): PathSample[] {

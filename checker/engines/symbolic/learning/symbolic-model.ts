@@ -26,10 +26,10 @@ import type { SymbolicTuning } from "../tuning.ts";
 import { ArgumentChoices, type ArgumentReader } from "./argument-choices.ts";
 import { EffectRunner } from "./effects.ts";
 import { FunctionGroup, LearnedFunction } from "./learned-function.ts";
+import { PathSamples } from "./path-samples.ts";
 import { toLeaf } from "./quantifiers.ts";
 import { type Guard, prepareGuards } from "./step-guards.ts";
 import { SymbolicState } from "./symbolic-state.ts";
-import { PathSamples } from "./path-samples.ts";
 
 /** The flags in the leaves of a step. A disabled step ends in `FALSE`, and a faulty one in `ERROR`. */
 export const INSIDE = 1;

@@ -1,7 +1,25 @@
 import { describe, expect, test } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { boolean, equal, eventually, ids, instance, listOf, majorities, mapOf, optional, program, range, record, refinement, setOf, spec, tuple, unordered } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  equal,
+  eventually,
+  ids,
+  instance,
+  listOf,
+  majorities,
+  mapOf,
+  optional,
+  program,
+  range,
+  record,
+  refinement,
+  setOf,
+  spec,
+  tuple,
+  unordered,
+} from "../../../../specs/language/index.ts";
 
 const Node = ids("node", 2);
 const [first] = Node.values;
@@ -25,8 +43,15 @@ const createLock = ({ actions, ...sections }: Untyped, lastTick = 1) =>
           network: unordered({ between: Node, messages: { Ping: {} }, atMost: 1 }),
         },
         init: {
-          tick: 0, flag: false, owner: null, queue: [first], votes: [first], vote: first,
-          lease: { by: first, term: 0 }, ballot: [first, 0], version: [0, 0],
+          tick: 0,
+          flag: false,
+          owner: null,
+          queue: [first],
+          votes: [first],
+          vote: first,
+          lease: { by: first, term: 0 },
+          ballot: [first, 0],
+          version: [0, 0],
           network: [{ type: "Ping", from: first, to: first }],
         },
         actions: {
@@ -39,9 +64,16 @@ const createLock = ({ actions, ...sections }: Untyped, lastTick = 1) =>
     {},
   ) as Untyped;
 
-const withGuard = (guard: Predicate) => ({ actions: { act: { params: { n: Node }, guard, effect: () => {} } } });
+const withGuard = (guard: Predicate) => ({
+  actions: { act: { params: { n: Node }, guard, effect: () => {} } },
+});
 const withEffect = (compute: Predicate) => ({
-  actions: { act: { params: { n: Node }, effect: (s: Untyped, args: Untyped) => void (s.flag = compute(s, args)) } },
+  actions: {
+    act: {
+      params: { n: Node },
+      effect: (s: Untyped, args: Untyped) => void (s.flag = compute(s, args)),
+    },
+  },
 });
 const isSet = (value: unknown) => !!value;
 
@@ -61,10 +93,17 @@ const MISTAKES: Record<string, object> = {
     return !s.lease.by;
   }),
   "a from function": {
-    actions: { act: { params: { n: { of: Node, from: (s: Untyped) => (s.owner ? [s.owner] : []) } }, effect: () => {} } },
+    actions: {
+      act: {
+        params: { n: { of: Node, from: (s: Untyped) => (s.owner ? [s.owner] : []) } },
+        effect: () => {},
+      },
+    },
   },
   "an invariant": { invariants: { one: (s: Untyped) => !(s.owner && s.lease.by) } },
-  "a step property": { steps: { kept: (_: Untyped, after: Untyped) => !after.owner || !after.flag } },
+  "a step property": {
+    steps: { kept: (_: Untyped, after: Untyped) => !after.owner || !after.flag },
+  },
 };
 
 const copyDeeply = (value: Untyped): unknown =>
@@ -72,11 +111,13 @@ const copyDeeply = (value: Untyped): unknown =>
 
 const CORRECT: Record<string, Predicate> = {
   "comparisons with null and constants": (s, { n }) => s.owner !== null && (s.owner ?? n) === first,
-  "truth tests of numbers and records": (s, { n }) => s.ballot[0] === n && !s.version[0] && !!s.lease && !s.lease.term,
+  "truth tests of numbers and records": (s, { n }) =>
+    s.ballot[0] === n && !s.version[0] && !!s.lease && !s.lease.term,
   "arithmetic and order": (s, { n }) => s.owner < n || (n + 1) % 2 === s.owner,
   "ids as keys and text": (s, { n }) => [true, false][n] && JSON.stringify(s.owner) === `${n}`,
   "a test of typeof": (s) => equal(copyDeeply(s.ballot), s.ballot),
-  "a domain that the guard creates": (_, { n }) => majorities(Node).some((quorum) => quorum.includes(n)),
+  "a domain that the guard creates": (_, { n }) =>
+    majorities(Node).some((quorum) => quorum.includes(n)),
   "a loop that seeks an id": (_, { n }) => {
     let at = 1;
     while (at !== n) at = (at + 1) % 2;
@@ -91,12 +132,18 @@ const ENGINES: Record<string, (subject: Untyped) => Promise<Untyped>> = {
   "partial order": (subject) => check(subject, { partialOrder: true }),
   simulate: (subject) => simulate(subject, { runs: 10, depth: 3_000, seed: 1 }),
 };
-const REJECTED = { verdict: "error", message: expect.stringMatching(/is used as a truth value.*Compare with null/) };
+const REJECTED = {
+  verdict: "error",
+  message: expect.stringMatching(/is used as a truth value.*Compare with null/),
+};
 
 describe.each(Object.entries(ENGINES))("%s", (_, run) => {
-  test.each(Object.entries(MISTAKES))("rejects a truth test of an id in %s", async (_, sections) => {
-    expect(await run(createLock(sections))).toMatchObject(REJECTED);
-  });
+  test.each(Object.entries(MISTAKES))(
+    "rejects a truth test of an id in %s",
+    async (_, sections) => {
+      expect(await run(createLock(sections))).toMatchObject(REJECTED);
+    },
+  );
 
   test("rejects a truth test that runs only in a late state", async () => {
     const isFree = (s: Untyped) => s.tick !== 477 || !s.owner || !s.flag;
@@ -118,8 +165,8 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
               read: (_, me) => void (me.seen = me.id),
               write: (s, me) => void (s.flag = !me.seen),
             },
-}),
-}),
+          }),
+        }),
       });
     expect(await run(instance(locals, {}))).toMatchObject(REJECTED);
   });
@@ -138,12 +185,21 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
 
 describe.each(["compiled", "reference"])("the %s engine", (engine) => {
   const toggle = () =>
-    spec({ name: "toggle", state: { on: boolean }, init: { on: false }, actions: { flip: { effect: (s) => void (s.on = !s.on) } } });
+    spec({
+      name: "toggle",
+      state: { on: boolean },
+      init: { on: false },
+      actions: { flip: { effect: (s) => void (s.on = !s.on) } },
+    });
 
-  test.each(Object.entries({
-    liveness: { liveness: { free: eventually((s: Untyped) => !s.owner) } },
-    "a refinement mapping": { refines: { toggle: refinement(instance(toggle, {}), (s: Untyped) => ({ on: !!s.owner })) } },
-  }))("rejects a truth test of an id in %s", async (_, sections) => {
+  test.each(
+    Object.entries({
+      liveness: { liveness: { free: eventually((s: Untyped) => !s.owner) } },
+      "a refinement mapping": {
+        refines: { toggle: refinement(instance(toggle, {}), (s: Untyped) => ({ on: !!s.owner })) },
+      },
+    }),
+  )("rejects a truth test of an id in %s", async (_, sections) => {
     expect(await ENGINES[engine](createLock(sections))).toMatchObject(REJECTED);
   });
 });

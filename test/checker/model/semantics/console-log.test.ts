@@ -1,7 +1,19 @@
 import { inspect } from "node:util";
 import { expect, test, vi } from "vitest";
 import { check } from "../../../../checker/index.ts";
-import { ghost, ids, instance, listOf, mapOf, oneOf, optional, range, record, setOf, spec } from "../../../../specs/language/index.ts";
+import {
+  ghost,
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  oneOf,
+  optional,
+  range,
+  record,
+  setOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 
 const Node = ids("node", 2);
 const Count = range(0, 7);
@@ -16,8 +28,26 @@ const logAll = (s: Record<string, unknown>): boolean => {
 const logging = () =>
   spec({
     name: "logging",
-    state: { owner: Node, maybe: optional(Row), rows: mapOf(Node, Row), list: listOf(Count, { atMost: 1 }), seen: setOf(Count), votes: mapOf(Node, optional(Row)), named: mapOf(oneOf("x"), Count), past: ghost({ n: Count }) },
-    init: { owner: Node.values[0], maybe: { n: 1 }, rows: { n: 2 }, list: [3], seen: [4], votes: null, named: 6, past: { n: 5 } },
+    state: {
+      owner: Node,
+      maybe: optional(Row),
+      rows: mapOf(Node, Row),
+      list: listOf(Count, { atMost: 1 }),
+      seen: setOf(Count),
+      votes: mapOf(Node, optional(Row)),
+      named: mapOf(oneOf("x"), Count),
+      past: ghost({ n: Count }),
+    },
+    init: {
+      owner: Node.values[0],
+      maybe: { n: 1 },
+      rows: { n: 2 },
+      list: [3],
+      seen: [4],
+      votes: null,
+      named: 6,
+      past: { n: 5 },
+    },
     actions: {
       act: {
         guard: logAll,
@@ -30,15 +60,24 @@ const logging = () =>
     invariants: { logAll },
   });
 
-test.each(["compiled", "reference"] as const)("console.log prints the state and its parts in the %s engine", async (engine) => {
-  const lines = new Set<string>();
-  const log = vi.spyOn(console, "log").mockImplementation((value) => {
-    lines.add(inspect(value).replace(/\s+/g, " ").replace("[ghost]", "{ n: 5 }"));
-  });
-  const result = await check(instance(logging, {}), { engine }).finally(() => log.mockRestore());
-  expect(result.verdict, result.message).toBe("verified");
-  expect([...lines]).toEqual([
-    "{ owner: 0, maybe: { n: 1 }, rows: [ { n: 2 }, { n: 2 } ], list: [ 3 ], seen: [ 4 ], votes: [ null, null ], named: { x: 6 }, past: { n: 5 } }",
-    "0", "{ n: 1 }", "[ { n: 2 }, { n: 2 } ]", "[ 3 ]", "[ 4 ]", "[ null, null ]", "{ x: 6 }",
-  ]);
-});
+test.each(["compiled", "reference"] as const)(
+  "console.log prints the state and its parts in the %s engine",
+  async (engine) => {
+    const lines = new Set<string>();
+    const log = vi.spyOn(console, "log").mockImplementation((value) => {
+      lines.add(inspect(value).replace(/\s+/g, " ").replace("[ghost]", "{ n: 5 }"));
+    });
+    const result = await check(instance(logging, {}), { engine }).finally(() => log.mockRestore());
+    expect(result.verdict, result.message).toBe("verified");
+    expect([...lines]).toEqual([
+      "{ owner: 0, maybe: { n: 1 }, rows: [ { n: 2 }, { n: 2 } ], list: [ 3 ], seen: [ 4 ], votes: [ null, null ], named: { x: 6 }, past: { n: 5 } }",
+      "0",
+      "{ n: 1 }",
+      "[ { n: 2 }, { n: 2 } ]",
+      "[ 3 ]",
+      "[ 4 ]",
+      "[ null, null ]",
+      "{ x: 6 }",
+    ]);
+  },
+);

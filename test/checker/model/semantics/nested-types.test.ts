@@ -1,6 +1,18 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/index.ts";
-import { boolean, ids, instance, oneOf, optional, program, range, setOf, spec, subsets, union } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  oneOf,
+  optional,
+  program,
+  range,
+  setOf,
+  spec,
+  subsets,
+  union,
+} from "../../../../specs/language/index.ts";
 
 const Vote = optional(boolean);
 

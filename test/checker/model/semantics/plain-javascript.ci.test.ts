@@ -7,7 +7,20 @@ import { buildModel } from "../../../../checker/model/definition/build-model.ts"
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
 import { buildState } from "../../../../checker/model/state/build-state.ts";
-import { boolean, equal, ids, instance, listOf, mapOf, optional, range, record, setOf, spec, tuple } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  equal,
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  optional,
+  range,
+  record,
+  setOf,
+  spec,
+  tuple,
+} from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 
 const Node = ids("node", 2);
@@ -58,7 +71,9 @@ const MARKS = {
 const MODES = { strict: '"use strict";', sloppy: "" };
 
 const compile = (body: string, mode: string, marks: unknown[]): Untyped =>
-  new Function("copy", "same", "truth", `${mode} return (s) => { ${body}; s.done = true; };`)(...marks);
+  new Function("copy", "same", "truth", `${mode} return (s) => { ${body}; s.done = true; };`)(
+    ...marks,
+  );
 
 const createInstance = (body: string, mode: string, expected: unknown) =>
   instance(
@@ -81,9 +96,15 @@ const compare = async (body: string, usesSlowEngines = true): Promise<string | u
   const errors: (string | undefined)[] = [];
   for (const mode of Object.values(MODES)) {
     const subject = createInstance(body, mode, expected);
-    const results: Untyped[] = [await check(subject, { engine: "reference" }), await check(subject, { workers: 1 })];
+    const results: Untyped[] = [
+      await check(subject, { engine: "reference" }),
+      await check(subject, { workers: 1 }),
+    ];
     if (usesSlowEngines)
-      results.push(await check(subject, { engine: "symbolic" }), await simulate(subject, { runs: 1, seed: 1 }));
+      results.push(
+        await check(subject, { engine: "symbolic" }),
+        await simulate(subject, { runs: 1, seed: 1 }),
+      );
     for (const { verdict, message } of results) {
       expect(verdict, mode).not.toBe("violated");
       errors.push(verdict === "error" ? message : undefined);
@@ -99,7 +120,17 @@ const compare = async (body: string, usesSlowEngines = true): Promise<string | u
   return errors[0];
 };
 
-const PLACES = ["s.row", "s.a", "s.b", "s.big.row", "s.big.maybe", "s.nested.row", "s.rows[1]", "s.cache[0]", "s.list[0]"];
+const PLACES = [
+  "s.row",
+  "s.a",
+  "s.b",
+  "s.big.row",
+  "s.big.maybe",
+  "s.nested.row",
+  "s.rows[1]",
+  "s.cache[0]",
+  "s.list[0]",
+];
 const place = fc.constantFrom(...PLACES);
 const row = fc.constantFrom(...PLACES, "held", "held", "own");
 
@@ -121,8 +152,21 @@ const TEMPLATES: ((place: string, row: string) => string)[] = [
   () => "s.list.reverse()",
 ];
 const simple = fc.oneof(
-  { weight: 12, arbitrary: fc.tuple(fc.constantFrom(...TEMPLATES), place, row).map(([write, p, r]) => write(p, r)) },
-  { weight: 1, arbitrary: fc.constantFrom("s.flag = wereSame", "s.pair[0] = 2", "s.flag = !truth(s.owner)", "s.owner = 1") },
+  {
+    weight: 12,
+    arbitrary: fc
+      .tuple(fc.constantFrom(...TEMPLATES), place, row)
+      .map(([write, p, r]) => write(p, r)),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.constantFrom(
+      "s.flag = wereSame",
+      "s.pair[0] = 2",
+      "s.flag = !truth(s.owner)",
+      "s.owner = 1",
+    ),
+  },
 );
 const statement = fc.oneof(
   simple,

@@ -5,20 +5,21 @@
 
 import { makePrintable } from "../../../../../specs/language/inspect.ts";
 import { isDense, isScalar, type Schema } from "../../../../model/schema/schema.ts";
+import { createElementsProxy } from "../../../../model/semantics/draft.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { type Codec, isNarrow } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
 import { makeStrictMap } from "./strict-objects.ts";
-import { createElementsProxy } from "../../../../model/semantics/draft.ts";
 
 export type ArrayValue = unknown[] & Record<PropertyKey, unknown>;
 
 /** Decoded elements are cached only if their type has at most this many values. */
 const MAX_CACHED_ELEMENTS = 4_096;
 
-const getElementType = ({ schema }: ArrayLayout): Schema => schema.kind === "list" ? schema.of : schema.values;
+const getElementType = ({ schema }: ArrayLayout): Schema =>
+  schema.kind === "list" ? schema.of : schema.values;
 
 export class ArrayCodec {
   readonly part: ArrayLayout;

@@ -79,6 +79,9 @@ export const wrapCollection = (collection: Untyped, schema: SetSchema | NetworkS
     }
   }
   // With different prototypes, isDeepStrictEqual would return false without listing the keys.
-  const proxy: object = new Proxy(Object.freeze(Object.create(STRICT_OBJECT, members)), NO_REFLECTION);
+  const proxy: object = new Proxy(
+    Object.freeze(Object.create(STRICT_OBJECT, members)),
+    NO_REFLECTION,
+  );
   return proxy;
 };
