@@ -210,7 +210,7 @@ class ReferenceSearch implements Search {
     const isNew = !this.visited.has(key);
     this.report(
       [
-        ...(isNew ? this.evaluator.checkInvariants(state) : []),
+        ...(isNew ? this.checkNewState(state) : []),
         ...this.evaluator.checkInitialState(state),
       ],
       -1,
@@ -231,8 +231,10 @@ class ReferenceSearch implements Search {
       for (const args of listArguments(model, action, state)) {
         const refused = findFailedCondition(model, action, state, args);
         this.tally.recordGuard(action, refused);
-        this.audit.checkAction(action, () => state, args, this.novelStates.has(state));
-        if (refused) continue;
+        if (refused) {
+          this.auditAction(action, state, args);
+          continue;
+        }
         hasProtocolStep ||= !action.environment;
         yield* this.takeStep(stateIndex, state, action, args);
       }
@@ -265,6 +267,7 @@ class ReferenceSearch implements Search {
     const [after, losses] = recordLosses(() => applyOrCut(this.model, action, before, args));
     if (after instanceof CutStep) {
       this.evaluator.checkCutStep(before, after, action, args);
+      this.auditAction(action, before, args);
       this.cut[after.bound]++;
       if (after.kind === "within") this.taken[action.name]++;
       yield "step";
@@ -273,6 +276,7 @@ class ReferenceSearch implements Search {
     for (const { name, schema } of listLossyNetworks(this.model.variables))
       if (losses.has(schema)) this.cut[name]++;
     if (isSampled(this.generated)) assertDeterministicStep(this.model, action, before, args, after);
+    this.auditAction(action, before, args);
     const step = { name: action.name, args };
     const refused = this.evaluator.findFailedAllow(before, after, step);
     this.audit.checkStep(
@@ -289,7 +293,7 @@ class ReferenceSearch implements Search {
       const isNew = !this.visited.has(key);
       this.report(
         [
-          ...(isNew ? this.evaluator.checkInvariants(after) : []),
+          ...(isNew ? this.checkNewState(after) : []),
           ...this.evaluator.checkStep(before, after, step),
         ],
         stateIndex,
@@ -300,10 +304,20 @@ class ReferenceSearch implements Search {
     yield "step";
   }
 
-  private *store(state: PlainState, key: string, parent: number): Generator<"store", void> {
-    const failedBound = this.evaluator.findFailedWithin(state);
+  /** The audit comes before a violation is reported, since it may find the cause. */
+  private checkNewState(state: PlainState): ViolatedProperty[] {
+    const violated = this.evaluator.checkInvariants(state);
     if (this.novelty.isNew(state)) this.novelStates.add(state);
     this.audit.checkState(() => state, this.novelStates.has(state));
+    return violated;
+  }
+
+  private auditAction(action: ModelAction, state: PlainState, args: Arguments): void {
+    this.audit.checkAction(action, () => state, args, this.novelStates.has(state));
+  }
+
+  private *store(state: PlainState, key: string, parent: number): Generator<"store", void> {
+    const failedBound = this.evaluator.findFailedWithin(state);
     if (failedBound !== undefined) {
       this.orbits?.checkProperties(state);
       this.cut[failedBound]++;

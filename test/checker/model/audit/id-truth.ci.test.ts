@@ -101,6 +101,7 @@ const MISTAKES: Record<string, object> = {
     },
   },
   "an invariant": { invariants: { one: (s: Untyped) => !(s.owner && s.lease.by) } },
+  "an invariant that it makes fail": { invariants: { held: (s: Untyped) => !!s.lease.by } },
   "a step property": {
     steps: { kept: (_: Untyped, after: Untyped) => !after.owner || !after.flag },
   },
