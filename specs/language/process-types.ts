@@ -23,6 +23,7 @@ export interface StepScope {
 
 type ValueOf<T> = T extends ValueType<infer V> ? V : never;
 type ReadableLocal<T> = T extends SetOf<infer V> ? ReadSet<V> : ValueOf<T>;
+type ChoosableLocal<T> = T extends SetOf<infer V> ? readonly V[] : ValueOf<T>;
 type WritableLocal<T> = T extends SetOf<infer V> ? WriteSet<V> : T extends ListOf<infer V> ? V[] : ValueOf<T>;
 type Operations<X extends StepScope, Kind extends "reads" | "writes"> = {
   readonly [K in keyof X["parts"]]: ReturnType<X["parts"][K]["open"]>[Kind];
@@ -63,7 +64,7 @@ interface StepDefinition<X extends StepScope, C> extends StepBody<X, NoInfer<C>>
   readonly when?: boolean;
   /** The step is tried with every combination of these values, as `me.name`. A local of the same name keeps the value. */
   readonly choose?: { readonly [N in keyof C]: Param<X["state"], C, N> } & {
-    readonly [N in keyof X["locals"]]?: ChoicesOf<ValueOf<X["locals"][N]>>;
+    readonly [N in keyof X["locals"]]?: ChoicesOf<ChoosableLocal<X["locals"][N]>>;
   };
   /** Replaces the fairness of the process for this step. */
   readonly fair?: StepFairness;

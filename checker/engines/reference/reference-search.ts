@@ -209,10 +209,7 @@ class ReferenceSearch implements Search {
     const key = this.key(state);
     const isNew = !this.visited.has(key);
     this.report(
-      [
-        ...(isNew ? this.checkNewState(state) : []),
-        ...this.evaluator.checkInitialState(state),
-      ],
+      [...(isNew ? this.checkNewState(state) : []), ...this.evaluator.checkInitialState(state)],
       -1,
       state,
     );
@@ -276,7 +273,9 @@ class ReferenceSearch implements Search {
     for (const { name, schema } of listLossyNetworks(this.model.variables))
       if (losses.has(schema)) this.cut[name]++;
     if (isSampled(this.generated)) assertDeterministicStep(this.model, action, before, args, after);
-    this.auditAction(action, before, args);
+    // The audit's own calls must not hide a change in an effect that counts its calls.
+    if (this.auditAction(action, before, args) && isSampled(this.generated))
+      assertDeterministicStep(this.model, action, before, args, after);
     const step = { name: action.name, args };
     const refused = this.evaluator.findFailedAllow(before, after, step);
     this.audit.checkStep(
@@ -312,8 +311,8 @@ class ReferenceSearch implements Search {
     return violated;
   }
 
-  private auditAction(action: ModelAction, state: PlainState, args: Arguments): void {
-    this.audit.checkAction(action, () => state, args, this.novelStates.has(state));
+  private auditAction(action: ModelAction, state: PlainState, args: Arguments): boolean {
+    return this.audit.checkAction(action, () => state, args, this.novelStates.has(state));
   }
 
   private *store(state: PlainState, key: string, parent: number): Generator<"store", void> {

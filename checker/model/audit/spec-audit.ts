@@ -75,10 +75,13 @@ export class SpecAudit {
       if (refines === undefined) this.#stepNames.set(holds, `step property ${name}`);
   }
 
-  /** Audits an action's `from` functions and its guard, and its effect if it is enabled. */
-  checkAction(action: ModelAction, getState: LazyState, args: Arguments, isNew = false): void {
+  /**
+   * Audits an action's `from` functions and its guard, and its effect if it is enabled. Returns
+   * false if this call is skipped.
+   */
+  checkAction(action: ModelAction, getState: LazyState, args: Arguments, isNew = false): boolean {
     const audit = this.#findDueAudit(action, isNew);
-    if (audit === undefined) return;
+    if (audit === undefined) return false;
     const state = getState();
     const location = () => formatStep(this.#model, action, args);
     const showArgs = (run: ShadowRun) => run.show(getArgumentsType(action), args, "");
@@ -87,7 +90,7 @@ export class SpecAudit {
       this.#listOffered(audit, action, name, source.from, state, args).some((value) =>
         equal(value, args[name]),
       );
-    if (!action.parameters.every(isOffered)) return;
+    if (!action.parameters.every(isOffered)) return true;
     const check = (role: "guard" | "effect", fn: SpecFunction) =>
       runAudit(audit, location, role, (run) => {
         const shown = run.show(this.#stateType, state, "", role === "effect" ? "draft" : "frozen");
@@ -95,6 +98,7 @@ export class SpecAudit {
       });
     if (action.conditions.every(({ holds }) => check("guard", holds) === true))
       check("effect", action.effect);
+    return true;
   }
 
   /** Audits an action's `from` functions, which may offer no arguments at all. */

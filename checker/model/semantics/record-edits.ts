@@ -6,7 +6,11 @@
 // and calls `retryWithRecordEdits`, which runs it again behind proxies that translate these writes
 // into the other kind.
 
-import { createPrintableProxy, createProxyTarget, INSPECT } from "../../../specs/language/inspect.ts";
+import {
+  createPrintableProxy,
+  createProxyTarget,
+  INSPECT,
+} from "../../../specs/language/inspect.ts";
 import {
   createReadOnlyError,
   REJECTED_WRITE,

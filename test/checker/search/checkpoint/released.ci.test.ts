@@ -15,7 +15,7 @@ const createProject = () => {
   const cwd = temporaryFolder();
   mkdirSync(join(cwd, "node_modules"));
   symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
-  for (const file of ["shop.mjs", "relay.mjs"])
+  for (const file of ["shop.mjs", "relay.mjs", "late-owner.mjs"])
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
   cpSync(join(stored, "1d859d69"), join(cwd, "saved"), { recursive: true });
   const check = async (target: string) => {
@@ -61,6 +61,16 @@ test.for([
     expect((await check(target)).checkpoint).toEqual({ from: expect.any(Number) });
   },
 );
+
+test("a released checkpoint that verified a truth test of an id does not resume", async () => {
+  const args = ["check", "./late-owner.mjs", "--checkpoint", "saved", "--json"];
+  const { stdout } = await runCliProcess(createProject().cwd, ...args);
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: "error",
+    message: expect.stringContaining("is used as a truth value"),
+    checkpoint: { restarted: expect.stringContaining("earlier release") },
+  });
+});
 
 test("a released checkpoint is rejected after an effect was edited", async () => {
   const { cwd, check } = createProject();
