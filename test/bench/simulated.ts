@@ -1,11 +1,9 @@
-// Simulated events a second on one core: with each protocol's core in the bare simulator, and held against its spec as well.
+// Simulated events a second on one core, for each protocol in the bare simulator.
 import type { TwoPhaseCommit } from "../../impl/commit/two-phase-commit/node.ts";
 import type { QuorumStore } from "../../impl/replication/quorum-store/protocol.ts";
 import type { Protocol } from "../../impl/runtime/core.ts";
 import type { Simulation } from "../../impl/runtime/simulator/simulation.ts";
 import type { Chooser } from "../../impl/runtime/simulator/tape.ts";
-import { followed } from "../impl/replication/quorum-store/followed.ts";
-import { runOf, shapeOf } from "../impl/replication/quorum-store/simulated.ts";
 import { built } from "./built.ts";
 
 const LEAST = 100_000;
@@ -105,25 +103,13 @@ const bare =
     return statistics.events;
   };
 
-const kept = (seed: number): number => runOf(shapeOf(seed), { seed }).outcome.statistics.events;
-
-const held = (seed: number): number => {
-  const run = runOf(shapeOf(seed), { seed });
-  const { verdict } = followed(run);
-  if (verdict !== "conforms") throw new Error(`seed ${seed}: ${verdict}`);
-  return run.outcome.statistics.events;
-};
-
 const said = (rate: number) => `${Math.round(rate / 1_000)} k events/s`;
 
 /** The figures as lines, and whether the bare simulator keeps its promise. */
 export const simulatedLines = (): string[] => {
   const [stores, banks] = [rateOf(bare(store), 12), rateOf(bare(bank), 12)];
-  const [short, followedToo] = [rateOf(kept, 200), rateOf(held, 40)];
   return [
     `${stores >= LEAST ? "met    " : "NOT MET"}  quorum store in the bare simulator: ${said(stores)}; promised are ${LEAST / 1_000} k`,
     `         two-phase commit in the bare simulator: ${said(banks)}`,
-    `         quorum store, short runs of which each step is kept, by tsx: ${said(short)}`,
-    `         and each step held against the spec: ${said(followedToo)}, ${(followedToo / short).toFixed(3)} of that`,
   ];
 };

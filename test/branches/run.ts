@@ -10,13 +10,11 @@ import { join } from "node:path";
 import { branchesOf, type Coverage, type Taken, tableOf, together } from "./branches.ts";
 
 const CORES = ["impl/commit/two-phase-commit", "impl/replication/quorum-store"];
-const MODES: Readonly<Record<string, readonly string[]>> = {
-  tours: ["commit/two-phase-commit/tours.large", "replication/quorum-store/toured"],
-  exploration: [
-    "commit/two-phase-commit/conformance.large",
-    "replication/quorum-store/explored.large",
-  ],
-  simulation: ["commit/two-phase-commit/simulation", "replication/quorum-store/simulated"],
+/** Each mode selects rows of the conformance tables by their titles. */
+const MODES: Readonly<Record<string, string>> = {
+  tours: "toured:",
+  exploration: "(explored|followed):",
+  simulation: "simulated:",
 };
 
 const root = new URL("../../", import.meta.url);
@@ -26,8 +24,8 @@ const covered = (mode: string): ReadonlyMap<string, Taken> => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-coverage-"));
   try {
     const vitest = new URL("node_modules/vitest/vitest.mjs", root).pathname;
-    const args = ["run", "--config", "test/vitest.config.ts"];
-    const tests = MODES[mode].map((name) => `test/impl/${name}.test.ts`);
+    const args = ["run", "--config", "test/vitest.config.ts", "-t", MODES[mode]];
+    const tests = CORES.map((core) => `test/${core}/conformance.test.ts`);
     const missing = tests.find((file) => !existsSync(new URL(file, root)));
     if (missing !== undefined)
       throw new Error(`${missing} does not exist, so its branches would count as not taken`);

@@ -257,7 +257,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["pnCounter", "gCounter"],
-    test: "impl/replication/crdts/follows.test.ts",
+    test: "impl/replication/crdts/state-based-conformance.test.ts",
     record: "crdt-counter",
     runs: ALL_RUNS,
     size: "2 replicas, 3 updates",
@@ -267,7 +267,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["lwwRegister"],
-    test: "impl/replication/crdts/follows.test.ts",
+    test: "impl/replication/crdts/state-based-conformance.test.ts",
     record: "crdt-register",
     runs: ALL_RUNS,
     size: "2 replicas, 3 updates",
@@ -277,7 +277,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["sequence"],
-    test: "impl/replication/crdts/follows.test.ts",
+    test: "impl/replication/crdts/state-based-conformance.test.ts",
     record: "crdt-sequence",
     runs: ALL_RUNS,
     size: "2 replicas, 3 updates",
@@ -324,7 +324,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: ALL_RUNS,
     size: "2 sites, one edit each",
     faults: NONE,
-    bugs: ["the server takes a change as it was made"],
+    bugs: ["the server does not transform a change"],
     leftOut: "edits of several characters; the server's text; the contents of edits in flight",
   },
   ...(["lamport", "vector", "hybrid"] as const).map((kind) => ({

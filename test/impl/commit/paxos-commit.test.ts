@@ -1,8 +1,8 @@
 import { type PaxosCommitState, paxosCommit } from "../../../impl/commit/paxos-commit.ts";
 import { conformance } from "../kit/conformance.ts";
 
-/** All sites come to the same outcome, and commit only if each of them is prepared. */
-const wrong = (states: readonly PaxosCommitState[]): string | undefined => {
+/** All sites must reach the same outcome, and may commit only if all are prepared. */
+const findViolation = (states: readonly PaxosCommitState[]): string | undefined => {
   for (const name of new Set(states.flatMap((state) => Object.keys(state)))) {
     const outcomes = states.map((state) => state[name]?.outcome);
     if (!outcomes.includes("committed")) continue;
@@ -20,14 +20,14 @@ const { receive } = paxosCommit;
 
 conformance(paxosCommit, {
   config: { patience: [500, 1_000] },
-  // An outcome depends on votes that come later, which no object used alone could know. `wrong` says what must hold.
+  // An outcome depends on later votes, so no sequential model predicts it. Only the invariant is checked.
   model: {
     initial: null,
     apply: () => ({ state: null, result: prepare }),
     open: ["committed", "aborted"],
     partOf: () => "",
   },
-  wrong,
+  findViolation,
   explored: {
     "2 sites, one aborts": {
       nodes: 2,
@@ -37,7 +37,7 @@ conformance(paxosCommit, {
         [1, abort],
       ],
     },
-    "2 sites, one loses patience": {
+    "2 sites, one times out": {
       nodes: 2,
       timers: 1,
       states: 27_192,
@@ -57,7 +57,7 @@ conformance(paxosCommit, {
     },
   },
   mutants: {
-    "a leader aborts whatever it was not told itself": {
+    "a leader ignores the votes that the acceptors report": {
       mistake: {
         receive: {
           Phase1b: (node, message, from) =>
@@ -67,7 +67,7 @@ conformance(paxosCommit, {
       foundBy: "simulated",
       large: true,
     },
-    "an acceptor forgets what it promised": {
+    "an acceptor forgets its promise": {
       mistake: { apply: { Promised: () => {} } },
       foundBy: "simulated",
     },
@@ -76,7 +76,7 @@ conformance(paxosCommit, {
         receive: {
           Phase2b: (node, message, from) => {
             const all = Object.fromEntries(
-              node.config.nodes.map((rm) => [rm, Object.values(message.values)[0]]),
+              node.config.nodes.map((site) => [site, Object.values(message.values)[0]]),
             );
             receive.Phase2b(node, { ...message, values: all }, from);
           },

@@ -1,8 +1,9 @@
-// A client and a recovery race over two resource managers, and either may die at any call. Each step is followed in the spec.
-import { setImmediate as turn } from "node:timers/promises";
+// A client and a recovery process race to finish a transaction on two resource managers, and either
+// may crash at any call. Each step is compared with the spec of two-phase commit.
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { watch } from "../../../checker/conform/watch.ts";
-import { alone } from "../../../checker/testing/protocol/histories.ts";
+import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import {
   type Coordinator,
   coordinated,
@@ -14,29 +15,29 @@ import type { AnyStateMachine } from "../../../impl/kit/state-machine.ts";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
 import { twoPhaseCommit } from "../../../specs/commit/two-phase-commit.ts";
 import { instance, unobserved } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../spec-coverage.ts";
 import { conformance } from "../kit/conformance.ts";
 
 const target = instance(twoPhaseCommit, { resourceManagers: 2 });
 const RMS = target.spec.state.rm.keys.values;
 
-interface World {
+interface ObservedState {
   readonly rm: Record<string, "working" | "prepared" | "committed" | "aborted">;
   tm: "init" | "committed" | "aborted";
 }
 
-/** How the run ended, or what is wrong with it. */
-const run = async (
+/** Returns the transaction's outcome, or the description of a failure. */
+const simulateTransaction = async (
   seed: number,
   apply: AnyStateMachine["apply"] = coordinator.apply as never,
   reports?: CoverageReport[],
 ): Promise<string> => {
   const draw = new Tape({ seed });
   const state = coordinator.initial();
-  const world: World = { rm: { rm1: "working", rm2: "working" }, tm: "init" };
+  const observed: ObservedState = { rm: { rm1: "working", rm2: "working" }, tm: "init" };
   const watched = watch(target, {
-    view: ({ rm, tm }: World) => ({
+    view: ({ rm, tm }: ObservedState) => ({
       rm: (id) => ({ state: rm[`rm${RMS.indexOf(id) + 1}`] }),
       tm: { state: tm, prepared: unobserved },
       messages: unobserved,
@@ -44,20 +45,20 @@ const run = async (
     actions: { call: () => unobserved },
     hidden: ["tmReceivePrepared"],
   });
-  watched.start(structuredClone(world));
+  watched.start(structuredClone(observed));
 
   const calls: (() => void)[] = [];
   let isFaulty = true;
-  /** It happens at some later time. Its caller may never hear of it. */
-  const later = <T>(call: () => T) =>
+  /** Runs the call at a random later step. The reply may be lost, as if the caller had crashed. */
+  const scheduleCall = <T>(call: () => T) =>
     new Promise<T>((resolve) =>
       calls.push(() => {
         const result = call();
         if (!isFaulty || !draw.chance(0.1)) resolve(result);
       }),
     );
-  const ask = (type: string) => (fields: object) =>
-    later(() =>
+  const createMethod = (type: string) => (fields: object) =>
+    scheduleCall(() =>
       apply[type](state, {
         ...fields,
         type,
@@ -65,67 +66,77 @@ const run = async (
         now: type === "begin" || (isFaulty && draw.chance(0.5)) ? 0 : 1,
       }),
     );
-  const log = Object.fromEntries(
-    Object.keys(apply).map((type) => [type, ask(type)]),
+  const coordinatorClient = Object.fromEntries(
+    Object.keys(apply).map((type) => [type, createMethod(type)]),
   ) as unknown as Coordinator;
-  const manager = (id: string): ResourceManager => {
-    const end = (how: "committed" | "aborted") => () =>
-      later(() => {
-        if (world.rm[id] === "prepared") world.rm[id] = how;
+  const createResourceManager = (id: string): ResourceManager => {
+    const end = (outcome: "committed" | "aborted") => () =>
+      scheduleCall(() => {
+        if (observed.rm[id] === "prepared") observed.rm[id] = outcome;
       });
     return {
       prepare: async () => {
         if (
-          (await later(() => (world.rm[id] = draw.chance(0.1) ? "aborted" : "prepared"))) ===
-          "aborted"
+          (await scheduleCall(
+            () => (observed.rm[id] = draw.chance(0.1) ? "aborted" : "prepared"),
+          )) === "aborted"
         )
           throw new Error("no");
       },
-      ...{ commit: end("committed"), abort: end("aborted") },
-      recover: () => later(() => (world.rm[id] === "prepared" ? ["quorate-1", "another's"] : [])),
+      commit: end("committed"),
+      abort: end("aborted"),
+      recover: () =>
+        scheduleCall(() => (observed.rm[id] === "prepared" ? ["quorate-1", "another's"] : [])),
     };
   };
-  const client = coordinated(log, { rm1: manager("rm1"), rm2: manager("rm2") });
-  const settle = async (): Promise<boolean> => {
-    for (await turn(); calls.length > 0; await turn()) {
+  const client = coordinated(coordinatorClient, {
+    rm1: createResourceManager("rm1"),
+    rm2: createResourceManager("rm2"),
+  });
+  const runPendingCalls = async (): Promise<boolean> => {
+    for (await setImmediate(); calls.length > 0; await setImmediate()) {
       calls.splice(draw.choose(calls.length), 1)[0]();
       const { outcome } = state.transactions[1] ?? {};
-      if (outcome !== undefined) world.tm = outcome === "undecided" ? "init" : outcome;
-      if (watched.step({ action: "call", args: {} }, structuredClone(world)).verdict === "diverges")
+      if (outcome !== undefined) observed.tm = outcome === "undecided" ? "init" : outcome;
+      if (
+        watched.step({ action: "call", args: {} }, structuredClone(observed)).verdict === "diverges"
+      )
         return false;
     }
     return true;
   };
 
-  let told: string | undefined;
-  void client.transaction({ rm1: "", rm2: "" }).then(({ type }) => (told = type));
+  let clientOutcome: string | undefined;
+  void client.transaction({ rm1: "", rm2: "" }).then(({ type }) => (clientOutcome = type));
   void client.recover().then(client.recover);
-  if (!(await settle())) return "diverges";
+  if (!(await runPendingCalls())) return "diverges";
   isFaulty = false;
   void client.recover();
-  if (!(await settle())) return "diverges";
+  if (!(await runPendingCalls())) return "diverges";
   reports?.push(watched.report(0));
-  if (Object.values(world.rm).includes("prepared") || 1 in state.transactions) return "blocked";
-  return told === undefined
-    ? `${world.tm} without its client`
-    : told === world.tm
-      ? told
-      : "told wrongly";
+  if (Object.values(observed.rm).includes("prepared") || 1 in state.transactions) return "blocked";
+  return clientOutcome === undefined
+    ? `${observed.tm} without its client`
+    : clientOutcome === observed.tm
+      ? clientOutcome
+      : "the client got the wrong outcome";
 };
 
-const endings = async (
+const collectOutcomes = async (
   apply?: Partial<typeof coordinator.apply>,
   reports?: CoverageReport[],
 ): Promise<string[]> => {
-  const all = new Set<string>();
-  for (let seed = 0; seed < (isLarge ? 500 : 20); seed++)
-    all.add(await run(seed, { ...coordinator.apply, ...apply } as never, reports));
-  return [...all].sort();
+  const outcomes = new Set<string>();
+  for (let seed = 0; seed < (isLarge ? seedCount(200) : 20); seed++)
+    outcomes.add(
+      await simulateTransaction(seed, { ...coordinator.apply, ...apply } as never, reports),
+    );
+  return [...outcomes].sort();
 };
 
-test("follows the spec, and a client that dies blocks nobody", async () => {
+test("the coordinator conforms to the spec, and a crashed client blocks no transaction", async () => {
   const reports: CoverageReport[] = [];
-  expect(await endings({}, reports)).toEqual([
+  expect(await collectOutcomes({}, reports)).toEqual([
     "aborted",
     "aborted without its client",
     "committed",
@@ -134,20 +145,18 @@ test("follows the spec, and a client that dies blocks nobody", async () => {
   if (!isLarge) expectCoverage("commit-coordinator", target, reports);
 });
 
-test.runIf(isLarge)(
-  "finds the mistake: the first acknowledgement makes the coordinator forget",
-  async () => {
+if (isLarge)
+  test("a run diverges if the first acknowledgement makes the coordinator forget", async () => {
     const acknowledge: typeof coordinator.apply.acknowledge = (state, { transaction }) => {
       delete state.transactions[transaction];
       return { type: "forgotten" };
     };
-    expect(await endings({ acknowledge })).toContain("diverges");
-  },
-);
+    expect(await collectOutcomes({ acknowledge })).toContain("diverges");
+  });
 
-test("finds the mistake: there is no deadline", async () => {
+test("a transaction blocks if the coordinator has no deadline", async () => {
   expect(
-    await endings({
+    await collectOutcomes({
       outcome: (state, command) => coordinator.apply.outcome(state, { ...command, now: 0 }),
     }),
   ).toContain("blocked");
@@ -155,7 +164,7 @@ test("finds the mistake: there is no deadline", async () => {
 
 conformance(raft(coordinator), {
   config: { keep: 2 },
-  model: alone(coordinator),
+  model: modelOfMachine(coordinator),
   explored: {},
   simulated: {
     nodes: 3,

@@ -4,8 +4,8 @@ import type { ThreePhaseCommitState } from "../../../impl/commit/three-phase-com
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
 import { type Conformance, conformance } from "../kit/conformance.ts";
 
-/** All sites come to the same outcome, and commit only if each of them is prepared. */
-const wrong = (sites: readonly ThreePhaseCommitState[]): string | undefined => {
+/** All sites must reach the same outcome, and may commit only if all are prepared. */
+const findViolation = (sites: readonly ThreePhaseCommitState[]): string | undefined => {
   for (const name of new Set(sites.flatMap(({ transactions }) => Object.keys(transactions)))) {
     const states = sites.map(({ transactions }) => transactions[name]?.state ?? "working");
     if (!states.includes("committed")) continue;
@@ -19,7 +19,7 @@ const transaction = "t";
 const prepare = { type: "prepare", transaction } as const;
 const abort = { type: "abort", transaction } as const;
 const { receive } = threePhaseCommit;
-/** Sites crash and come back, and what one sends to another that is up arrives soon. */
+/** The protocol assumes that sites may crash, but that messages arrive in time. */
 const onlyCrashes = { loss: 0, delay: 0, partitions: 0, pauses: 0, skew: 1 };
 
 type Run = Script<typeof threePhaseCommit.schema, ThreePhaseCommitState>;
@@ -28,14 +28,14 @@ const everyonePrepares = [
   ["b", prepare],
   ["c", prepare],
 ] as const;
-const preCommitAtTwo = (run: Run) => {
+const preCommitAtAAndB = (run: Run) => {
   for (const request of [0, 1, 2]) run.ask(request);
   run.settle(["a", "b", "c"], () => run.stateOf("a")?.transactions.t.state === "preCommitted");
   run.sync("a");
   run.deliver("a", "b", ({ type }) => type === "PreCommit");
   run.sync("b");
 };
-/** What they have sent is lost. The last one decides alone, and tells the others when they are back. */
+/** Crashes the other sites and drops their messages. The last site then decides alone. */
 const crashAllBut = (last: string, run: Run) => {
   const others = ["a", "b", "c"].filter((site) => site !== last);
   for (const site of others) run.crash(site);
@@ -46,7 +46,7 @@ const crashAllBut = (last: string, run: Run) => {
   run.settle(["a", "b", "c"]);
   run.requireAnswer(["a", "b", "c"].indexOf(last));
 };
-/** What the coordinator has sent is lost. Its heartbeats resume in time, so no silence expires. */
+/** Restarts the coordinator and drops its messages, before any site suspects a crash. */
 const restartQuickly = (run: Run) => {
   run.sync("a");
   run.crash("a");
@@ -62,14 +62,14 @@ const restartQuickly = (run: Run) => {
 
 const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, null> = {
   config: { heartbeat: [50, 50], silence: [400, 400], patience: [500, 1_000] },
-  // An outcome depends on votes that come later, which no object used alone could know. `wrong` says what must hold.
+  // An outcome depends on later votes, so no sequential model predicts it. Only the invariant is checked.
   model: {
     initial: null,
     apply: () => ({ state: null, result: prepare }),
     open: ["committed", "aborted"],
     partOf: () => "",
   },
-  wrong,
+  findViolation,
   explored: {
     "2 sites, one aborts": {
       nodes: 2,
@@ -98,19 +98,21 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
     }),
   },
   scripted: {
-    "the coordinator and one participant crash before all know that all can": {
-      ...{ nodes: 3, requests: everyonePrepares },
+    "the coordinator and one participant crash during pre-commit": {
+      nodes: 3,
+      requests: everyonePrepares,
       script: (run) => {
-        preCommitAtTwo(run);
+        preCommitAtAAndB(run);
         run.deliver("b", "a");
         run.sync("a");
         crashAllBut("c", run);
       },
     },
-    "the next coordinator crashes, too, before all know that all can": {
-      ...{ nodes: 3, requests: everyonePrepares },
+    "the next coordinator crashes, too, during pre-commit": {
+      nodes: 3,
+      requests: everyonePrepares,
       script: (run) => {
-        preCommitAtTwo(run);
+        preCommitAtAAndB(run);
         run.crash("a");
         run.lose();
         run.fire("b", "silence");
@@ -215,7 +217,7 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
     },
   },
   mutants: {
-    "the coordinator commits once anybody has acknowledged": {
+    "the coordinator commits after one acknowledgement": {
       mistake: {
         receive: {
           Ack: (node, message) => {
@@ -223,7 +225,7 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
           },
         },
       },
-      foundBy: "the coordinator and one participant crash before all know that all can",
+      foundBy: "the coordinator and one participant crash during pre-commit",
     },
     "a new coordinator commits without sending pre-commit again": {
       mistake: {
@@ -234,19 +236,19 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
           },
         },
       },
-      foundBy: "the next coordinator crashes, too, before all know that all can",
+      foundBy: "the next coordinator crashes, too, during pre-commit",
     },
   },
 };
 
 conformance(threePhaseCommit, table);
 
-test("a partition can split the sites", () => {
+test("three-phase commit can reach different outcomes during a partition", () => {
   const failure = runScriptedRow(threePhaseCommit, table, {
     nodes: 3,
     requests: everyonePrepares,
     script: (run) => {
-      preCommitAtTwo(run);
+      preCommitAtAAndB(run);
       // From here on, no message arrives.
       for (const _ of ["a", "b"]) run.fire("c", "silence");
       for (const _ of ["b", "c"]) run.fire("a", "silence");

@@ -1,4 +1,5 @@
-// Programs can put a step together themselves, from a `Turn` and the handlers.
+// The first release exported `Turn`, with which a program builds one step of a node by calling the
+// handlers itself. These tests keep that API working.
 import { expect, test } from "vitest";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import { onStoreRequest } from "../../../impl/commit/two-phase-commit/requests.ts";
@@ -15,9 +16,9 @@ import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-
 import { quorumStoreConfig } from "../../../impl/replication/quorum-store/config.ts";
 import { onStore } from "../../../impl/replication/quorum-store/replica.ts";
 import { quorumRules } from "../../../impl/replication/quorum-store/rules.ts";
-import { copy, op } from "../replication/quorum-store/transcript.ts";
+import { copy, op } from "../replication/quorum-store/test-node.ts";
 
-test("a turn of the store does what its core does", () => {
+test("a Turn of the quorum store gives the same step as quorumStore()", () => {
   const config = quorumStoreConfig({ nodes: ["a", "b"], limits: { log: 1 } });
   const records = [1, 2, 3, 4].map((start) => ({ type: "Started", start }) as const);
   const before = bootState(quorumRules, config, "a", { lsn: 4, records });
@@ -36,7 +37,7 @@ test("a turn of the store does what its core does", () => {
   expect([before.copies, before.loopback]).toEqual([{}, []]);
 });
 
-test("a turn of two-phase commit does what its core does", () => {
+test("a Turn of two-phase commit gives the same step as twoPhaseCommit()", () => {
   const config = commitConfig({ coordinator: "c", participants: ["a"], limits: { log: 1 } });
   const disk = { lsn: 1, records: [{ type: "opened", account: "x", amount: 1 }] } as const;
   const request = {
@@ -52,4 +53,12 @@ test("a turn of two-phase commit does what its core does", () => {
   const core = twoPhaseCommit();
   expect(turn.step()).toEqual(core.step(core.boot(config, "a", disk).state, request));
   expect([turn.read("discarded"), site.append(turn, disk.records[0])]).toEqual([2, 4]);
+});
+
+test("quorumStore() rejects a choice that it did not request, and keeps its state", () => {
+  const core = quorumStore();
+  const before = core.boot(quorumStoreConfig({ nodes: ["a"] }), "a", { lsn: 0, records: [] }).state;
+  const { state, effects } = core.step(before, { kind: "choice", label: "x", index: 0 });
+  expect(effects).toEqual([{ kind: "reject", from: "a", why: "no choice was pending: x" }]);
+  expect(state).toBe(before);
 });

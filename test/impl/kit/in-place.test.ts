@@ -4,21 +4,23 @@
 import { deepStrictEqual } from "node:assert";
 import { expect, test } from "vitest";
 import { commit as commitProtocol } from "../../../impl/commit/two-phase-commit/commit.ts";
-import { commitRules } from "../../../impl/commit/two-phase-commit/rules.ts";
 import { flattenState as flatSite } from "../../../impl/commit/two-phase-commit/state.ts";
 import { createLiveCore, createPureCore } from "../../../impl/kit/create-core.ts";
 import { noCopy } from "../../../impl/kit/values.ts";
-import { liveQuorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
-import { liveTwoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
-import { quorumRules } from "../../../impl/replication/quorum-store/rules.ts";
+import { liveQuorumStore, quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
+import {
+  liveTwoPhaseCommit,
+  twoPhaseCommit,
+} from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
+import type { QuorumStore } from "../../../impl/replication/quorum-store/protocol.ts";
 import { flattenState as flatStore } from "../../../impl/replication/quorum-store/state.ts";
 import { store as storeProtocol } from "../../../impl/replication/quorum-store/store.ts";
 import type { Core, Effect, Protocol, Step } from "../../../impl/runtime/core.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import type { Simulation } from "../../../impl/runtime/simulator/simulation.ts";
 import { isLarge, seedCount } from "../../large.ts";
-import * as commit from "../commit/two-phase-commit/simulated.ts";
-import * as store from "../replication/quorum-store/simulated.ts";
+import { createCommitWorkload } from "../commit/two-phase-commit/workloads.ts";
+import { createStoreWorkload } from "../replication/quorum-store/workloads.ts";
 import { registerCommand } from "./register.ts";
 
 const SEEDS = isLarge ? seedCount(50) : 5;
@@ -84,15 +86,11 @@ test.each([
   ["liveQuorumStore", [liveQuorumStore(), noCopy]],
 ] as const)("the quorum store takes the same steps in its pure core and in %s", (_, twin) => {
   for (let seed = 0; seed < SEEDS; seed++) {
-    const shape = store.shapeOf(seed);
-    const limits = { ...shape.options.limits, operations: 2 + (seed % 3) };
-    const simulation = store.simulationOf(
-      { ...shape, options: { ...shape.options, limits } },
-      quorumRules,
-    );
+    const limits = { operations: 2 + (seed % 3), writes: seed % 2 === 0 ? 2 : 24 };
+    const simulation = { ...createStoreWorkload(seed, limits), core: quorumStore() };
     let count = 0;
-    const next: typeof simulation.workload.next = (draw, client) => ({
-      to: simulation.workload.next(draw, client).to,
+    const next: Simulation<QuorumStore>["workload"]["next"] = (draw) => ({
+      to: simulation.workload.next(draw).to,
       command: draw.chance(0.1)
         ? { type: "list" }
         : registerCommand(draw, count++, `k${draw.choose(2)}`),
@@ -107,7 +105,6 @@ test.each([
   ["liveTwoPhaseCommit", [liveTwoPhaseCommit(), noCopy]],
 ] as const)("two-phase commit takes the same steps in its pure core and in %s", (_, twin) => {
   for (let seed = 0; seed < SEEDS; seed++) {
-    const shape = commit.shapeOf(seed % 5 < 2 ? commit.FIRST_TAKING_OVER + seed : seed);
-    compare(commit.simulationOf(shape, commitRules), twin, seed);
+    compare({ ...createCommitWorkload(seed), core: twoPhaseCommit() }, twin, seed);
   }
 });

@@ -6,7 +6,7 @@ import type { KeyCommand } from "../../../impl/replication/quorum-store/schema.t
 import type { Client } from "../../../impl/runtime/tcp/client.ts";
 import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
 import { isLarge } from "../../large.ts";
-import { notLinearizable, type Operation } from "../replication/quorum-store/histories.ts";
+import { findNonLinearizableKey, type Operation } from "../replication/quorum-store/histories.ts";
 import { MOMENTS } from "./crash-point.ts";
 import { startCrashingCluster } from "./crashing-cluster.ts";
 import { storeClient } from "./store-client.ts";
@@ -106,7 +106,7 @@ test("a put that is retried after its coordinator crashed takes effect once", as
   expect(
     history.filter(({ result }) => result?.type !== "written" && result?.type !== "value"),
   ).toEqual([]);
-  expect(notLinearizable(history)).toBe(undefined);
+  expect(findNonLinearizableKey(history)).toBe(undefined);
   expect(await cluster.stopAll()).toEqual([0, 0, 0]);
 });
 

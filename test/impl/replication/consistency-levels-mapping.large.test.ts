@@ -1,3 +1,4 @@
+// Compares each pair of write and read levels with the spec, on six nodes in two data centres.
 import { consistencyLevelsMapping } from "../../../impl/replication/sloppy-quorum/consistency-levels.mapping.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import {
@@ -10,7 +11,7 @@ import { recordedConformance } from "../kit/recorded-conformance.ts";
 const NAMES = { ONE: "one", LOCAL_QUORUM: "local-quorum", QUORUM: "quorum", ALL: "all" } as const;
 const LEVELS = Object.keys(NAMES) as Level[];
 
-const row = (write: Level, read: Level) => {
+const createRow = (write: Level, read: Level) => {
   const put = { type: "put", key: "k", value: "new", level: NAMES[write] } as const;
   const get = { type: "get", key: "k", level: NAMES[read] } as const;
   return {
@@ -38,14 +39,16 @@ const { receive } = sloppyQuorum;
 recordedConformance("consistency-levels", {
   protocol: sloppyQuorum,
   config: { centres: "a=east,b=east,c=east,d=west,e=west,f=west", sloppy: false },
-  // Weak levels break the invariants, in the spec as here. The steps must be the spec's all the same.
+  // Weak levels violate the spec's invariants by design, so only the steps are compared.
   spec: (constants: ConsistencyLevels) => ({
     ...consistencyLevels(constants),
     invariants: {} as never,
   }),
   mapping: consistencyLevelsMapping,
   followed: Object.fromEntries(
-    LEVELS.flatMap((write) => LEVELS.map((read) => [`${write} ${read}`, row(write, read)])),
+    LEVELS.flatMap((write) =>
+      LEVELS.map((read) => [`write ${write}, read ${read}`, createRow(write, read)]),
+    ),
   ),
   mutants: {
     "a copy in the other data centre counts as local": {
@@ -55,16 +58,16 @@ recordedConformance("consistency-levels", {
             receive.Stored(node, { ...message, replica: "abcabc"["abcdef".indexOf(from)] }, from),
         },
       },
-      foundBy: "LOCAL_QUORUM ONE",
+      foundBy: "write LOCAL_QUORUM, read ONE",
     },
     "a read does not repair": {
       mistake: {
         receive: {
           Found: (node, message, from) => {
-            const one = node.state.operations[message.id];
-            if (one?.write !== null) return receive.Found(node, message, from);
-            if (message.copy.value !== null) one.copy = message.copy;
-            receive.Found(node, { ...message, copy: one.copy }, from);
+            const operation = node.state.operations[message.id];
+            if (operation?.write !== null) return receive.Found(node, message, from);
+            if (message.copy.value !== null) operation.copy = message.copy;
+            receive.Found(node, { ...message, copy: operation.copy }, from);
           },
         },
       },

@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { alone } from "../../../checker/testing/protocol/histories.ts";
+import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
@@ -14,23 +12,24 @@ import type {
 } from "../../../impl/replication/leader-follower/schema.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { anyCommand } from "../consensus/any-command.ts";
 import { conformance } from "../kit/conformance.ts";
 
-type Words = ReturnType<typeof createLeaderFollowerSchema>;
-const protocol = leaderFollower(keyValue) as unknown as Protocol<Words, LeaderFollowerState>;
+type Schema = ReturnType<typeof createLeaderFollowerSchema>;
+const protocol = leaderFollower(keyValue) as unknown as Protocol<Schema, LeaderFollowerState>;
 const { initial, receive } = protocol;
 
-/** Two leaders have two epochs, and entries of one epoch at one place are the same. */
-const wrong = (states: readonly LeaderFollowerState[]): string | undefined => {
-  for (const one of states)
+/** An epoch has at most one leader, and entries with the same epoch and index are equal. */
+const findViolation = (states: readonly LeaderFollowerState[]): string | undefined => {
+  for (const state of states)
     for (const other of states) {
-      if (one === other) continue;
-      if (one.role === "leader" && other.role === "leader" && one.epoch === other.epoch)
+      if (state === other) continue;
+      if (state.role === "leader" && other.role === "leader" && state.epoch === other.epoch)
         return "two leaders in an epoch";
-      for (const [i, entry] of one.log.entries.entries()) {
-        const same = other.log.entries[one.log.base.index + i - other.log.base.index];
-        if (same?.term === entry.term && JSON.stringify(same) !== JSON.stringify(entry))
+      for (const [i, entry] of state.log.entries.entries()) {
+        const otherEntry = other.log.entries[state.log.base.index + i - other.log.base.index];
+        if (otherEntry?.term === entry.term && JSON.stringify(otherEntry) !== JSON.stringify(entry))
           return "logs differ within an epoch";
       }
     }
@@ -39,23 +38,33 @@ const wrong = (states: readonly LeaderFollowerState[]): string | undefined => {
 
 const put = { type: "put", key: "k", value: "a" } as const;
 const get = { type: "get", key: "k" } as const;
-const orPromote = (draw: Chooser, count: number) =>
+const drawCommandOrPromote = (draw: Chooser, count: number) =>
   draw.choose(4) === 0 ? { type: "promote" } : anyCommand(draw, count);
-const all = ["a", "b", "c"];
+const allNodes = ["a", "b", "c"];
 
-conformance<Words, LeaderFollowerState, unknown>(protocol, {
+conformance<Schema, LeaderFollowerState, unknown>(protocol, {
   config: { keep: 2, batch: 3, patience: [200, 400] },
-  model: alone(keyValue),
-  wrong,
+  model: modelOfMachine(keyValue),
+  findViolation,
   explored: {
     "1 node, one crash": { nodes: 1, timers: 1, crashes: 1, states: 266, requests: [[0, put]] },
     "2 nodes": { nodes: 2, timers: 0, states: 920, requests: [[0, put]] },
   },
-  simulated: { nodes: 3, seeds: 10, next: orPromote },
+  simulated: { nodes: 3, seeds: 10, next: drawCommandOrPromote },
   alsoSimulated: {
-    synchronous: { nodes: 3, seeds: 5, next: orPromote, config: { mode: "sync" } },
-    majority: { nodes: 4, seeds: 1, next: orPromote, config: { mode: "majority" } },
-    // Its promise ends when another node is promoted.
+    synchronous: {
+      nodes: 3,
+      seeds: 5,
+      next: drawCommandOrPromote,
+      config: { mode: "sync" },
+    },
+    majority: {
+      nodes: 4,
+      seeds: 1,
+      next: drawCommandOrPromote,
+      config: { mode: "majority" },
+    },
+    // A failover may lose writes in this mode, so these runs have none.
     asynchronous: { nodes: 3, seeds: 10, next: anyCommand, config: { mode: "async" } },
   },
   scripted: {
@@ -64,12 +73,12 @@ conformance<Words, LeaderFollowerState, unknown>(protocol, {
       config: { mode: "sync" },
       requests: [["a", put]],
       script: (run) => {
-        run.settle(all);
+        run.settle(allNodes);
         run.ask(0);
         run.settle(["a", "b"]);
         run.require("the client waits", !run.isAnswered(0));
         run.fire("a", "heartbeat");
-        run.settle(all, () => run.isAnswered(0));
+        run.settle(allNodes, () => run.isAnswered(0));
         run.requireAnswer(0);
       },
     },
@@ -81,7 +90,7 @@ conformance<Words, LeaderFollowerState, unknown>(protocol, {
         ["c", get],
       ],
       script: (run) => {
-        run.settle(all);
+        run.settle(allNodes);
         run.ask(0);
         run.settle(["a", "b"], () => run.isAnswered(0));
         run.requireAnswer(0);
@@ -96,7 +105,7 @@ conformance<Words, LeaderFollowerState, unknown>(protocol, {
         run.requireAnswer(2);
       },
     },
-    "a follower keeps what it shares with the next leader": {
+    "a follower keeps the entries that it shares with the next leader": {
       nodes: 3,
       requests: [
         ["a", put],
@@ -105,7 +114,7 @@ conformance<Words, LeaderFollowerState, unknown>(protocol, {
         ["c", get],
       ],
       script: (run) => {
-        run.settle(all);
+        run.settle(allNodes);
         run.ask(0);
         run.settle(["a", "b"], () => run.isAnswered(0));
         // b does not know yet that the write is acknowledged.
@@ -142,7 +151,7 @@ conformance<Words, LeaderFollowerState, unknown>(protocol, {
       },
       foundBy: "the follower that has the write takes over",
     },
-    "a follower drops what it does not know to be acknowledged": {
+    "a follower truncates its log to the commit index for a new leader": {
       mistake: {
         receive: {
           Append: (node, message, from) => {
@@ -152,14 +161,13 @@ conformance<Words, LeaderFollowerState, unknown>(protocol, {
           },
         },
       },
-      foundBy: "a follower keeps what it shares with the next leader",
+      foundBy: "a follower keeps the entries that it shares with the next leader",
     },
   },
 });
 
-test("a follower is promoted while the leader is down", { timeout: 60_000 }, async () => {
-  const home = mkdtempSync(join(tmpdir(), "quorate-follower-"));
-  onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+test("a follower is promoted while the leader is down", async () => {
+  const home = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
@@ -167,7 +175,7 @@ test("a follower is promoted while the leader is down", { timeout: 60_000 }, asy
   };
   const run = (id: string) => start(leaderFollower(keyValue), { id, peers, data: join(home, id) });
   const nodes = await Promise.all([run("b"), run("c")]);
-  // Whoever hears no leader has clients, too.
+  // A node without a leader must accept clients, or nobody could promote it.
   expect(protocol.isServing).toBeUndefined();
   const client = connect(leaderFollower(keyValue), { at: [peers.c], timeoutMs: 50_000 });
   expect(await client.promote()).toMatchObject({ type: "leader", id: "c" });

@@ -5,7 +5,7 @@ import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 const put = (now: number) => ({ type: "put", key: "title", value: `v${now}`, now }) as const;
 
-// Version vectors only: where the last writer wins, the spec itself breaks `nothingIsLost`.
+// Only version vectors are compared, because last-writer-wins violates the spec's `nothingIsLost`.
 recordedConformance("multi-leader", {
   protocol: multiLeader,
   spec,
@@ -26,8 +26,8 @@ recordedConformance("multi-leader", {
     },
   },
   mutants: {
-    "what arrives replaces what is held": {
-      mistake: { receive: { Held: (node, held) => node.append(held) } },
+    "received versions replace the local ones": {
+      mistake: { receive: { Held: (node, message) => node.append(message) } },
       foundBy: "followed",
     },
   },

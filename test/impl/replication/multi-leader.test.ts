@@ -3,15 +3,15 @@ import { type MultiLeaderState, multiLeader } from "../../../impl/replication/mu
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { conformance } from "../kit/conformance.ts";
 
-type Words = typeof multiLeader.schema;
+type Schema = typeof multiLeader.schema;
 const { serve, receive } = multiLeader;
 type Serve = Exclude<typeof serve, (...args: never) => unknown>;
 
-/** Of keys that clients write without having read them, every version stays. */
-const wrong = (states: readonly MultiLeaderState[]): string | undefined => {
+/** Clients write the key "unread" without reading it, so all its versions must be kept. */
+const findViolation = (states: readonly MultiLeaderState[]): string | undefined => {
   for (const { keys } of states)
-    for (const held of Object.values(keys)) {
-      const { seen, versions } = held.unread ?? { seen: {}, versions: [] };
+    for (const bucket of Object.values(keys)) {
+      const { seen, versions } = bucket.unread ?? { seen: {}, versions: [] };
       const written = Object.values(seen).reduce((sum, count) => sum + count, 0);
       if (written !== versions.length)
         return `of ${written} concurrent writes ${versions.length} are kept`;
@@ -19,22 +19,22 @@ const wrong = (states: readonly MultiLeaderState[]): string | undefined => {
   return undefined;
 };
 
-const contentOf = ({ keys }: MultiLeaderState): string =>
+const serializeKeys = ({ keys }: MultiLeaderState): string =>
   JSON.stringify(
     Object.values(keys)
-      .flatMap((some) => Object.entries(some))
+      .flatMap((bucket) => Object.entries(bucket))
       .sort(([one], [other]) => (one < other ? -1 : 1)),
   );
 const unsettled = (states: readonly MultiLeaderState[]): string | undefined =>
-  new Set(states.map(contentOf)).size === 1 ? undefined : "nodes hold different versions";
+  new Set(states.map(serializeKeys)).size === 1 ? undefined : "nodes hold different versions";
 
-/** Of the key `k`. */
-const valuesOf = (state: MultiLeaderState | undefined): string =>
+/** Lists the values of the key `k`. */
+const formatValues = (state: MultiLeaderState | undefined): string =>
   Object.values(state?.keys ?? {})
     .flatMap(({ k }) => k.versions.map(({ value }) => value))
     .join();
 
-const anyOf = (draw: Chooser, count: number) => {
+const drawCommand = (draw: Chooser, count: number) => {
   const value = `v${count}`;
   const key = `k${draw.choose(2)}`;
   const commands = [
@@ -46,7 +46,7 @@ const anyOf = (draw: Chooser, count: number) => {
   return commands[draw.choose(commands.length)];
 };
 
-// Nodes may answer differently at any time. `wrong` says what must hold, and `unsettled` that they agree at last.
+// Reads are not linearizable, so this model accepts any result. The nodes must converge instead.
 const model = {
   initial: null,
   apply: () => ({ state: null, result: { type: "" } }),
@@ -54,18 +54,22 @@ const model = {
   partOf: () => "",
 };
 
-conformance<Words, MultiLeaderState, null>(multiLeader, {
-  ...{ model, wrong, unsettled },
+conformance<Schema, MultiLeaderState, null>(multiLeader, {
+  model,
+  findViolation,
+  unsettled,
   explored: {
     "2 nodes, two concurrent writes": {
-      ...{ nodes: 2, timers: 1, states: 2002 },
+      nodes: 2,
+      timers: 1,
+      states: 2002,
       requests: [
         [0, { type: "put", key: "unread", value: "a", seen: {} }],
         [1, { type: "put", key: "unread", value: "b", seen: {} }],
       ],
     },
   },
-  simulated: { nodes: 3, seeds: 10, next: anyOf },
+  simulated: { nodes: 3, seeds: 10, next: drawCommand },
   scripted: {
     "two concurrent carts are kept": {
       nodes: 2,
@@ -78,12 +82,12 @@ conformance<Words, MultiLeaderState, null>(multiLeader, {
         run.ask(1);
         run.settle(["a", "b"]);
         for (const node of ["a", "b"])
-          run.require(`${node} holds both`, valuesOf(run.stateOf(node)) === "milk,eggs");
+          run.require(`${node} holds both`, formatValues(run.stateOf(node)) === "milk,eggs");
       },
     },
   },
   mutants: {
-    "a write replaces what its client has not read": {
+    "a write replaces versions that its client has not read": {
       mistake: {
         serve: {
           put: (node, { seen: _, ...command }, request) =>
@@ -92,11 +96,11 @@ conformance<Words, MultiLeaderState, null>(multiLeader, {
       },
       foundBy: "simulated",
     },
-    "a node takes what another holds in place of its own": {
+    "received versions replace the local ones": {
       mistake: { receive: { Held: (node, message) => node.append(message) } },
       foundBy: "two concurrent carts are kept",
     },
-    "what a comparison finds is not sent": {
+    "anti-entropy sends no missing versions": {
       mistake: {
         receive: {
           Seen: () => undefined,
@@ -109,12 +113,14 @@ conformance<Words, MultiLeaderState, null>(multiLeader, {
 });
 
 describe("last writer wins", () => {
-  conformance<Words, MultiLeaderState, null>(multiLeader, {
-    ...{ model, unsettled, config: { conflicts: "last-writer-wins" } },
+  conformance<Schema, MultiLeaderState, null>(multiLeader, {
+    model,
+    unsettled,
+    config: { conflicts: "last-writer-wins" },
     explored: {
       "1 node": { nodes: 1, states: 3, requests: [[0, { type: "put", key: "k", value: "a" }]] },
     },
-    simulated: { nodes: 3, seeds: 10, next: anyOf },
+    simulated: { nodes: 3, seeds: 10, next: drawCommand },
     scripted: {
       "one of two concurrent writes is lost": {
         nodes: 2,
@@ -127,7 +133,10 @@ describe("last writer wins", () => {
           run.ask(1);
           run.settle(["a", "b"]);
           for (const node of ["a", "b"])
-            run.require(`${node} holds the later write`, valuesOf(run.stateOf(node)) === "later");
+            run.require(
+              `${node} holds the later write`,
+              formatValues(run.stateOf(node)) === "later",
+            );
         },
       },
     },

@@ -19,45 +19,50 @@ const edits = fc.record({
   inserted: fc.constantFrom("", "x", "yz"),
 });
 type Edit = typeof edits extends fc.Arbitrary<infer E> ? E : never;
-/** An edit that fits the text. */
-const fitting = (text: string, { at, count, inserted }: Edit) => {
-  const place = at % (text.length + 1);
-  return [place, Math.min(count, text.length - place), inserted] as const;
+/** Moves a random edit into the bounds of the text. */
+const clampEdit = (text: string, { at, count, inserted }: Edit) => {
+  const position = at % (text.length + 1);
+  return [position, Math.min(count, text.length - position), inserted] as const;
 };
-/** What several edits do, one after the other. */
-const changeOf = (text: string, edits: readonly Edit[]) => {
-  const nothing = splice(text, 0, 0, "");
+/** Combines a sequence of edits into one change. */
+const composeEdits = (text: string, edits: readonly Edit[]) => {
+  const identity = splice(text, 0, 0, "");
   return edits.reduce((change, edit) => {
-    const now = apply(text, change);
-    return compose(change, splice(now, ...fitting(now, edit)));
-  }, nothing);
+    const current = apply(text, change);
+    return compose(change, splice(current, ...clampEdit(current, edit)));
+  }, identity);
 };
 
-test("changes put together do what they do one after the other", () => {
+test("compose has the same effect as applying the changes in sequence", () => {
   fc.assert(
     fc.property(fc.string({ maxLength: 6 }), fc.array(edits, { maxLength: 4 }), (text, edits) => {
-      const inTurn = edits.reduce(
-        (now, edit) => apply(now, splice(now, ...fitting(now, edit))),
+      const expected = edits.reduce(
+        (current, edit) => apply(current, splice(current, ...clampEdit(current, edit))),
         text,
       );
-      expect(apply(text, changeOf(text, edits))).toBe(inTurn);
+      expect(apply(text, composeEdits(text, edits))).toBe(expected);
     }),
   );
 });
 
-test("two changes come to the same text in both orders", () => {
-  const some = fc.array(edits, { maxLength: 3 });
+test("transform makes two concurrent changes converge in either order", () => {
+  const editLists = fc.array(edits, { maxLength: 3 });
   fc.assert(
-    fc.property(fc.string({ maxLength: 6 }), some, some, (text, ones, others) => {
-      const [one, other] = [changeOf(text, ones), changeOf(text, others)];
-      const oneFirst = apply(apply(text, one), transform(other, one, false));
-      expect(apply(apply(text, other), transform(one, other, true))).toBe(oneFirst);
-    }),
+    fc.property(
+      fc.string({ maxLength: 6 }),
+      editLists,
+      editLists,
+      (text, leftEdits, rightEdits) => {
+        const [left, right] = [composeEdits(text, leftEdits), composeEdits(text, rightEdits)];
+        const leftFirst = apply(apply(text, left), transform(right, left, false));
+        expect(apply(apply(text, right), transform(left, right, true))).toBe(leftFirst);
+      },
+    ),
   );
 });
 
-test("all sites come to the server's text, whatever is lost, late or repeated", () => {
-  const does = fc.constantFrom(
+test("all sites converge on the server's text despite lost, late and repeated messages", () => {
+  const kind = fc.constantFrom(
     "edit",
     "edit",
     "submit",
@@ -65,7 +70,7 @@ test("all sites come to the server's text, whatever is lost, late or repeated", 
     "receive",
     "receive again",
   );
-  const steps = fc.array(fc.record({ does, site: fc.nat(2), edit: edits, old: fc.nat(20) }), {
+  const steps = fc.array(fc.record({ kind, site: fc.nat(2), edit: edits, old: fc.nat(20) }), {
     maxLength: 30,
   });
   fc.assert(
@@ -73,24 +78,24 @@ test("all sites come to the server's text, whatever is lost, late or repeated", 
       let server = textServer.start("abc");
       const sites = ["a", "b", "c"].map((name) => textSite.join(server, name));
       const sent = sites.flatMap(({ sent }) => sent ?? []);
-      for (const { does, site: i, edit, old } of steps) {
+      for (const { kind, site: i, edit, old } of steps) {
         const site = sites[i];
-        if (does === "edit") sites[i] = textSite.edit(site, ...fitting(site.text, edit));
-        if (does === "submit" && site.sent !== null) {
+        if (kind === "edit") sites[i] = textSite.edit(site, ...clampEdit(site.text, edit));
+        if (kind === "submit" && site.sent !== null) {
           sent.push(site.sent);
           server = textServer.submit(server, site.sent);
         }
-        if (does === "submit again" && sent.length > 0)
+        if (kind === "submit again" && sent.length > 0)
           server = textServer.submit(server, sent[old % sent.length]);
-        if (does === "receive")
+        if (kind === "receive")
           sites[i] = textSite.receive(site, textServer.since(server, site.revision));
-        if (does === "receive again")
+        if (kind === "receive again")
           sites[i] = textSite.receive(
             site,
             textServer.since(server, old % (server.changes.length + 1)),
           );
       }
-      // Each has two changes left at most: the one on its way, and what waits.
+      // A site has at most two changes left: one in flight and one buffered.
       for (let round = 0; round < 3; round++) {
         for (const [i, { sent }] of sites.entries()) {
           if (sent !== null) server = textServer.submit(server, sent);
@@ -104,7 +109,7 @@ test("all sites come to the server's text, whatever is lost, late or repeated", 
   );
 });
 
-describe("follows the spec, step by step", () => {
+describe("textServer and textSite", () => {
   interface State {
     readonly server: TextServer;
     readonly sites: readonly TextSite[];
@@ -119,7 +124,7 @@ describe("follows the spec, step by step", () => {
   const { values: ids } = target.spec.state.site.keys;
 
   /** Two sites that insert their letters, or delete one, anywhere. */
-  const systemOf = (submit: typeof textServer.submit) => ({
+  const createSystem = (submit: typeof textServer.submit) => ({
     initial: (): State[] => {
       const server = textServer.start("a");
       return [{ server, sites: ["a", "b"].map((name) => textSite.join(server, name)), made: 0 }];
@@ -180,13 +185,13 @@ describe("follows the spec, step by step", () => {
     },
   };
 
-  test("two sites", async () => {
-    const result = await conforms(target, systemOf(textServer.submit), mapping);
+  test("conform to the spec with two sites", async () => {
+    const result = await conforms(target, createSystem(textServer.submit), mapping);
     expect(result.verdict).toBe("conforms");
     expectCoverage("operational-transform-server", target, [result]);
   });
 
-  test("not if the server takes a change as it was made", async () => {
+  test("diverge from the spec if the server does not transform a change", async () => {
     const untransformed: typeof textServer.submit = (
       { text, changes },
       { by, number, change },
@@ -194,13 +199,13 @@ describe("follows the spec, step by step", () => {
       text,
       changes: [...changes, { by, number, change }],
     });
-    expect((await conforms(target, systemOf(untransformed), mapping)).verdict).toBe("diverges");
+    expect((await conforms(target, createSystem(untransformed), mapping)).verdict).toBe("diverges");
   });
 });
 
 test.each([
   [
-    "a place beyond the end",
+    "a position beyond the end",
     () => textSite.edit(textSite.join(textServer.start("ab"), "a"), 3, 0, "x"),
     "the position must be an integer from 0 to 2, but it is 3",
   ],
@@ -217,10 +222,10 @@ test.each([
   ["a change of another text", () => apply("ab", [3]), "the change is for a text of 3 characters"],
   ["changes of different texts", () => transform([3], [2], true), "different lengths"],
   [
-    "a revision that is yet to come",
+    "a future revision",
     () => textServer.submit(textServer.start(), { by: "a", number: 0, revision: 1, change: [] }),
     "the change is for revision 1",
   ],
-])("refuses %s", (_, act, message) => {
+])("operational transformation rejects %s", (_, act, message) => {
   expect(act).toThrow(message);
 });

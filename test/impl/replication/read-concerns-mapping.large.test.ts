@@ -1,5 +1,6 @@
+// Compares the write and read concerns of leader-follower replication with their spec.
 import type { FollowedRow } from "../../../checker/testing/protocol/followed.ts";
-import type { Mistake } from "../../../impl/kit/protocol.ts";
+import type { ProtocolMutation } from "../../../impl/kit/protocol.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import { readConcernsMapping } from "../../../impl/replication/leader-follower/read-concerns.mapping.ts";
 import type { LeaderFollowerState } from "../../../impl/replication/leader-follower/schema.ts";
@@ -10,27 +11,31 @@ import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 const store = leaderFollower(keyValue);
 type Row = FollowedRow<typeof store.schema, LeaderFollowerState, ReadConcerns>;
-const STORIES = [
+const SCENARIOS = [
   "one leader",
   "an election during the write",
   "the write is lost",
-  "a leader is replaced unawares",
+  "a stale leader",
 ] as const;
-type Story = (typeof STORIES)[number];
+type Scenario = (typeof SCENARIOS)[number];
 
-const row = (write: ReadConcerns["write"], read: ReadConcerns["read"], story: Story): Row => {
+const createRow = (
+  write: ReadConcerns["write"],
+  read: ReadConcerns["read"],
+  scenario: Scenario,
+): Row => {
   const get = { type: "get", key: "k", readConcern: read } as const;
-  const isUnawares = story === "a leader is replaced unawares";
-  const isLost = story === "the write is lost";
-  const failsOver = story !== "one leader";
+  const hasStaleLeader = scenario === "a stale leader";
+  const isLost = scenario === "the write is lost";
+  const failsOver = scenario !== "one leader";
   return {
     constants: { write, read, from: "any" },
     nodes: 3,
     config: { mode: write === "1" ? "async" : "majority" },
     clients: [
       [
-        [isUnawares ? "b" : "a", { type: "put", key: "k", value: "new" }],
-        [isUnawares ? "a" : "b", get],
+        [hasStaleLeader ? "b" : "a", { type: "put", key: "k", value: "new" }],
+        [hasStaleLeader ? "a" : "b", get],
       ],
       [
         ["a", get],
@@ -40,6 +45,7 @@ const row = (write: ReadConcerns["write"], read: ReadConcerns["read"], story: St
     ],
     timers: 1,
     walks: 20,
+    // Steers the random runs into the scenario. Node a leads first, and b may replace it.
     allows: (step, before) => {
       const [a, b] = ["a", "b"].map((node) => before.nodes[node].core!.state);
       const hasWritten = [a, b].some(({ log }) =>
@@ -47,11 +53,11 @@ const row = (write: ReadConcerns["write"], read: ReadConcerns["read"], story: St
       );
       const { action, args } = step;
       if (action === "request") {
-        if (args.command.type === "put") return (isUnawares ? b : a).role === "leader";
-        // Or most reads would be over before there is anything to see.
-        return args.command.type === "promote" && isUnawares ? b.agreed > 0 : hasWritten;
+        if (args.command.type === "put") return (hasStaleLeader ? b : a).role === "leader";
+        // Other requests wait for the write. Otherwise most reads would finish before it.
+        return args.command.type === "promote" && hasStaleLeader ? b.agreed > 0 : hasWritten;
       }
-      // As in the spec, a majority elects. The mode async would be content with less.
+      // The spec elects by majority, although the async mode needs fewer nodes.
       if (action === "timer")
         return (
           args.node === "b" &&
@@ -65,7 +71,7 @@ const row = (write: ReadConcerns["write"], read: ReadConcerns["read"], story: St
         return (args.message.command as { type: string }).type !== "put";
       if (isLost && args.from === "a" && args.message.type === "Append") return b.role === "leader";
       if (
-        isUnawares &&
+        hasStaleLeader &&
         args.to === "a" &&
         a.role === "leader" &&
         b.epoch > a.epoch &&
@@ -81,7 +87,7 @@ const row = (write: ReadConcerns["write"], read: ReadConcerns["read"], story: St
       "clientWrites",
       "clientReads",
       "memberFollows",
-      ...(isLost || isUnawares ? ["memberIsElected"] : []),
+      ...(isLost || hasStaleLeader ? ["memberIsElected"] : []),
       ...(isLost ? [] : ["clientIsAcknowledged"]),
     ],
   };
@@ -94,10 +100,10 @@ const CONCERNS = [
   ["majority", "linearizable"],
 ] as const;
 
-/** A node that believes that it leads reads with this concern, whichever was asked for. */
-const leaderReads = (
+/** Seeds a bug: a leader ignores the requested read concern, and uses this one. */
+const forceReadConcern = (
   readConcern: ReadConcerns["read"],
-): Mistake<typeof store.schema, LeaderFollowerState> => {
+): ProtocolMutation<typeof store.schema, LeaderFollowerState> => {
   const serve = store.serve as Extract<typeof store.serve, (...args: never) => void>;
   const weaker: typeof serve = (node, command, request) =>
     serve(
@@ -112,22 +118,25 @@ const leaderReads = (
 
 recordedConformance("read-concerns", {
   protocol: store,
-  // Weak concerns break the invariants, in the spec as here. The steps must be the spec's all the same.
+  // Weak concerns violate the spec's invariants by design, so only the steps are compared.
   spec: (constants: ReadConcerns) => ({ ...readConcerns(constants), invariants: {} as never }),
   mapping: readConcernsMapping,
   followed: Object.fromEntries(
     CONCERNS.flatMap(([write, read]) =>
-      STORIES.map((story) => [`${write} ${read}, ${story}`, row(write, read, story)]),
+      SCENARIOS.map((scenario) => [
+        `write ${write}, read ${read}, ${scenario}`,
+        createRow(write, read, scenario),
+      ]),
     ),
   ),
   mutants: {
-    "a leader reads what only it has": {
-      mistake: leaderReads("local"),
-      foundBy: "majority majority, one leader",
+    "a majority read returns an unreplicated write": {
+      mistake: forceReadConcern("local"),
+      foundBy: "write majority, read majority, one leader",
     },
     "a leader does not confirm that it leads": {
-      mistake: leaderReads("majority"),
-      foundBy: "majority linearizable, a leader is replaced unawares",
+      mistake: forceReadConcern("majority"),
+      foundBy: "write majority, read linearizable, a stale leader",
     },
   },
 });

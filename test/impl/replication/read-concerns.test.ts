@@ -1,4 +1,4 @@
-// What each read concern of leader-follower replication sees of one write, as it spreads or is lost.
+// Tests which value each read concern of leader-follower replication returns during a write.
 import { expect, test } from "vitest";
 import {
   runScriptedRow,
@@ -16,15 +16,18 @@ const protocol = leaderFollower(keyValue) as unknown as Protocol<Schema, unknown
 const ALL = ["a", "b", "c"];
 const put = (value: string) => ({ type: "put", key: "k", value });
 
-/** "old" is written at the leader a, and then the story happens. What does a node answer while only `among` can talk? */
-const seen = (
-  at: string,
-  among: readonly string[],
-  story: (run: Run) => void,
+/**
+ * Writes "old" at the leader a, and runs the scenario. Returns the results of a local, a majority
+ * and a linearizable read at `node`, while only the `reachable` nodes can communicate.
+ */
+const readWithEachConcern = (
+  node: string,
+  reachable: readonly string[],
+  scenario: (run: Run) => void,
   mode = "majority",
 ): unknown[] => {
   const reads = ["local", "majority", "linearizable"].map(
-    (readConcern) => [at, { type: "get", key: "k", readConcern }] as const,
+    (readConcern) => [node, { type: "get", key: "k", readConcern }] as const,
   );
   let answers: unknown[] = [];
   runScriptedRow(
@@ -43,9 +46,9 @@ const seen = (
       script: (run) => {
         run.ask(0);
         run.settle(ALL);
-        story(run);
+        scenario(run);
         for (const i of [4, 5, 6]) run.ask(i);
-        run.settle(among);
+        run.settle(reachable);
         answers = run.history
           .slice(-3)
           .map(
@@ -64,28 +67,32 @@ const failOver = (run: Run): void => {
   run.settle(["b", "c"]);
 };
 
-test("local sees a write that is not acknowledged, and that can be lost", () => {
-  expect(seen("a", ["a"], (run) => run.ask(1))).toEqual(["new", "old", "waits"]);
-  const crashed = (run: Run) => {
+test("only a local read sees an unacknowledged write, which a failover can lose", () => {
+  expect(readWithEachConcern("a", ["a"], (run) => run.ask(1))).toEqual(["new", "old", "waits"]);
+  const crashLeaderAfterWrite = (run: Run) => {
     run.ask(1);
     run.sync("a");
     run.crash("a");
     run.lose();
     failOver(run);
   };
-  expect(seen("b", ["b", "c"], crashed)).toEqual(["old", "old", "old"]);
+  expect(readWithEachConcern("b", ["b", "c"], crashLeaderAfterWrite)).toEqual([
+    "old",
+    "old",
+    "old",
+  ]);
 });
 
-test("only linearizable is never behind an acknowledged write", () => {
-  const replaced = (run: Run) => {
+test("only a linearizable read never misses an acknowledged write", () => {
+  const writeAtNewLeader = (run: Run) => {
     failOver(run);
     run.ask(3);
     run.settle(["b", "c"]);
   };
-  expect(seen("a", ["a"], replaced)).toEqual(["old", "old", "waits"]);
-  expect(seen("a", ALL, replaced)).toEqual(["old", "old", "new"]);
+  expect(readWithEachConcern("a", ["a"], writeAtNewLeader)).toEqual(["old", "old", "waits"]);
+  expect(readWithEachConcern("a", ALL, writeAtNewLeader)).toEqual(["old", "old", "new"]);
 });
 
-test("what the mode cannot promise is refused", () => {
-  expect(seen("b", ALL, () => {}, "async")).toEqual(["old", "refused", "refused"]);
+test("the async mode refuses majority and linearizable reads", () => {
+  expect(readWithEachConcern("b", ALL, () => {}, "async")).toEqual(["old", "refused", "refused"]);
 });

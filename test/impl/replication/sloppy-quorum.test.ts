@@ -9,13 +9,13 @@ import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quo
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { conformance } from "../kit/conformance.ts";
 
-type Words = typeof sloppyQuorumSchema;
+type Schema = typeof sloppyQuorumSchema;
 const { serve } = sloppyQuorum;
 type Serve = Exclude<typeof serve, (...args: never) => unknown>;
 
 const key = "k";
 const level = "quorum";
-const anyOf = (draw: Chooser, count: number) =>
+const drawCommand = (draw: Chooser, count: number) =>
   draw.choose(2) === 0
     ? ({ type: "get", key, level } as const)
     : ({ type: "put", key, value: `v${count}`, level } as const);
@@ -31,19 +31,21 @@ const register: Model<string | null> = {
 };
 
 describe("strict quorums", () => {
-  conformance<Words, SloppyQuorumState, string | null>(sloppyQuorum, {
+  conformance<Schema, SloppyQuorumState, string | null>(sloppyQuorum, {
     config: { sloppy: false, patience: [200, 200] },
     model: register,
     explored: {
       "2 nodes": {
-        ...{ nodes: 2, timers: 0, states: 93 },
+        nodes: 2,
+        timers: 0,
+        states: 93,
         requests: [
           [0, { type: "put", key, value: "a", level }],
           [1, { type: "get", key, level }],
         ],
       },
     },
-    simulated: { nodes: 3, seeds: 10, next: anyOf },
+    simulated: { nodes: 3, seeds: 10, next: drawCommand },
     scripted: {
       "levels in two data centres": {
         nodes: 4,
@@ -61,7 +63,7 @@ describe("strict quorums", () => {
             run.settle(["a", "b"]);
           }
           run.requireAnswer(0);
-          run.require("two of four replicas are no majority", !run.isAnswered(1));
+          run.require("two of four replicas are not a majority", !run.isAnswered(1));
           run.ask(2);
           run.settle(["a", "b"]);
           run.requireAnswer(2);
@@ -92,14 +94,14 @@ describe("strict quorums", () => {
 });
 
 const nodes = ["a", "b", "c", "d", "e"];
-const [first, ...down] = hashRing(nodes).replicasOf(key, 3);
-const [asked, other] = nodes.filter((node) => node !== first && !down.includes(node));
-const up = [first, asked, other];
+const [liveReplica, ...down] = hashRing(nodes).replicasOf(key, 3);
+const [coordinator, standIn] = nodes.filter((node) => node !== liveReplica && !down.includes(node));
+const up = [liveReplica, coordinator, standIn];
 
 describe("sloppy quorums", () => {
-  conformance<Words, SloppyQuorumState, null>(sloppyQuorum, {
+  conformance<Schema, SloppyQuorumState, null>(sloppyQuorum, {
     config: { patience: [200, 200] },
-    // A read can miss a write. `unsettled` says what must hold at last.
+    // A read can miss a write. So the model accepts any result, but all hints must be delivered.
     model: {
       initial: null,
       apply: () => ({ state: null, result: { type: "" } }),
@@ -107,7 +109,9 @@ describe("sloppy quorums", () => {
       partOf: () => "",
     },
     unsettled: (states) =>
-      states.some(({ hints }) => Object.values(hints).some((some) => Object.keys(some).length > 0))
+      states.some(({ hints }) =>
+        Object.values(hints).some((copies) => Object.keys(copies).length > 0),
+      )
         ? "a copy is not handed off"
         : undefined,
     explored: {
@@ -118,24 +122,24 @@ describe("sloppy quorums", () => {
         requests: [[0, { type: "put", key, value: "a", level }]],
       },
     },
-    simulated: { nodes: 5, seeds: 5, next: anyOf },
+    simulated: { nodes: 5, seeds: 5, next: drawCommand },
     scripted: {
       "others stand in for two replicas": {
         nodes: 5,
-        requests: [[asked, { type: "put", key, value: "a", level }]],
+        requests: [[coordinator, { type: "put", key, value: "a", level }]],
         script: (run) => {
           for (const node of down) run.crash(node);
           run.ask(0);
           run.settle(up);
           // The replicas answer neither when they are read nor when they are written.
           for (const _ of ["read", "write"]) {
-            run.fire(asked, "patience");
+            run.fire(coordinator, "patience");
             run.settle(up);
           }
           run.requireAnswer(0);
           run.lose();
           for (const node of down) run.restart(node);
-          for (const node of [asked, other]) run.fire(node, "handoff");
+          for (const node of [coordinator, standIn]) run.fire(node, "handoff");
           run.settle(nodes);
           for (const node of down)
             run.require(`${node} has the value`, run.stateOf(node)?.copies[key]?.value === "a");
@@ -143,7 +147,7 @@ describe("sloppy quorums", () => {
       },
     },
     mutants: {
-      "a node forgets what it keeps for others": {
+      "a node forgets its hints": {
         mistake: { apply: { Hinted: () => undefined } },
         foundBy: "others stand in for two replicas",
       },

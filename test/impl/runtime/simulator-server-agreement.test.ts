@@ -1,15 +1,15 @@
 // Replays a core's inputs from the simulator in the engine of the TCP server. Each step must have
 // the same effects, messages and replies.
 import { describe, expect, test, vi } from "vitest";
-import { commitRules } from "../../../impl/commit/two-phase-commit/rules.ts";
 import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
-import { quorumRules } from "../../../impl/replication/quorum-store/rules.ts";
 import * as storeWire from "../../../impl/replication/quorum-store/validation.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
 import type { Simulation } from "../../../impl/runtime/simulator/simulation.ts";
-import * as bank from "../commit/two-phase-commit/simulated.ts";
-import { rulesWith } from "../replication/quorum-store/bugs.ts";
-import * as store from "../replication/quorum-store/simulated.ts";
+import { createCommitCore } from "../commit/two-phase-commit/test-site.ts";
+import { createCommitWorkload } from "../commit/two-phase-commit/workloads.ts";
+import { withRules } from "../replication/quorum-store/bugs.ts";
+import { createStoreCore } from "../replication/quorum-store/test-node.ts";
+import { createStoreWorkload } from "../replication/quorum-store/workloads.ts";
 import { type Lifetime, recordLifetimes, replayOnEngine, type Wire } from "./node-lifetimes.ts";
 
 const { timers, fireTimer } = await vi.hoisted(async () =>
@@ -38,7 +38,7 @@ describe("the server engine and the simulator produce the same effects in the sa
   test("for the quorum store", async () => {
     const reported = new Map<string, number>();
     for (const seed of seeds(24)) {
-      const simulation = () => store.simulationOf(store.shapeOf(seed), quorumRules);
+      const simulation = () => ({ ...createStoreWorkload(seed), core: createStoreCore() });
       await expectSameSteps(recordLifetimes(simulation(), seed), simulation(), storeWire, reported);
     }
     expect([...reported.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
@@ -48,7 +48,7 @@ describe("the server engine and the simulator produce the same effects in the sa
   test("for two-phase commit", async () => {
     const reported = new Map<string, number>();
     for (const seed of seeds(24)) {
-      const simulation = () => bank.simulationOf(bank.shapeOf(seed), commitRules);
+      const simulation = () => ({ ...createCommitWorkload(seed), core: createCommitCore() });
       await expectSameSteps(
         recordLifetimes(simulation(), seed),
         simulation(),
@@ -62,10 +62,13 @@ describe("the server engine and the simulator produce the same effects in the sa
 });
 
 test("the comparison detects a different core and a missing input", async () => {
-  const simulation = (rules = quorumRules) => store.simulationOf(store.shapeOf(0), rules);
+  const simulation = (rules = {}) => ({
+    ...createStoreWorkload(0),
+    core: createStoreCore(withRules(rules)),
+  });
   const [lifetime] = recordLifetimes(simulation(), 0);
   const steps = await replayOnEngine(
-    simulation(rulesWith("acknowledgesEarly")),
+    simulation({ acknowledgeAfter: () => 0 }),
     storeWire,
     lifetime,
     fireTimer,

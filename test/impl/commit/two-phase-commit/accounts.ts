@@ -1,44 +1,66 @@
-// One account at each of the stores b and c: what they do when one client uses them alone, and commands for random runs.
+// Commands for a cluster with the coordinator a and the stores b, c and d, and a sequential model
+// of their results. The first letter of an account's name is its store: "b2" is an account at b.
 import type { Model } from "../../../../checker/testing/protocol/histories.ts";
-import type { Command } from "../../../../impl/commit/two-phase-commit/schema.ts";
-import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
+import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
+import type { Command, Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
+import { mutate } from "../../../../impl/kit/protocol.ts";
 
-export const open = (account: string) => ({ type: "open", account, amount: 10 }) as const;
+const OPENING_BALANCE = 10;
 
-export const transfer = (id: string, from: string, to: string) =>
-  ({
-    type: "transfer",
-    id,
-    from: { store: from, account: from },
-    to: { store: to, account: to },
-    amount: 3,
-  }) as const;
+export const accountRef = (account: string) => ({ store: account[0], account });
+export const open = (account: string) =>
+  ({ type: "open", account, amount: OPENING_BALANCE }) as const;
+export const balance = (account: string) => ({ type: "balance", account }) as const;
+export const transfer = (id: string, from: string, to: string, amount = 3) =>
+  ({ type: "transfer", id, from: accountRef(from), to: accountRef(to), amount }) as const;
 
-/** Each account has the name of its store. */
-export const nodeFor = (command: Command): string => ("account" in command ? command.account : "a");
+/** Returns the node that serves a command. */
+export const nodeFor = (command: Command): string =>
+  "account" in command ? command.account[0] : "a";
 
-export const accounts: Model<Readonly<Record<string, number>>, Command> = {
+/** Each store starts with two open accounts, such as "b" and "b2". This keeps searches small. */
+export const commitWithAccounts = mutate(commit, {
+  initial: (config, self) => {
+    const state = commit.initial(config, self);
+    if (state.role === "participant")
+      for (const account of [self, `${self}2`])
+        commit.apply.opened(state, { type: "opened", account, amount: OPENING_BALANCE });
+    return state;
+  },
+});
+
+export type Balances = Readonly<Record<string, number>>;
+
+export const getBalance = (balances: Balances, account: string): number =>
+  balances[account] ?? OPENING_BALANCE;
+
+export const applyTransfer = (
+  balances: Balances,
+  { from, to, amount, also = [] }: Transfer,
+): Balances => {
+  const after = { ...balances };
+  for (const payment of [{ ...to, amount }, ...also]) {
+    after[from.account] = getBalance(after, from.account) - payment.amount;
+    after[payment.account] = getBalance(after, payment.account) + payment.amount;
+  }
+  return after;
+};
+
+/** The results that `commitWithAccounts` gives when it runs one command at a time. */
+export const accountsModel: Model<Balances, Command> = {
   initial: {},
   apply: (state, command) => {
-    if (command.type === "open")
-      return { state: { [command.account]: command.amount, ...state }, result: { type: "opened" } };
     if (command.type === "balance")
-      return { state, result: { type: "balance", amount: state[command.account] ?? null } };
-    if (!("from" in command)) throw new RangeError(`${command.type} is not modelled`);
-    const [from, to, { amount }] = [command.from.account, command.to.account, command];
-    if (!(state[from] >= amount && to in state)) return { state, result: { type: "aborted" } };
-    return {
-      state: { ...state, [from]: state[from] - amount, [to]: state[to] + amount },
-      result: { type: "committed" },
-    };
+      return { state, result: { type: "balance", amount: getBalance(state, command.account) } };
+    // A transaction includes work for a resource manager, and these stores have none.
+    if (command.type === "transaction") return { state, result: { type: "aborted" } };
+    if (command.type !== "transfer") throw new RangeError(`${command.type} is not modelled`);
+    const after = applyTransfer(state, command);
+    return after[command.from.account] < 0
+      ? { state, result: { type: "aborted" } }
+      : { state: after, result: { type: "committed" } };
   },
   open: [],
   undone: ["aborted", "locked", "unavailable"],
   partOf: () => "",
-};
-
-export const next = (draw: Chooser, count: number): Command => {
-  if (count < 4) return open(count % 2 === 0 ? "b" : "c");
-  const [one, other] = draw.chance(0.5) ? ["b", "c"] : ["c", "b"];
-  return draw.chance(0.5) ? { type: "balance", account: one } : transfer(`t${count}`, one, other);
 };

@@ -1,130 +1,199 @@
-// Mistakes that two-phase commit is easily made with, each as the one rule that it gets wrong. They are seeded into the core, and
-// conformance must find every one of them. The published package does not know them.
-
+// Seeded bugs of two-phase commit. Each replaces one rule, and names the test or the row of
+// conformance-table.ts that must detect it.
+import type { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
+import { checkpoint } from "../../../../impl/commit/two-phase-commit/records.ts";
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/schema.ts";
+import { mutate } from "../../../../impl/kit/protocol.ts";
+import { injectRules, type SeededBug } from "../../kit/seeded-rules.ts";
 
-/** `says` is what such a site does. */
-interface Bug {
-  readonly says: string;
-  readonly rules: Partial<CommitRules>;
-}
+/** Returns the protocol with some of its rules replaced. */
+export const withRules = (
+  protocol: typeof commit,
+  replaced: Partial<CommitRules>,
+): typeof commit => {
+  const rules = { ...commitRules, ...replaced };
+  return mutate(injectRules(protocol, rules), { checkpoint: (state) => checkpoint(state, rules) });
+};
 
-const bug = (says: string, rules: Partial<CommitRules>): Bug => ({ says, rules });
 const without =
   (type: CommitRecord["type"]): CommitRules["recalled"] =>
   (records) =>
     records.filter((record) => record.type !== type);
 
-export const bugs = {
-  // What must be durable before what.
-  votesEarly: bug("votes yes before it is prepared on disk", {
-    votesAfter: (vote, at) => (vote === "yes" ? 0 : at),
-  }),
-  refusesEarly: bug("votes no before the refusal is on disk", {
-    votesAfter: (vote, at) => (vote === "no" ? 0 : at),
-  }),
-  acknowledgesEarly: bug("acknowledges a decision before it is on disk", {
-    acknowledgesAfter: () => 0,
-  }),
-  sendsEarly: bug("sends a decision before it is on the coordinator's disk", {
-    sentAfter: () => 0,
-  }),
-  tellsEarly: bug("tells the client before the decision is on disk", { toldAfter: () => 0 }),
-  asksEarly: bug("asks for votes before whom it asks is on disk", {
-    asksAfter: ({ started }) => started,
-  }),
-  namesEarly: bug("asks for votes before its new start is on disk", {
-    asksAfter: ({ collecting }) => collecting ?? 0,
-  }),
-  discardsEarly: bug("discards the log before the checkpoint is durable", {
-    discardAfter: () => 0,
-  }),
+export const bugs: Readonly<Record<string, SeededBug<CommitRules>>> = {
+  // Acting before a record is durable.
+  "a store votes yes before its prepare record is on disk": {
+    rules: { votesAfter: (vote, at) => (vote === "yes" ? 0 : at) },
+    foundBy: { test: "lockstep" },
+  },
+  "a store votes no before its abort record is on disk": {
+    rules: { votesAfter: (vote, at) => (vote === "no" ? 0 : at) },
+    foundBy: { row: "a no vote, presumed nothing" },
+  },
+  "a store acknowledges a decision before it is on disk": {
+    rules: { acknowledgesAfter: () => 0 },
+    foundBy: { test: "lockstep" },
+  },
+  "the coordinator sends a decision before it is on disk": {
+    rules: { sentAfter: () => 0 },
+    foundBy: { test: "lockstep" },
+  },
+  "the coordinator replies to the client before the decision is on disk": {
+    rules: { toldAfter: () => 0 },
+    foundBy: { test: "lockstep" },
+  },
+  "the coordinator sends Prepare before the list of stores is on disk": {
+    rules: { asksAfter: ({ started }) => started },
+    foundBy: { test: "lockstep" },
+  },
+  "the coordinator sends Prepare before its start number is on disk": {
+    rules: { asksAfter: ({ collecting }) => collecting ?? 0 },
+    foundBy: { row: "the coordinator crashes before its first sync" },
+  },
+  "a node discards its log before the checkpoint is on disk": {
+    rules: { discardAfter: () => 0 },
+    foundBy: { test: "retries" },
+  },
 
   // Restarts.
-  forgetsPrepared: bug("forgets when it restarts that it was prepared", {
-    recalled: without("prepared"),
-  }),
-  losesRedo: bug("loses when it restarts what it was to write", {
-    recalled: (records) =>
-      records.map((record) => (record.type === "prepared" ? { ...record, redo: [] } : record)),
-  }),
-  forgetsDecision: bug("forgets when it restarts what it decided", {
-    recalled: without("decided"),
-  }),
-  forgetsQuestion: bug("forgets when it restarts whom it asked", {
-    recalled: without("collecting"),
-  }),
-  reusesStart: bug("numbers transactions after a restart as before", { nextStart: () => 1 }),
-  checkpointsNothing: bug("leaves out of a checkpoint what is under way", { kept: () => [] }),
+  "a restarted store forgets that it has prepared": {
+    rules: { recalled: without("prepared") },
+    foundBy: { row: "one store, presumed nothing" },
+  },
+  "a restarted store loses the balances that it has prepared": {
+    rules: {
+      recalled: (records) =>
+        records.map((record) => (record.type === "prepared" ? { ...record, redo: [] } : record)),
+    },
+    foundBy: { row: "checkpoints and a crash, presumed nothing" },
+  },
+  "a restarted coordinator forgets its decision": {
+    rules: { recalled: without("decided") },
+    foundBy: { row: "one store, presumed nothing" },
+  },
+  "a restarted coordinator forgets which stores it asked to prepare": {
+    rules: { recalled: without("collecting") },
+    foundBy: { row: "one store, presumed commit" },
+  },
+  "a restarted coordinator reuses transaction ids": {
+    rules: { nextStart: () => 1 },
+    foundBy: { test: "lockstep" },
+  },
+  "a checkpoint omits the transactions in progress": {
+    rules: { kept: () => [] },
+    foundBy: { test: "lockstep" },
+  },
 
   // Votes and decisions.
-  countsTwice: bug("counts a vote again when it hears it again", { isNew: () => true }),
-  commitsOnMajority: bug("commits when all but one have voted", {
-    everyoneVoted: (votes, stores) => votes.length >= Math.max(1, stores.length - 1),
-  }),
-  takesSilenceForConsent: bug("commits when votes do not come in time", {
-    silence: () => ({ type: "committed" }),
-  }),
-  endsEarly: bug("forgets a decision after the first acknowledgement", {
-    mayEnd: (done) => done.length > 0,
-  }),
-  presumesWrongly: bug("presumes the opposite of what it should", {
-    presumes: ({ presumes }) => (presumes === "commit" ? "abort" : "commit"),
-  }),
-  answersUndecided: bug("answers abort while nothing is decided", {
-    answers: (outcome) => (outcome?.type === "committed" ? "commit" : "abort"),
-  }),
-  movesTwice: bug("does a transfer again when it is asked again", { isSameTransfer: () => false }),
+  "a duplicated vote counts twice": {
+    rules: { isNew: () => true },
+    foundBy: { test: "lockstep" },
+  },
+  "the coordinator commits while one vote is missing": {
+    rules: { everyoneVoted: (votes, stores) => votes.length >= Math.max(1, stores.length - 1) },
+    foundBy: { row: "a timeout" },
+  },
+  "the coordinator commits when a vote times out": {
+    rules: { silence: () => ({ type: "committed" }) },
+    foundBy: { test: "lockstep" },
+  },
+  "the coordinator forgets a decision after the first acknowledgement": {
+    rules: { mayEnd: (done) => done.length > 0 },
+    foundBy: { test: "lockstep" },
+  },
+  "the coordinator presumes the wrong outcome": {
+    rules: { presumes: ({ presumes }) => (presumes === "commit" ? "abort" : "commit") },
+    foundBy: { test: "lockstep" },
+  },
+  "the coordinator answers an inquiry with abort before it has decided": {
+    rules: { answers: (outcome) => (outcome?.type === "committed" ? "commit" : "abort") },
+    foundBy: { row: "a timeout" },
+  },
+  "a repeated transfer is executed again": {
+    rules: { isSameTransfer: () => false },
+    foundBy: { test: "lockstep" },
+  },
 
-  // Participants.
-  decidesAlone: bug("aborts when it has been in doubt for too long", {
-    inDoubtTooLong: () => "abort",
-  }),
-  tellsInDoubt: bug("tells another store abort while it is in doubt itself", {
-    tells: ({ state }) => (state === "committed" ? "commit" : "abort"),
-  }),
-  refusesForgotten: bug("refuses what it has forgotten", { mayRefuse: () => true }),
-  preparesStale: bug("prepares what nobody waits for any more", { isStale: () => false }),
-  preparesAgain: bug("prepares again when it is asked again", { isKnown: () => false }),
-  obeysAgain: bug("carries out a decision again when it hears it again", {
-    isUndecided: () => true,
-  }),
-  decidesUnasked: bug("takes over without asking anybody", { takesOver: () => "abort" }),
-  asksOnlyOne: bug("takes over when one has agreed, and not all", {
-    takesOver: (agreed, others) => commitRules.takesOver(agreed, Math.min(1, others)),
-  }),
-  abortsInDoubt: bug("takes over, and aborts though all are in doubt", {
-    takesOver: (agreed, others) => {
-      if (agreed.length < others) return null;
-      return agreed.includes("committed") ? "commit" : "abort";
+  // Stores.
+  "a store aborts when it has been in doubt for too long": {
+    rules: { inDoubtTooLong: () => "abort" },
+    foundBy: { test: "lockstep" },
+  },
+  "a store in doubt tells another store to abort": {
+    rules: { tells: ({ state }) => (state === "committed" ? "commit" : "abort") },
+    foundBy: { test: "lockstep" },
+  },
+  "a store aborts a transaction that it has finished and forgotten": {
+    rules: { mayRefuse: () => true },
+    foundBy: { row: "an inquiry about a forgotten transaction" },
+  },
+  "a store prepares a transaction that has already ended": {
+    rules: { isStale: () => false },
+    foundBy: { row: "a Prepare that arrives after its transaction has ended" },
+  },
+  "a store executes a duplicated Prepare again": {
+    rules: { isKnown: () => false },
+    foundBy: { row: "one store, presumed nothing" },
+  },
+  "a store applies a duplicated decision again": {
+    rules: { isUndecided: () => true },
+    foundBy: { row: "one store, presumed nothing" },
+  },
+  "a store releases its locks when it votes": {
+    rules: { keepsLocks: () => false },
+    foundBy: { row: "two transfers" },
+  },
+  "a store changes an account that another transaction has locked": {
+    rules: { isFree: () => true },
+    foundBy: { row: "two transfers" },
+  },
+  "a store allows a negative balance": {
+    rules: { isCovered: () => true },
+    foundBy: { row: "an overdraft" },
+  },
+  "a store votes read-only although it has changes": {
+    rules: { hasOnlyRead: () => true },
+    foundBy: { row: "a timeout" },
+  },
+  "a store votes yes for work that no resource manager has prepared": {
+    rules: { takesWork: () => true },
+    foundBy: { row: "work without a resource manager" },
+  },
+
+  // Takeovers.
+  "a store takes over without asking the others": {
+    rules: { takesOver: () => "abort" },
+    foundBy: { row: "a takeover, presumed nothing" },
+  },
+  "a store takes over after only one agreement": {
+    rules: { takesOver: (agreed, others) => commitRules.takesOver(agreed, Math.min(1, others)) },
+    foundBy: { row: "a takeover among three stores" },
+  },
+  "a takeover aborts although all stores are in doubt": {
+    rules: {
+      takesOver: (agreed, others) => {
+        if (agreed.length < others) return null;
+        return agreed.includes("committed") ? "commit" : "abort";
+      },
     },
-  }),
-  commitsInDoubt: bug("takes over, and commits since all have voted yes", {
-    takesOver: (agreed, others) => {
-      if (agreed.length < others) return null;
-      return agreed.includes("aborted") ? "abort" : "commit";
+    foundBy: { test: "lockstep" },
+  },
+  "a takeover commits although all stores are in doubt": {
+    rules: {
+      takesOver: (agreed, others) => {
+        if (agreed.length < others) return null;
+        return agreed.includes("aborted") ? "abort" : "commit";
+      },
     },
-  }),
-  leavesUnfenced: bug("lets another take over, and still votes for the old coordinator", {
-    isFenced: () => false,
-  }),
-  agreesEarly: bug("lets another take over before its refusal is on disk", {
-    agreesAfter: () => 0,
-  }),
-  unlocksAtVote: bug("unlocks the accounts when it has voted", { keepsLocks: () => false }),
-  ignoresLocks: bug("changes an account that another transaction holds", { isFree: () => true }),
-  overdraws: bug("pays more than there is", { isCovered: () => true }),
-  leavesWithChanges: bug("votes read-only when it has something to change", {
-    hasOnlyRead: () => true,
-  }),
-  dropsWork: bug("votes yes for work that no resource manager has prepared", {
-    takesWork: () => true,
-  }),
-} satisfies Record<string, Bug>;
-
-export type BugName = keyof typeof bugs;
-export const bugNames = Object.keys(bugs) as BugName[];
-
-/** The protocol's rules with this one mistake. */
-export const rulesWith = (name: BugName): CommitRules => ({ ...commitRules, ...bugs[name].rules });
+    foundBy: { row: "a takeover, presumed nothing" },
+  },
+  "a store agrees to a takeover and still votes for the old coordinator": {
+    rules: { isFenced: () => false },
+    foundBy: { test: "lockstep" },
+  },
+  "a store agrees to a takeover before its abort record is on disk": {
+    rules: { agreesAfter: () => 0 },
+    foundBy: { row: "a takeover, presumed nothing" },
+  },
+};

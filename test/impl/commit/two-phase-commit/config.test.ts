@@ -6,7 +6,7 @@ import {
 
 const nodes = { coordinator: "c", participants: ["a", "b"] };
 
-test("what is left out is replaced, limit by limit", () => {
+test("commitConfig fills in the default of each missing option", () => {
   expect(
     commitConfig({ ...nodes, limits: { log: 5 }, milliseconds: { votes: [1, 2] } }),
   ).toMatchObject({
@@ -18,7 +18,7 @@ test("what is left out is replaced, limit by limit", () => {
   });
 });
 
-test("that no store takes over can be said", () => {
+test("commitConfig accepts takesOverAfter: null", () => {
   expect(commitConfig({ ...nodes, takesOverAfter: null }).takesOverAfter).toBeNull();
 });
 
@@ -30,6 +30,6 @@ test.each([
   [{ takesOverAfter: -1 }, "takesOverAfter: -1 is not a whole number, 0 or more"],
   [{ milliseconds: { again: [5, 4] } }, "milliseconds.again[0]: 5 is not a whole number, 1 to 4"],
   [{ limits: { results: 0 } }, "limits.results: 0 is not a whole number, 1 or more"],
-] as const)("%j is refused", (options, message) => {
+] as const)("commitConfig rejects %j", (options, message) => {
   expect(() => commitConfig({ ...nodes, ...options } as CommitOptions)).toThrow(message);
 });

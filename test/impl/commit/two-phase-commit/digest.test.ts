@@ -9,21 +9,21 @@ const [x, y, z] = [
 ];
 const transfer: Transfer = { type: "transfer", id: "t", from: x, to: y, amount: 5 };
 
-test("equal transfers have the same digest, in whatever order their fields stand", () => {
-  const other = {
+test("digestTransfer ignores the order of fields, and undefined fields", () => {
+  const reordered = {
     amount: 5,
     to: { account: "y", store: "b" },
     from: x,
     id: "t",
     type: "transfer",
   } as const;
-  expect(digestTransfer(other)).toBe(digestTransfer(transfer));
+  expect(digestTransfer(reordered)).toBe(digestTransfer(transfer));
   expect(digestTransfer({ ...transfer, also: undefined } as unknown as Transfer)).toBe(
     digestTransfer(transfer),
   );
 });
 
-test("different ones do not", () => {
+test("digestTransfer gives different transfers different digests", () => {
   const transfers: Transfer[] = [
     transfer,
     { ...transfer, to: z },

@@ -7,10 +7,10 @@ import {
 } from "../../../../impl/commit/two-phase-commit/embedded.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-test("a coordinator on an empty folder is refused and says what to do; the balances can be read", async () => {
+test("a coordinator that lost its data stops with advice, and stores still serve reads", async () => {
   const home = temporaryFolder();
   const peers = { till: await findFreeAddress(), bank: await findFreeAddress() };
-  const open = async (id: string, folder: string) => {
+  const startNode = async (id: string, folder: string) => {
     const node = await startCommitNode({
       id,
       peers,
@@ -20,18 +20,18 @@ test("a coordinator on an empty folder is refused and says what to do; the balan
     onTestFinished(node.close);
     return node;
   };
-  const [bank, till] = [await open("bank", "bank"), await open("till", "till")];
+  const [bank, till] = [await startNode("bank", "bank"), await startNode("till", "till")];
   await bank.open({ account: "ann", amount: 5 });
   await expect.poll(() => till.node.connected(), { timeout: 30_000 }).toEqual(["bank"]);
   await till.close();
-  const { node } = await open("till", "empty");
+  const { node } = await startNode("till", "empty");
   expect((await node.ended)?.message).toMatch(
     /its disk was wiped or replaced.*--replace.*quorate in-doubt list/,
   );
   expect(await bank.balance({ account: "ann" })).toEqual({ type: "balance", amount: 5 });
 });
 
-test("an empty store replaces a lost one; earlier transfers are not done again, and new ones are", async () => {
+test("a replacement store executes new transfers, but does not repeat earlier ones", async () => {
   const home = temporaryFolder();
   const peers = {
     till: await findFreeAddress(),
@@ -39,7 +39,7 @@ test("an empty store replaces a lost one; earlier transfers are not done again, 
     west: await findFreeAddress(),
   };
   const config = { milliseconds: { votes: [60_000, 60_000] } } as const;
-  const open = async (id: string, more: Partial<CommitNodeOptions> = {}) => {
+  const startNode = async (id: string, overrides: Partial<CommitNodeOptions> = {}) => {
     const node = await startCommitNode({
       id,
       peers,
@@ -47,12 +47,16 @@ test("an empty store replaces a lost one; earlier transfers are not done again, 
       data: join(home, id),
       config,
       timeoutMs: 60_000,
-      ...more,
+      ...overrides,
     });
     onTestFinished(node.close);
     return node;
   };
-  const [till, east, west] = [await open("till"), await open("east"), await open("west")];
+  const [till, east, west] = [
+    await startNode("till"),
+    await startNode("east"),
+    await startNode("west"),
+  ];
   const pay = (id: string) =>
     till.transfer({
       id,
@@ -65,16 +69,16 @@ test("an empty store replaces a lost one; earlier transfers are not done again, 
   expect(await pay("first")).toEqual({ type: "committed" });
   await west.close();
 
-  const anew = { data: join(home, "empty"), replace: true };
-  const next = await open("west", anew);
+  const replaceOptions = { data: join(home, "empty"), replace: true };
+  const replacement = await startNode("west", replaceOptions);
   await expect
-    .poll(() => next.open({ account: "bob", amount: 2 }), { timeout: 30_000 })
+    .poll(() => replacement.open({ account: "bob", amount: 2 }), { timeout: 30_000 })
     .toEqual({ type: "opened" });
   expect([await pay("first"), await pay("second")]).toEqual([
     { type: "committed" },
     { type: "committed" },
   ]);
   const balances = () =>
-    Promise.all([east.balance({ account: "ann" }), next.balance({ account: "bob" })]);
+    Promise.all([east.balance({ account: "ann" }), replacement.balance({ account: "bob" })]);
   await expect.poll(balances, { timeout: 30_000 }).toMatchObject([{ amount: 1 }, { amount: 4 }]);
 });

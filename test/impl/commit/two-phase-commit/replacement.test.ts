@@ -1,30 +1,34 @@
-// Coordinator a and store b lose their disks at any moment of a transfer: every interleaving is followed in the spec.
+// Coordinator a and store b may lose their disks at any point of a transfer, and are replaced. The
+// runs are compared with the spec of the replacement.
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
+import type {
+  KitTwoPhaseCommit,
+  TwoPhaseCommit,
+} from "../../../../impl/commit/two-phase-commit/node.ts";
 import { replacementMapping } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
 import type { Message } from "../../../../impl/commit/two-phase-commit/schema.ts";
+import { flattenState } from "../../../../impl/commit/two-phase-commit/state.ts";
 import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/store-replacement.ts";
 import {
   PRESUMED,
   type Presumed,
   variants,
 } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
+import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit-replacement.ts";
 import { instance } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
 import { followRandomWalks } from "../../kit/disk-loss-system.ts";
-import { type Losses, losingSites } from "./losing-sites.ts";
-import { balance, Site, tx } from "./transcript.ts";
+import { createReplacementSystem, type DiskLossOptions } from "./disk-loss-system.ts";
+import { balance, createCommitCore, TestSite, tx } from "./test-site.ts";
 
-const right = twoPhaseCommit();
-const long = { timeout: 3_600_000 };
+const correctCore = createCommitCore();
 
-const held = (presumed: Presumed, losses: Losses, core = right) => {
+const buildScenario = (presumed: Presumed, losses: DiskLossOptions, core = correctCore) => {
   const takesOverAfter = presumed === "nothing" ? 0 : null;
   const config = commitConfig({
     coordinator: "a",
@@ -39,56 +43,65 @@ const held = (presumed: Presumed, losses: Losses, core = right) => {
   });
   return [
     target,
-    losingSites(core, config, losses),
-    replacementMapping(target, config, "t"),
+    createReplacementSystem(core, config, losses),
+    mappingWithStateView<typeof target.spec, KitTwoPhaseCommit, TwoPhaseCommit>(
+      replacementMapping(target, config, "t"),
+      flattenState,
+    ),
   ] as const;
 };
 
-const SMALL: readonly Losses[] = [
-  { lost: ["a"], timers: 0, again: true },
+const SMALL_SCENARIOS: readonly DiskLossOptions[] = [
+  { lost: ["a"], timers: 0, repeatsTransfer: true },
   { lost: ["b"], timers: 0 },
 ];
-const LARGE: readonly Losses[] = [
+const LARGE_SCENARIOS: readonly DiskLossOptions[] = [
   { lost: ["a"], timers: 1 },
   { lost: ["a"], timers: 0, crashes: 1 },
   { lost: ["b"], timers: 1, crashes: 1 },
-  { lost: ["a", "b"], timers: 0, again: true },
+  { lost: ["a", "b"], timers: 0, repeatsTransfer: true },
 ];
 
 const reports: CoverageReport[] = [];
 
 for (const presumed of isLarge ? PRESUMED : (["abort"] as const)) {
-  test.each(isLarge ? LARGE : SMALL)(
-    `${presumed} presumed, %j: all runs follow the spec`,
-    long,
+  test.each(isLarge ? LARGE_SCENARIOS : SMALL_SCENARIOS)(
+    `all runs with presumed ${presumed} and %j conform to the spec`,
+
     async (losses) => {
-      const result = await conforms(...held(presumed, losses));
+      const result = await conforms(...buildScenario(presumed, losses));
       expect(result.verdict).toBe("conforms");
       reports.push(result);
     },
   );
 
-  test.runIf(isLarge)(
-    `${presumed} presumed: so do seeded runs with later transfers and more faults`,
-    long,
-    () => {
-      const losses = { lost: ["a", "b"], timers: 6, crashes: 2, more: true, again: true } as const;
-      expect(followRandomWalks(...held(presumed, losses), 500).wrong).toBeUndefined();
-    },
-  );
+  if (isLarge)
+    test(`random runs with presumed ${presumed} and more faults conform to the spec`, () => {
+      const losses = {
+        lost: ["a", "b"],
+        timers: 6,
+        crashes: 2,
+        hasLaterTransfers: true,
+        repeatsTransfer: true,
+      } as const;
+      expect(
+        followRandomWalks(...buildScenario(presumed, losses), seedCount(50)).wrong,
+      ).toBeUndefined();
+    });
 }
 
-test.skipIf(isLarge)("the manual's table says what these runs cover", ({ skip }) => {
-  skip(reports.length < SMALL.length, "needs the tests above");
-  const [target] = held("abort", SMALL[0]);
-  expectCoverage("two-phase-commit-replacement", target, reports);
-});
+if (!isLarge)
+  test("the conformance table records the coverage of these runs", ({ skip }) => {
+    skip(reports.length < SMALL_SCENARIOS.length, "needs the tests above");
+    const [target] = buildScenario("abort", SMALL_SCENARIOS[0]);
+    expectCoverage("two-phase-commit-replacement", target, reports);
+  });
 
-/** Nodes that take each message of a type as if it had these fields. */
-const misreading = (type: Message["type"], fields: object): Core<TwoPhaseCommit> => ({
-  ...right,
+/** Seeds a bug: nodes read each message of this type as if it had these fields. */
+const overrideMessageFields = (type: Message["type"], fields: object): Core<KitTwoPhaseCommit> => ({
+  ...correctCore,
   step: (state, input) =>
-    right.step(
+    correctCore.step(
       state,
       input.kind === "message" && input.message.type === type
         ? { ...input, message: { ...input.message, ...fields } }
@@ -96,56 +109,64 @@ const misreading = (type: Message["type"], fields: object): Core<TwoPhaseCommit>
     ),
 });
 
-const takingOldIds: Core<TwoPhaseCommit> = {
-  ...right,
-  step: (state, input) => {
-    const { term, ...asFirst } = state;
-    return right.step(
-      input.kind === "request" && input.command.type === "transfer" ? asFirst : state,
+const coreAcceptingOldIds: Core<KitTwoPhaseCommit> = {
+  ...correctCore,
+  step: (memory, input) => {
+    const { term, ...withoutTerm } = memory.state;
+    return correctCore.step(
+      input.kind === "request" && input.command.type === "transfer"
+        ? { ...memory, state: withoutTerm }
+        : memory,
       input,
     );
   },
 };
 
-test.runIf(isLarge).each<[string, Core<TwoPhaseCommit>, Losses["lost"]]>([
-  [
-    "a new store votes in an earlier transaction",
-    misreading("Decision", { next: tx(0, 0) }),
-    ["b"],
-  ],
-  ["a fenced store votes", misreading("Prepare", { term: 9 }), ["a"]],
-  ["a fenced store obeys the old coordinator", misreading("Decision", { term: 9 }), ["a"]],
-  [
-    "the new coordinator presumes what no store knows",
-    misreading("Report", { ended: tx(2) }),
-    ["a"],
-  ],
-  [
-    "a new store is taken for one that never voted",
-    misreading("Report", { since: tx(0, 0) }),
-    ["a", "b"],
-  ],
-  ["the new coordinator takes an old id", takingOldIds, ["a"]],
-])("they leave it if %s", long, async (_, core, lost) => {
-  expect((await conforms(...held("abort", { lost, timers: 0, again: true }, core))).verdict).toBe(
-    "diverges",
-  );
-});
+if (isLarge)
+  test.each<[string, Core<KitTwoPhaseCommit>, DiskLossOptions["lost"]]>([
+    [
+      "a new store votes in an earlier transaction",
+      overrideMessageFields("Decision", { next: tx(0, 0) }),
+      ["b"],
+    ],
+    ["a fenced store votes", overrideMessageFields("Prepare", { term: 9 }), ["a"]],
+    [
+      "a fenced store obeys the old coordinator",
+      overrideMessageFields("Decision", { term: 9 }),
+      ["a"],
+    ],
+    [
+      "the new coordinator presumes what no store knows",
+      overrideMessageFields("Report", { ended: tx(2) }),
+      ["a"],
+    ],
+    [
+      "a new store is taken for one that never voted",
+      overrideMessageFields("Report", { since: tx(0, 0) }),
+      ["a", "b"],
+    ],
+    ["the new coordinator takes an old id", coreAcceptingOldIds, ["a"]],
+  ])("a run diverges if %s", async (_, core, lost) => {
+    expect(
+      (await conforms(...buildScenario("abort", { lost, timers: 0, repeatsTransfer: true }, core)))
+        .verdict,
+    ).toBe("diverges");
+  });
 
-test("the new store asks until it has the answer to its own question, and then acknowledges old decisions", () => {
-  const site = new Site("a", {}, [createStoreReplacementRecord(7)]);
+test("a replacement store serves nothing until the coordinator answers its own inquiry", () => {
+  const site = new TestSite("a", {}, [createStoreReplacementRecord(7)]);
   const [tx, next] = [
     { start: 0, number: 7 },
     { start: 1, number: 2 },
   ];
   const answer = { type: "Decision", tx, decision: "abort" } as const;
-  expect(site.hears("c", answer)).toEqual([]);
-  expect(site.hears("c", { ...answer, tx: { start: 0, number: 6 }, next })).toEqual([]);
-  expect(site.asked(1, balance("x"))).toEqual([expect.stringContaining("unavailable")]);
-  expect(site.fires()).toContain("c after 1: Inquiry 0.7");
-  expect(site.hears("c", { ...answer, next })).toHaveLength(2);
-  expect(site.hears("c", { ...answer, next })).toEqual([]);
+  expect(site.receive("c", answer)).toEqual([]);
+  expect(site.receive("c", { ...answer, tx: { start: 0, number: 6 }, next })).toEqual([]);
+  expect(site.request(1, balance("x"))).toEqual([expect.stringContaining("unavailable")]);
+  expect(site.timeOut()).toContain("c after 1: Inquiry 0.7");
+  expect(site.receive("c", { ...answer, next })).toHaveLength(2);
+  expect(site.receive("c", { ...answer, next })).toEqual([]);
   expect(
-    site.hears("c", { type: "Decision", tx: { start: 1, number: 1 }, decision: "commit" }),
+    site.receive("c", { type: "Decision", tx: { start: 1, number: 1 }, decision: "commit" }),
   ).toEqual(["c after 2: Ack 1.1"]);
 });

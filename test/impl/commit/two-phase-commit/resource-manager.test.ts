@@ -1,4 +1,4 @@
-// A store whose data is in the hands of a resource manager, with real nodes: orders there, accounts elsewhere.
+// Real nodes, of which one store keeps accounts and another passes orders to a resource manager.
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import {
@@ -10,7 +10,7 @@ import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 
-/** Goods that are sold once. What it holds outlives its node. */
+/** Sells each item at most once. Its state survives a restart of its store's node. */
 class Shop implements ResourceManager {
   readonly sold: string[] = [];
   readonly reserved = new Map<string, string>();
@@ -43,7 +43,7 @@ class Shop implements ResourceManager {
   }
 }
 
-const site = async () => {
+const startCluster = async () => {
   const home = temporaryFolder();
   const peers = {
     till: await findFreeAddress(),
@@ -82,18 +82,17 @@ const site = async () => {
   await bank.open({ account: "shop", amount: 0 });
   const buy = (goods: string, amount: number) =>
     till.transaction({
-      ...{
-        id: `${goods} for ${amount}`,
-        from: { store: "bank", account: "ann" },
-        to: { store: "bank", account: "shop" },
-      },
-      ...{ amount, work: [{ store: "shop", work: goods }] },
+      id: `${goods} for ${amount}`,
+      from: { store: "bank", account: "ann" },
+      to: { store: "bank", account: "shop" },
+      amount,
+      work: [{ store: "shop", work: goods }],
     });
   return { shop, till, bank, store, start, buy };
 };
 
-test("goods change hands with the money, or neither does", { timeout: 120_000 }, async () => {
-  const { shop, bank, buy } = await site();
+test("a transaction moves both the goods and the money, or neither", async () => {
+  const { shop, bank, buy } = await startCluster();
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
   expect(await buy("lamp", 31)).toEqual({ type: "aborted", reason: "refused", store: "shop" });
@@ -107,13 +106,11 @@ test("goods change hands with the money, or neither does", { timeout: 120_000 },
   expect(await bank.balance({ account: "ann" })).toEqual({ type: "balance", amount: 70 });
 });
 
-test("a resource manager that dies before it commits does so when it is back", {
-  timeout: 120_000,
-}, async () => {
-  const { shop, bank, store, start, buy } = await site();
+test("a resource manager that fails to commit does so after a restart", async () => {
+  const { shop, bank, store, start, buy } = await startCluster();
   shop.broken.add("commit");
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
-  await until("it was to commit", () => shop.calls.some((call) => call.startsWith("commit")));
+  await until("commit has been called", () => shop.calls.some((call) => call.startsWith("commit")));
   await store.close();
   expect([...shop.reserved.values()]).toEqual(["lamp"]);
   shop.broken.clear();
@@ -124,10 +121,8 @@ test("a resource manager that dies before it commits does so when it is back", {
   expect(await buy("sofa", 20)).toEqual({ type: "committed" });
 });
 
-test("what was prepared and never voted for is aborted at the next start", {
-  timeout: 120_000,
-}, async () => {
-  const { shop, store, start, buy } = await site();
+test("a restarted store aborts prepared work that it never voted for", async () => {
+  const { shop, store, start, buy } = await startCluster();
   await store.close();
   shop.reserved.set("1.7", "lamp");
   await start("shop", shop);
@@ -135,26 +130,24 @@ test("what was prepared and never voted for is aborted at the next start", {
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
 });
 
-test.runIf(isLarge)(
-  "a new store aborts what was never committed, and does not guess about work that turns up later",
-  async () => {
-    const { shop, store, start, buy } = await site();
+if (isLarge)
+  test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
+    const { shop, store, start, buy } = await startCluster();
     await buy("sofa", 900);
     await buy("desk", 900);
     await store.close();
     shop.reserved.clear();
     shop.reserved.set("1.1", "sofa");
-    const next = await start("shop", shop, "empty", true);
+    const replacement = await start("shop", shop, "empty", true);
     await until("it is aborted", () => shop.reserved.size === 0);
     expect(shop.sold).toEqual([]);
-    await next.close();
+    await replacement.close();
     shop.reserved.set("1.2", "desk");
     await expect(start("shop", shop, "empty")).rejects.toThrow("the outcome of 1.2 is unknown");
-  },
-);
+  });
 
-test("a resource manager commits only what the store has on disk", async () => {
-  const { shop, store, buy } = await site();
+test("a resource manager commits only after the store's decision is on disk", async () => {
+  const { shop, store, buy } = await startCluster();
   const unsynced: number[] = [];
   shop.commit = () => void unsynced.push(store.node.state.lsn - store.node.state.durable);
   await buy("lamp", 30);
@@ -162,17 +155,17 @@ test("a resource manager commits only what the store has on disk", async () => {
   expect(unsynced).toEqual([0]);
 });
 
-test("a store without a resource manager refuses work, and so does a coordinator's client that names none", async () => {
-  const { till } = await site();
+test("work is refused for a store without a resource manager, and for an unknown store", async () => {
+  const { till } = await startCluster();
   const accounts = {
     from: { store: "bank", account: "ann" },
     to: { store: "bank", account: "shop" },
     amount: 1,
   };
-  const asked = (store: string) =>
+  const sendWork = (store: string) =>
     till.transaction({ ...accounts, id: store, work: [{ store, work: "lamp" }] });
-  expect(await asked("bank")).toEqual({ type: "aborted", reason: "refused", store: "bank" });
-  expect(await asked("moon")).toMatchObject({
+  expect(await sendWork("bank")).toEqual({ type: "aborted", reason: "refused", store: "bank" });
+  expect(await sendWork("moon")).toMatchObject({
     type: "refused",
     why: 'work[0].store: "moon" is not one of the stores bank, shop',
   });

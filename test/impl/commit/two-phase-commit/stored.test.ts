@@ -1,4 +1,5 @@
-// The folders in `stored/` were written by the first release: accounts of 100 and 0, a transfer of 30, and one that was refused.
+// The first release wrote the folders in `stored/`. They hold accounts opened with 100 and 0, a
+// committed transfer of 30, and an aborted transfer.
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -6,9 +7,7 @@ import { findFreeAddress } from "../../../../checker/testing/protocol/free-addre
 import { startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-test("what the first release stored is there, and no transfer is done twice", {
-  timeout: 60_000,
-}, async () => {
+test("nodes open the first release's data, and do not execute its transfers again", async () => {
   const home = temporaryFolder();
   cpSync(join(import.meta.dirname, "stored"), home, { recursive: true });
   const peers = {

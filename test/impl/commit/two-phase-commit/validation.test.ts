@@ -2,16 +2,26 @@ import { expect, test } from "vitest";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
 import { isCommand, isMessage, isResult } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { validateCommand } from "../../../../impl/commit/two-phase-commit/validation.ts";
-import { balance, no, open, prepare, Site, told, transfer, tx, vote } from "./transcript.ts";
+import {
+  balance,
+  decisionMessage,
+  noVote,
+  open,
+  prepare,
+  TestSite,
+  transfer,
+  tx,
+  vote,
+} from "./test-site.ts";
 
 const config = commitConfig({ coordinator: "c", participants: ["a", "b"], limits: { name: 4 } });
-const at = (store: string, account: string) => ({ store, account });
+const accountRef = (store: string, account: string) => ({ store, account });
 
 test.each([
   [open("x", 0), null],
   [balance("anna"), null],
-  [transfer("t", { provided: [{ ...at("b", "z"), atLeast: 0 }] }), null],
-  [transfer("t", { also: [{ ...at("b", "z"), amount: 1 }] }), null],
+  [transfer("t", { provided: [{ ...accountRef("b", "z"), atLeast: 0 }] }), null],
+  [transfer("t", { also: [{ ...accountRef("b", "z"), amount: 1 }] }), null],
   [{ type: "close" }, "not a command: type: "],
   [
     transfer("t", { amount: "5" as never }),
@@ -24,58 +34,58 @@ test.each([
   [open("x", 0.5), "amount: 0.5 is not a whole number"],
   [transfer(""), "id: it is empty"],
   [transfer("t", { amount: 0 }), "amount: 0 is not a whole number, 1 to"],
-  [transfer("t", { to: at("a", "x") }), "to: it is the same account as from"],
-  [transfer("t", { to: at("c", "y") }), 'to.store: "c" is not one of the stores a, b'],
+  [transfer("t", { to: accountRef("a", "x") }), "to: it is the same account as from"],
+  [transfer("t", { to: accountRef("c", "y") }), 'to.store: "c" is not one of the stores a, b'],
   [
-    transfer("t", { also: [{ ...at("a", "x"), amount: 1 }] }),
+    transfer("t", { also: [{ ...accountRef("a", "x"), amount: 1 }] }),
     "also[0]: it is the same account as from",
   ],
   [
-    transfer("t", { also: [{ ...at("c", "z"), amount: 1 }] }),
+    transfer("t", { also: [{ ...accountRef("c", "z"), amount: 1 }] }),
     'also[0].store: "c" is not one of the stores a, b',
   ],
   [
-    transfer("t", { also: [{ ...at("b", "z"), amount: 0 }] }),
+    transfer("t", { also: [{ ...accountRef("b", "z"), amount: 0 }] }),
     "also[0].amount: 0 is not a whole number, 1 to",
   ],
   [
-    transfer("t", { provided: [{ ...at("b", "y"), atLeast: -1 }] }),
+    transfer("t", { provided: [{ ...accountRef("b", "y"), atLeast: -1 }] }),
     "provided[0].atLeast: -1 is not a whole number",
   ],
-] as const)("%j", (command, said) => {
-  const complaint = validateCommand(command, config);
-  if (said === null) expect(complaint).toBeNull();
-  else expect(complaint).toContain(said);
+] as const)("validateCommand(%j) returns %j", (command, expected) => {
+  const error = validateCommand(command, config);
+  if (expected === null) expect(error).toBeNull();
+  else expect(error).toContain(expected);
 });
 
-test("each kind of site says what is not for it", () => {
-  expect(new Site("c").asked(1, balance("x"))).toEqual([
+test("a node refuses commands that are for the other role", () => {
+  expect(new TestSite("c").request(1, balance("x"))).toEqual([
     "s#1 after 0: refused: the coordinator holds no accounts; ask one of the stores a, b",
   ]);
-  expect(new Site("a").asked(1, transfer("t"))).toEqual([
+  expect(new TestSite("a").request(1, transfer("t"))).toEqual([
     "s#1 after 0: refused: a store cannot run a transfer; send it to c",
   ]);
 });
 
-test("what comes over the wire", () => {
+test("isMessage, isCommand and isResult accept only well-formed values", () => {
   const agreement = { type: "Agreement", tx: tx(), state: "prepared" };
-  const known = [
+  const valid = [
     prepare(),
     vote("yes"),
-    no(),
-    told("commit"),
+    noVote(),
+    decisionMessage("commit"),
     { type: "TakeOver", tx: tx() },
     agreement,
   ];
-  for (const message of known) expect(isMessage(message)).toBe(true);
-  const strange = [
+  for (const message of valid) expect(isMessage(message)).toBe(true);
+  const invalid = [
     { ...agreement, state: "working" },
     { ...prepare(), low: 1 },
     { ...vote("yes"), vote: "no" },
-    { ...told("commit"), decision: "maybe" },
+    { ...decisionMessage("commit"), decision: "maybe" },
     null,
   ];
-  for (const message of strange) expect(isMessage(message)).toBe(false);
+  for (const message of invalid) expect(isMessage(message)).toBe(false);
   expect([isCommand(transfer("t")), isCommand({ type: "transfer" })]).toEqual([true, false]);
   expect([
     isResult({ type: "aborted", reason: "locked", store: null }),

@@ -7,72 +7,76 @@ import {
   pnCounter,
   sequence,
 } from "../../../../impl/entries/crdt.ts";
-import { broken, laws } from "./replicated.ts";
-import { counter, growing, register, set, text } from "./types.ts";
+import { laws, listBrokenLaws } from "./laws.ts";
+import { counter, growOnlyCounter, register, set, text } from "./types.ts";
 
-const all = {
-  growing: laws(growing),
+const lawsByType = {
+  growOnlyCounter: laws(growOnlyCounter),
   counter: laws(counter),
   register: laws(register),
   set: laws(set),
   text: laws(text),
 };
 
-describe.each(Object.entries(all))("%s", (_, laws) => {
+describe.each(Object.entries(lawsByType))("the state-based %s", (_, laws) => {
   test.each(Object.entries(laws))("%s", (_, law) => {
     fc.assert(law as fc.IProperty<unknown>);
   });
 });
 
-describe("a mistake is found", () => {
-  test("counts are added up", () => {
-    const merge: typeof growing.merge = (one, other) =>
-      Object.entries(other).reduce((sum, [by, count]) => gCounter.increment(sum, by, count), one);
-    expect(broken({ ...growing, merge })).toContain("merging is idempotent");
+describe("the laws detect a merge that", () => {
+  test("adds up the counts", () => {
+    const merge: typeof growOnlyCounter.merge = (left, right) =>
+      Object.entries(right).reduce((sum, [by, count]) => gCounter.increment(sum, by, count), left);
+    expect(listBrokenLaws({ ...growOnlyCounter, merge })).toContain("merging is idempotent");
   });
 
-  test("the state that arrives replaces the register", () => {
-    expect(broken({ ...register, merge: (_, other) => other })).toContain("merging is commutative");
+  test("replaces the register with the received state", () => {
+    expect(listBrokenLaws({ ...register, merge: (_, right) => right })).toContain(
+      "merging is commutative",
+    );
   });
 
-  test("a set forgets what was removed", () => {
-    const merge: typeof set.merge = (one, other) => ({
-      ...set.merge(one, other),
-      elements: { ...one.elements, ...other.elements },
+  test("brings back removed elements", () => {
+    const merge: typeof set.merge = (left, right) => ({
+      ...set.merge(left, right),
+      elements: { ...left.elements, ...right.elements },
     });
-    expect(broken({ ...set, merge })).toContain("a state shows what it has seen");
+    expect(listBrokenLaws({ ...set, merge })).toContain(
+      "a state reflects the updates that it has seen",
+    );
   });
 
-  test("a text takes items in the order in which they arrive", () => {
-    const merge: typeof text.merge = (one, other) => [
-      ...one,
-      ...other.filter(({ id }) => !one.some((item) => `${item.id}` === `${id}`)),
+  test("orders the items of a text by arrival", () => {
+    const merge: typeof text.merge = (left, right) => [
+      ...left,
+      ...right.filter(({ id }) => !left.some((item) => `${item.id}` === `${id}`)),
     ];
-    expect(broken({ ...text, merge })).toContain("merging is commutative");
+    expect(listBrokenLaws({ ...text, merge })).toContain("merging is commutative");
   });
 });
 
-test("texts that two people edit at once keep both edits together", () => {
+test("sequence.merge keeps both of two concurrent edits", () => {
   const start = sequence.insert<string>(sequence.empty, "a", 0, "Hello!");
-  const one = sequence.insert(start, "a", 5, " world");
-  const other = sequence.insert(sequence.remove(start, 0), "b", 0, "J");
-  expect(sequence.value(sequence.merge(one, other)).join("")).toBe("Jello world!");
+  const left = sequence.insert(start, "a", 5, " world");
+  const right = sequence.insert(sequence.remove(start, 0), "b", 0, "J");
+  expect(sequence.value(sequence.merge(left, right)).join("")).toBe("Jello world!");
 });
 
-test("a long text is merged", () => {
+test("sequence.merge handles a text of 20,000 characters", () => {
   const long = sequence.insert<string>(sequence.empty, "a", 0, "x".repeat(20_000));
   expect(sequence.value(sequence.merge(long, sequence.empty))).toHaveLength(20_000);
 });
 
 test.each([
-  ["no name", () => gCounter.increment({}, ""), "the replica name is"],
+  ["an empty replica name", () => gCounter.increment({}, ""), "the replica name is"],
   [
     "a negative increment",
     () => pnCounter.increment(pnCounter.empty, "a", -1),
     "the increment must be a non-negative integer, but it is -1",
   ],
   [
-    "a count that is not exact",
+    "a count that would overflow",
     () => gCounter.increment({ a: Number.MAX_SAFE_INTEGER }, "a"),
     "the count of a would exceed",
   ],
@@ -82,12 +86,12 @@ test.each([
     "is undefined",
   ],
   [
-    "a time that is none",
+    "NaN as a time",
     () => lwwRegister.set(lwwRegister.create(1), "a", 2, Number.NaN),
     "the time must be in milliseconds, as from Date\\.now\\(\\), but it is NaN",
   ],
   [
-    "an element that is no text",
+    "an element that is not a string",
     () => orSet.add(orSet.empty, "a", 1 as never),
     "elements must be strings, such as ids, but one is 1",
   ],
@@ -97,15 +101,15 @@ test.each([
     "the index must be an integer from 0 to 0, but it is 1",
   ],
   [
-    "more than there is",
+    "a removal beyond the end",
     () => sequence.remove(sequence.empty, 0, 1),
     "the count must be an integer from 0 to 0, but it is 1",
   ],
   [
-    "half a state",
+    "an incomplete state",
     () => sequence.merge([{ id: [2, "a"], after: [1, "a"], value: "x" }], []),
     "Merge only complete states",
   ],
-])("refuses %s", (_, act, message) => {
+])("the CRDTs reject %s", (_, act, message) => {
   expect(act).toThrow(new RegExp(message));
 });

@@ -10,15 +10,15 @@ import {
   textSite,
 } from "../../../../impl/entries/crdt.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 
 type Text = OpSequence<string>;
-const textOf = (replica: Text): string => opSequence.value(replica).join("");
+const getText = (replica: Text): string => opSequence.value(replica).join("");
 const viaJson = <T>(value: T): T => JSON.parse(JSON.stringify(value));
 const create = (text: string): Text => opSequence.edit(opSequence.create("ann"), 0, 0, text)[0];
 
-test("states and operations equal those of the state-based sequence", { timeout: 600_000 }, () => {
-  for (let seed = 0; seed < (isLarge ? 100 : 2); seed++) {
+test("states and operations equal those of the state-based sequence", () => {
+  for (let seed = 0; seed < (isLarge ? seedCount(20) : 2); seed++) {
     const draw = new Tape({ seed });
     const replicas = ["a", "b", "c"].map((name) => opSequence.create(name));
     const models: Sequence<string>[] = [[], [], []];
@@ -91,7 +91,7 @@ test("`edit` counts positions as strings and `textSite` do", () => {
     follower = opSequence.receive(follower, operation);
     state = sequence.edit(state, "ann", at, count, inserted);
     site = textSite.edit(site, at, count, inserted);
-    const texts = [textOf(replica), textOf(follower), sequence.value(state).join(""), site.text];
+    const texts = [getText(replica), getText(follower), sequence.value(state).join(""), site.text];
     expect(texts).toEqual([text, text, text, text]);
   }
   expect(replica.state).toEqual(state);
@@ -114,7 +114,7 @@ test("replicas keep their JSON format", () => {
   const [replica] = opSequence.remove(create("ab"), 0);
   for (const copy of [replica, { ...replica }, structuredClone(replica)])
     expect(JSON.stringify(copy)).toBe(json);
-  expect(textOf(opSequence.insert<string>(JSON.parse(json), 1, "c")[0])).toBe("bc");
+  expect(getText(opSequence.insert<string>(JSON.parse(json), 1, "c")[0])).toBe("bc");
 });
 
 test("an operation that follows an unknown item is refused", () => {

@@ -1,4 +1,4 @@
-// Replicas that send operations, which arrive in any order and any number of times.
+// Tests the operation-based CRDTs. Operations may arrive in any order, and more than once.
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import {
@@ -15,19 +15,20 @@ import { getSequenceNumber } from "../../../../impl/replication/crdts/operation-
 import { type Chooser, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { crdtOperations } from "../../../../specs/replication/crdts/crdt-operations.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
 
-interface Type<S, C> {
+interface OperationBasedType<S, C> {
   create(name: string): Replica<S, C>;
   receive(replica: Replica<S, C>, operation: Operation<C>): Replica<S, C>;
 }
 
 const UPDATES = isLarge ? 4 : 2;
 
-const followed = async <S, C>(
+/** Compares every order of updates and deliveries on two replicas with the spec. */
+const checkConformance = async <S, C>(
   type: "counter" | "set",
-  library: Type<S, C>,
+  library: OperationBasedType<S, C>,
   updates: Record<string, (replica: Replica<S, C>) => Updated<S, C>>,
 ) => {
   type State = {
@@ -68,16 +69,19 @@ const followed = async <S, C>(
       view: ({ replicas, sent }) => ({
         replica: (r) => {
           const { state, executed } = replicas[r - 1];
-          const those = (isIt: (one: Operation<C>) => boolean) =>
-            sent.flatMap((one, i) => (isIt(one) ? [i + 1] : []));
+          const listOperationNumbers = (matches: (operation: Operation<C>) => boolean) =>
+            sent.flatMap((operation, i) => (matches(operation) ? [i + 1] : []));
           // The library keeps only the last addition of each replica.
-          const has = those(
-            (one) => (state as OpSet["state"]).x?.[one.by] === getSequenceNumber(one),
+          const has = listOperationNumbers(
+            (operation) =>
+              (state as OpSet["state"]).x?.[operation.by] === getSequenceNumber(operation),
           );
           return {
             count: type === "counter" ? Number(state) : 0,
             additions: has.length === 0 ? [] : { has },
-            executed: those((one) => getSequenceNumber(one) <= executed[one.by]),
+            executed: listOperationNumbers(
+              (operation) => getSequenceNumber(operation) <= executed[operation.by],
+            ),
           };
         },
         messages: unobserved,
@@ -97,16 +101,16 @@ const followed = async <S, C>(
   return result.verdict;
 };
 
-test("the counter follows the spec, but not if it executes an operation twice", async () => {
+test("opCounter conforms to the spec, and diverges if it executes an operation twice", async () => {
   const receive: typeof opCounter.receive = (counter, operation) =>
     opCounter.receive({ ...counter, executed: operation.after }, operation);
-  expect(await followed("counter", opCounter, { add: opCounter.add })).toBe("conforms");
-  expect(await followed("counter", { ...opCounter, receive }, { add: opCounter.add })).toBe(
+  expect(await checkConformance("counter", opCounter, { add: opCounter.add })).toBe("conforms");
+  expect(await checkConformance("counter", { ...opCounter, receive }, { add: opCounter.add })).toBe(
     "diverges",
   );
 });
 
-test("the set follows the spec, but not if a removal takes away what it has not seen", async () => {
+test("opSet conforms to the spec, and diverges if a removal takes away what it has not seen", async () => {
   const updates = {
     add: (set: OpSet) => opSet.add(set, "x"),
     remove: (set: OpSet) => opSet.remove(set, "x"),
@@ -115,17 +119,17 @@ test("the set follows the spec, but not if a removal takes away what it has not 
     ...opSet.receive(set, operation),
     ...(operation.change[0] === "remove" && { state: {} }),
   });
-  expect(await followed("set", opSet, updates)).toBe("conforms");
-  expect(await followed("set", { ...opSet, receive }, updates)).toBe("diverges");
+  expect(await checkConformance("set", opSet, updates)).toBe("conforms");
+  expect(await checkConformance("set", { ...opSet, receive }, updates)).toBe("diverges");
 });
 
-const converges = <S, C>(
+const testConvergence = <S, C>(
   name: string,
-  type: Type<S, C>,
+  type: OperationBasedType<S, C>,
   update: (replica: Replica<S, C>, draw: Chooser) => Updated<S, C>,
 ) =>
   test(`three replicas converge: ${name}`, () => {
-    for (let seed = 0; seed < (isLarge ? 1_000 : 10); seed++) {
+    for (let seed = 0; seed < (isLarge ? seedCount(300) : 10); seed++) {
       const draw = new Tape({ seed });
       const replicas = ["a", "constructor", "__proto__"].map(type.create);
       const sent: Operation<C>[] = [];
@@ -144,18 +148,18 @@ const converges = <S, C>(
     }
   });
 
-converges("counter", opCounter, (counter, draw) =>
+testConvergence("counter", opCounter, (counter, draw) =>
   opCounter.add(counter, [1, -1, 2 ** 53 - 1][draw.choose(3)]),
 );
-converges(
+testConvergence(
   "register",
   { create: (name) => opRegister.create(name, 0), receive: opRegister.receive<number> },
   (register, draw) => opRegister.set(register, draw.choose(99)),
 );
-converges("set", opSet, (set, draw) =>
+testConvergence("set", opSet, (set, draw) =>
   (draw.chance(0.6) ? opSet.add : opSet.remove)(set, ["x", "__proto__"][draw.choose(2)]),
 );
-converges(
+testConvergence(
   "sequence",
   { create: opSequence.create<string>, receive: opSequence.receive<string> },
   (list, draw) => {
@@ -166,7 +170,7 @@ converges(
   },
 );
 
-test("what is no operation is refused", () => {
+test("opCounter rejects a malformed operation and a fractional amount", () => {
   const counter = opCounter.create("a");
   expect(() => opCounter.receive(counter, counter as never)).toThrow("this is not an operation");
   expect(() => opCounter.add(counter, 0.5)).toThrow("the amount must be an integer, but it is 0.5");

@@ -1,4 +1,5 @@
-// The set keeps no tombstones, and its spec does. So both make the same updates and merges, and must agree on what is in the set.
+// The spec of orSet keeps tombstones and the library does not, so their states cannot be compared.
+// Instead both get the same updates and merges, and must agree on the elements.
 import { expect, test } from "vitest";
 import { type OrSet, orSet } from "../../../../impl/replication/crdts/or-set.ts";
 import { type Addition, setType } from "../../../../specs/replication/crdts/crdt-set.ts";
@@ -7,8 +8,8 @@ const sizes = { replicas: 2, updates: 4 };
 const type = setType(sizes);
 
 interface Copy {
-  readonly ours: OrSet;
-  readonly specified: readonly Addition[];
+  readonly actual: OrSet;
+  readonly expected: readonly Addition[];
 }
 interface State {
   readonly replicas: readonly Copy[];
@@ -16,35 +17,39 @@ interface State {
 }
 
 /** Searches every order of updates and merges for a copy on which the two disagree. */
-const disagreement = (library: typeof orSet): Copy | undefined => {
+const findDisagreement = (library: typeof orSet): Copy | undefined => {
   const states = new Map<string, State>();
-  const reach = (state: State) => states.set(JSON.stringify(state), state);
-  reach({ replicas: Array(sizes.replicas).fill({ ours: library.empty, specified: [] }), sent: [] });
+  const visit = (state: State) => states.set(JSON.stringify(state), state);
+  visit({
+    replicas: Array(sizes.replicas).fill({ actual: library.empty, expected: [] }),
+    sent: [],
+  });
   for (const { replicas, sent } of states.values())
-    for (const [i, { ours, specified }] of replicas.entries()) {
-      if (library.has(ours, "x") !== specified.some(({ removed }) => !removed)) return replicas[i];
-      for (const does of sent.length < sizes.updates ? type.updates : []) {
+    for (const [i, { actual, expected }] of replicas.entries()) {
+      if (library.has(actual, "x") !== expected.some(({ removed }) => !removed)) return replicas[i];
+      for (const update of sent.length < sizes.updates ? type.updates : []) {
         const copy = {
-          ours: does === "add" ? library.add(ours, `${i + 1}`, "x") : library.remove(ours, "x"),
-          specified: type.update(specified, does, { by: i + 1, count: sent.length + 1 }),
+          actual:
+            update === "add" ? library.add(actual, `${i + 1}`, "x") : library.remove(actual, "x"),
+          expected: type.update(expected, update, { by: i + 1, count: sent.length + 1 }),
         };
-        reach({ replicas: replicas.with(i, copy), sent: [...sent, copy] });
+        visit({ replicas: replicas.with(i, copy), sent: [...sent, copy] });
       }
       for (const other of sent) {
         const copy = {
-          ours: library.merge(ours, other.ours),
-          specified: type.merge(specified, other.specified),
+          actual: library.merge(actual, other.actual),
+          expected: type.merge(expected, other.expected),
         };
-        reach({ replicas: replicas.with(i, copy), sent });
+        visit({ replicas: replicas.with(i, copy), sent });
       }
     }
   return undefined;
 };
 
-test("the set has an element exactly when its spec has", () => {
-  expect(disagreement(orSet)).toBeUndefined();
+test("orSet has an element exactly when its spec does", () => {
+  expect(findDisagreement(orSet)).toBeUndefined();
 });
 
-test("not if a removal forgets what was seen", () => {
-  expect(disagreement({ ...orSet, remove: () => orSet.empty })).toBeDefined();
+test("orSet disagrees with its spec if a removal forgets what was seen", () => {
+  expect(findDisagreement({ ...orSet, remove: () => orSet.empty })).toBeDefined();
 });

@@ -1,4 +1,4 @@
-// The types of `quorate/crdt`, with the updates that tests make and what has to be seen of them.
+// The state-based types of `quorate/crdt`, each with random updates and a check of its value.
 import fc from "fast-check";
 import {
   type GCounter,
@@ -12,23 +12,27 @@ import {
   type Sequence,
   sequence,
 } from "../../../../impl/entries/crdt.ts";
-import type { DataType } from "./replicated.ts";
+import type { DataType } from "./laws.ts";
 
 const sum = (numbers: readonly number[]) => numbers.reduce((sum, number) => sum + number, 0);
 
-export const growing: DataType<GCounter, number> = {
+export const growOnlyCounter: DataType<GCounter, number> = {
   ...gCounter,
   update: gCounter.increment,
   updates: fc.nat(5),
-  isRight: (state, seen) => gCounter.value(state) === sum(seen.map(({ does }) => does)),
+  reflectsUpdates: (state, seen) =>
+    gCounter.value(state) === sum(seen.map(({ operation }) => operation)),
 };
 
 export const counter: DataType<PnCounter, number> = {
   ...pnCounter,
-  update: (state, by, does) =>
-    does < 0 ? pnCounter.decrement(state, by, -does) : pnCounter.increment(state, by, does),
+  update: (state, by, operation) =>
+    operation < 0
+      ? pnCounter.decrement(state, by, -operation)
+      : pnCounter.increment(state, by, operation),
   updates: fc.integer({ min: -5, max: 5 }),
-  isRight: (state, seen) => pnCounter.value(state) === sum(seen.map(({ does }) => does)),
+  reflectsUpdates: (state, seen) =>
+    pnCounter.value(state) === sum(seen.map(({ operation }) => operation)),
 };
 
 export const register: DataType<
@@ -39,12 +43,12 @@ export const register: DataType<
   empty: lwwRegister.create(null),
   update: (state, by, { value, now }) => lwwRegister.set(state, by, value, now),
   updates: fc.record({ value: fc.string({ maxLength: 1 }), now: fc.nat(5) }),
-  isRight: (state, seen) =>
+  reflectsUpdates: (state, seen) =>
     seen.length === 0
       ? state.value === null
       : seen.some(
-          ({ number, does }) =>
-            does.value === state.value && !seen.some(({ after }) => after.has(number)),
+          ({ number, operation }) =>
+            operation.value === state.value && !seen.some(({ after }) => after.has(number)),
         ),
 };
 
@@ -53,18 +57,22 @@ export const set: DataType<OrSet, { readonly adds: boolean; readonly element: st
   update: (state, by, { adds, element }) =>
     adds ? orSet.add(state, by, element) : orSet.remove(state, element),
   updates: fc.record({ adds: fc.boolean(), element: fc.constantFrom("x", "__proto__") }),
-  isRight: (state, seen) =>
+  reflectsUpdates: (state, seen) =>
     ["x", "__proto__"].every((element) => {
-      const ours = seen.filter(({ does }) => does.element === element);
-      const isIn = ours.some(
-        ({ number, does }) =>
-          does.adds && !ours.some((removal) => !removal.does.adds && removal.after.has(number)),
+      const relevant = seen.filter(({ operation }) => operation.element === element);
+      const isPresent = relevant.some(
+        ({ number, operation }) =>
+          operation.adds &&
+          !relevant.some((removal) => !removal.operation.adds && removal.after.has(number)),
       );
-      return orSet.has(state, element) === isIn && orSet.value(state).includes(element) === isIn;
+      return (
+        orSet.has(state, element) === isPresent &&
+        orSet.value(state).includes(element) === isPresent
+      );
     }),
 };
 
-/** Inserts a text at a place, or removes what is there. */
+/** An update inserts a text at a position, or removes one character if the text is empty. */
 export const text: DataType<Sequence<string>, { readonly inserts: string; readonly at: number }> = {
   ...sequence,
   update: (state, by, { inserts, at }) => {
@@ -73,9 +81,9 @@ export const text: DataType<Sequence<string>, { readonly inserts: string; readon
     return length === 0 ? state : sequence.remove(state, at % length);
   },
   updates: fc.record({ inserts: fc.constantFrom("", "", "x", "yz"), at: fc.nat(5) }),
-  isRight: (state, seen) => {
-    const removals = seen.filter(({ does }) => does.inserts === "").length;
-    const inserted = sum(seen.map(({ does }) => does.inserts.length));
+  reflectsUpdates: (state, seen) => {
+    const removals = seen.filter(({ operation }) => operation.inserts === "").length;
+    const inserted = sum(seen.map(({ operation }) => operation.inserts.length));
     const { length } = sequence.value(state);
     return state.length === inserted && length <= inserted && length >= inserted - removals;
   },

@@ -1,130 +1,123 @@
-// Mistakes that a quorum store is easily made with, each as the one rule that it gets wrong. They are seeded into the core, and
-// conformance must find every one of them. The published package does not know them.
+// Seeded bugs of the quorum store. Each replaces one rule, and names the test or the row of
+// conformance-table.ts that must detect it.
+import { mutate } from "../../../../impl/kit/protocol.ts";
+import { createCheckpointPages } from "../../../../impl/replication/quorum-store/checkpoint.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
-import type { ScenarioName } from "./scenarios.ts";
+import { store } from "../../../../impl/replication/quorum-store/store.ts";
+import { injectRules, type SeededBug } from "../../kit/seeded-rules.ts";
 
-/** `says` is what such a store does, and `shows` the smallest cluster in which it can be seen to, if the spec has what it takes. */
-interface Bug {
-  readonly shows: ScenarioName | null;
-  readonly says: string;
-  readonly rules: Partial<QuorumRules>;
-}
+/** Returns the protocol with some of its rules replaced. */
+export const withRules = (replaced: Partial<QuorumRules>): typeof store => {
+  const rules = { ...quorumRules, ...replaced };
+  return mutate(injectRules(store, rules), { pages: createCheckpointPages(rules) });
+};
 
-const bug = (shows: Bug["shows"], says: string, rules: Partial<QuorumRules>): Bug => ({
-  shows,
-  says,
-  rules,
-});
+export const bugs: Readonly<Record<string, SeededBug<QuorumRules>>> = {
+  // Acting before a record is durable.
+  "a copy is acknowledged before it is on disk": {
+    rules: { acknowledgeAfter: () => 0 },
+    foundBy: { test: "lockstep" },
+  },
+  "a reader is told of a copy before it is on disk": {
+    rules: { answerAfter: () => 0 },
+    foundBy: { test: "lockstep" },
+  },
+  "a copy is sent before its version is on disk": {
+    rules: { storeAfter: () => 0 },
+    foundBy: { test: "lockstep" },
+  },
+  "a node discards its log before the checkpoint is on disk": {
+    rules: { discardAfter: ({ first }) => first - 1 },
+    foundBy: { test: "retries" },
+  },
 
-export const bugs = {
-  // What must be durable before what.
-  acknowledgesEarly: bug("restartedWriter", "acknowledges a copy before it is durable", {
-    acknowledgeAfter: () => 0,
-  }),
-  answersEarly: bug("restartedWriter", "tells a reader of a copy before that is durable", {
-    answerAfter: () => 0,
-  }),
-  discardsEarly: bug("aloneStartingOver", "discards the log before the checkpoint is durable", {
-    discardAfter: ({ first }) => first - 1,
-  }),
-  bootsEmpty: bug("restartedWriter", "forgets its copies when it restarts", {
-    recalled: (records) => records.filter(({ type }) => type !== "Copy"),
-  }),
-  reusesStart: bug(
-    "restarting",
-    "calls itself after a restart what it was called before, and its versions and operations with it",
-    {
-      nextStart: () => 1,
-    },
-  ),
-
-  forgetsWrites: bug(
-    "repeating",
-    "forgets when it restarts which writes it has chosen versions for",
-    {
-      recalled: (records) => records.filter(({ type }) => type !== "Write"),
-    },
-  ),
-  storesEarly: bug(
-    "repeating",
-    "has others store a copy before it is durable which write it is of",
-    { storeAfter: () => 0 },
-  ),
-  rewritesNone: bug(
-    "repeatingAlone",
-    "does not say again which writes it knows when its log starts over",
-    {
-      rewritten: () => [],
-    },
-  ),
+  // Restarts.
+  "a restarted node forgets its copies": {
+    rules: { recalled: (records) => records.filter(({ type }) => type !== "Copy") },
+    foundBy: { row: "2 nodes, one crash" },
+  },
+  "a restarted node reuses operation ids and versions": {
+    rules: { nextStart: () => 1 },
+    foundBy: { row: "reads before and after a restart" },
+  },
+  "a restarted node forgets the versions that it chose for writes": {
+    rules: { recalled: (records) => records.filter(({ type }) => type !== "Write") },
+    foundBy: { test: "retries" },
+  },
+  "a checkpoint omits the versions that were chosen for writes": {
+    rules: { rewritten: () => [] },
+    foundBy: { test: "retries" },
+  },
 
   // Quorums.
-  writesToFewer: bug("askingAgain", "acknowledges a write that one replica fewer has stored", {
-    writeQuorum: (stored, w) => stored.length >= w - 1,
-  }),
-  readsFewer: bug("askingAgain", "is content with one answer fewer", {
-    readQuorum: (answers, r) => answers.length >= Math.max(1, r - 1),
-  }),
-  countsTwice: bug("tryingAgain", "counts a replica again when it hears it again", {
-    isNew: () => true,
-  }),
-  countsOtherPhase: bug("tryingAgain", "takes an answer for an acknowledgment", {
-    awaits: (phase, reply) => phase === "storing" || reply === "Answer",
-  }),
-  countsOtherStart: bug("restarting", "counts replies to what it asked before it restarted", {
-    isToThisStart: () => true,
-  }),
-  skipsWriteBack: bug("crashing", "returns what it read without writing it back", {
-    writeBackNeeded: () => false,
-  }),
-  writesBackToFewer: bug(
-    "crashing",
-    "spares the write-back when one replica fewer holds the copy",
-    {
-      writeBackNeeded: (holders, w) => holders.length < w - 1,
-    },
-  ),
+  "a write waits for one replica too few": {
+    rules: { writeQuorum: (stored, w) => stored.length >= w - 1 },
+    foundBy: { test: "lockstep" },
+  },
+  "a read waits for one answer too few": {
+    rules: { readQuorum: (answers, r) => answers.length >= Math.max(1, r - 1) },
+    foundBy: { test: "lockstep" },
+  },
+  "a duplicated reply counts twice": {
+    rules: { isNew: () => true },
+    foundBy: { test: "lockstep" },
+  },
+  "a reply from the read phase counts as an acknowledgement": {
+    rules: { awaits: (phase, reply) => phase === "storing" || reply === "Answer" },
+    foundBy: { row: "a duplicated message" },
+  },
+  "a reply from before a restart counts": {
+    rules: { isToThisStart: () => true },
+    foundBy: { test: "lockstep" },
+  },
+  "a read skips its write-back": {
+    rules: { writeBackNeeded: () => false },
+    foundBy: { test: "lockstep" },
+  },
+  "a read skips its write-back when W - 1 replicas have the copy": {
+    rules: { writeBackNeeded: (holders, w) => holders.length < w - 1 },
+    foundBy: { row: "2 nodes, one crash" },
+  },
 
   // Versions.
-  believesTheFirst: bug("crashing", "returns the first answer, not the newest", {
-    newest: ([{ copy }]) => copy,
-  }),
-  staysAtVersion: bug("restartedWriter", "writes with the counter that it read", {
-    nextVersion: (read, writer) => ({ counter: read?.version.counter ?? 1, ...writer }),
-  }),
-  breaksNoTie: bug("restartedWriter", "takes copies with the same counter for the same", {
-    newer: (one, other) => one !== null && one.version.counter > (other?.version.counter ?? 0),
-  }),
-  keepsTheLast: bug("twoWriters", "keeps what came last, not the newest", { keeps: () => true }),
-  pullsOlder: bug(
-    "catchingUp",
-    "keeps what it pulled when catching up, though what it holds became newer",
-    {
-      keepsPulled: (_, pulled) => pulled !== null,
+  "a read returns the first answer": {
+    rules: { newest: ([{ copy }]) => copy },
+    foundBy: { test: "lockstep" },
+  },
+  "a write does not increment the version that it read": {
+    rules: { nextVersion: (read, writer) => ({ counter: read?.version.counter ?? 1, ...writer }) },
+    foundBy: { row: "two writers" },
+  },
+  "versions with the same counter are treated as equal": {
+    rules: {
+      newer: (one, other) => one !== null && one.version.counter > (other?.version.counter ?? 0),
     },
-  ),
-  breaksPromise: bug(null, "takes a copy older than it has promised to a compare-and-set", {
-    bars: () => false,
-  }),
+    foundBy: { row: "two writers" },
+  },
+  "a replica keeps the copy that came last": {
+    rules: { keeps: () => true },
+    foundBy: { test: "lockstep" },
+  },
+  "catch-up overwrites a newer copy": {
+    rules: { keepsPulled: (_, pulled) => pulled !== null },
+    foundBy: { test: "lockstep" },
+  },
+  "a replica breaks its promise to a compare-and-set": {
+    rules: { bars: () => false },
+    foundBy: { test: "lockstep" },
+  },
 
   // Clients.
-  saysDone: bug(
-    "repeating",
-    "says that a write is done because it is known, though it need not be stored",
-    {
-      isDone: () => true,
-    },
-  ),
-  beginsAgain: bug("askingAgain", "does a request again that a client has repeated", {
-    isSameRequest: () => false,
-  }),
-  deniesWrite: bug("givingUp", "says of a write that it gave up that nothing was written", {
-    givenUp: () => "unavailable",
-  }),
-} satisfies Record<string, Bug>;
-
-export type BugName = keyof typeof bugs;
-export const bugNames = Object.keys(bugs) as BugName[];
-
-/** The protocol's rules with this one mistake. */
-export const rulesWith = (name: BugName): QuorumRules => ({ ...quorumRules, ...bugs[name].rules });
+  "a retried write is reported as done before it is stored": {
+    rules: { isDone: () => true },
+    foundBy: { test: "lockstep" },
+  },
+  "a retried request is executed again": {
+    rules: { isSameRequest: () => false },
+    foundBy: { test: "retries" },
+  },
+  "a write that timed out is reported as not written": {
+    rules: { givenUp: () => "unavailable" },
+    foundBy: { test: "lockstep" },
+  },
+};

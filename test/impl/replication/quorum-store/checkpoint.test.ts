@@ -1,56 +1,57 @@
 import { expect, test } from "vitest";
 import { listKeysAfter } from "../../../../impl/replication/quorum-store/copies.ts";
-import { copy, Node, put } from "./transcript.ts";
+import { copy, put, TestNode } from "./test-node.ts";
 
 const repair = (counter: number, key = "k") =>
   ({ type: "Repair", key, copy: copy("x", `${counter}:b.1.1`) }) as const;
 
-test("after enough records the log starts over, and the old ones may go once the new ones are durable", () => {
-  const node = new Node(
+test("a node writes a checkpoint at limits.log, and discards older records once it is on disk", () => {
+  const node = new TestNode(
     { limits: { log: 4 } },
     { lsn: 1, records: [{ type: "Started", start: 2 }] },
   );
-  for (const counter of [1, 2, 3]) expect(node.hears("b", repair(counter))).toHaveLength(1);
-  expect(node.hears("b", repair(4))).toEqual([
+  for (const counter of [1, 2, 3]) expect(node.receive("b", repair(counter))).toHaveLength(1);
+  expect(node.receive("b", repair(4))).toEqual([
     "append 5: Copy k=x@4:b.1.1",
-    "append 6: Started 2, Copy k=x@4:b.1.1",
+    "append 6: Started 2",
+    "append 7: Copy k=x@4:b.1.1",
     "discard to 5 after 7",
   ]);
-  expect(node.hears("b", repair(5))).toEqual(["append 8: Copy k=x@5:b.1.1"]);
-  expect(node.hears("b", repair(6))).toEqual(["append 9: Copy k=x@6:b.1.1"]);
-  expect(node.hears("b", repair(7))).toContain("discard to 10 after 12");
+  expect(node.receive("b", repair(5))).toEqual(["append 8: Copy k=x@5:b.1.1"]);
+  expect(node.receive("b", repair(6))).toEqual(["append 9: Copy k=x@6:b.1.1"]);
+  expect(node.receive("b", repair(7))).toContain("discard to 10 after 12");
 });
 
-test("with many keys it starts over when there are twice as many records", () => {
-  const node = new Node({ limits: { log: 1 } });
-  const lines = [1, 2, 3, 4, 5].flatMap((i) => node.hears("b", repair(1, `k${i}`)));
+test("a node delays a checkpoint until the log is twice its size", () => {
+  const node = new TestNode({ limits: { log: 1 } });
+  const lines = [1, 2, 3, 4, 5].flatMap((i) => node.receive("b", repair(1, `k${i}`)));
   expect(lines.filter((line) => line.startsWith("discard"))).toEqual([]);
-  node.hears("b", repair(2, "k1"));
-  const later = [2, 3, 4, 5].flatMap((i) => node.hears("b", repair(2, `k${i}`)));
+  node.receive("b", repair(2, "k1"));
+  const later = [2, 3, 4, 5].flatMap((i) => node.receive("b", repair(2, `k${i}`)));
   expect(later.filter((line) => !line.includes(": Copy"))).toEqual([]);
-  expect([3, 4, 5].flatMap((i) => node.hears("b", repair(i, "k1")))).toContain(
+  expect([3, 4, 5].flatMap((i) => node.receive("b", repair(i, "k1")))).toContain(
     "discard to 13 after 18",
   );
 });
 
-test("no step writes more than a chunk again, and what is written meanwhile is kept", () => {
-  const node = new Node({ limits: { log: 5, chunk: { keys: 2, units: 100 } } });
+test("a checkpoint is written one chunk per step, and keeps concurrent writes", () => {
+  const node = new TestNode({ limits: { log: 5, chunk: { keys: 2, units: 100 } } });
   const keys = ["k1", "k2", "k3"];
-  for (const counter of [1, 2, 3]) for (const key of keys) node.hears("b", repair(counter, key));
+  for (const counter of [1, 2, 3]) for (const key of keys) node.receive("b", repair(counter, key));
   const [first, second, third] = listKeysAfter(node.state.copies, null, 3);
   expect(node.state.checkpoint).toEqual({ upTo: 9, after: second });
-  // The first has been written again; this is its later copy.
-  expect(node.hears("b", repair(4, first))).toEqual([
+  // The checkpoint already has the first key, which now gets a newer copy.
+  expect(node.receive("b", repair(4, first))).toEqual([
     `append 12: Copy ${first}=x@4:b.1.1`,
     expect.stringMatching(`^append 13: Copy ${third}=x@`),
     "discard to 9 after 13",
   ]);
 });
 
-test("a copy's acknowledgment still waits for the record that came first", () => {
-  const node = new Node({ limits: { log: 1 } });
-  for (const counter of [1, 2, 3, 4]) node.hears("b", repair(counter));
-  const lines = node.hears("b", {
+test("an acknowledgment waits only for its own record, and not for the checkpoint", () => {
+  const node = new TestNode({ limits: { log: 1 } });
+  for (const counter of [1, 2, 3, 4]) node.receive("b", repair(counter));
+  const lines = node.receive("b", {
     type: "Store",
     op: { start: 1, number: 1 },
     key: "k",
@@ -64,14 +65,19 @@ test("a copy's acknowledgment still waits for the record that came first", () =>
   ]);
 });
 
-test("the writes that are known are said again", () => {
-  const node = new Node({ nodes: ["a"], limits: { log: 1, writes: 1 } });
+test("a checkpoint includes the remembered writes", () => {
+  const node = new TestNode({ nodes: ["a"], limits: { log: 1, writes: 1 } });
   const lines = [1, 2, 3, 4].flatMap((seq) => [
-    ...node.asked(seq, put("x")),
-    ...node.durable(node.state.lsn),
-    ...node.durable(node.state.lsn),
+    ...node.request(seq, put("x")),
+    ...node.syncTo(node.state.lsn),
+    ...node.syncTo(node.state.lsn),
   ]);
-  expect(lines).toContain(
-    "append 10: Started 1, Write s#3@3:a.1.3, Write s#4@4:a.1.4, Copy k=x@4:a.1.4",
+  expect(lines).toEqual(
+    expect.arrayContaining([
+      "append 10: Started 1",
+      "append 11: Write s#3@3:a.1.3",
+      "append 12: Write s#4@4:a.1.4",
+      "append 13: Copy k=x@4:a.1.4",
+    ]),
   );
 });

@@ -9,7 +9,7 @@ test.each([
   [3, 2],
   [4, 3],
   [5, 3],
-])("of %i replicas the majority is %i", (count, majority) => {
+])("quorumStoreConfig gives %i replicas quorums of %i by default", (count, majority) => {
   const config = quorumStoreConfig({ nodes: Array.from({ length: count }, (_, i) => `n${i}`) });
   expect(config).toMatchObject({
     read: majority,
@@ -20,7 +20,7 @@ test.each([
   });
 });
 
-test("one limit is changed and the others stay", () => {
+test("quorumStoreConfig keeps the defaults of the limits that are not set", () => {
   const { limits, retry } = quorumStoreConfig({ nodes, limits: { key: 1 }, retry: { times: 0 } });
   expect(limits).toMatchObject({ key: 1, value: 65_536 });
   expect(retry).toEqual({ milliseconds: [150, 300], times: 0 });
@@ -42,7 +42,7 @@ test.each([
     "limits.chunk.keys: 0 is not a whole number, 1 or more",
   ],
   [{ nodes, limits: { log: Number.NaN } }, "limits.log: NaN is not a whole number, 1 or more"],
-] as const)("%j is refused", (options, message) => {
+] as const)("quorumStoreConfig rejects %j", (options, message) => {
   expect(() => quorumStoreConfig(options as Parameters<typeof quorumStoreConfig>[0])).toThrow(
     message,
   );

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
 import { hashCommand } from "../../../../impl/replication/quorum-store/writes.ts";
-import { get, put } from "./transcript.ts";
+import { get, put } from "./test-node.ts";
 
-test("equal commands have the same digest, in whatever order their fields stand", () => {
+test("hashCommand ignores the order of fields, and undefined fields", () => {
   expect(hashCommand({ value: "x", r: 2, key: "k", type: "put" })).toBe(
     hashCommand({ type: "put", key: "k", value: "x", r: 2 }),
   );
@@ -12,13 +12,13 @@ test("equal commands have the same digest, in whatever order their fields stand"
   );
 });
 
-test("different ones do not", () => {
+test("hashCommand gives different commands different hashes", () => {
   const commands = [
     ...["", "x", "y", "xy", "yx", "x".repeat(1_000), "x".repeat(1_001)].map((value) => put(value)),
-    ...[{ key: "kx" }, { key: "" }, { r: 1 }, { w: 1 }, { r: 1, w: 1 }, { r: 11 }].map((more) =>
-      put("x", more),
+    ...[{ key: "kx" }, { key: "" }, { r: 1 }, { w: 1 }, { r: 1, w: 1 }, { r: 11 }].map((fields) =>
+      put("x", fields),
     ),
-    ...[{}, { key: "kx" }, { r: 1 }, { w: 1 }].map((more) => get(more)),
+    ...[{}, { key: "kx" }, { r: 1 }, { w: 1 }].map((fields) => get(fields)),
     ...Array.from({ length: 10_000 }, (_, i) => put(`value ${i}`)),
   ];
   expect(new Set(commands.map(hashCommand)).size).toBe(commands.length);

@@ -1,18 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { connectStore, startStore } from "../../../../impl/entries/quorum-store.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-const folder = (): string => {
-  const made = mkdtempSync(join(tmpdir(), "quorate-store-"));
-  onTestFinished(() => rmSync(made, { recursive: true, force: true }));
-  return made;
-};
-
-test("a store in a program: what it answered is kept", async () => {
-  const data = join(folder(), "data");
+test("startStore serves every command, and keeps its data across a restart", async () => {
+  const data = join(temporaryFolder(), "data");
   const store = await startStore({ data });
   expect(await store.put({ key: "colour", value: "blue" })).toMatchObject({ type: "written" });
   expect(await store.cas({ key: "colour", expected: "red", value: "green" })).toEqual({
@@ -27,23 +20,30 @@ test("a store in a program: what it answered is kept", async () => {
   expect(await store.delete({ key: "weight" })).toMatchObject({ type: "written" });
   await store.close();
 
-  const again = await startStore({ data });
-  expect(await again.get({ key: "colour" })).toMatchObject({ type: "value", value: "green" });
-  expect(await again.get({ key: "weight" })).toEqual({ type: "value", value: null, version: null });
-  expect(await again.list()).toEqual({ type: "keys", keys: ["colour", "size"] });
-  expect(await again.cas({ key: "weight", expected: null, value: "8" })).toMatchObject({
+  const reopened = await startStore({ data });
+  expect(await reopened.get({ key: "colour" })).toMatchObject({ type: "value", value: "green" });
+  expect(await reopened.get({ key: "weight" })).toEqual({
+    type: "value",
+    value: null,
+    version: null,
+  });
+  expect(await reopened.list()).toEqual({ type: "keys", keys: ["colour", "size"] });
+  expect(await reopened.cas({ key: "weight", expected: null, value: "8" })).toMatchObject({
     type: "written",
   });
-  expect(await again.list({ after: "colour", most: 1 })).toEqual({ type: "keys", keys: ["size"] });
-  expect(await again.list({ most: 0 })).toMatchObject({
+  expect(await reopened.list({ after: "colour", most: 1 })).toEqual({
+    type: "keys",
+    keys: ["size"],
+  });
+  expect(await reopened.list({ most: 0 })).toMatchObject({
     type: "refused",
     why: expect.stringContaining("1 to 10000"),
   });
-  await again.close();
+  await reopened.close();
 });
 
-test("three nodes count together, each through its own and through clients", async () => {
-  const home = folder();
+test("three nodes and a remote client share one counter and one list of keys", async () => {
+  const home = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
@@ -56,7 +56,7 @@ test("three nodes count together, each through its own and through clients", asy
     ),
   );
   const client = connectStore({ at: [peers.b, peers.c], timeoutMs: 60_000 });
-  const count = async (store: typeof client): Promise<void> => {
+  const incrementFiveTimes = async (store: typeof client): Promise<void> => {
     for (let done = 0; done < 5; ) {
       const found = await store.get({ key: "count" });
       if (found.type !== "value") continue;
@@ -65,8 +65,10 @@ test("three nodes count together, each through its own and through clients", asy
         done++;
     }
   };
-  // A change that meets another may be of unknown outcome; these would be counted twice. So they take turns.
-  for (const store of [...nodes, client]) await Promise.all([count(store), count(store)]);
+  // Conflicting coordinators can leave the outcome of a `cas` unknown, and a retry could then count
+  // twice. So the nodes take turns.
+  for (const store of [...nodes, client])
+    await Promise.all([incrementFiveTimes(store), incrementFiveTimes(store)]);
   expect(await client.get({ key: "count" })).toMatchObject({ value: "40" });
 
   const keys = Array.from({ length: 11 }, (_, i) => `item ${String(i).padStart(2, "0")}`);
@@ -80,8 +82,8 @@ test("three nodes count together, each through its own and through clients", asy
   await Promise.all(nodes.map((node) => node.close()));
 });
 
-test("a value is kept as it was given, or refused with the reason", async () => {
-  const data = folder();
+test("put stores a string unchanged, and rejects a value of another type", async () => {
+  const data = temporaryFolder();
   const value = `\ufeff${"x".repeat(300)}`;
   const store = await startStore({ data });
   const client = connectStore({ at: [store.node.address] });
@@ -96,7 +98,7 @@ test("a value is kept as it was given, or refused with the reason", async () => 
   }
   await client.close();
   await store.close();
-  const again = await startStore({ data });
-  expect(await again.get({ key: "k" })).toMatchObject({ value });
-  await again.close();
+  const reopened = await startStore({ data });
+  expect(await reopened.get({ key: "k" })).toMatchObject({ value });
+  await reopened.close();
 });

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { Result } from "../../../../impl/replication/quorum-store/schema.ts";
-import { notLinearizable, type Operation } from "./histories.ts";
-import { versionOf } from "./transcript.ts";
+import { findNonLinearizableKey, type Operation } from "./histories.ts";
+import { parseVersion } from "./test-node.ts";
 
-const version = versionOf("1:a.1.1");
+const version = parseVersion("1:a.1.1");
 const put = (
   called: number,
   returned: number,
@@ -25,45 +25,57 @@ const unknown: Result = { type: "unknown", why: "" };
 const unavailable: Result = { type: "unavailable", why: "" };
 
 test.each<[string, boolean, Operation[]]>([
-  ["nothing", true, []],
-  ["a read of what was written", true, [put(1, 2, "x"), get(3, 4, "x")]],
-  ["a read of what was before", false, [put(1, 2, "x"), get(3, 4, null)]],
-  ["a read while it is written: new", true, [put(1, 9, "x"), get(2, 3, "x")]],
-  ["a read while it is written: old", true, [put(1, 9, "x"), get(2, 3, null)]],
-  ["old, then new", true, [put(1, 9, "x"), get(2, 3, null), get(4, 5, "x")]],
-  ["new, then old", false, [put(1, 9, "x"), get(2, 3, "x"), get(4, 5, null)]],
-  ["new and old at once", true, [put(1, 9, "x"), get(2, 5, "x"), get(3, 6, null)]],
+  ["no operations", true, []],
+  ["a read of the latest write", true, [put(1, 2, "x"), get(3, 4, "x")]],
+  ["a stale read", false, [put(1, 2, "x"), get(3, 4, null)]],
+  ["a read of the new value during a write", true, [put(1, 9, "x"), get(2, 3, "x")]],
+  ["a read of the old value during a write", true, [put(1, 9, "x"), get(2, 3, null)]],
   [
-    "two writes at once, read in one order",
+    "reads of the old and then the new value",
+    true,
+    [put(1, 9, "x"), get(2, 3, null), get(4, 5, "x")],
+  ],
+  [
+    "reads of the new and then the old value",
+    false,
+    [put(1, 9, "x"), get(2, 3, "x"), get(4, 5, null)],
+  ],
+  ["concurrent reads of both values", true, [put(1, 9, "x"), get(2, 5, "x"), get(3, 6, null)]],
+  [
+    "concurrent writes that are read in one order",
     true,
     [put(1, 9, "x"), put(1, 9, "y"), get(2, 3, "x"), get(4, 5, "y")],
   ],
   [
-    "and back again",
+    "concurrent writes that are read in both orders",
     false,
     [put(1, 9, "x"), put(1, 9, "y"), get(2, 3, "x"), get(4, 5, "y"), get(6, 7, "x")],
   ],
   [
-    "a write of which nothing is known takes effect late",
+    "an unknown write that takes effect late",
     true,
     [put(1, 2, "x", unknown), get(3, 4, null), get(5, 6, "x")],
   ],
-  ["or never", true, [put(1, 2, "x", unknown), get(3, 4, null)]],
+  ["an unknown write that never takes effect", true, [put(1, 2, "x", unknown), get(3, 4, null)]],
   [
-    "but not twice",
+    "an unknown write that takes effect twice",
     false,
     [put(1, 2, "x", unknown), put(3, 4, "y"), get(5, 6, "x"), get(7, 8, "y"), get(9, 10, "x")],
   ],
-  ["a write that never came back", true, [put(1, 2, "x", undefined), get(3, 4, "x")]],
-  ["a write that was said not to be", false, [put(1, 2, "x", unavailable), get(3, 4, "x")]],
-  ["a value from nowhere", false, [get(1, 2, "x")]],
-  ["another key's", false, [put(1, 2, "x"), get(3, 4, "x", "j")]],
-])("%s", (_, isFine, history) => {
-  expect(notLinearizable(history) === undefined).toBe(isFine);
+  [
+    "a read of an unanswered write",
+    true,
+    [{ ...put(1, 2, "x"), result: undefined }, get(3, 4, "x")],
+  ],
+  ["a read of a failed write", false, [put(1, 2, "x", unavailable), get(3, 4, "x")]],
+  ["a read of a value that nobody wrote", false, [get(1, 2, "x")]],
+  ["a read of another key's value", false, [put(1, 2, "x"), get(3, 4, "x", "j")]],
+])("a history with %s is linearizable: %s", (_, expected, history) => {
+  expect(findNonLinearizableKey(history) === undefined).toBe(expected);
 });
 
-test("forty operations at once are soon decided", () => {
+test("a history of forty concurrent operations is decided", () => {
   const writes = Array.from({ length: 20 }, (_, i) => put(i, 100 + i, `v${i}`));
   const reads = Array.from({ length: 20 }, (_, i) => get(i, 100 + i, `v${i}`));
-  expect(notLinearizable([...writes, ...reads])).toBe(undefined);
+  expect(findNonLinearizableKey([...writes, ...reads])).toBe(undefined);
 });

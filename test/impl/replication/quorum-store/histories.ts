@@ -1,9 +1,9 @@
-// What clients asked and were told, and whether registers that are used one operation at a time could have told them the same.
+// Checks that the gets and puts of a quorum store's clients are linearizable.
 import { checkHistory } from "../../../../checker/history/check-history.ts";
 import type { HistoryEvent } from "../../../../checker/history/operation.ts";
 import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/schema.ts";
 
-/** Times are any numbers that grow; an operation without a return may take effect at any time after its call, or never. */
+/** Times may have any unit. An operation without a result may take effect later, or never. */
 export interface Operation {
   readonly command: KeyCommand;
   readonly called: number;
@@ -12,10 +12,10 @@ export interface Operation {
 }
 
 /**
- * What is wrong with a history, if anything: the key of which it is not linearizable.
- * Keys are registers of their own, and a history is linearizable when that of each key is (Herlihy and Wing, 1990).
+ * Returns a key whose history is not linearizable. Keys can be checked separately, because
+ * linearizability is a local property (Herlihy and Wing, 1990).
  */
-export const notLinearizable = (history: readonly Operation[]): string | undefined => {
+export const findNonLinearizableKey = (history: readonly Operation[]): string | undefined => {
   const keys = new Set(history.map(({ command }) => command.key));
   return [...keys].find(
     (key) => !isLinearizable(history.filter(({ command }) => command.key === key)),

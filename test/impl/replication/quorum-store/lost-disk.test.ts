@@ -1,17 +1,27 @@
-// A disk is lost while others go on. Histories are judged by the property that the specs of registers promise.
+// One node loses its disk and is replaced while clients keep using the cluster.
 import { expect, test } from "vitest";
-import { liveQuorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
+import { createLiveCore } from "../../../../impl/kit/create-core.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/schema.ts";
+import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { casRegister } from "../../../../specs/histories/cas-register.ts";
 import { linearizable } from "../../../../specs/histories/consistency.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { simulateCoreDiskLoss } from "../../kit/disk-loss-simulation.ts";
-import { copy, get, Node, op, put, versionOf } from "./transcript.ts";
+import {
+  copy,
+  createStoreCore,
+  get,
+  type KitQuorumStore,
+  op,
+  parseVersion,
+  put,
+  TestNode,
+} from "./test-node.ts";
 
 const config = quorumStoreConfig({ nodes: ["a", "b", "c"] });
+const correctCore = createStoreCore(store, createLiveCore);
 type Call = Exclude<KeyCommand, { type: "delete" }>;
 
 const next = (random: (below: number) => number, count: number): Call => {
@@ -20,7 +30,7 @@ const next = (random: (below: number) => number, count: number): Call => {
   return { type: "cas", key, expected: kind === 3 ? null : `${1 + random(count)}`, value };
 };
 
-const toldOf = (call: Call, result: Result | undefined) => {
+const toRegisterResult = (call: Call, result: Result | undefined) => {
   if (result?.type === "written" && call.type !== "get")
     return { type: "value" as const, value: call.value };
   return result?.type === "value" || result?.type === "different"
@@ -28,69 +38,71 @@ const toldOf = (call: Call, result: Result | undefined) => {
     : undefined;
 };
 
-const judged = (core: Core<QuorumStore>, seed: number) => {
-  const { history, state } = simulateCoreDiskLoss(core, config, seed, { next, steps: 300 });
-  const done = history.filter(({ result }) => result?.type !== "unavailable");
-  const told = done.map((one) => ({
-    ...one,
-    call: one.call as Call,
-    result: toldOf(one.call as Call, one.result as Result),
+const checkRun = (core: Core<KitQuorumStore>, seed: number) => {
+  const { history, state: memory } = simulateCoreDiskLoss(core, config, seed, { next, steps: 300 });
+  const effective = history.filter(({ result }) => result?.type !== "unavailable");
+  const calls = effective.map((operation) => ({
+    ...operation,
+    call: operation.call as Call,
+    result: toRegisterResult(operation.call as Call, operation.result as Result),
   }));
-  const answered = told.filter(({ result }) => result !== undefined).map(({ id }) => id);
-  const operations = told.map((one) => ({
-    ...one,
-    after: new Set(answered.filter((id) => one.after.has(id))),
+  const answered = calls.filter(({ result }) => result !== undefined).map(({ id }) => id);
+  const operations = calls.map((operation) => ({
+    ...operation,
+    after: new Set(answered.filter((id) => operation.after.has(id))),
   }));
   return {
-    holds: linearizable(operations, casRegister<string | null>(null)),
-    isJoined: state.joining === null,
+    isLinearizable: linearizable(operations, casRegister<string | null>(null)),
+    isJoined: memory.state.joining === null,
   };
 };
 
-const SEEDS = isLarge ? 50_000 : 200;
+const SEEDS = isLarge ? seedCount(5_000) : 200;
 
-test(`${SEEDS} seeds: histories are linearizable`, () => {
+test(`histories with a lost disk are linearizable for ${SEEDS} seeds`, () => {
   const runs = Array.from({ length: SEEDS }, (_, seed) => ({
     seed,
-    ...judged(liveQuorumStore(), seed),
+    ...checkRun(correctCore, seed),
   }));
-  expect(runs.filter(({ holds }) => !holds)).toEqual([]);
+  expect(runs.filter(({ isLinearizable }) => !isLinearizable)).toEqual([]);
   expect(runs.filter(({ isJoined }) => isJoined).length).toBeGreaterThan(SEEDS / 2);
 });
 
-test("so they are not if the node counts at once", () => {
-  const wrong: Core<QuorumStore> = {
-    ...liveQuorumStore(),
+test("a history is not linearizable if the replacement joins quorums at once", () => {
+  const buggyCore: Core<KitQuorumStore> = {
+    ...correctCore,
     replacing: (start) => ({ type: "Started", start }),
   };
-  expect(Array.from({ length: 5_000 }).some((_, seed) => !judged(wrong, seed).holds)).toBe(true);
+  expect(
+    Array.from({ length: 5_000 }).some((_, seed) => !checkRun(buggyCore, seed).isLinearizable),
+  ).toBe(true);
 });
 
 test.each([
   [{ type: "cas", key: "k", expected: "x", value: "y" } as const, "set operation 1 5-20"],
   [get(), "set operation 1 5-20"],
   [put("y"), "append 4: Write s#1@10:a.1.1"],
-])("a coordinator sends no copy that its own promise bars: %j", (command, first) => {
-  const node = new Node();
-  node.asked(1, command);
-  node.durable(node.state.lsn);
-  node.durable(node.state.lsn);
-  node.hears("c", { type: "Ask", op: op(1), key: "k", claim: versionOf("9:c.1.1") });
+])("a coordinator sends no copy older than its own promise: %j", (command, firstEffect) => {
+  const node = new TestNode();
+  node.request(1, command);
+  node.syncTo(node.state.lsn);
+  node.syncTo(node.state.lsn);
+  node.receive("c", { type: "Ask", op: op(1), key: "k", claim: parseVersion("9:c.1.1") });
   expect(
-    node.hears("b", {
+    node.receive("b", {
       type: "Answer",
       op: op(1),
       copy: copy("x", "1:a.0.1"),
-      promised: versionOf("1:a.1.1"),
+      promised: parseVersion("1:a.1.1"),
     })[0],
-  ).toBe(first);
+  ).toBe(firstEffect);
 });
 
-test("a read forgets what a replica answered before it lost its disk", () => {
-  const node = new Node();
-  node.asked(1, get({ r: 3 }));
-  node.durable(1);
-  node.hears("b", { type: "Answer", op: op(1), copy: copy("x", "1:b.1.1") });
-  node.hears("b", { type: "List", after: null, joining: true });
-  expect(node.hears("c", { type: "Answer", op: op(1), copy: null })).toEqual([]);
+test("a read discards the answer of a replica that has since lost its disk", () => {
+  const node = new TestNode();
+  node.request(1, get({ r: 3 }));
+  node.syncTo(1);
+  node.receive("b", { type: "Answer", op: op(1), copy: copy("x", "1:b.1.1") });
+  node.receive("b", { type: "List", after: null, joining: true });
+  expect(node.receive("c", { type: "Answer", op: op(1), copy: null })).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { startStore } from "../../../../impl/entries/quorum-store.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-test("what the first release stored is there, and can be changed", async () => {
+test("startStore opens the first release's data, and can update it", async () => {
   const data = temporaryFolder();
   cpSync(join(import.meta.dirname, "stored"), data, { recursive: true });
   const store = await startStore({ data, initialise: false });
@@ -19,7 +19,7 @@ test("what the first release stored is there, and can be changed", async () => {
     version: { counter: 3 },
   });
   await store.close();
-  const again = await startStore({ data });
-  expect(await again.get({ key: "colour" })).toMatchObject({ value: "red" });
-  await again.close();
+  const reopened = await startStore({ data });
+  expect(await reopened.get({ key: "colour" })).toMatchObject({ value: "red" });
+  await reopened.close();
 });

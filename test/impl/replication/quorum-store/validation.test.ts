@@ -5,33 +5,33 @@ import {
   isMessage,
   isResult,
 } from "../../../../impl/replication/quorum-store/validation.ts";
-import { copy, op, versionOf } from "./transcript.ts";
+import { copy, op, parseVersion } from "./test-node.ts";
 
-const one = copy("x", "1:a.1.1");
+const sampleCopy = copy("x", "1:a.1.1");
 const messages: Message[] = [
   { type: "Ask", op: op(1), key: "k" },
-  { type: "Answer", op: op(1), copy: one },
+  { type: "Answer", op: op(1), copy: sampleCopy },
   { type: "Answer", op: op(1), copy: null },
-  { type: "Store", op: op(1), key: "k", copy: one },
-  { type: "Ask", op: op(1), key: "k", claim: versionOf("2:a.1.1") },
-  { type: "Answer", op: op(1), copy: null, promised: versionOf("2:a.1.1"), outbid: "store" },
-  { type: "Store", op: op(1), key: "k", copy: { ...one, value: "", deleted: true } },
+  { type: "Store", op: op(1), key: "k", copy: sampleCopy },
+  { type: "Ask", op: op(1), key: "k", claim: parseVersion("2:a.1.1") },
+  { type: "Answer", op: op(1), copy: null, promised: parseVersion("2:a.1.1"), outbid: "store" },
+  { type: "Store", op: op(1), key: "k", copy: { ...sampleCopy, value: "", deleted: true } },
   { type: "List", after: "k", range: { op: op(1), prefix: "k" } },
   { type: "Stored", op: op(1) },
-  { type: "Repair", key: "k", copy: one },
+  { type: "Repair", key: "k", copy: sampleCopy },
   { type: "List", after: null },
   { type: "List", after: "k" },
   {
     type: "Versions",
     after: null,
-    versions: [{ key: "k", version: versionOf("1:a.1.1") }],
+    versions: [{ key: "k", version: parseVersion("1:a.1.1") }],
     more: false,
   },
   { type: "Pull", keys: ["k"] },
   {
     type: "Copies",
     copies: [
-      { key: "k", copy: one },
+      { key: "k", copy: sampleCopy },
       { key: "l", copy: null },
     ],
   },
@@ -47,68 +47,69 @@ const commands: Command[] = [
   { type: "get", key: "k", r: 1, w: 2, writeBack: false, readRepair: true },
 ];
 
-/** The value with each of its fields, at every depth, once left out and once of another type. */
-const spoilt = (value: unknown): unknown[] => {
+/** Returns copies of the value in which one field, at any depth, is missing or mistyped. */
+const listCorruptions = (value: unknown): unknown[] => {
   if (typeof value !== "object" || value === null) return [Symbol("another type")];
   const without = Array.isArray(value)
     ? []
     : Object.keys(value).map((key) => ({ ...value, [key]: undefined }));
   const inside = Object.entries(value).flatMap(([key, field]) =>
-    spoilt(field).map((other) =>
-      Array.isArray(value) ? value.with(Number(key), other) : { ...value, [key]: other },
+    listCorruptions(field).map((corrupted) =>
+      Array.isArray(value) ? value.with(Number(key), corrupted) : { ...value, [key]: corrupted },
     ),
   );
   return [...without, ...inside, 7];
 };
 
-const leavesOut = (other: unknown, optional: ReadonlySet<string>): boolean =>
-  Object.entries(Object(other)).some(
+const omitsOptionalField = (corrupted: unknown, optional: ReadonlySet<string>): boolean =>
+  Object.entries(Object(corrupted)).some(
     ([key, value]) =>
       (optional.has(key) && value === undefined) ||
-      (typeof value === "object" && leavesOut(value, optional)),
+      (typeof value === "object" && omitsOptionalField(value, optional)),
   );
 
-describe("messages", () => {
-  test.each(messages)("$type is one", (message) => expect(isMessage(message)).toBe(true));
-  test.each(messages)(
-    "$type without a field, or with another kind of value in one, is none",
-    (message) => {
-      const optional = new Set(["claim", "promised", "outbid", "deleted", "range"]);
-      const wrong = spoilt(message).filter((other) => !leavesOut(other, optional));
-      expect(wrong.length).toBeGreaterThan(3);
-      expect(wrong.filter(isMessage)).toEqual([]);
-    },
-  );
-  test.each([-1, 0.5, 2 ** 53, "1"])("%s counts nothing", (number) => {
+describe("isMessage", () => {
+  test.each(messages)("accepts $type", (message) => expect(isMessage(message)).toBe(true));
+  test.each(messages)("rejects $type with a missing or mistyped field", (message) => {
+    const optional = new Set(["claim", "promised", "outbid", "deleted", "range"]);
+    const invalid = listCorruptions(message).filter(
+      (corrupted) => !omitsOptionalField(corrupted, optional),
+    );
+    expect(invalid.length).toBeGreaterThan(3);
+    expect(invalid.filter(isMessage)).toEqual([]);
+  });
+  test.each([-1, 0.5, 2 ** 53, "1"])("rejects the operation number %j", (number) => {
     expect(isMessage({ type: "Stored", op: { start: 1, number } })).toBe(false);
   });
 });
 
-describe("commands", () => {
-  test.each(commands)("%j is one", (command) => expect(isCommand(command)).toBe(true));
-  test.each(commands)("%j spoilt is none", (command) => {
+describe("isCommand", () => {
+  test.each(commands)("accepts %j", (command) => expect(isCommand(command)).toBe(true));
+  test.each(commands)("rejects %j with a missing or mistyped field", (command) => {
     const optional = new Set(["w", "r", "writeBack", "readRepair", "prefix", "after", "most"]);
     expect(
-      spoilt(command).filter((other) => isCommand(other) && !leavesOut(other, optional)),
+      listCorruptions(command).filter(
+        (corrupted) => isCommand(corrupted) && !omitsOptionalField(corrupted, optional),
+      ),
     ).toEqual([]);
   });
-  test.each([null, undefined, "get", [], { type: "erase", key: "k" }])("%j is none", (value) =>
+  test.each([null, undefined, "get", [], { type: "erase", key: "k" }])("rejects %j", (value) =>
     expect(isCommand(value)).toBe(false),
   );
 });
 
 const results: Result[] = [
-  { type: "written", version: versionOf("1:a.1.1") },
-  { type: "value", value: "x", version: versionOf("1:a.1.1") },
+  { type: "written", version: parseVersion("1:a.1.1") },
+  { type: "value", value: "x", version: parseVersion("1:a.1.1") },
   { type: "value", value: null, version: null },
   { type: "unknown", why: "" },
   { type: "unavailable", why: "" },
   { type: "refused", why: "" },
 ];
 
-describe("results", () => {
-  test.each(results)("%j is one", (result) => expect(isResult(result)).toBe(true));
-  test.each(results)("%j spoilt is none", (result) =>
-    expect(spoilt(result).filter(isResult)).toEqual([]),
+describe("isResult", () => {
+  test.each(results)("accepts %j", (result) => expect(isResult(result)).toBe(true));
+  test.each(results)("rejects %j with a missing or mistyped field", (result) =>
+    expect(listCorruptions(result).filter(isResult)).toEqual([]),
   );
 });

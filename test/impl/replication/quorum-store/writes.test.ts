@@ -1,3 +1,5 @@
+// A node remembers its latest writes to recognize retries: at least as many as the limit, and at
+// most twice as many.
 import { expect, test } from "vitest";
 import {
   findWrite,
@@ -7,25 +9,23 @@ import {
   type Write,
   withWrite,
 } from "../../../../impl/replication/quorum-store/writes.ts";
-import { versionOf } from "./transcript.ts";
+import { parseVersion } from "./test-node.ts";
 
-const MOST = 3;
+const MAX_WRITES = 3;
 const write = (seq: number, session = "s"): Write => ({
-  ...{
-    session,
-    seq,
-    version: versionOf(`${seq}:a.1.${seq}`),
-    digest: "d",
-    lsn: 0,
-    isStored: false,
-  },
+  session,
+  seq,
+  version: parseVersion(`${seq}:a.1.${seq}`),
+  digest: "d",
+  lsn: 0,
+  isStored: false,
 });
-const after = (count: number) =>
+const createTable = (count: number) =>
   Array.from({ length: count }, (_, i) => write(i + 1)).reduce(
-    (all, one) => withWrite(all, one, MOST),
-    replayWrites([], MOST),
+    (table, entry) => withWrite(table, entry, MAX_WRITES),
+    replayWrites([], MAX_WRITES),
   );
-const known = (count: number) => listWrites(after(count)).map(({ seq }) => seq);
+const listSequenceNumbers = (count: number) => listWrites(createTable(count)).map(({ seq }) => seq);
 
 test.each([
   [0, []],
@@ -33,38 +33,38 @@ test.each([
   [4, [1, 2, 3, 4]],
   [6, [1, 2, 3, 4, 5, 6]],
   [7, [4, 5, 6, 7]],
-])(
-  "of %i the latest are known, at least as many as are wanted and at most twice as many",
-  (count, seqs) => {
-    expect(known(count).sort()).toEqual(seqs);
-  },
-);
+])("after %i writes with a limit of 3, listWrites returns %j", (count, seqs) => {
+  expect(listSequenceNumbers(count).sort()).toEqual(seqs);
+});
 
-test("each is found by its session and number", () => {
-  const writes = withWrite(after(4), write(1, "t"), MOST);
+test("findWrite looks up a write by session and sequence number", () => {
+  const writes = withWrite(createTable(4), write(1, "t"), MAX_WRITES);
   expect(findWrite(writes, { session: "s", seq: 1 })).toEqual(write(1));
   expect(findWrite(writes, { session: "t", seq: 1 })).toEqual(write(1, "t"));
   expect(findWrite(writes, { session: "t", seq: 2 })).toBe(undefined);
 });
 
-test("what becomes known of one takes the place of what was", () => {
-  const before = after(2);
-  const now = withWrite(before, { ...write(1), isStored: true }, MOST);
-  expect(findWrite(now, write(1))?.isStored).toBe(true);
+test("withWrite replaces an existing entry without changing its input", () => {
+  const before = createTable(2);
+  const updated = withWrite(before, { ...write(1), isStored: true }, MAX_WRITES);
+  expect(findWrite(updated, write(1))?.isStored).toBe(true);
   expect(findWrite(before, write(1))?.isStored).toBe(false);
-  expect(now.sizes).toEqual({ young: 2, old: 0 });
+  expect(updated.sizes).toEqual({ young: 2, old: 0 });
 });
 
-test("a log says the same again", () => {
-  const writes = after(7);
-  expect(replayWrites(listWrites(writes).map(toWriteRecord), MOST)).toEqual(writes);
+test("replayWrites restores the table from its records", () => {
+  const writes = createTable(7);
+  expect(replayWrites(listWrites(writes).map(toWriteRecord), MAX_WRITES)).toEqual(writes);
 });
 
-test("many of one session, and of others between them", () => {
-  const each = Array.from({ length: 100 }, (_, i) => [write(i + 1), write(i + 1, "t")]).flat();
-  const writes = each.reduce((all, one) => withWrite(all, one, 60), replayWrites([], 60));
+test("the table keeps the latest writes of interleaved sessions", () => {
+  const entries = Array.from({ length: 100 }, (_, i) => [write(i + 1), write(i + 1, "t")]).flat();
+  const writes = entries.reduce(
+    (table, entry) => withWrite(table, entry, 60),
+    replayWrites([], 60),
+  );
   const isKnown = ({ seq }: Write) => seq > 60;
-  expect(each.filter((one) => findWrite(writes, one))).toEqual(each.filter(isKnown));
+  expect(entries.filter((entry) => findWrite(writes, entry))).toEqual(entries.filter(isKnown));
   expect(listWrites(writes)).toHaveLength(80);
   expect(writes.sizes).toEqual({ young: 20, old: 60 });
 });

@@ -1,0 +1,82 @@
+// Random runs in which clients resend their requests, which the clients of a conformance table
+// never do. Each transfer must have one outcome, and move its money exactly once if it commits.
+import { expect, test } from "vitest";
+import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
+import type { KitTwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
+import type { Cluster } from "../../../../impl/runtime/cluster.ts";
+import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
+import { isLarge, seedCount } from "../../../large.ts";
+import { listBugsFoundBy, withDiscardRule } from "../../kit/seeded-rules.ts";
+import { applyTransfer, type Balances, getBalance } from "./accounts.ts";
+import { bugs, withRules } from "./bugs.ts";
+import { findUnfinishedTransaction, findViolation, listAccounts } from "./invariants.ts";
+import { createCommitCore } from "./test-site.ts";
+import { createCommitWorkload } from "./workloads.ts";
+
+const SEEDS = isLarge ? seedCount(200) : 24;
+
+type Sites = Cluster<KitTwoPhaseCommit>;
+
+const listStates = ({ nodes }: Sites) =>
+  Object.values(nodes).flatMap(({ core }) => core?.state ?? []);
+
+const simulateRetries = (seed: number, core = createCommitCore()) => {
+  const outcomes = new Map<string, string>();
+  let expected: Balances = {};
+
+  const findChangedOutcome = ({ replies }: Sites) => {
+    for (const {
+      command,
+      result: { type: outcome },
+    } of replies) {
+      if (command.type !== "transfer" || (outcome !== "committed" && outcome !== "aborted"))
+        continue;
+      const earlier = outcomes.get(command.id);
+      if (earlier === outcome) continue;
+      if (earlier !== undefined)
+        return `transfer ${command.id} was reported as ${earlier}, and then as ${outcome}`;
+      outcomes.set(command.id, outcome);
+      if (outcome === "committed") expected = applyTransfer(expected, command);
+    }
+    return undefined;
+  };
+
+  const findWrongBalance = (sites: Sites) => {
+    for (const [name, { balance }] of listAccounts(listStates(sites)))
+      if (balance !== getBalance(expected, name))
+        return `account ${name} has ${balance}, but the replies imply ${getBalance(expected, name)}`;
+    return undefined;
+  };
+
+  return simulate<KitTwoPhaseCommit>(
+    {
+      ...createCommitWorkload(seed),
+      core,
+      observe: () => ({
+        step: ({ after }) => findChangedOutcome(after) ?? findViolation(listStates(after)),
+      }),
+      unsettled: (sites) => findUnfinishedTransaction(listStates(sites)) ?? findWrongBalance(sites),
+    },
+    { seed },
+  );
+};
+
+test("retried transfers take effect exactly once under every kind of fault", () => {
+  const faults = new Map<string, number>();
+  for (let seed = 0; seed < SEEDS; seed++) {
+    const { failure, statistics } = simulateRetries(seed);
+    expect(failure, `seed ${seed}`).toBeUndefined();
+    for (const [kind, count] of Object.entries(statistics.faults))
+      faults.set(kind, (faults.get(kind) ?? 0) + count);
+  }
+  expect([...faults].filter(([, count]) => count === 0)).toEqual([]);
+});
+
+test.each(listBugsFoundBy("retries", bugs))("a run with retries fails if %s", (_, rules) => {
+  const core = withDiscardRule(
+    createCommitCore(withRules(commit, rules)),
+    ({ after }) => rules.discardAfter?.(after) ?? after,
+  );
+  const seeds = Array.from({ length: SEEDS }, (_, seed) => seed);
+  expect(seeds.some((seed) => simulateRetries(seed, core).failure !== undefined)).toBe(true);
+});

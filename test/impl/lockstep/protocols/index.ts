@@ -1,0 +1,26 @@
+// Every protocol that has a conformance plan, with the bugs that its plan must detect.
+import { casPaxosCase } from "./cas-paxos.ts";
+import { leaderFollowerCase } from "./leader-follower.ts";
+import { multiPaxosCase } from "./multi-paxos.ts";
+import { paxosCommitCase } from "./paxos-commit.ts";
+import { primaryBackupCase } from "./primary-backup.ts";
+import { quorumStoreCase } from "./quorum-store.ts";
+import { raftCase } from "./raft.ts";
+import { sloppyQuorumCase } from "./sloppy-quorum.ts";
+import { threePhaseCommitCase } from "./three-phase-commit.ts";
+import { twoPhaseCommitCase } from "./two-phase-commit.ts";
+import { zabCase } from "./zab.ts";
+
+export const lockstepCases = [
+  casPaxosCase,
+  leaderFollowerCase,
+  multiPaxosCase,
+  paxosCommitCase,
+  primaryBackupCase,
+  quorumStoreCase,
+  raftCase,
+  sloppyQuorumCase,
+  threePhaseCommitCase,
+  twoPhaseCommitCase,
+  zabCase,
+].map((lockstepCase) => [lockstepCase.plan.name, lockstepCase] as const);

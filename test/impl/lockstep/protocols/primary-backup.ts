@@ -1,0 +1,70 @@
+import { executeUpTo } from "../../../../impl/consensus/primary-backup/operations.ts";
+import { primaryBackup } from "../../../../impl/consensus/primary-backup/primary-backup.ts";
+import type { ServerNode, ServerState } from "../../../../impl/consensus/primary-backup/schema.ts";
+import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/primary-backup-plan.mapping.ts";
+import type { LockstepCase } from "../runs.ts";
+
+const protocol = primaryBackup(keyValue);
+const { receive } = protocol;
+const withBug = (bug: ProtocolMutation<typeof protocol.schema, ServerState>) =>
+  createPrimaryBackupPlan(mutate(protocol, bug));
+
+export const primaryBackupCase: LockstepCase = {
+  plan: createPrimaryBackupPlan(),
+  spec: "primary-backup-on-disk",
+  bugs: {
+    "a backup acknowledges an operation before it is on disk": withBug({ early: ["Accepted"] }),
+    "a primary answers before the operation is on its disk": withBug({ early: ["Answer"] }),
+    "a primary does not wait for its backup": withBug({
+      receive: {
+        Ask: (node, message, from) => {
+          receive.Ask(node, message, from);
+          executeUpTo(node as unknown as ServerNode, node.state.next - 1);
+        },
+      },
+    }),
+    "a primary serves before its backup has the state": withBug({
+      expire: {
+        watch: (node, timer) => {
+          const { state, self } = node;
+          if (state.view.primary === self && !state.isRestarted) state.isReady = true;
+          protocol.expire.watch(node, timer);
+        },
+      },
+    }),
+    "a backup accepts what a deposed primary forwards": withBug({
+      receive: {
+        Forward: (node, message, from) => {
+          if (message.number === node.state.view.number) receive.Forward(node, message, from);
+          else node.send(from, { type: "Accepted", number: message.number, at: message.at });
+        },
+      },
+    }),
+    "a restarted primary continues in its view": withBug({
+      start: (node) => {
+        protocol.start?.(node);
+        node.state.isRestarted = false;
+      },
+    }),
+    "a new backup takes the view without the state": withBug({
+      receive: {
+        State: (node, message, from) => {
+          const { done, machine, answered } = node.state;
+          receive.State(node, { ...message, snapshot: { done, machine, answered } }, from);
+        },
+      },
+    }),
+    "a duplicate of the state transfer undoes later operations": withBug({
+      receive: {
+        State: (node, message, from) => {
+          const { view, snapshot } = message;
+          if ((view as ServerState["view"]).number === node.state.view.number)
+            node.append({ type: "State", view, snapshot });
+          receive.State(node, message, from);
+        },
+      },
+    }),
+  },
+};

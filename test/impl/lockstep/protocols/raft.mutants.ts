@@ -1,0 +1,59 @@
+// Classic safety bugs of Raft implementations, in addition to those in ../../consensus/raft.mutants.ts.
+import type { RaftNode, RaftState } from "../../../../impl/consensus/raft/state.ts";
+import { latestConfiguration } from "../../../../impl/kit/log/configuration.ts";
+import { lastIndex, termAt } from "../../../../impl/kit/log/log.ts";
+import type { ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import type { Schema } from "../../../../impl/kit/schema.ts";
+import { correctRaft } from "../../consensus/raft.mutants.ts";
+
+type Message = Readonly<Record<string, number>>;
+type Handler = (node: RaftNode, message: Message, from: string) => void;
+
+const handlers = correctRaft.receive as unknown as Readonly<Record<string, Handler>>;
+
+/** Compares only the indexes, by giving the candidate's last entry the term of the voter's. */
+const voteByLength =
+  (type: string): Handler =>
+  (node, message, from) => {
+    const { log } = node.state;
+    handlers[type](node, { ...message, lastLogTerm: termAt(log, lastIndex(log)) }, from);
+  };
+
+/** Credits a second copy of a vote to a node that has not voted. */
+const countDuplicateVote: Handler = (node, message, from) => {
+  const { votesGranted, log } = node.state;
+  const other = latestConfiguration(log).members.find(({ id }) => !votesGranted.includes(id));
+  const sender = message.granted && votesGranted.includes(from) && other ? other.id : from;
+  handlers.RequestVoteResponse(node, message, sender);
+};
+
+const ignorePreviousTerm: Handler = (node, message, from) => {
+  const ownTerm = termAt(node.state.log, message.prevLogIndex);
+  const prevLogTerm = ownTerm < 0 ? message.prevLogTerm : ownTerm;
+  handlers.AppendEntriesRequest(node, { ...message, prevLogTerm }, from);
+};
+
+const truncateAfterSnapshot: Handler = (node, message, from) => {
+  const compacted = node.state.log.base.index;
+  handlers.InstallSnapshotRequest(node, message, from);
+  const { base, entries } = node.state.log;
+  if (base.index > compacted && entries.length > 0)
+    node.append({ type: "Entries", prevLogIndex: message.index, entries: [] });
+};
+
+export const classicBugs = {
+  "a log is up to date by its length alone": {
+    receive: {
+      PreVoteRequest: voteByLength("PreVoteRequest"),
+      RequestVoteRequest: voteByLength("RequestVoteRequest"),
+    },
+  },
+  "a vote is sent before it is on disk": { early: ["RequestVoteResponse"] },
+  "a duplicated vote counts twice": { receive: { RequestVoteResponse: countDuplicateVote } },
+  "the term of the previous entry is not compared": {
+    receive: { AppendEntriesRequest: ignorePreviousTerm },
+  },
+  "a snapshot drops the entries that follow it": {
+    receive: { InstallSnapshotRequest: truncateAfterSnapshot },
+  },
+} as unknown as Readonly<Record<string, ProtocolMutation<Schema, RaftState>>>;

@@ -1,0 +1,34 @@
+import { mutate } from "../../../../impl/kit/protocol.ts";
+import { createRaftPlan } from "../../../../impl/services/key-value/raft-plan.mapping.ts";
+import { bugs, correctRaft } from "../../consensus/raft.mutants.ts";
+import type { LockstepCase } from "../runs.ts";
+import { classicBugs } from "./raft.mutants.ts";
+
+/** The spec never requires a server to do anything, so it allows this bug. A script finds it. */
+const LIVENESS_BUG = "a member that removes itself cannot finish the change";
+
+const mistakes = [
+  ...Object.entries(bugs).map(([name, { mistake }]) => [name, mistake] as const),
+  ...Object.entries(classicBugs),
+].filter(([name]) => name !== LIVENESS_BUG);
+
+export const raftCase: LockstepCase = {
+  plan: createRaftPlan(),
+  spec: "raft-disk",
+  bugs: Object.fromEntries(
+    mistakes.map(([name, mistake]) => [name, createRaftPlan(mutate(correctRaft, mistake))]),
+  ),
+};
+
+/** A follower corrupts the value that it passes on to a client. No action of the spec changes. */
+export const planWithWrongReadResults = createRaftPlan(
+  mutate(correctRaft, {
+    receive: {
+      Answer: (node, message, from) => {
+        const result = message.result as { readonly type: string };
+        const corrupted = result.type === "value" ? { ...result, value: null } : result;
+        correctRaft.receive.Answer(node, { ...message, result: corrupted }, from);
+      },
+    },
+  }),
+);

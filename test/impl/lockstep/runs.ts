@@ -1,0 +1,53 @@
+// Helpers for the lockstep tests, which simulate a cluster and compare each step with its spec.
+import { expect } from "vitest";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
+import { formatDivergence } from "../../../checker/report/divergence-text.ts";
+import type { SetupRun } from "../../../checker/testing/protocol/plan-run.ts";
+import { buildSetup } from "../../../checker/testing/protocol/run-plan.ts";
+import type {
+  ConformancePlan,
+  ConformanceSetup,
+} from "../../../impl/kit/conformance-plan.mapping.ts";
+
+export interface LockstepCase {
+  readonly plan: ConformancePlan;
+  /** The catalogue's name for the spec that the plan follows. */
+  readonly spec: string;
+  /** Maps the description of a safety bug to the plan for an implementation with that bug. */
+  readonly bugs: Readonly<Record<string, ConformancePlan>>;
+  /** The actions of the spec that the runs never take. */
+  readonly neverTaken?: readonly string[];
+  /** The steps of each run in `npm test`. Lower it for a plan with many setups. */
+  readonly shortRunSteps?: number;
+}
+
+export const CLUSTER_SIZES = [3, 5];
+
+/** Yields runs without end. A round has one run for each setup at each cluster size. */
+export function* listRuns(plan: ConformancePlan) {
+  const round = CLUSTER_SIZES.flatMap((nodes) =>
+    Object.keys(plan.setups).map((setupName) => ({ setupName, nodes })),
+  );
+  const setups: ConformanceSetup[] = [];
+  for (let seed = 0; ; seed++) {
+    const index = seed % round.length;
+    const { setupName, nodes } = round[index];
+    setups[index] ??= buildSetup(plan, setupName, nodes);
+    yield {
+      seed,
+      setupName,
+      nodes,
+      setup: setups[index],
+      isLastOfRound: index === round.length - 1,
+    };
+  }
+}
+
+/** Fails if the run diverged or the simulator reported an error other than its step limit. */
+export const expectConformingRun = ({ outcome, failure }: SetupRun, label: string): void => {
+  const problem =
+    outcome.verdict === "conforms"
+      ? failure?.kind !== "endless" && failure?.what
+      : formatDivergence(outcome.divergence, EMPTY_CONFORMANCE_CONTEXT).join("\n");
+  if (problem) expect.fail(`${label}:\n${problem}`);
+};

@@ -1,0 +1,37 @@
+// Node c behaves like the first release, which had no compare-and-set: it ignores the fields that
+// messages have gained since. Clients use the other nodes, and must see linearizable results.
+import { describe } from "vitest";
+import { conformance } from "../../../../checker/testing/protocol/conformance.ts";
+import { mutate } from "../../../../impl/kit/protocol.ts";
+import type { Command } from "../../../../impl/replication/quorum-store/schema.ts";
+import { store } from "../../../../impl/replication/quorum-store/store.ts";
+import { seedCount } from "../../../large.ts";
+import { drawAnyKeyCommand, SMALL_LIMITS, storeModel } from "./workloads.ts";
+
+const NEW_FIELDS = ["claim", "promised", "outbid", "range", "joining"];
+
+const omitNewFields = (message: object) =>
+  Object.fromEntries(Object.entries(message).filter(([field]) => !NEW_FIELDS.includes(field)));
+
+const receive = Object.fromEntries(
+  Object.entries(store.receive).map(([type, handle]) => [
+    type,
+    (node: Parameters<typeof handle>[0], message: object, from: string) =>
+      handle(node, (node.self === "c" ? omitNewFields(message) : message) as never, from),
+  ]),
+);
+
+/** Conflicting writes go through different nodes. */
+const pickNode = (command: Command) => ("value" in command && command.value === "x" ? "a" : "b");
+
+describe("a quorum store with one node of the first release", () => {
+  conformance({
+    protocol: mutate(store, { receive }),
+    config: SMALL_LIMITS,
+    model: storeModel,
+    alsoSimulated: {
+      "3 nodes": { nodes: 3, seeds: seedCount(6), next: drawAnyKeyCommand, to: pickNode },
+      "5 nodes": { nodes: 5, seeds: seedCount(2), next: drawAnyKeyCommand, to: pickNode },
+    },
+  });
+});

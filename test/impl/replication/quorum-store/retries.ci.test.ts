@@ -1,0 +1,129 @@
+// Runs in which clients resend their requests, which the clients of a conformance table never do.
+// A write must take effect only once, even across restarts and checkpoints.
+import { expect, test } from "vitest";
+import { conforms } from "../../../../checker/conform/conforms.ts";
+import {
+  type ClientOperation,
+  extendHistory,
+  findHistoryViolation,
+} from "../../../../checker/testing/protocol/histories.ts";
+import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
+import {
+  type QuorumStoreOptions,
+  quorumStoreConfig,
+} from "../../../../impl/replication/quorum-store/config.ts";
+import {
+  quorumStoreMapping,
+  type Register,
+  registerConstants,
+} from "../../../../impl/replication/quorum-store/mapping.ts";
+import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
+import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
+import { flattenState } from "../../../../impl/replication/quorum-store/state.ts";
+import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
+import { createSystem } from "../../../../impl/runtime/system/system.ts";
+import { instance } from "../../../../specs/language/index.ts";
+import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
+import { isLarge, seedCount } from "../../../large.ts";
+import { listBugsFoundBy, withDiscardRule } from "../../kit/seeded-rules.ts";
+import { bugs, withRules } from "./bugs.ts";
+import { createStoreCore, get, type KitQuorumStore, put } from "./test-node.ts";
+import { createStoreWorkload, storeModel } from "./workloads.ts";
+
+interface Scenario {
+  readonly options: QuorumStoreOptions;
+  readonly requests: readonly ReturnType<typeof request>[];
+  readonly crashes: number;
+}
+
+/** Each node has one client, which sends a request up to `attempts` times. */
+const request = (to: string, command: KeyCommand, attempts = 1, seq = 1) => ({
+  to,
+  session: to,
+  seq,
+  command,
+  attempts,
+});
+
+const scenarios: Record<string, Scenario> = {
+  "a write that is resent during a read": {
+    options: { nodes: ["a", "b"] },
+    requests: [request("a", put("x"), 2), request("b", get())],
+    crashes: 0,
+  },
+  "a read that is resent after a checkpoint and a crash": {
+    options: { nodes: ["a"], limits: { log: 1, writes: 1 } },
+    requests: [
+      ...["v", "w", "x", "y"].map((value, i) => request("a", put(value), 1, i + 1)),
+      request("a", get(), 2, 5),
+    ],
+    crashes: 1,
+  },
+  "a write that is resent until a checkpoint is written": {
+    options: { nodes: ["a"], limits: { log: 1 } },
+    requests: [request("a", put("x"), 6)],
+    crashes: 5,
+  },
+  "a write that is resent after a crash, during another write": {
+    options: { nodes: ["a", "b"] },
+    requests: [request("a", put("x"), 2), request("b", put("y"))],
+    crashes: 1,
+  },
+  "a read that is resent after a crash, during a write": {
+    options: { nodes: ["a", "b"], write: 1, read: 2 },
+    requests: [request("a", get(), 2), request("b", put("x"))],
+    crashes: 1,
+  },
+};
+
+const checkAllRuns = ({ options, requests, crashes }: Scenario, core = createStoreCore()) => {
+  const config = quorumStoreConfig({ readRepair: false, catchUp: false, ...options });
+  const nodes = Object.fromEntries(config.nodes.map((node) => [node, config]));
+  const target = instance(quorumRegister, registerConstants(config, requests));
+  const mapping = quorumStoreMapping(config.nodes, requests)(target);
+  return conforms(
+    target,
+    createSystem({ core, nodes, requests, crashes, timers: 0, copies: 1 }),
+    mappingWithStateView<Register, KitQuorumStore, QuorumStore>(mapping, flattenState),
+  );
+};
+
+test.each(Object.entries(scenarios))("all runs of %s conform to the spec", async (_, scenario) => {
+  expect(await checkAllRuns(scenario)).toMatchObject({ verdict: "conforms", insensitive: [] });
+});
+
+test.each(listBugsFoundBy("retries", bugs))(
+  "a run with retries diverges if %s",
+  async (_, rules) => {
+    const core = withDiscardRule(
+      createStoreCore(withRules(rules)),
+      ({ upTo, after }) => rules.discardAfter?.({ first: upTo + 1, last: after }) ?? after,
+    );
+    for (const scenario of Object.values(scenarios))
+      if ((await checkAllRuns(scenario, core)).verdict === "diverges") return;
+    expect.fail("No scenario detects the bug.");
+  },
+);
+
+test("random runs with retries and faults are linearizable", () => {
+  const resultTypes = new Set<string>();
+  for (let seed = 0; seed < (isLarge ? seedCount(400) : 60); seed++) {
+    let history: readonly ClientOperation[] = [];
+    const { failure } = simulate<KitQuorumStore>(
+      {
+        ...createStoreWorkload(seed),
+        core: createStoreCore(),
+        observe: () => ({
+          step: (step) => {
+            history = extendHistory(history, step, step.after);
+            return undefined;
+          },
+        }),
+      },
+      { seed },
+    );
+    expect(failure ?? findHistoryViolation(history, storeModel), `seed ${seed}`).toBeUndefined();
+    for (const { result } of history) if (result) resultTypes.add(result.type);
+  }
+  expect([...resultTypes].sort()).toEqual(["unavailable", "unknown", "value", "written"]);
+});

@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+import { quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
+import { testRowsDetectBugs } from "../../kit/seeded-rules.ts";
+import { bugs, withRules } from "./bugs.ts";
+import { table } from "./conformance-table.ts";
+
+testRowsDetectBugs(table, bugs, withRules);
+
+test("every rule has a seeded bug", () => {
+  const seeded = new Set(Object.values(bugs).flatMap(({ rules }) => Object.keys(rules)));
+  expect([...seeded].sort()).toEqual(Object.keys(quorumRules).sort());
+});
