@@ -11,16 +11,27 @@ interface ProgramScope {
   readonly processes: readonly ProcessScope[];
   /** The actions of the processes. */
   readonly steps: Untyped;
+  /** The values of each choice from a type such as a record. A checkpoint could not hash a guard that lists them itself. */
+  readonly compositeValues: ReadonlyMap<unknown, readonly unknown[]>;
 }
 
 type Condition = (state: Untyped, me: Untyped) => boolean;
 
-export const compilePartActions = (parts: Parts, program: ProgramScope): Untyped =>
-  Object.fromEntries(
-    Object.entries(parts).flatMap(([part, { actions = {} }]) =>
-      Object.entries<any>(actions).map(([suffix, action]) => [`${part}${suffix}`, compilePartAction(part, action, program)]),
-    ),
+const COMPOSITE_KINDS = ["tuple", "list", "record", "variants"];
+/** The checker has the same limit for a parameter. */
+const MAX_CHOICES = 100_000;
+
+export const compilePartActions = (parts: Parts, program: Omit<ProgramScope, "compositeValues">): Untyped => {
+  const declared = Object.entries(parts).flatMap(([part, { actions = {} }]) =>
+    Object.entries<any>(actions).map(([suffix, action]) => ({ part, name: `${part}${suffix}`, action })),
   );
+  const needsRequests = declared.some(({ action }) => action.environment);
+  const composites = Object.values(program.steps)
+    .flatMap(({ params, when }) => (needsRequests && when !== false ? Object.values<any>(params) : []))
+    .filter((param) => COMPOSITE_KINDS.includes(param?.kind));
+  const scope = { ...program, compositeValues: new Map(composites.map((type) => [type, listAllValues(type, MAX_CHOICES)])) };
+  return Object.fromEntries(declared.map(({ part, name, action }) => [name, compilePartAction(part, action, scope)]));
+};
 
 const compilePartAction = (part: string, action: PartAction<any>, program: ProgramScope): Untyped => {
   const { params = {}, guard, effect, environment = false } = action;
@@ -49,13 +60,13 @@ const compilePartAction = (part: string, action: PartAction<any>, program: Progr
 
 /** Evaluates the guard of a process's next step for each choice, and records its calls of one operation. */
 const listStepRequests = (
-  { variables, steps }: ProgramScope,
+  program: ProgramScope,
   process: ProcessScope,
   state: Untyped,
   actor: Untyped,
   { part, operation }: { readonly part: string; readonly operation: string },
 ): PartRequest[] => {
-  const action = steps[getFrame(process, state, actor)[AT]];
+  const action = program.steps[getFrame(process, state, actor)[AT]];
   const { guard = {}, effect } = getProcessAction(action)?.step?.written ?? {};
   const conditions = (typeof guard === "function" ? [guard] : Object.values(guard as object)) as Condition[];
   // A condition whose only parameter is the state cannot call a part.
@@ -76,7 +87,7 @@ const listStepRequests = (
     });
     return { holds: conditions.every((holds) => holds(state, me)), granted, denied };
   };
-  return listChoices(variables, action.params, state, actor).flatMap((args): PartRequest[] => {
+  return listChoices(program, action.params, state, actor).flatMap((args): PartRequest[] => {
     const { holds, granted, denied } = evaluate(args, false);
     if (holds) return [{ granted, denied: [] }];
     if (denied.length === 0) return [];
@@ -86,11 +97,16 @@ const listStepRequests = (
 };
 
 /** Lists the arguments that one process can take a step with. */
-const listChoices = (variables: Fields, params: Untyped, state: Untyped, actor: Untyped): Untyped[] => {
+const listChoices = (
+  { variables, compositeValues }: ProgramScope,
+  params: Untyped,
+  state: Untyped,
+  actor: Untyped,
+): Untyped[] => {
   const listValues = (param: any, args: Untyped): readonly unknown[] => {
     if (Array.isArray(param)) return param;
     if (typeof param.from === "function") return [...param.from(state, args)];
-    if (param.kind !== "drawn") return param.values ?? listAllValues(param, Number.POSITIVE_INFINITY);
+    if (param.kind !== "drawn") return compositeValues.get(param) ?? param.values;
     const network = Object.keys(variables).find((name) => variables[name] === param.network)!;
     const messages: Untyped[] = [...state[network]];
     const isReceivable = (message: Untyped, i: number): boolean =>

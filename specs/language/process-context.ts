@@ -1,6 +1,7 @@
 // Builds `me`, through which a step reaches its id, its choices, its locals and the parts.
 
 import type { Domain } from "./domain.ts";
+import { INSPECT } from "./inspect.ts";
 import { suggestion } from "./nearest.ts";
 import type { Client, Part, PartCall, Parts } from "./part.ts";
 import { SELF } from "./process-metadata.ts";
@@ -75,7 +76,6 @@ export const createClient = (scope: ProcessScope, part: string, args: Untyped): 
   };
 };
 
-const INSPECT = Symbol.for("nodejs.util.inspect.custom");
 const DATA = Symbol.for("quorate.contextData");
 
 interface ContextOptions {

@@ -15,6 +15,7 @@ import {
   unordered,
 } from "../../../specs/language/index.ts";
 import { lostUpdate } from "../../../specs/patterns/idempotency-keys.instances.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { checkWithAllEngines } from "./engines.ts";
 import { declareProgram, type Steps } from "./programs.ts";
 import { buildScript } from "./transaction-scripts.ts";
@@ -171,4 +172,12 @@ test("an instance's init need not give the internal fields", async () => {
     declareTellers({ deposit }, Count, 1, undefined, { invariants }, { init }),
   );
   expect(result.verdict, result.message).toBe("verified");
+});
+
+test("the search of a program with a database resumes from its checkpoint", async () => {
+  const once = { deposit: { choose: { value: record({ n: boolean }) }, guard, effect: deposit } };
+  const declare = () => declareTellers(once, Count, 0, "serializable");
+  const checkpoint = temporaryFolder();
+  await check(declare(), { checkpoint, states: 10 });
+  expect((await check(declare(), { checkpoint })).checkpoint).toEqual({ from: expect.any(Number) });
 });

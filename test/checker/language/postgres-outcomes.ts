@@ -3,12 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import type pg from "pg";
 import { afterAll, beforeAll, expect } from "vitest";
-import {
-  NO_POSTGRES,
-  postgresFolder,
-  type RealPostgres,
-  startPostgres,
-} from "../async/fakes/real-postgres.ts";
+import { type RealPostgres, startPostgres } from "../async/fakes/real-postgres.ts";
 import {
   isSerializable,
   LEVELS,
@@ -84,8 +79,7 @@ export const usePostgresComparison = (): ((script: string) => Promise<void>) => 
   let monitor: pg.Client;
   const sessions: { client: pg.Client; pid: number }[] = [];
   beforeAll(async () => {
-    if (postgresFolder === undefined) throw new Error(NO_POSTGRES);
-    server = await startPostgres(postgresFolder);
+    server = await startPostgres();
     monitor = await server.connect();
     await monitor.query("CREATE TABLE t (k text PRIMARY KEY, v int NOT NULL)");
     for (let i = 0; i < 3; i++) {

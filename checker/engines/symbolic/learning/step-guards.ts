@@ -37,7 +37,10 @@ export const prepareGuards = (
       return { holds, evaluate: (...args) => state.evaluate(holds, args, isTrue) };
     const guard: SpecFunction = (s, me) =>
       state.evaluate(written, [s, isolateParts(spec, me, state)], isTrue);
-    return { holds: written, evaluate: (step.compile({ guard }).guard as Untyped)[UNNAMED_GUARD] };
+    return {
+      holds: written,
+      evaluate: (step.compile({ ...step.written, guard }).guard as Untyped)[UNNAMED_GUARD],
+    };
   });
 };
 
