@@ -16,7 +16,7 @@ import { benchLockstep } from "./lockstep.ts";
 import { preparePeers } from "./peers.ts";
 import { type Row, rows, startUp } from "./rows.ts";
 import { benchServices } from "./services/run.ts";
-import { simulatedLines } from "./simulated.ts";
+import { benchSimulator } from "./simulated.ts";
 import { abbreviate, formatTable } from "./table.ts";
 import { formatStartupTarget, formatTargets } from "./targets.ts";
 
@@ -110,7 +110,7 @@ for (const name of peers.keys()) {
 }
 for (const row of chosen) for (const target of formatTargets(row, figures)) console.log(target);
 console.log(formatStartupTarget(median(starts, ({ seconds }) => seconds)));
-if ("simulated".includes(values.only)) for (const line of simulatedLines()) console.log(line);
+if ("simulated".includes(values.only)) for (const line of benchSimulator()) console.log(line);
 
 if (values.save)
   saveBaseline(

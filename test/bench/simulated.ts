@@ -6,7 +6,7 @@ import type { Simulation } from "../../impl/runtime/simulator/simulation.ts";
 import type { Chooser } from "../../impl/runtime/simulator/tape.ts";
 import { built } from "./built.ts";
 
-const LEAST = 100_000;
+const TARGET_RATE = 100_000;
 
 const { quorumStoreConfig } = await built<
   typeof import("../../impl/replication/quorum-store/config.ts")
@@ -44,19 +44,19 @@ const store = (): Simulation<QuorumStore> => {
     workload: {
       ...long,
       next: (draw) => {
-        const asked = command(draw);
-        return { to: nodes[draw.choose(nodes.length)], command: asked };
+        const request = command(draw);
+        return { to: nodes[draw.choose(nodes.length)], command: request };
       },
     },
     faulty,
   };
 };
 
-/** Each account is opened before the first transfer, and is rich; transfers that meet in one abort. */
+/** Opens every account with a large balance, and then transfers. Conflicting transfers abort. */
 const bank = (): Simulation<TwoPhaseCommit> => {
   const [coordinator, ...participants] = ["c", "a", "b"];
   const config = commitConfig({ coordinator, participants });
-  const places = participants.flatMap((store) =>
+  const accounts = participants.flatMap((store) =>
     Array.from({ length: 20 }, (_, i) => ({ store, account: `x${i}` })),
   );
   let opened = 0;
@@ -67,14 +67,14 @@ const bank = (): Simulation<TwoPhaseCommit> => {
     workload: {
       ...long,
       next: (draw) => {
-        const one = places[opened];
+        const one = accounts[opened];
         opened++;
         if (one)
           return {
             to: one.store,
             command: { type: "open", account: one.account, amount: 1_000_000 },
           };
-        const [from, to] = [draw.choose(20), 20 + draw.choose(20)].map((i) => places[i]);
+        const [from, to] = [draw.choose(20), 20 + draw.choose(20)].map((i) => accounts[i]);
         return {
           to: coordinator,
           command: { type: "transfer", id: `t${transfers++}`, from, to, amount: 1 },
@@ -85,8 +85,8 @@ const bank = (): Simulation<TwoPhaseCommit> => {
   };
 };
 
-/** Events a second of processor time, so that what else the machine does counts little; once the code has been compiled. */
-const rateOf = (run: (seed: number) => number, seeds: number): number => {
+/** Returns events per CPU second, after a warm-up. */
+const measureRate = (run: (seed: number) => number, seeds: number): number => {
   for (let seed = 1; seed <= seeds / 2; seed++) run(seed);
   const start = process.cpuUsage();
   let events = 0;
@@ -95,7 +95,7 @@ const rateOf = (run: (seed: number) => number, seeds: number): number => {
   return (1_000_000 * events) / (user + system);
 };
 
-const bare =
+const countEvents =
   <P extends Protocol>(simulation: () => Simulation<P>) =>
   (seed: number): number => {
     const { statistics, failure } = simulate(simulation(), { seed });
@@ -103,13 +103,13 @@ const bare =
     return statistics.events;
   };
 
-const said = (rate: number) => `${Math.round(rate / 1_000)} k events/s`;
+const formatRate = (rate: number) => `${Math.round(rate / 1_000)} k events/s`;
 
-/** The figures as lines, and whether the bare simulator keeps its promise. */
-export const simulatedLines = (): string[] => {
-  const [stores, banks] = [rateOf(bare(store), 12), rateOf(bare(bank), 12)];
+/** Returns the lines of the report, which say whether the target is met. */
+export const benchSimulator = (): string[] => {
+  const [stores, banks] = [measureRate(countEvents(store), 12), measureRate(countEvents(bank), 12)];
   return [
-    `${stores >= LEAST ? "met    " : "NOT MET"}  quorum store in the bare simulator: ${said(stores)}; promised are ${LEAST / 1_000} k`,
-    `         two-phase commit in the bare simulator: ${said(banks)}`,
+    `${stores >= TARGET_RATE ? "met    " : "NOT MET"}  quorum store in the bare simulator: ${formatRate(stores)}; the target is ${TARGET_RATE / 1_000} k`,
+    `         two-phase commit in the bare simulator: ${formatRate(banks)}`,
   ];
 };

@@ -1,33 +1,38 @@
-// Which branches of the implementations' files were taken, out of what v8 saw (istanbul's coverage-final.json).
+// Computes branch coverage from Istanbul's coverage-final.json.
 import { basename, dirname } from "node:path";
 
-/** Istanbul's words: how often each way of each branch was taken. */
+/** In Istanbul's format, `b` counts how often each arm of each branch was taken. */
 export interface FileCoverage {
   readonly b: Readonly<Record<string, readonly number[]>>;
 }
 export type Coverage = Readonly<Record<string, FileCoverage>>;
 
-/** Of a file, for each way of each branch, whether it was taken. */
-export type Taken = readonly boolean[];
+/** Whether each branch of a file was taken. */
+export type TakenBranches = readonly boolean[];
 
-/** By folder and file, as `two-phase-commit/boot.ts`; those without a branch are left out. */
-export const branchesOf = (coverage: Coverage): ReadonlyMap<string, Taken> =>
+/** The keys look like `two-phase-commit/boot.ts`. Files without branches are left out. */
+export const listBranches = (coverage: Coverage): ReadonlyMap<string, TakenBranches> =>
   new Map(
     Object.entries(coverage)
-      .map(([path, { b }]) => [`${basename(dirname(path))}/${basename(path)}`, waysOf(b)] as const)
+      .map(
+        ([path, { b }]) =>
+          [`${basename(dirname(path))}/${basename(path)}`, flattenArms(b)] as const,
+      )
       .filter(([, taken]) => taken.length > 0)
       .sort(([one], [other]) => (one < other ? -1 : 1)),
   );
 
-const waysOf = (b: FileCoverage["b"]): Taken =>
+const flattenArms = (b: FileCoverage["b"]): TakenBranches =>
   Object.keys(b)
     .sort((one, other) => Number(one) - Number(other))
     .flatMap((id) => b[id].map((count) => count > 0));
 
-/** What any of the runs took. They must be of the same sources. */
-export const together = (runs: readonly ReadonlyMap<string, Taken>[]): ReadonlyMap<string, Taken> =>
+/** A branch counts as taken if any run took it. All runs must use the same sources. */
+export const mergeRuns = (
+  runs: readonly ReadonlyMap<string, TakenBranches>[],
+): ReadonlyMap<string, TakenBranches> =>
   new Map(
-    [...(runs[0] ?? new Map())].map(([file, first]: readonly [string, Taken]) => {
+    [...(runs[0] ?? new Map())].map(([file, first]: readonly [string, TakenBranches]) => {
       const all = runs.map((run) => run.get(file) ?? []);
       if (all.some(({ length }) => length !== first.length))
         throw new RangeError(`${file} has changed between the runs`);
@@ -36,25 +41,31 @@ export const together = (runs: readonly ReadonlyMap<string, Taken>[]): ReadonlyM
   );
 
 /** A line for each file, and one for each folder, with the share of branches that each of the runs took. */
-export const tableOf = (runs: Readonly<Record<string, ReadonlyMap<string, Taken>>>): string => {
+export const formatCoverageTable = (
+  runs: Readonly<Record<string, ReadonlyMap<string, TakenBranches>>>,
+): string => {
   const names = Object.keys(runs);
   const columns = Object.values(runs);
   const files = [...columns[0].keys()];
   const folders = [...new Set(files.map(dirname))];
-  const line = (title: string, among: readonly string[]) => {
-    const of = (run: ReadonlyMap<string, Taken>) => among.flatMap((file) => run.get(file) ?? []);
-    const shares = columns.map((run) => share(of(run)).padStart(12));
-    return `${title.padEnd(28)}${String(of(columns[0]).length).padStart(9)}${shares.join("")}`;
+  const line = (title: string, selected: readonly string[]) => {
+    const select = (run: ReadonlyMap<string, TakenBranches>) =>
+      selected.flatMap((file) => run.get(file) ?? []);
+    const shares = columns.map((run) => formatShare(select(run)).padStart(12));
+    return `${title.padEnd(28)}${String(select(columns[0]).length).padStart(9)}${shares.join("")}`;
   };
   return [
     `${"".padEnd(28)}${"branches".padStart(9)}${names.map((name) => name.padStart(12)).join("")}`,
     ...folders.flatMap((folder) => {
-      const its = files.filter((file) => dirname(file) === folder);
-      return [line(folder, its), ...its.map((file) => line(`  ${basename(file)}`, [file]))];
+      const folderFiles = files.filter((file) => dirname(file) === folder);
+      return [
+        line(folder, folderFiles),
+        ...folderFiles.map((file) => line(`  ${basename(file)}`, [file])),
+      ];
     }),
   ].join("\n");
 };
 
-/** Rounded down, so that only all is 100 %. */
-const share = (taken: Taken): string =>
+/** Rounds down, so that 100 % means every branch. */
+const formatShare = (taken: TakenBranches): string =>
   `${Math.floor((100 * taken.filter(Boolean).length) / taken.length)} %`;

@@ -1,13 +1,19 @@
 /**
- * Which branches of the protocols' cores each mode of conformance takes, as a table: `npm run conformance:coverage` runs the tours
- * alone; `npm run conformance:coverage -- tours exploration simulation` all modes, which takes minutes, and with UPDATE_GOLDEN=1
- * records the table in test/golden/conformance-coverage.txt.
+ * Prints the branch coverage of the protocols in each conformance mode. By default, `npm run
+ * conformance:coverage` runs only the tours. Add `-- tours exploration simulation` for all modes,
+ * which takes minutes. UPDATE_GOLDEN=1 then writes test/golden/conformance-coverage.txt.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { branchesOf, type Coverage, type Taken, tableOf, together } from "./branches.ts";
+import {
+  type Coverage,
+  formatCoverageTable,
+  listBranches,
+  mergeRuns,
+  type TakenBranches,
+} from "./branches.ts";
 
 const CORES = ["impl/commit/two-phase-commit", "impl/replication/quorum-store"];
 /** Each mode selects rows of the conformance tables by their titles. */
@@ -19,8 +25,8 @@ const MODES: Readonly<Record<string, string>> = {
 
 const root = new URL("../../", import.meta.url);
 
-/** @throws Error when a test fails: then the figures would be of something else. */
-const covered = (mode: string): ReadonlyMap<string, Taken> => {
+/** @throws Error if a test fails, because its coverage would be incomplete. */
+const measureCoverage = (mode: string): ReadonlyMap<string, TakenBranches> => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-coverage-"));
   try {
     const vitest = new URL("node_modules/vitest/vitest.mjs", root).pathname;
@@ -32,23 +38,23 @@ const covered = (mode: string): ReadonlyMap<string, Taken> => {
     const coverage = [
       "--coverage.enabled",
       ...CORES.map((core) => `--coverage.include=${core}/*.ts`),
-      ...["test/**", "**/*mapping.ts"].map((left) => `--coverage.exclude=${left}`),
+      ...["test/**", "**/*mapping.ts"].map((pattern) => `--coverage.exclude=${pattern}`),
       "--coverage.reporter=json",
       `--coverage.reportsDirectory=${folder}`,
     ];
-    // Everything slows down when it is watched.
+    // Collecting coverage slows the tests down.
     const { status } = spawnSync(
       process.execPath,
       [vitest, ...args, ...tests, ...coverage, "--testTimeout=900000"],
       {
         cwd: root,
-        // The tables of the tests themselves stay as they are.
+        // The tests must not rewrite their own golden files.
         env: { ...process.env, UPDATE_GOLDEN: "", CONFORMANCE: "coverage" },
         stdio: ["ignore", "ignore", "inherit"],
       },
     );
     if (status !== 0) throw new Error(`the tests of ${mode} fail: ${tests.join(", ")}`);
-    return branchesOf(
+    return listBranches(
       JSON.parse(readFileSync(join(folder, "coverage-final.json"), "utf8")) as Coverage,
     );
   } finally {
@@ -56,14 +62,16 @@ const covered = (mode: string): ReadonlyMap<string, Taken> => {
   }
 };
 
-const main = (asked: readonly string[]): void => {
-  const unknown = asked.find((mode) => !Object.hasOwn(MODES, mode));
+const main = (modes: readonly string[]): void => {
+  const unknown = modes.find((mode) => !Object.hasOwn(MODES, mode));
   if (unknown !== undefined)
     throw new RangeError(`there is no mode ${unknown}; there are ${Object.keys(MODES).join(", ")}`);
-  const runs = Object.fromEntries(asked.map((mode) => [mode, covered(mode)]));
-  const table = tableOf(asked.length > 1 ? { ...runs, any: together(Object.values(runs)) } : runs);
+  const runs = Object.fromEntries(modes.map((mode) => [mode, measureCoverage(mode)]));
+  const table = formatCoverageTable(
+    modes.length > 1 ? { ...runs, any: mergeRuns(Object.values(runs)) } : runs,
+  );
   process.stdout.write(`${table}\n`);
-  if (process.env.UPDATE_GOLDEN && asked.length === Object.keys(MODES).length) {
+  if (process.env.UPDATE_GOLDEN && modes.length === Object.keys(MODES).length) {
     writeFileSync(new URL("test/golden/conformance-coverage.txt", root), `${table}\n`);
   }
 };
