@@ -8,6 +8,7 @@ import {
   eventually,
   eventuallyAlways,
   forEach,
+  type GuardState,
   ghost,
   type Id,
   ids,
@@ -24,7 +25,6 @@ import {
   record,
   refinement,
   restarts,
-  type Seen,
   type Spec,
   type Step,
   sentMessages,
@@ -205,7 +205,7 @@ assertType<
     | ("heard" | "answered" | "again" | "quiet" | "each" | "upper")
   >
 >();
-assertType<Equal<keyof Seen<Everything["state"]>, "process" | "wire" | "posted">>();
+assertType<Equal<keyof GuardState<Everything["state"]>, "process" | "wire" | "posted">>();
 assertType<Equal<keyof Read<Everything["state"]>["process"][Rm], "up" | "level" | "known" | "past">>();
 
 // String literals are not widened in functions that are typed before the state is known.

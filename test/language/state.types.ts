@@ -2,6 +2,7 @@
 import {
   boolean,
   type Domain,
+  type GuardState,
   ghost,
   type Id,
   type Initial,
@@ -15,7 +16,6 @@ import {
   type ReadSet,
   range,
   record,
-  type Seen,
   sentMessages,
   setOf,
   subsets,
@@ -75,7 +75,7 @@ const state = {
 type R = Read<typeof state>;
 type W = Write<typeof state>;
 type I = Initial<typeof state>;
-type S = Seen<typeof state>;
+type S = GuardState<typeof state>;
 
 assertType<Equal<R["role"], "follower" | "leader">>();
 assertType<Equal<R["log"], readonly Entry[]>>();

@@ -8,7 +8,6 @@ import {
 import { Tracker } from "../../../checker/conform/tracker.ts";
 import {
   boolean,
-  type Glimpse,
   ids,
   instance,
   listOf,
@@ -16,6 +15,7 @@ import {
   oneOf,
   optional,
   ordered,
+  type PartialView,
   range,
   record,
   setOf,
@@ -78,7 +78,7 @@ const everything = () =>
 const target = instance(everything, undefined as never);
 const tracker = new Tracker(target);
 const [{ state }] = tracker.states.initial();
-type View = Glimpse<(typeof target)["spec"]["state"]>;
+type View = PartialView<(typeof target)["spec"]["state"]>;
 const intern = (view: View) => tracker.internView(view, "the test");
 
 const Ask = { type: "Ask", from: one, to: two } as const;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
-import { type ExploreOptions, explore } from "../../../checker/search/explore.ts";
+import { type ExploreOptions, exploreSystem } from "../../../checker/search/explore.ts";
 
 /** The water jug puzzle, as a transition system that does not use the spec language. */
 const jugs: TransitionSystem<readonly [number, number], null> = {
@@ -21,7 +21,7 @@ const jugs: TransitionSystem<readonly [number, number], null> = {
   },
 };
 const exploreJugs = (options: ExploreOptions<readonly [number, number], null> = {}) => {
-  const { ended, states, generated, depth, wrong } = explore(jugs, options);
+  const { ended, states, generated, depth, wrong } = exploreSystem(jugs, options);
   return {
     ended,
     states,

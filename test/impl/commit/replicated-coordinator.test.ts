@@ -2,7 +2,7 @@
 // may crash at any call. Each step is compared with the spec of two-phase commit.
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { watch } from "../../../checker/conform/watch.ts";
+import { watchConformance } from "../../../checker/conform/watch.ts";
 import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import {
   type Coordinator,
@@ -36,7 +36,7 @@ const simulateTransaction = async (
   const draw = new Tape({ seed });
   const state = coordinator.initial();
   const observed: ObservedState = { rm: { rm1: "working", rm2: "working" }, tm: "init" };
-  const watched = watch(target, {
+  const watched = watchConformance(target, {
     view: ({ rm, tm }: ObservedState) => ({
       rm: (id) => ({ state: rm[`rm${RMS.indexOf(id) + 1}`] }),
       tm: { state: tm, prepared: unobserved },
