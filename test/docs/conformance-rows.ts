@@ -2,7 +2,7 @@
 // written here only if no test records it.
 
 interface Described {
-  /** What `quorate run` calls a protocol, or the exports of a library. */
+  /** The name of a protocol in `quorate run`, or the exports of a library. */
   readonly names: readonly string[];
   /** The part of the implementation that the row is about. */
   readonly part?: string;
@@ -477,7 +477,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
 ];
 
-/** What is not compared with a spec. `leftOut` says how it is tested instead. */
+/** Implementations that are not compared with a spec. `leftOut` says how they are tested instead. */
 export const NOT_COMPARED: readonly Described[] = [
   {
     names: ["database"],

@@ -23,7 +23,7 @@ import {
 } from "./conformance-rows.ts";
 import { anchorOf } from "./pages.ts";
 
-/** What the tests in test/impl/lockstep/ record. */
+/** The coverage that a test in test/impl/lockstep/ records. */
 interface LockstepRecord {
   readonly name: string;
   readonly spec: string;
