@@ -6,7 +6,7 @@
 // JavaScript cannot overload operators, so source/rewrite-sums.ts turns them into calls of this file.
 // Everything here explores `ALL_STATES`.
 import type { Untyped } from "../../../model/schema/schema.ts";
-import { STRICT_OBJECT } from "../../compiled/state/accessors/strict-objects.ts";
+import { isStateAccessor } from "../../compiled/state/accessors/strict-objects.ts";
 import { type Diagram, ERROR, FALSE, NONE, TRUE } from "../diagrams/node-table.ts";
 import { listNodes } from "../diagrams/traversal.ts";
 import { type ClosureReader, isModule, type SpecFunction } from "../source/closures.ts";
@@ -64,10 +64,6 @@ class Deferred {
     this.read = read;
   }
 }
-
-/** Whether the value is a record, a set or a network of the state, which no guard can change. */
-const isStateView = (value: object): boolean =>
-  Object.prototype.isPrototypeOf.call(STRICT_OBJECT, value);
 
 const getMagnitude = (value: unknown): number => {
   if (value instanceof Sum) return value.magnitude;
@@ -148,8 +144,8 @@ export class Sums implements SumRuntime {
   }
 
   defer(object: Untyped, names: readonly string[]): unknown[] {
-    // Any other object may change before the constant is used.
-    if (!isStateView(object)) return names.map((name) => object[name]);
+    // The state cannot change before the constant is used, but any other object may.
+    if (!isStateAccessor(object)) return names.map((name) => object[name]);
     const explorer = this.#explorer;
     return names.map((name) => {
       const isDeferred = explorer.fork(TERM_FORK, (states) => {

@@ -11,6 +11,7 @@ import {
   optional,
   program,
   range,
+  record,
   sentMessages,
 } from "../../../../specs/language/index.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
@@ -121,4 +122,28 @@ test("a constant that holds a list of the state keeps its identity", async () =>
     },
   }));
   expect(await compareEngines(logs)).toMatchObject({ verdict: "verified" });
+});
+
+test("a sum is merged if its operands are first read into constants", async () => {
+  const counted = switches(30, (Switch) => ({
+    state: { node: mapOf(Switch, record({ load: range(0, 1) })) },
+    init: { node: { load: 0 } },
+    actions: {
+      work: {
+        params: { i: Switch },
+        effect: (s: Loose, { i }: Loose) => void (s.node[i].load = 1),
+      },
+    },
+    invariants: {
+      bounded: (s: Loose) => {
+        let sum = 0;
+        for (const i of Switch) {
+          const { load } = s.node[i];
+          sum += load;
+        }
+        return sum <= 30;
+      },
+    },
+  }));
+  expect((await check(counted, LIMITED)).verdict).toBe("verified");
 });

@@ -31,6 +31,12 @@ const STRICT_ARRAY = addMapMethods(
 const STRICT_MAP = addMapMethods(createStrictPrototype(Object.prototype, rejectUnknownKey));
 const STRICT_RECORD = createStrictPrototype(Object.prototype, rejectUnknownKey);
 
+const ACCESSOR_PROTOTYPES = new Set([STRICT_OBJECT, STRICT_ARRAY, STRICT_MAP, STRICT_RECORD]);
+
+/** Whether the value is a record, a map, a set or a network of the state. */
+export const isStateAccessor = (value: unknown): boolean =>
+  ACCESSOR_PROTOTYPES.has(Object.getPrototypeOf(Object(value)));
+
 /** Creates an empty record that throws when a missing key is read. */
 export const createStrictRecord = (): object => Object.create(STRICT_RECORD);
 
