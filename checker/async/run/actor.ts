@@ -27,6 +27,7 @@ export interface ActorEnvironment {
   readonly coverage: Coverage;
   readonly isAbandoned: boolean;
   readonly watchesImports: boolean;
+  readonly outsideWork: Promise<unknown>[];
   usesImmediates: boolean;
   usesRandomness: boolean;
   usesClock: boolean;
@@ -37,7 +38,7 @@ export interface ActorEnvironment {
   offerSkew(actor: Actor): void;
   /** Returns the user's line on the stack, if the run is being traced. */
   locate(): SourceLocation | undefined;
-  defer(actor: Actor, description: string, callback: () => void, realWork?: Promise<unknown>): void;
+  defer(actor: Actor, description: string, callback: () => void): void;
   awaitImport(loading: Promise<unknown>): void;
   reportEscape(actor: Actor, operation: string): void;
 }
@@ -176,8 +177,12 @@ export class Actor implements Host {
     return this.timers.find(({ timer }) => timer.id === id)?.timer;
   }
 
-  defer(description: string, callback: () => void, realWork?: Promise<unknown>): void {
-    this.environment.defer(this, description, callback, realWork);
+  defer(description: string, callback: () => void): void {
+    this.environment.defer(this, description, callback);
+  }
+
+  awaitRealWork(work: Promise<unknown>): void {
+    this.environment.outsideWork.push(work);
   }
 
   awaitImport(loading: Promise<unknown>): void {

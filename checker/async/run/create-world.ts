@@ -137,10 +137,14 @@ export const createWorld = (simulation: Simulation): World => {
       const promise = new ObservedPromise((resolve) => {
         finish = resolve;
       });
-      simulation.onSettled = () => simulation.fail({ kind: "invalid", message: NOT_AWAITED }, at);
-      promise.onAwaited = () => {
+      // V8 allocates a function literal that is assigned to a property as long-lived, and it would
+      // keep each run in memory until a full garbage collection.
+      const reject = () => simulation.fail({ kind: "invalid", message: NOT_AWAITED }, at);
+      const accept = () => {
         simulation.onSettled = finish;
       };
+      simulation.onSettled = reject;
+      promise.onAwaited = accept;
       return promise as Promise<void>;
     },
 

@@ -133,15 +133,17 @@ export class Remotes {
         return key in overrides || key in target;
       },
       // Spreading a remote object, or listing its nested objects, gives stubs too.
-      ownKeys: (overrides) => [
-        ...new Set([...Reflect.ownKeys(overrides), ...(owner ? [] : Object.keys(target))]),
-      ],
-      getOwnPropertyDescriptor: (overrides, key) =>
-        Reflect.getOwnPropertyDescriptor(overrides, key) ??
-        (owner === undefined && Object.hasOwn(target, key)
-          ? { value: get(overrides, key), enumerable: true, configurable: true, writable: true }
-          : undefined),
-      set: (overrides, key, value) => Reflect.set(overrides, key, value),
+      ownKeys(overrides) {
+        return [...new Set([...Reflect.ownKeys(overrides), ...(owner ? [] : Object.keys(target))])];
+      },
+      getOwnPropertyDescriptor(overrides, key) {
+        if (owner !== undefined || Object.hasOwn(overrides, key) || !Object.hasOwn(target, key))
+          return Reflect.getOwnPropertyDescriptor(overrides, key);
+        return { value: get(overrides, key), enumerable: true, configurable: true, writable: true };
+      },
+      set(overrides, key, value) {
+        return Reflect.set(overrides, key, value);
+      },
     });
     return stub;
   }

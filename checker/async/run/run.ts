@@ -5,6 +5,7 @@
 // scenario sees, and remotes.ts, calls.ts and events.ts turn calls into messages.
 
 import { findThrowSite } from "../sandbox/call-site.ts";
+import { watchPromises } from "../sandbox/escapes.ts";
 import { type Context, contexts, type Host, START_TIME_MS } from "../sandbox/host.ts";
 import { afterMicrotasks } from "../sandbox/microtasks.ts";
 import { areTimersVirtual, setErrorHandler } from "../sandbox/sandbox.ts";
@@ -44,6 +45,7 @@ export class Run {
   async execute(scenario: Scenario): Promise<this> {
     const { simulation } = this;
     const { picker } = this.options;
+    watchPromises(simulation.watchesImports);
     setErrorHandler((error) => simulation.reportThrow(error));
     try {
       this.start(scenario);
@@ -245,7 +247,13 @@ class Observer implements Host {
   setTimer = () => this.reject("set a timer");
   removeTimer = () => this.reject("clear a timer");
   findTimer = this.removeTimer;
-  defer = () => this.reject("start asynchronous work");
+  // Async hooks call these, and an exception there would end the process.
+  defer = () =>
+    this.simulation.fail({
+      kind: "invalid",
+      message: "an invariant or a state function must not start asynchronous work.",
+    });
+  awaitRealWork = this.defer;
   awaitImport = this.defer;
 
   reportEscape(operation: string): void {

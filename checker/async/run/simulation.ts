@@ -180,15 +180,9 @@ export class Simulation implements ActorEnvironment {
   }
 
   /** Runs the callback at any later point of the schedule. */
-  defer(
-    actor: Actor,
-    description: string,
-    callback: () => void,
-    realWork?: Promise<unknown>,
-  ): void {
+  defer(actor: Actor, description: string, callback: () => void): void {
     if (actor.isDead) return;
     this.verifyRunning(actor);
-    if (realWork !== undefined) this.outsideWork.push(realWork);
     actor.openCalls++;
     actor.recordReaction("waited");
     this.send({

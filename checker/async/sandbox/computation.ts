@@ -25,7 +25,8 @@ export const adoptCryptoJob = (host: Host, job: object): void => {
       Object.defineProperty(job, "ondone", { value });
     });
     const finish = AsyncResource.bind(() => onDone.apply(job, results));
-    host.defer("finishes a job of crypto", finish, finished);
+    host.awaitRealWork(finished);
+    host.defer("finishes a job of crypto", finish);
   };
   Object.defineProperty(job, "ondone", { configurable: true, set });
 };
@@ -57,10 +58,8 @@ export const adoptZlibHandle = (host: Host, resource: object): void => {
 
 const callWebCrypto: VirtualFunction = ({ host, callOriginal }) => {
   const result = runOutside(callOriginal) as Promise<unknown>;
-  const finished = result.catch(() => {});
-  return new Promise((resolve) =>
-    host.defer("finishes a job of crypto", () => resolve(result), finished),
-  );
+  host.awaitRealWork(result.catch(() => {}));
+  return new Promise((resolve) => host.defer("finishes a job of crypto", () => resolve(result)));
 };
 
 /** These usually need no job, and so no step. */

@@ -5,6 +5,7 @@ import fs from "node:fs";
 import { captureStack } from "./call-site.ts";
 import { adoptCryptoJob, adoptZlibHandle, isCryptoJob } from "./computation.ts";
 import { contexts, type Host, runOutside } from "./host.ts";
+import { waitForRealImmediates } from "./microtasks.ts";
 import {
   isCalledByLoader,
   isCalledByNode,
@@ -49,9 +50,21 @@ const isExpected = (host: Host, type: string): boolean => {
   return isCalledByLoader() || (type !== "Timeout" && type !== "Immediate" && isCalledByNode());
 };
 
+/** Newer versions of Node let the event loop turn between the chunks of a Blob. */
+const isReadingBlob = (type: string): boolean =>
+  type === "Immediate" && listCallerFiles().includes("node:internal/blob");
+
+let isWatchingPromises = false;
+
+/** Most runs do not look for `import()`, and need not find the host of each new promise. */
+export const watchPromises = (isOn: boolean): void => {
+  isWatchingPromises = isOn;
+};
+
 /** Sees everything that Node will finish later. It can report the operation, but not prevent it. */
 export const resourceHook: asyncHooks.AsyncHook = asyncHooks.createHook({
   init: (_id, type, _triggerId, resource) => {
+    if (type === "PROMISE" && !isWatchingPromises) return;
     const host = contexts.getStore()?.host;
     if (host === undefined) return;
     if (type === "PROMISE") {
@@ -61,6 +74,7 @@ export const resourceHook: asyncHooks.AsyncHook = asyncHooks.createHook({
     if (!REAL_RESOURCES.has(type)) return;
     if (type === "ZLIB") adoptZlibHandle(host, resource);
     else if (isCryptoJob(type)) adoptCryptoJob(host, resource);
+    else if (isReadingBlob(type)) host.awaitRealWork(runOutside(waitForRealImmediates));
     else if (!isExpected(host, type)) host.reportEscape(describeResource(type));
   },
 });

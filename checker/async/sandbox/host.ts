@@ -23,8 +23,10 @@ export interface Host {
   setTimer(timer: VirtualTimer): void;
   removeTimer(timer: VirtualTimer): void;
   findTimer(id: number): VirtualTimer | undefined;
-  /** Runs the callback in a later step. The current step lasts until `realWork` has settled. */
-  defer(description: string, callback: () => void, realWork?: Promise<unknown>): void;
+  /** Runs the callback in a later step. */
+  defer(description: string, callback: () => void): void;
+  /** Makes the current step last until the promise has settled. */
+  awaitRealWork(work: Promise<unknown>): void;
   /** Makes the current step last until the module has loaded. */
   awaitImport(loading: Promise<unknown>): void;
   reportEscape(operation: string): void;

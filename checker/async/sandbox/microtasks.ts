@@ -11,6 +11,9 @@ const BATCH_SIZE = 32;
 /** Unlike `setImmediate`, this is not replaced by the fake timers of test runners. */
 const yieldToEventLoop = scheduler.yield.bind(scheduler);
 
+/** Also waits for an immediate that is set just after this call. */
+export const waitForRealImmediates = (): Promise<void> => yieldToEventLoop().then(yieldToEventLoop);
+
 let scheduled = 0;
 let waiter: (() => void) | undefined;
 

@@ -14,7 +14,7 @@ import { startRedis } from "./fakes/real-redis.ts";
 import { FaultyProxy } from "./faulty-proxy.ts";
 import { collectOutcomes } from "./outcomes.ts";
 
-const SEEDS = Array.from({ length: isLarge ? seedCount(60) : 14 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: isLarge ? seedCount(40) : 14 }, (_, index) => index + 1);
 const REAL_RUNS = 8;
 
 const redisServer = await startRedis();

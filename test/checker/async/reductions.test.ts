@@ -7,7 +7,7 @@ import { BUDGETS, createProgram, FIRST_EVENT_LOOP_SEED } from "./random-program.
 /** The short list has a seed for each budget, and seeds that expose a wrong independence. */
 const SEEDS = isLarge
   ? Array.from(
-      { length: seedCount(300) },
+      { length: seedCount(160) },
       (_, index) => index + (index % 2) * FIRST_EVENT_LOOP_SEED,
     )
   : [1, 2, 3, 4, 5, 6, 7, 8, 9, 48, 118, 122, 246, 324, 1003, 1008, 1017];

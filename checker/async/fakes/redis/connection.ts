@@ -73,8 +73,8 @@ export const listen = (
   faults: readonly NetworkFault[] | undefined,
 ): Connect => {
   const endpoint = world.remote(name, createEndpoint(world, server), {
-    ...READY_MADE_OPTIONS,
     ordered: true,
+    ...READY_MADE_OPTIONS,
     ...(faults && { faults }),
     state: () => server.describe(),
     onDisconnect: ({ id }) => server.disconnect((each) => each.startsWith(`${id} `)),

@@ -136,8 +136,8 @@ export const fakeTables = <const Schemas extends Record<string, TableSchema>>(
     name,
     { ...statements, commit: (id: string) => database.commit(id), rollback },
     {
-      ...READY_MADE_OPTIONS,
       faults,
+      ...READY_MADE_OPTIONS,
       state: () => database.describe(),
       onDisconnect: ({ id }) => database.rollback((each) => each.startsWith(`${id}#`)),
     },
@@ -145,7 +145,7 @@ export const fakeTables = <const Schemas extends Record<string, TableSchema>>(
   const reliable = world.remote(
     name,
     { disconnect: rollback },
-    { ...READY_MADE_OPTIONS, faults: [], oneWay: true, state: () => null },
+    { faults: [], oneWay: true, state: () => null, ...READY_MADE_OPTIONS },
   );
   const createId = createIdSource(world);
 
