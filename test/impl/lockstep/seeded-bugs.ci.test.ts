@@ -1,0 +1,93 @@
+// Replays, for each seeded bug, a recorded run in which the implementation diverges from its spec.
+// A change to a protocol or to the simulator changes what a seed does. Run this file with
+// UPDATE_GOLDEN=1 to search for new runs, and add `-t NAME` to search for one protocol only.
+import { readFileSync } from "node:fs";
+import { beforeAll, describe, expect, test } from "vitest";
+import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
+import { buildSetup } from "../../../checker/testing/protocol/run-plan.ts";
+import type {
+  ConformancePlan,
+  ConformanceSetup,
+} from "../../../impl/kit/conformance-plan.mapping.ts";
+import { expectGolden } from "../../golden.ts";
+import { lockstepCases } from "./protocols/index.ts";
+import { planWithWrongReadResults } from "./protocols/raft.ts";
+import { expectConformingRun, listRuns } from "./runs.ts";
+
+interface RecordedRun {
+  readonly setupName: string;
+  readonly nodes: number;
+  readonly seed: number;
+  /** The class of the divergence. "post-mismatch" means that the comparison of states found it. */
+  readonly divergence: string;
+}
+
+const MAX_RUNS_PER_BUG = 300;
+const UPDATE_HINT = "If the protocol has changed, search for a new run with UPDATE_GOLDEN=1";
+
+const findDivergingRun = (bug: string, plan: ConformancePlan): RecordedRun => {
+  for (const { seed, setupName, nodes, setup } of listRuns(plan)) {
+    if (seed === MAX_RUNS_PER_BUG) break;
+    const { outcome } = runSetup(setup, { seed });
+    if (outcome.verdict === "diverges")
+      return { setupName, nodes, seed, divergence: outcome.divergence.class };
+  }
+  throw new Error(`None of ${MAX_RUNS_PER_BUG} runs detects the bug "${bug}".`);
+};
+
+const replay = (plan: ConformancePlan, { setupName, nodes, seed }: RecordedRun) =>
+  runSetup(buildSetup(plan, setupName, nodes), { seed });
+
+const readGolden = (name: string) =>
+  JSON.parse(readFileSync(new URL(`../../golden/${name}.txt`, import.meta.url), "utf8"));
+
+describe.each(lockstepCases)("%s in lockstep", (name, { plan, bugs }) => {
+  let recordedRuns: Record<string, RecordedRun>;
+
+  beforeAll(() => {
+    if (process.env.UPDATE_GOLDEN) {
+      const runs = Object.entries(bugs).map(([bug, buggyPlan]) => [
+        bug,
+        findDivergingRun(bug, buggyPlan),
+      ]);
+      expectGolden(
+        `lockstep-runs/${name}`,
+        `${JSON.stringify(Object.fromEntries(runs), null, 2)}\n`,
+      );
+    }
+    recordedRuns = readGolden(`lockstep-runs/${name}`);
+    expect(Object.keys(recordedRuns), UPDATE_HINT).toEqual(Object.keys(bugs));
+  });
+
+  test.each(Object.keys(bugs))("diverges from its spec if %s", (bug) => {
+    const { outcome } = replay(bugs[bug], recordedRuns[bug]);
+    expect(outcome.verdict, UPDATE_HINT).toBe("diverges");
+    expect(outcome, UPDATE_HINT).toHaveProperty("divergence.class", recordedRuns[bug].divergence);
+  });
+
+  test("conforms on the same seeds without a bug", () => {
+    const runsBySeed = new Map(Object.values(recordedRuns).map((run) => [run.seed, run]));
+    for (const [seed, recorded] of runsBySeed) {
+      const run = replay(plan, recorded);
+      expectConformingRun(run, `${recorded.setupName}, ${recorded.nodes} nodes, seed ${seed}`);
+      expect(run.failure).toBeUndefined();
+    }
+  });
+
+  test("has exactly the seeded bugs that the conformance table lists", () => {
+    expect(readGolden(`lockstep/${name}`).bugs, "long-runs.large.test.ts writes this list").toEqual(
+      Object.keys(bugs),
+    );
+  });
+});
+
+test("only the compare function of Raft's mapping detects a wrong result of a read", () => {
+  const [{ setup, seed }] = listRuns(planWithWrongReadResults);
+  expect(runSetup(setup, { seed }).outcome.verdict).toBe("diverges");
+
+  const withoutCompare: ConformanceSetup = {
+    ...setup,
+    mapping: (subject) => ({ ...setup.mapping(subject), compare: () => [] }),
+  };
+  expect(runSetup(withoutCompare, { seed }).outcome.verdict).toBe("conforms");
+});
