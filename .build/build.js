@@ -27,7 +27,8 @@ const removeSourceMap = (file) => {
 
 rmSync("dist", { recursive: true, force: true });
 mkdirSync("dist");
-compile(process.argv.slice(2));
+// The package contains `specs/`, so its source maps need no second copy of that text.
+compile(["--inlineSources", "false", ...process.argv.slice(2)]);
 chmodSync("dist/checker/cli/main.js", 0o755);
 
 // Reports quote a spec's TypeScript through its source map. The other modules keep their names and comments when they are

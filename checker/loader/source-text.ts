@@ -42,15 +42,17 @@ const toFilePath = (module: string): string => {
 };
 
 /**
- * Reads one file. For a built module the source map has the original text. Its path can be opened,
- * because the package also contains `specs/`.
+ * Reads one file. For a built module the source map has the original text, or the path of its
+ * file. The package contains `specs/` for this reason.
  */
 const readSource = (path: string): SourceText | undefined => {
   try {
     if (isFile(`${path}.map`)) {
       const { sources, sourcesContent } = JSON.parse(readTextFile(`${path}.map`));
+      const original = resolve(dirname(path), sources?.[0] ?? path);
       if (typeof sourcesContent?.[0] === "string")
-        return { path: resolve(dirname(path), sources[0]), text: sourcesContent[0] };
+        return { path: original, text: sourcesContent[0] };
+      if (isFile(original)) return { path: original, text: readTextFile(original) };
     }
     return { path, text: readTextFile(path) };
   } catch {

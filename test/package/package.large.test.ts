@@ -58,8 +58,13 @@ test("the source maps of the specs lead to the sources in the package", () => {
   );
   expect(maps).not.toEqual([]);
   for (const map of maps) {
-    const { sources, sourcesContent } = JSON.parse(readFileSync(join(built, map), "utf8"));
-    expect(readFileSync(resolve(built, dirname(map), sources[0]), "utf8")).toBe(sourcesContent[0]);
+    const { sources } = JSON.parse(readFileSync(join(built, map), "utf8"));
+    expect(readFileSync(resolve(built, dirname(map), sources[0]), "utf8")).toBe(
+      readFileSync(
+        join(import.meta.dirname, "../../specs", map.replace(/\.js\.map$/, ".ts")),
+        "utf8",
+      ),
+    );
   }
 });
 

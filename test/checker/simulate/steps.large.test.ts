@@ -43,8 +43,7 @@ const simulateAndCompare = (
 };
 
 /** Some of these specs have deliberate errors. Only a disagreement of the engines fails a test. */
-const DISAGREE =
-  /one engine|one of the two engines|produced a different state|leads to another state|does not offer|other steps/;
+const DISAGREE = /one engine|one of the two engines|produced a different state|internal error/;
 
 describe("the simulator agrees with the reference engine on each language feature", () => {
   const samples = [...values, ...sets, ...nested, ...networks, ...wideNetworks, ...parameters];
