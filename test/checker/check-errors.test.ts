@@ -1,3 +1,7 @@
+// `check` returns problems as a result with the verdict "error", and does not throw.
+// `counting(max)` is an instance of `counter`, a small spec that counts up to `max` and has an
+// invariant named `small`.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";

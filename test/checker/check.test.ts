@@ -1,3 +1,10 @@
+// Tests the result of `check`, mostly with the simple reference engine.
+//
+// `counting(max, options)` is a counter `n` from 0 to `max`. The action `up` adds 1 or 2, and the
+// environment action `down` subtracts 1. It has the invariants `small` (n < 4) and `even`, the step
+// properties `slow` (n changes by at most 1) and `upwards` (the action is `up`), and the witnesses
+// (conditions that some state must satisfy) `three` and `top` (n = max).
+
 import { describe, expect, test, vi } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";

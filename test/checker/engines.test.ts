@@ -1,3 +1,8 @@
+// The compiled engine is the fast default, and the reference engine is a simple interpreter. They
+// must give the same results. `counting(max)` is a small counter that violates several properties,
+// and `commitsEarly` has a deliberate bug. A witness is a condition that some reachable state must
+// satisfy.
+
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { Result } from "../../checker/result.ts";

@@ -1,4 +1,6 @@
-// With `keepGoing`, each property must get the same result as when it is checked by itself.
+// The option `keepGoing` continues a search after a violation. Each property must then get the same
+// result as when it is checked by itself. A mutant is a base instance with a deliberate bug.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, PropertyResult } from "../../checker/result.ts";

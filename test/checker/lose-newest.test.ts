@@ -1,4 +1,10 @@
-// A full network that drops what is sent is a bound, so every kind of search counts the steps that lose a message.
+// With `whenFull: "loseNewest"`, a full network drops what is sent to it. That limits what a search
+// covers, so every kind of search must count those steps in the result's `cut`.
+//
+// `runCompiled` and `runReference` search with the default engine and with the simple reference
+// interpreter, and summarize the status, counts and traces. `TUNINGS` and `BATCHED` (WebAssembly)
+// select the default engine's optimizations, and `InProcessPool` stands in for worker threads.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { createCompiledSearch } from "../../checker/engines/compiled/compiled-search.ts";
@@ -86,7 +92,7 @@ describe.for(Object.entries({ unordered, ordered }))(
       expect(runCompiled(bounded, BATCHED.batched)).toEqual(runReference(bounded));
     });
 
-    test("is counted for an action with too many choices to be traced", () => {
+    test("is counted for an action with too many arguments for its results to be cached", () => {
       const untraced = buildModel(instance(() => flood(network, {}, { k: range(0, 5_000) }), {}));
       expect(runCompiled(untraced, TUNINGS["never compared"])).toMatchObject({ cut: CUT });
     });

@@ -1,3 +1,8 @@
+// A mutant is a base instance with a deliberate bug. It declares the property that it `breaks`,
+// `after` how many steps, and which others it `also` breaks. `checkMutant` reports it as `killed`
+// if the base is verified and the property fails as declared, and as `asPromised` if `also` is
+// exact too.
+
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
@@ -20,6 +25,7 @@ const light = () =>
     witnesses: { three: (s) => s.n === 3, nine: (s) => s.n === 9 },
   });
 const base = instance(light, {}, { outOfReach: ["nine"] });
+/** Lets n reach 4, which violates the invariant `low` and leaves no action enabled. */
 const tooHigh = { actions: { up: { guard: { low: (s: { readonly n: number }) => s.n < 4 } } } };
 
 test("checkMutant kills a mutant that breaks exactly the properties it declares", async () => {

@@ -1,3 +1,7 @@
+// The option `profile` reports what makes a search expensive. The engine caches (memoizes) an
+// action's result for each combination of values that it reads. `remembered` says that an action is
+// cached, and `ways` counts those combinations, which the report calls paths.
+
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { resultText } from "../../checker/report/result-text.ts";

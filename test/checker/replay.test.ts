@@ -1,3 +1,11 @@
+// `replay` runs a saved trace against an instance, and confirms it only if every step is possible
+// and the recorded violation or error occurs again.
+//
+// `counting(max, options)` is a counter `n` from 0 to `max`. The action `up` adds 1 or 2, and the
+// environment action `down` subtracts 1. It has the invariants `small` (n < 4) and `even`, the step
+// properties `slow` (n changes by at most 1) and `upwards` (the action is `up`), and the witnesses
+// (conditions that some state must satisfy) `three` and `top` (n = max).
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { replay } from "../../checker/check/replay.ts";

@@ -1,4 +1,11 @@
-// Equal immutable values are ===, and reflection on the state either works or is an error, in both engines.
+// Tests how a spec can compare values. Equal immutable values, such as tuples, are one object, so
+// === works on them. Where it cannot work, it is an error. Reflection on the state (`Object.keys`,
+// spreading, ...) must also either work or be an error.
+//
+// A search ends as "exhausted" if all properties hold. Many tests set `hit` when a comparison is
+// true, and forbid that with the invariant `never`, so "violated" means that the values matched. A
+// "listed" object is one in the array of a parameter's values.
+
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
@@ -33,7 +40,10 @@ const modelWith = (definition: object) =>
     instance(() => spec({ name: "values", terminal: () => true, ...definition } as Untyped), {}),
   );
 
-/** The fast engine runs without sampling, as it does in nearly all states of a large search. */
+/**
+ * Returns the status or error of the compiled (default) engine and of the reference interpreter.
+ * `UNCOMPARED` stops the former from cross-checking its steps with the latter.
+ */
 const outcomes = (definition: object) => {
   const model = modelWith(definition);
   return { compiled: runCompiled(model, UNCOMPARED).status, reference: runReference(model).status };

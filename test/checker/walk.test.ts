@@ -1,3 +1,6 @@
+// `walk` steps through a spec by hand. `two` is two-phase commit with a transaction manager (tm)
+// and two resource managers (rm). `commitsEarly` is a version whose manager commits too soon.
+
 import { expect, test } from "vitest";
 import { replay } from "../../checker/check/replay.ts";
 import { walk } from "../../checker/check/walk.ts";

@@ -1,3 +1,6 @@
+// A spec must get the same verdict however its file is compiled. This one violates its invariant by
+// editing a record in place. Outside strict mode, such a write could be dropped silently.
+
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// `exploreSystem` searches any transition system. The callbacks `wrongState` and `wrongStep` return
+// a description of a violation, or undefined. The jugs below hold 3 and 5 litres.
+
 import { expect, test } from "vitest";
 import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
 import { type ExploreOptions, exploreSystem } from "../../../checker/search/explore.ts";

@@ -1,3 +1,6 @@
+// `runLiveness` decides liveness properties after a search, on the graph of its states. It notices
+// an interruption only between time slices, so these tests spin for longer than `SLICE_MS`.
+
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../checker/engines/compiled/compiled-search.ts";
@@ -8,6 +11,7 @@ import { eventually, instance, range, spec } from "../../../specs/language/index
 import { runToEnd } from "../engines/compiled/summary.ts";
 import { mutexInstance } from "./liveness/mutex.ts";
 
+/** A mutex that no process is obliged to enter, so four of its liveness properties fail. */
 const model = buildModel(mutexInstance("unfair"));
 
 /**
@@ -51,6 +55,7 @@ test("runLiveness keeps its violations if it is interrupted while it looks for f
     sufficient: [],
   }));
   expect(await interruptAt(2)).toEqual({ isComplete: false, ending: "interrupted", violations });
+  // There is no third graph, so this run is not interrupted.
   const uninterrupted = await interruptAt(3);
   expect(uninterrupted.isComplete).toBe(true);
   expect(uninterrupted.violations[0]).toEqual({

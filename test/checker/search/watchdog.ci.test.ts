@@ -56,6 +56,7 @@ const engines: [string, (model: Model) => Search][] = [
 test.each(engines)(
   "the %s engine names the function that hangs, and gives a trace to it",
   async (_, engine) => {
+    // `last` is the count in the final state of the trace.
     for (const [where, location, last] of [
       ["guard", /^counting\.count\b/, 4],
       ["effect", /^counting\.count\b/, 3],
@@ -140,6 +141,7 @@ test.each(engines)("the %s engine continues after the process was suspended", as
 test("the watchdog does not limit how long a search takes to recover", async () => {
   const search = createCompiledSearch(buildModel(createCounter("nowhere")));
   const resume = search.recover.bind(search);
+  // The status "broken" makes `runSearch` call `recover`, which here outlasts the timeout.
   vi.spyOn(search, "advance").mockReturnValueOnce("broken");
   const resumed = vi.spyOn(search, "recover").mockImplementation(() => {
     for (const until = performance.now() + 1.5 * TIMEOUT_MS; performance.now() < until; );

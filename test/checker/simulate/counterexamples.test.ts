@@ -1,4 +1,9 @@
 // A simulation must find the same violations as a search, and shrink them to traces that replay.
+//
+// A mutant is an instance with a deliberate bug. It declares the property that it `breaks`, and the
+// length of the shortest counterexample (`after`). In a result, `found.actions` and `found.shown`
+// are the lengths of the failing run before and after shrinking.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";

@@ -1,3 +1,6 @@
+// A simulation estimates how many distinct states it saw with HyperLogLog. Here a state is three
+// 32-bit words, and each is added twice, because repeats must not count.
+
 import { expect, test } from "vitest";
 import { HyperLogLog } from "../../../checker/simulate/hyperloglog.ts";
 

@@ -21,7 +21,7 @@ test("createRandom gives a distinct, repeatable stream for each seed and run", (
   expect(stream(1, 2).join()).toBe(streams[3]);
 });
 
-test("below is uniform, both within a run and across the first draws of many runs", () => {
+test("random.below(n) is uniform, both within a run and across the first draws of many runs", () => {
   const [sides, draws] = [6, 60_000];
   const oneRun = createRandom(3, 1);
   for (const draw of [(i: number) => createRandom(7, i).below(sides), () => oneRun.below(sides)]) {

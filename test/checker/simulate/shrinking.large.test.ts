@@ -1,3 +1,7 @@
+// `simulate` shrinks a failing random run. `actions` is its original length, and `shown` its length
+// after shrinking. The mutant is Raft with a deliberate bug, which `breaks` a property `after` a
+// known minimum of steps.
+
 import { describe, expect, test } from "vitest";
 import { replay } from "../../../checker/check/replay.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";

@@ -1,3 +1,11 @@
+// `simulate` checks random runs instead of all states, so its verdict is "incomplete" unless it
+// finds a problem. A guide is its strategy for choosing steps. A witness is a condition that some
+// reachable state must satisfy. `ended` counts the runs that stopped at the maximum `depth`, with
+// `nothing` left to do, or at the `bounds`.
+//
+// The fixtures are counters: `good` is correct and has 15 states, `endless` has too many states to
+// finish, and `erroneous` counts beyond its range.
+
 import { describe, expect, test } from "vitest";
 import { replay } from "../../../checker/check/replay.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
@@ -163,6 +171,7 @@ describe("simulate", () => {
         invariants: { low: (s) => s.n < 2 },
         witnesses: { one: (s) => s.n === 1, two: (s) => s.n === 2 },
       });
+    /** Returns the verdict, the runs that reached `one` and `two`, and the verdict of `two`. */
     const reached = async (from: number, options = {}) => {
       const { verdict, witnesses, properties } = await simulate(
         instance(rising, { from }, options),

@@ -1,4 +1,8 @@
 // In each state that the simulator visits, its steps must be exactly those of the reference engine.
+//
+// The simulator makes this comparison itself, in one of every `comparedStates` states, and fails
+// the run if they differ. The specimens are small specs that each exercise one feature of the spec
+// language. `plans` generates descriptions of random specs, and `instanceOf` builds them.
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,11 @@
+// A search records only the states of a counterexample. `reconstructRun` finds the actions between
+// them, and `buildTrace` adds the explanation (`why`).
+//
+// `counting(max, options)` is a counter `n` from 0 to `max`. The action `up` adds 1 or 2, and the
+// environment action `down` subtracts 1. It has the invariants `small` (n < 4) and `even`, the step
+// properties `slow` (n changes by at most 1) and `upwards` (the action is `up`), and the witnesses
+// (conditions that some state must satisfy) `three` and `top` (n = max).
+
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { createTransitionSystem } from "../../../checker/model/semantics/transition-system.ts";

@@ -1,3 +1,7 @@
+// The spec deadlocks once a node takes the lock: only `crash` is enabled, and environment actions
+// do not count as progress. `why.refused` lists each false guard condition, with the number of
+// `choices` of arguments that it disables.
+
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";

@@ -1,3 +1,6 @@
+// Tests the import of ITF (Informal Trace Format), the JSON traces of Quint and Apalache. An
+// infinite trace has a `loop`: the index of the state to which it returns.
+
 import { describe, expect, test } from "vitest";
 import {
   type AnySpec,
@@ -29,6 +32,7 @@ const read = (itf: Itf, target: Instance<AnySpec>) =>
 const Node = ids("n", 2);
 
 describe("the loop of an ITF trace", () => {
+  /** x goes 0, 1, 2, 1, 2, ..., so it reaches a goal of 2, but never one of 3. */
   const ring = (goal: number) =>
     instance(
       () =>
@@ -112,12 +116,14 @@ describe("variables of instantiated modules", () => {
     ));
 });
 
+/** A variant of a sum type, as ITF writes it. */
 const tag = (tag: string, value: unknown = { "#tup": [] }) => ({ tag, value });
 const big = (n: number) => ({ "#bigint": String(n) });
 const Phase = oneOf("idle", "busy");
 const Digit = range(0, 9);
 const Message = variants({ Ping: {}, Ack: { n: Digit }, Vote: { from: Node, phase: Phase } });
 
+// Each row has a title, the type in the spec, the ITF value, and the decoded value.
 test.each<[string, unknown, unknown, unknown]>([
   ["an enum", oneOf("Idle", "idle"), tag("Idle"), "Idle"],
   ["an enum in lower case", Phase, tag("Busy"), "busy"],

@@ -1,3 +1,7 @@
+// To explain a violation, `explainQuantifiers` runs a predicate and records its calls of `some`,
+// `every`, `filter` and `count`. Each expected row is [quantifier, collection, result, deciding
+// values]. The ids 0, 1 and 2 are named p1, p2 and p3.
+
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import {

@@ -1,3 +1,6 @@
+// The "because" section of a report lists the values that the violated property read. The one
+// action of this spec violates all of its properties.
+
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
@@ -71,7 +74,7 @@ test("an explanation shows the values that were read inside and outside a quanti
   ]);
 });
 
-test("a value that the false part shows is not repeated", async () => {
+test("an explanation does not repeat a value that it shows under the false subexpression", async () => {
   expect((await explain("inQuantifier")).because).toBe(
     "e = event1 fails !s.keys[e]\n  where s.keys[e] is true\ns.balance is 0",
   );

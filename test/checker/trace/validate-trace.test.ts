@@ -17,6 +17,10 @@ const findTrace = async (
   const { violations } = await check(target);
   return [target, JSON.parse(JSON.stringify(violations[0]))];
 };
+/**
+ * Traces of a bug in a protocol, a violated invariant, a state that was declared unreachable, and
+ * an error in a spec. `counting(max)` is a small counter.
+ */
 const traces = await Promise.all([
   findTrace(twoPhaseCommit.commitsEarly),
   findTrace(counting(6)),

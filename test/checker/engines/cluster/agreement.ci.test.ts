@@ -1,5 +1,9 @@
 // A cluster must give the same results and traces as one thread, however jobs are split, ordered
 // and retried.
+//
+// A cluster spreads one search over workers, which exchange files of states. `runOnCluster` runs
+// their jobs in this process, with `batch` states in each. `plans` generates descriptions of random
+// specs, and `instanceOf` builds them.
 
 import { copyFileSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
@@ -26,6 +30,7 @@ afterAll(() => database.close());
 
 const expectAgreement = async (model: Model, keepGoing = false) => {
   const expected = await runOnOneThread(model, { keepGoing });
+  // Aim for about two jobs at each depth of the search.
   const batch =
     expected.states !== undefined
       ? Math.max(2, Math.ceil(expected.states / (expected.depth + 1) / 2))
@@ -41,6 +46,7 @@ test("a cluster matches one thread on two-phase commit", () =>
 test("a worker that repeats a job finds the same successors", () => {
   const model = buildModel(commit(2), []);
   const initial = { words: new Expander(model).initialStates().words, ids: Float64Array.of(0) };
+  // The first tuning expands states in JavaScript, and the second in WebAssembly.
   for (const tuning of [TUNINGS["never compared"], BATCHED.batched]) {
     const expander = new Expander(model, tuning);
     const { words } = expander.expand(initial, []);
@@ -52,6 +58,7 @@ test("a worker that repeats a job finds the same successors", () => {
 test("a cluster matches one thread with symmetry", () =>
   expectAgreement(buildModel(commit(isLarge ? 5 : 2), undefined, true)));
 
+// These small specs cover the kinds of violation. Only the long suite runs all of them.
 test.for([...violations, ...refinements].filter((_, i) => isLarge || i % 16 === 0))(
   "a cluster matches one thread: %s",
   async ([, subject, properties]) => {
@@ -93,7 +100,7 @@ test.for<[string, (file: string, other: string) => void, RegExp]>([
     (file, other) => copyFileSync(other, file),
     /is damaged: \d+ states were written, but 1 were read/,
   ],
-])("a file that is %s is an error", async ([, damage, message]) => {
+])("a cluster reports an error if a file of states is %s", async ([, damage, message]) => {
   const beforeJob = (job: Job, folder: string) => {
     if (job.kind !== "merge" || job.depth !== 2) return;
     damage(

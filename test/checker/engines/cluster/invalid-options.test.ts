@@ -1,3 +1,7 @@
+// A cluster spreads one search over worker processes, which take jobs from Redis and exchange
+// states through a shared folder, the store. These checks must fail before they connect, so no
+// Redis server is needed.
+
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -15,6 +19,7 @@ import {
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const cluster = { redis: "no address", store: temporaryFolder("suite") };
+/** `instancesOf` records the module that workers would import. Plain `instance` does not. */
 const two = instancesOf(import.meta.url)(twoPhaseCommit, { resourceManagers: 2 });
 const errorWith = (message: string) => ({
   verdict: "error",

@@ -1,4 +1,8 @@
 // Runs `quorate check --cluster` and `quorate worker` as processes, against a temporary Redis.
+//
+// A cluster spreads one search over worker processes, which take jobs from Redis and exchange
+// states through a shared folder, the store. Exit status 2 means an error, 3 an incomplete search,
+// and null a killed process.
 
 import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -35,9 +39,11 @@ const grid = () => spec({
 export const one = instance(grid, {});
 `;
 
+/** Sets the largest x + y that the grid's invariant accepts. It holds only from 10 up. */
 const setLimit = (cwd: string, max: number) =>
   writeFileSync(join(cwd, "most.mts"), `export const most = ${max};`);
 
+/** Returns the exit status and the JSON result, without the measurements that vary. */
 const parseResult = ({ status, stdout }: CliResult) => {
   const { seconds, statesPerSecond, generatedPerSecond, bytesPerState, ...result } =
     JSON.parse(stdout);

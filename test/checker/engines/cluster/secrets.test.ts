@@ -37,13 +37,16 @@ const connectToMock = async (
 
 const TLS_HANDSHAKE = "\x16";
 
-test.each(["rediss", "REDISS", " rediss"])("%j starts TLS and names the server", async (scheme) => {
-  const address = (port: number) => `${scheme}://ann:sesame@localhost:${port}/0?family=4`;
-  const { received, error } = await connectToMock(address, (socket) => socket.destroy());
-  expect(received[0]).toBe(TLS_HANDSHAKE);
-  expect(received).toContain("localhost");
-  expect(received + error).not.toContain("sesame");
-});
+test.each(["rediss", "REDISS", " rediss"])(
+  "the scheme %j starts TLS, with the server's name in the handshake",
+  async (scheme) => {
+    const address = (port: number) => `${scheme}://ann:sesame@localhost:${port}/0?family=4`;
+    const { received, error } = await connectToMock(address, (socket) => socket.destroy());
+    expect(received[0]).toBe(TLS_HANDSHAKE);
+    expect(received).toContain("localhost");
+    expect(received + error).not.toContain("sesame");
+  },
+);
 
 test("a password that the server repeats is not printed", async () => {
   const address = (port: number) => `redis://ann:ses%40me@127.0.0.1:${port}`;

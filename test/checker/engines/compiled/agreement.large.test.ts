@@ -1,3 +1,7 @@
+// Compares two engines on the protocols of the catalogue. The compiled engine is the fast default,
+// and the reference engine is a simple interpreter. `expectSameGraph(model, maxStates)` asserts
+// that they find the same states and the same steps between them.
+
 import { test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";

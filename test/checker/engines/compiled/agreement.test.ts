@@ -1,3 +1,7 @@
+// The compiled engine is the fast default, and the reference engine is a simple interpreter.
+// `expectSameGraph` asserts that they find the same states and the same steps between them. The
+// specimens are small specs that each exercise one feature of the spec language.
+
 import { describe, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";

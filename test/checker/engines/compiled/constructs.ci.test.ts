@@ -1,4 +1,11 @@
 // Runs the JavaScript constructs in constructs/ as guards and effects on both engines.
+//
+// `serversWith` puts a construct, such as a loop or a spread, into the action `construct` of a
+// small spec. `runCompiled` and `runReference` search with the default engine and with the simple
+// reference interpreter, and summarize the status, counts and traces. `STEP_MODES` are the compiled
+// engine's ways to take a step: by direct calls ("kernel"), from cached results, or by generated
+// code.
+
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { isLarge } from "../../../large.ts";
@@ -45,6 +52,8 @@ describe("the search ends in an error for", () => {
     ...INVALID_EFFECTS,
     ...INVALID_READS,
   };
+  // Each entry has the error expected of each engine. `reference` is undefined if that engine
+  // accepts the construct. `detectedBy` is set if only a cross-check of the engines reveals it.
   test.for(Object.entries(tables))("%s", ([, [construct, compiled, reference, detectedBy]]) => {
     const model = modelWith(construct);
     const [compiledStatus, referenceStatus] = [

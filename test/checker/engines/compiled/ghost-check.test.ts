@@ -1,5 +1,9 @@
 // A ghost (history) variable may be written by effects and read by properties. It must not
 // influence the rest of the state, and the compiled engine reports an action in which it does.
+//
+// `runCompiled` and `runReference` search with the default engine and with the simple reference
+// interpreter, and summarize the status, counts and traces.
+
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import {
@@ -53,7 +57,10 @@ const toggles = ({ guard, effect, params }: ActionUnderTest) =>
     },
   });
 
-/** Without sampling, as in nearly all states of a large search. */
+/**
+ * Returns the search's status or error. `UNCOMPARED` turns off cross-checks with the reference
+ * engine, so the compiled engine must notice the problem by itself.
+ */
 const getSearchStatus = (action: ActionUnderTest) =>
   runCompiled(
     buildModel(instance(toggles as Loose, action as Loose, { name: "test" }) as Loose),

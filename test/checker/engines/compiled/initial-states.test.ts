@@ -1,3 +1,10 @@
+// If a spec has thousands of possible initial states, they are generated on demand (lazily).
+//
+// `createCounters(flaws, options)` is such a spec. Its `init` chooses a, b and c from 0 to 16
+// (4,913 choices), and accepts them if a + b > 22 and c > 13. Two counters start at a and b, and
+// `isOdd` is the parity of c. `runCompiled` and `runReference` search with the default engine and
+// with the simple reference interpreter, and summarize the status, counts and traces.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
@@ -35,6 +42,7 @@ describe("a lazy list of initial states", () => {
       isOdd,
     ];
     expect(Array.from(initials, show)).toEqual(expected);
+    // Iterating has not kept any state in memory.
     expect(getLoader(initials)!.states).toEqual([]);
     expect(initials.map(show)).toEqual(expected);
   });
@@ -74,6 +82,7 @@ describe("a lazy list of initial states", () => {
   test("is not added again when a checkpoint is resumed", () => {
     const model = buildModel(createCounters());
     const first = createCompiledSearch(model);
+    // Advance until the first state has been expanded.
     while (first.queue === first.states) first.advance(0, UNLIMITED);
     const resumed = createCompiledSearch(model);
     expect(resumed.findDifference!(first.checkpoint!()!)).toBeUndefined();
@@ -86,9 +95,10 @@ describe("a lazy list of initial states", () => {
   });
 
   test.for([
+    // With "ordered", init requires a <= b, so the two nodes are not interchangeable.
     [undefined, "verified"],
     ["ordered", "error"],
-  ] as const)("its symmetry is checked; the guard accepts: %s", async ([accepts, verdict]) => {
+  ] as const)("is checked for symmetry (restriction on init: %s)", async ([accepts, verdict]) => {
     const subject = createCounters(accepts && { accepts }, { symmetry: true });
     const { states, message } = await check(subject, { engine: "reference" });
     const compiled = await check(subject);
@@ -97,7 +107,7 @@ describe("a lazy list of initial states", () => {
   });
 });
 
-describe("a billion initial states", () => {
+describe("searches with a billion initial states", () => {
   const Large = range(0, 999);
   const params = { a: Large, b: Large, c: Large };
   const endless = instance(

@@ -1,5 +1,7 @@
-// This action has too many argument combinations to be memoized. If its guard fails without reading
-// an argument, the compiled engine skips the other values of that argument.
+// The action `choose` has 30,000 combinations of arguments, too many for the compiled (default)
+// engine to cache their results. If its guard fails without reading an argument, the engine skips
+// the other values of that argument. The simple reference engine tries them all.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type AnySpec, ids, instance, range, spec } from "../../../../specs/language/index.ts";
@@ -54,6 +56,7 @@ test("the compiled engine matches the reference engine with fewer guard evaluati
     },
   );
   expect(result).toMatchObject({ states, generated, depth, actions, strength, stateHash });
+  // The initial state, and 2 nodes × 10 values of `to`, each before and after `end`.
   expect(states).toBe(41);
   expect(compiledCalls.times).toBeLessThan(referenceCalls.times);
 });

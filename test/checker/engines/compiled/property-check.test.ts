@@ -1,5 +1,9 @@
 // A property must depend only on values. The compiled engine reports one that depends on the
 // identity or representation of objects.
+//
+// `runCompiled` and `runReference` search with the default engine and with the simple reference
+// interpreter, and summarize the status, counts and traces.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";

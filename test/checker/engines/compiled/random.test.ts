@@ -1,5 +1,10 @@
 // On random specs, both engines must give the same graph and result, or fail at the same action and
 // state.
+//
+// `plans` generates descriptions of random specs, and `instanceOf` builds them. `runCompiled` and
+// `runReference` search with the default engine and with the simple reference interpreter, and
+// summarize the status, counts and traces. `STEP_MODES` and `TUNINGS` select the compiled engine's
+// optimizations, none of which may affect a result.
 
 import fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,3 +1,8 @@
+// Compares two engines on a sample of the catalogue's mutants (instances with a deliberate bug).
+// The compiled engine is the fast default, and the reference engine is a simple interpreter.
+// `expectSameSearch(instance, properties, limits)` asserts that they give the same counts,
+// violations, traces and coverage. Undefined selects all properties.
+
 import { test } from "vitest";
 import { sampleEvenly } from "../../sample-evenly.ts";
 import { loadAllInstances } from "../../small-instances.ts";

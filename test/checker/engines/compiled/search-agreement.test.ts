@@ -1,3 +1,8 @@
+// The compiled engine is the fast default, and the reference engine is a simple interpreter.
+// `expectSameSearch(instance, properties, limits)` asserts that they give the same counts,
+// violations, traces and coverage. Undefined selects all properties. The specimens are small specs
+// that each exercise one feature of the spec language.
+
 import { describe, test } from "vitest";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { expectSameSearch } from "./compare-searches.ts";

@@ -1,5 +1,11 @@
 // Tests the sizes at which the compiled engine changes its method: word boundaries, batches of
 // successors, and the limits of memoization.
+//
+// States are packed into 32-bit words, and memos cache the results of the spec's functions.
+// `runCompiled` and `runReference` search with the default engine and with the simple reference
+// interpreter, and summarize the status, counts and traces. A tuning sets when the compiled engine
+// starts each optimization, and how often it cross-checks its steps. It must not affect results.
+
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";

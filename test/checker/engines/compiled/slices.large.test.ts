@@ -1,5 +1,12 @@
 // A search runs in time slices. All searches of a thread share one buffer for the current state, so
 // interleaving them must not change their results.
+//
+// `search.advance(milliseconds, limits)` runs one slice. It returns "more", "exhausted" when all
+// states are explored, or the limit that stopped it. `counting(n)` is a counter up to n. The
+// specimens are small specs that each exercise one feature of the spec language. A tuning sets when
+// the compiled engine starts each optimization, and how often it cross-checks its steps. It must
+// not affect results.
+
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -69,7 +76,7 @@ test("a search does not depend on how long its slices are", () => {
   expect(summaries[2]).toEqual(summaries[0]);
 });
 
-describe("limits", () => {
+describe("limits on a search of Paxos, which has 3,921 states", () => {
   const model = buildModel(
     instance(paxos, { acceptors: 3, values: 2, ballots: 2 } as never) as Instance<AnySpec>,
   );

@@ -1,4 +1,10 @@
-// Partial order reduction must not change any verdict.
+// Partial order reduction takes independent steps in only one order. `expectAgreement` searches
+// each model with and without it, and asserts the same violations and coverage. It counts the
+// models in which independence was `proven`, and those that were `reduced` by skipping steps. The
+// minimum counts keep a test from passing without any reduction.
+//
+// `plans` generates descriptions of random specs, and `instanceOf` builds them. The specimens are
+// small specs that each exercise one feature of the spec language.
 
 import fc from "fast-check";
 import { expect, test } from "vitest";

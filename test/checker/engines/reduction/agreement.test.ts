@@ -1,5 +1,7 @@
-// Partial order reduction must not change which properties are violated and which witnesses are
-// reached.
+// Partial order reduction takes independent steps in only one order. `expectAgreement` searches
+// each model with and without it, and asserts the same violations and coverage. It counts the
+// models in which independence was `proven`, and those that were `reduced` by skipping steps.
+// `looseSpec(seed)` is a random spec whose processes share little state.
 
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";

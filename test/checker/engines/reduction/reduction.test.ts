@@ -1,6 +1,10 @@
 // Partial order reduction first proves which actions are independent, and then skips redundant
 // orders. For each of its conditions, there is a spec here that would get a wrong verdict without
 // it.
+//
+// The proof evaluates each function of the spec on the combinations of values that it reads (its
+// "cases"). If it gives up, the search is a full one, and `partialOrder.unused` says why.
+
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
@@ -58,6 +62,7 @@ const invariants = { low: (s: State) => s.c < 2 };
 /** Reads `a` only in states that a search which takes `a` first does not reach. */
 const late = { guard: (s: State) => s.b === 2 && s.a === 0, effect: (s: State) => void (s.c = 2) };
 
+// Each row has a title, the verdict, the parts of the spec, and the options of the instance.
 test.for<[string, string, object, object?]>([
   [
     "a read that occurs only in another order",

@@ -1,3 +1,13 @@
+// Tests the reference engine, the simple interpreter with which the other engines are compared.
+// `searchWithReference(instance, properties)` returns `counts` as [states, generated, depth],
+// `findings` as [violated property, depth], and their traces as `runs`.
+//
+// `counting(max, options)` is a counter `n` from 0 to `max`. The action `up` adds 1 or 2, and the
+// environment action `down` subtracts 1. It has the invariants `small` (n < 4) and `even`, the step
+// properties `slow` (n changes by at most 1) and `upwards` (the action is `up`), and the witnesses
+// (conditions that some state must satisfy) `three` and `top` (n = max). The bounds `within` and
+// `allow` cut states and steps out of a search.
+
 import { describe, expect, test } from "vitest";
 import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -13,11 +23,11 @@ import {
 import { counter, counting } from "../../counter.ts";
 import { searchWithReference } from "../../search-with-reference.ts";
 
-const none: readonly string[] = [];
+const NO_PROPERTIES: readonly string[] = [];
 
 describe("the reference engine's counts", () => {
   test("every enabled action is generated, repeats included", () => {
-    const { ended, counts, taken } = searchWithReference(counting(3), none);
+    const { ended, counts, taken } = searchWithReference(counting(3), NO_PROPERTIES);
     // 0: +1 +2; 1: +1 +2 -1; 2: +1 -1; 3: -1; and the initial state.
     expect([ended, counts, taken]).toEqual(["exhausted", [4, 9, 3], { up: 5, down: 3 }]);
   });
@@ -28,7 +38,7 @@ describe("the reference engine's counts", () => {
       { most: 3 },
       { init: { params: { a: range(0, 1), b: range(0, 1) }, state: ({ a, b }) => ({ n: a * b }) } },
     );
-    expect(searchWithReference(several, none).counts).toEqual([4, 4 + 8, 2]);
+    expect(searchWithReference(several, NO_PROPERTIES).counts).toEqual([4, 4 + 8, 2]);
   });
 
   test("a state outside the bounds is checked against invariants and step properties, but not stored", () => {
@@ -46,7 +56,7 @@ describe("the reference engine's counts", () => {
       init: { n: 3 },
       within: { low: (s) => s.n < 3, lower: (s) => s.n < 2 },
     });
-    const { ended, counts, cut } = searchWithReference(outside, none);
+    const { ended, counts, cut } = searchWithReference(outside, NO_PROPERTIES);
     expect([ended, counts, cut]).toEqual(["exhausted", [0, 1, 0], { low: 1, lower: 0 }]);
   });
 
@@ -55,7 +65,7 @@ describe("the reference engine's counts", () => {
       within: { most: (s) => s.n < 3, low: (s) => s.n < 2, least: () => true },
     });
     // 0: 1 (2); 1: (2) (3) 0.
-    expect(searchWithReference(named, none)).toMatchObject({
+    expect(searchWithReference(named, NO_PROPERTIES)).toMatchObject({
       counts: [2, 6, 2],
       cut: { most: 1, low: 2, least: 0 },
     });
@@ -281,32 +291,32 @@ describe("coverage", () => {
 
 describe("limits", () => {
   test("a search stops at the state limit, and can resume", () => {
-    const search = createReferenceSearch(buildModel(counting(9), none));
+    const search = createReferenceSearch(buildModel(counting(9), NO_PROPERTIES));
     const all = Number.POSITIVE_INFINITY;
     expect(search.advance(1_000, { states: 4, bytes: all })).toBe("states");
     expect([search.states, search.queue > 0]).toEqual([4, true]);
     expect(search.advance(1_000, { states: 4, bytes: all })).toBe("states");
     expect(search.advance(1_000, { states: 100, bytes: all })).toBe("exhausted");
     expect([search.states, search.generated, search.queue]).toEqual([
-      ...searchWithReference(counting(9), none).counts.slice(0, 2),
+      ...searchWithReference(counting(9), NO_PROPERTIES).counts.slice(0, 2),
       0,
     ]);
   });
 
   test("a limit equal to the number of states does not stop the search", () => {
-    const search = createReferenceSearch(buildModel(counting(9), none));
+    const search = createReferenceSearch(buildModel(counting(9), NO_PROPERTIES));
     expect(search.advance(1_000, { states: 10, bytes: Number.POSITIVE_INFINITY })).toBe(
       "exhausted",
     );
   });
 
   test("a search stops at the memory limit", () => {
-    const search = createReferenceSearch(buildModel(counting(9), none));
+    const search = createReferenceSearch(buildModel(counting(9), NO_PROPERTIES));
     expect(search.advance(1_000, { states: 100, bytes: 1_000 })).toBe("memory");
   });
 
   test("a slice ends when its time is up", () => {
-    const search = createReferenceSearch(buildModel(counting(9), none));
+    const search = createReferenceSearch(buildModel(counting(9), NO_PROPERTIES));
     expect(search.advance(0, { states: 100, bytes: Number.POSITIVE_INFINITY })).toBe("more");
     expect(search.states).toBeLessThan(10);
   });

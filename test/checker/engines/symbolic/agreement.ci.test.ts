@@ -1,4 +1,10 @@
 // The symbolic engine gives the counts, verdicts and trace lengths of the explicit engines.
+//
+// The symbolic engine works on whole sets of states, whereas the explicit engines (compiled and
+// reference) visit them one by one. `compareIfFinished` asserts that they agree, and returns
+// undefined if one hits a limit, so each test also requires enough comparisons. `plans` generates
+// descriptions of random specs, and `instanceOf` builds them.
+
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { isLarge } from "../../../large.ts";

@@ -1,5 +1,9 @@
 // The symbolic engine gives the results of the compiled engine on the catalogue's default instances
 // and mutants.
+//
+// The symbolic engine works on whole sets of states, whereas the explicit engines (compiled and
+// reference) visit them one by one. A mutant is an instance with a deliberate bug.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";

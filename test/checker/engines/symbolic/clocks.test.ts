@@ -1,4 +1,9 @@
 // The symbolic engine distinguishes waiting for a clock from a deadlock as the reference engine does.
+//
+// A `clock` action models passing time, which a protocol may wait for. Each random spec is a set of
+// lookup tables, indexed by the time `at`. `compareEngines` asserts that the symbolic engine and an
+// explicit one agree, and returns the result.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { boolean, instance, range, spec } from "../../../../specs/language/index.ts";
@@ -8,6 +13,7 @@ import { compareEngines } from "./compare.ts";
 /** A table has an entry for each value of the state. A tick to 8 leaves the type. */
 const table = <T>(entry: fc.Arbitrary<T>) => fc.array(entry, { minLength: 8, maxLength: 8 });
 const rarely = fc.nat(7).map((n) => n === 0);
+/** For each time, the time after a tick, or null (about once in `freq`) if the tick is disabled. */
 const moves = (max: number, freq: number) => table(fc.option(fc.nat(max), { freq }));
 const plans = fc.record({
   ticks: fc.tuple(moves(8, 9), moves(7, 2)),

@@ -1,4 +1,7 @@
-// The symbolic engine verifies the catalogue's instances at deployment size.
+// The symbolic engine works on whole sets of states, so it can verify protocols with as many nodes
+// as real deployments have. `DEPLOYMENTS` lists those instances of the catalogue, with their safety
+// properties. Each records its expected counts in `options.expect`.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { DEPLOYMENTS } from "./deployments.ts";

@@ -1,4 +1,12 @@
-// Which functions get their quantifiers and sums merged, and that merging keeps their results.
+// The symbolic engine learns what a function does by following its paths. To avoid exponentially
+// many, it explores each callback of a quantifier (`every`, `count`, ...) and each operand of a sum
+// separately, and merges the results. That is allowed only for functions without side effects, and
+// must not change their results.
+//
+// `switches(n, more)` is a spec of n booleans, `s.on`, that are turned on one by one, plus the
+// parts that `more` returns. `compareEngines` asserts that the symbolic engine and an explicit one
+// agree, and returns the result.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";
@@ -19,6 +27,7 @@ import type { Loose } from "../compiled/specimens/servers.ts";
 import { compareEngines } from "./compare.ts";
 import { switches } from "./switches.ts";
 
+/** The large specs below finish within this limit only if their functions are merged. */
 const LIMITED: EngineOptions = {
   engine: "symbolic",
   [SYMBOLIC_TUNING_OPTION]: { maxWork: 1_000_000 },
@@ -95,6 +104,7 @@ test("coverage counters do not restart a checkpoint", async () => {
   expect((await check(instrumented, { checkpoint })).checkpoint).toEqual({ from: 8 });
 });
 
+// `Math.max()` is -Infinity, which JSON would write as null.
 test("a query for -Infinity does not answer a query for null", async () => {
   const countSent = (s: Loose, last: unknown) => s.sent.where({ type: "Promise", last }).length;
   const promises = switches(1, () => ({

@@ -1,4 +1,12 @@
-// Merging the paths of a callback is wrong if it has side effects, so these must be noticed.
+// The symbolic engine learns what a function does by following its paths. To avoid exponentially
+// many, it explores each callback of a quantifier (`every`, `count`, ...) and each operand of a sum
+// separately, and merges the results. That is wrong if a callback has side effects, so the engine
+// must notice them however they are hidden.
+//
+// `switches(n, more)` is a spec of n booleans, `s.on`, that are turned on one by one, plus the
+// parts that `more` returns. `compareEngines` asserts that the symbolic engine and an explicit one
+// agree, and returns the result.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { SideEffectCheck } from "../../../../checker/engines/symbolic/source/side-effects.ts";
@@ -209,6 +217,8 @@ test.for(Object.entries(invariants))(
     const one = switches(6, (Switch) => ({
       invariants: { holds: (s: Loose) => holds(Switch, s) },
     }));
+    // These settings make a small spec use the methods meant for large ones. The violation is at
+    // depth 7: the initial state, and a step for each switch.
     for (const tuning of [SATURATION_FIRST, SUMS_FIRST]) {
       const result = await check(one, { engine: "symbolic", ...tuning });
       expect(result.properties.holds, result.message).toMatchObject({

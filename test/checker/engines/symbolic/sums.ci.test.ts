@@ -1,4 +1,10 @@
-// Merged arithmetic gives the results of JavaScript.
+// The symbolic engine rewrites a spec's arithmetic, so that it can evaluate the operands of a sum
+// separately and merge them instead of trying every combination. The results must be those of
+// JavaScript. `SUMS_FIRST` turns the rewriting on from the first step.
+//
+// `switches(n, more)` is a spec of n booleans, `s.on`, that are turned on one by one, plus the
+// parts that `more` returns.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
@@ -32,6 +38,7 @@ test("a ranking function over many processes is decided, and can fail", async ()
     verdict: "verified",
     states: 2 ** 40,
   });
+  // The last switch now weighs -1, so turning it on lowers the rank.
   const { properties } = await check(
     createRanked((i) => 38 - i),
     options,

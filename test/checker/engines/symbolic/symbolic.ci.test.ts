@@ -1,4 +1,14 @@
 // Tests the symbolic engine's limits, its unsupported options, and specs that could mislead it.
+//
+// The symbolic engine works on whole sets of states, whereas the explicit engines (compiled and
+// reference) visit them one by one. A function is "too wide" if analyzing it takes more work than
+// the engine allows. `SATURATION_FIRST` skips the breadth-first start, which would decide a small
+// spec before the main algorithm runs.
+//
+// `switches(n, more)` is a spec of n booleans, `s.on`, that are turned on one by one, plus the
+// parts that `more` returns. `compareEngines` asserts that the symbolic engine and an explicit one
+// agree, and returns the result.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";

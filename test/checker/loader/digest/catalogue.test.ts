@@ -1,4 +1,6 @@
-// A cache or a native object in the language would leave ordinary specs without a stable digest, and no checkpoint would resume.
+// The digest of a spec is a hash of its code and of every value that the code can reach.
+// Checkpoints use it to notice that the spec was edited. If ordinary specs could reach a cache or a
+// native object, their digests would be unstable or missing, and no checkpoint would resume.
 
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";

@@ -1,3 +1,8 @@
+// The digest of a spec is a hash of its code and of every value that the code can reach.
+// Checkpoints use it to notice that the spec was edited. A digest is `{ parts }`, or `{ unknown:
+// reason }` if the spec depends on something that cannot be hashed. Most cases hide the number `n`
+// somewhere, and expect the digest to change with it.
+
 import { createRequire } from "node:module";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";

@@ -1,3 +1,6 @@
+// At run time, ids are the numbers 0, 1, ..., so `!s.owner` confuses the first id with null. Every
+// engine must reject a spec that uses an id as a truth value, and accept other uses of ids.
+
 import { describe, expect, test } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
@@ -25,6 +28,7 @@ const Node = ids("node", 2);
 const [first] = Node.values;
 type Predicate = (s: Untyped, args: Untyped) => unknown;
 
+/** A spec that holds ids in every kind of variable, plus the given actions and properties. */
 const createLock = ({ actions, ...sections }: Untyped, lastTick = 1) =>
   instance(
     () =>

@@ -1,3 +1,8 @@
+// `buildModel` validates an instance and converts it to the form that the engines use.
+// `buildSampleModel(parts, instanceOptions)` calls it on a valid spec, "sample", with a variable
+// `n` and an action `up`. `parts.state` and `parts.init` add variables, `parts.actions` replaces
+// the actions, and `parts.more` sets any other member. `P` is a domain of two ids.
+
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
@@ -104,6 +109,7 @@ describe("buildModel", () => {
       ],
     ] as const) {
       const { actions } = buildModel(target as Untyped);
+      // `upon` is the variable that a fault acts on. A "drawn" parameter is a message of a network.
       expect(actions.map(({ upon, environment }) => [upon, environment])).toEqual([
         [undefined, false],
         ["net", true],

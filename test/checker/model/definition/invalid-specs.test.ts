@@ -1,3 +1,9 @@
+// `buildModel` validates an instance and converts it to the form that the engines use.
+// `buildSampleModel(parts, instanceOptions)` calls it on a valid spec, "sample", with a variable
+// `n` and an action `up`. `parts.state` and `parts.init` add variables, `parts.actions` replaces
+// the actions, and `parts.more` sets any other member. `P` has the ids 0 and 1, printed as p1 and
+// p2.
+
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
@@ -36,6 +42,8 @@ describe("buildModel rejects an invalid spec, and says where and why", () => {
     whenFull: "loseNewest",
   });
 
+  // Each row has a title, the parts of the spec, the options of the instance, and the expected
+  // error.
   test.each<[string, Untyped, Untyped, string]>([
     [
       "an unknown variable in init",

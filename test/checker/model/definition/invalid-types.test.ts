@@ -1,3 +1,8 @@
+// `buildModel` validates an instance and converts it to the form that the engines use.
+// `buildSampleModel(parts, instanceOptions)` calls it on a valid spec, "sample", with a variable
+// `n` and an action `up`. `parts.state` and `parts.init` add variables, `parts.actions` replaces
+// the actions, and `parts.more` sets any other member. `P` is a domain of two ids.
+
 import { describe, expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
@@ -19,6 +24,8 @@ describe("buildModel rejects a type that cannot be stored", () => {
     init: { x: init },
   });
 
+  // Each row has a title, the parts of the spec, the options of the instance, and the expected
+  // error.
   test.each<[string, Untyped, Untyped, string]>([
     [
       "a variable with a reserved name",

@@ -1,3 +1,8 @@
+// `buildModel` validates an instance and converts it to the form that the engines use.
+// `buildSampleModel(parts, instanceOptions)` calls it on a valid spec, "sample", with a variable
+// `n` and an action `up`. `parts.state` and `parts.init` add variables, `parts.actions` replaces
+// the actions, and `parts.more` sets any other member.
+
 import { describe, expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { loses, range, when } from "../../../../specs/language/index.ts";
@@ -14,6 +19,8 @@ describe("buildModel rejects a member of the wrong type", () => {
   const withAction = (parts: Untyped) => ({ actions: { act: { effect, ...parts } } });
   const init = { params: { n: range(0, 1) }, state: ({ n }: Untyped) => ({ n }) };
 
+  // Each row has a title, the parts of the spec, the options of the instance, and the expected
+  // error.
   test.each<[string, Untyped, Untyped, string]>([
     [
       "one function in place of invariants",

@@ -1,3 +1,6 @@
+// Tests how values are ordered, validated and canonicalized (turned into a frozen form with fields
+// in declared order). A schema is the checker's view of a declared type. Ids are numbers from 0.
+
 import { isDraftable } from "immer";
 import { describe, expect, test } from "vitest";
 import { asSchema } from "../../../../checker/model/schema/schema.ts";
@@ -165,6 +168,7 @@ describe("isValueOf and canonicalize", () => {
     ).toBe('{"type":"Vote","granted":true,"to":1}');
   });
 
+  // Effects edit the state through immer's drafts, and these values must stay immutable there.
   test("canonical records cannot be drafted by immer", () => {
     expect(isDraftable(canonicalize(asSchema(Entry), { term: 1, by: null }))).toBe(false);
     expect(isDraftable(canonicalize(asSchema(Message), { type: "Ping" }))).toBe(false);

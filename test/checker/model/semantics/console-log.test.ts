@@ -1,3 +1,7 @@
+// Engines hand a spec's functions special views of the state. Logging one must still print plain
+// values. `past` is a ghost (a history variable), which guards may not read, and which may print as
+// "[ghost]".
+
 import { inspect } from "node:util";
 import { expect, test, vi } from "vitest";
 import { check } from "../../../../checker/index.ts";

@@ -1,3 +1,6 @@
+// Checks the reference engine (the simple interpreter) against other model checkers. Each row has
+// an instance, the properties to check (undefined for all), and [states, generated, depth].
+
 import { expect, test } from "vitest";
 import * as transactionCommit from "../../../../specs/commit/transaction-commit.instances.ts";
 import * as twoPhaseCommit from "../../../../specs/commit/two-phase-commit.instances.ts";

@@ -1,3 +1,7 @@
+// `InPlaceState` runs effects by changing one state, whereas the reference engine's `applyAction`
+// builds a new state for each step. `walkTogether(model, seed, maxSteps)` takes a random walk with
+// both, asserts equal states and errors, and returns the number of steps.
+
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { catalogue } from "../../../../specs/index.ts";

@@ -1,4 +1,10 @@
-// Effects that run in place must give the same states and errors as the reference engine.
+// `InPlaceState` runs effects by changing one state, whereas the reference engine's `applyAction`
+// builds a new state for each step. `walkTogether(model, seed, maxSteps)` takes a random walk with
+// both, asserts equal states and errors, and returns the number of steps.
+//
+// `attempt` returns `{ value }` or `{ error, message }`. The error "bound" means that a value did
+// not fit its declared type. `plans` generates descriptions of random specs, and `instanceOf`
+// builds them.
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -88,7 +94,7 @@ const createMixedModel = (effects: readonly ((s: Untyped, value: number) => void
   );
 };
 
-test("effects with several writes agree, are undone if they fail, and show the state before", () => {
+test("effects with several writes, some of which fail, match the reference engine", () => {
   const effects = fc.array(fc.array(fc.nat(WRITES.length - 1), { minLength: 1, maxLength: 5 }), {
     minLength: 6,
   });
@@ -159,7 +165,10 @@ test("the state before a step shares what has not changed, and cannot be written
 });
 
 const Pair = optional(tuple(Node, Node));
-/** The parameter lists an equal object, which takes the place of this one in the model. */
+/**
+ * A "rival" equals a value of the state, but is a different object: the state holds the [0, 1] that
+ * the action's parameter lists. An effect whose outcome depends on === with a rival is an error.
+ */
 const RIVAL = Pair.values.find((pair) => equal(pair, [0, 1]));
 
 test.for<[string, boolean, (s: Untyped) => unknown]>([
@@ -179,7 +188,7 @@ test.for<[string, boolean, (s: Untyped) => unknown]>([
     false,
     (s) => (s.held === RIVAL ? s.list.pop() : (s.list = s.list.slice(0, -1))),
   ],
-])("the identity check agrees on %s", ([, isError, write]) => {
+])("a comparison with a rival is judged as in the reference engine: %s", ([, isError, write]) => {
   const definition: Untyped = {
     name: "rivals",
     state: { held: Pair, list: listOf(Pair, { atMost: 3 }), seen: setOf(Node), count: Value },

@@ -1,3 +1,7 @@
+// Tests the serialized forms of a state: its JSON, its key (a string that identifies it), and the
+// hash of a set of keys. `init` and `json` below are the same state. The ids 0 and 1 are named p1
+// and p2.
+
 import { describe, expect, test } from "vitest";
 import { asSchema } from "../../../../checker/model/schema/schema.ts";
 import { stateFromJson, stateToJson } from "../../../../checker/model/semantics/json.ts";
@@ -157,7 +161,7 @@ describe("hashStateKeys", () => {
     expect(hashStateKeys(keys.slice(1))).not.toBe(hashStateKeys(keys));
   });
 
-  test("carries from its lower half to its upper one", () => {
+  test("is the 64-bit sum of the hashes of the single keys", () => {
     const sum = keys.reduce(
       (total, key) => (total + BigInt(`0x${hashStateKeys([key])}`)) % 2n ** 64n,
       0n,

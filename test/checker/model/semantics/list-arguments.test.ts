@@ -1,3 +1,7 @@
+// `listArguments` lists the combinations of arguments that an action can take in a state. A
+// parameter ranges over a domain, over the values that its `from` function returns, or over the
+// receivable messages of a network (`any`). `P` has the ids 0 and 1.
+
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";

@@ -49,5 +49,6 @@ test("a choice can be kept in a local set, and in a union that has null", async 
       }),
     });
   const result = await check(instance(poll, {}));
+  // The initial state, 4 subsets × 4 answers after `ask`, and 3 sizes × 4 answers at the end.
   expect(result, result.message).toMatchObject({ verdict: "verified", states: 1 + 4 * 4 + 3 * 4 });
 });

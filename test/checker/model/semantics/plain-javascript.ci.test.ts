@@ -61,8 +61,10 @@ const createData = (): Untyped => ({
 });
 
 /**
- * The marks for the three rules in which a spec differs from plain JavaScript: storing copies, equal
- * optional records are identical, and an id is never false. In Quorate the marks do nothing.
+ * The functions `copy`, `same` and `truth` that the effects call. They mark the three rules in
+ * which a spec differs from plain JavaScript: storing a record copies it, equal optional records
+ * are identical, and an id is never false. On plain data they emulate the rule. In Quorate they add
+ * nothing.
  */
 const MARKS = {
   plain: [structuredClone, equal, (id: unknown) => id !== null],
@@ -185,6 +187,7 @@ test("generated effects compute what JavaScript does, or are refused in every mo
   let runs = 0;
   let accepted = 0;
   const agrees = fc.asyncProperty(effect, async (body) => {
+    // Only every twentieth effect also runs in the slow engines.
     if ((await compare(body, runs++ % 20 === 0)) === undefined) accepted++;
   });
   await fc.assert(agrees, { numRuns });

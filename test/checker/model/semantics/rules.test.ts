@@ -1,3 +1,11 @@
+// Tests the errors for effects and guards that break the rules of the spec language. A draft is the
+// writable state that an effect is given.
+//
+// `prepareStep(effect, guard)` builds a spec, "raft", with the single action `act(i, m)`, and
+// `take()` runs it on the initial state. There, both nodes are `{ term: 0, log: [{ term: 1 }],
+// next: [0, 0], votes: {0} }`, `i` is node 0 (printed as p1), and `m` is the only message in the
+// network, a Vote of term 1.
+
 import { describe, expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { assertDeterministicStep } from "../../../../checker/model/semantics/determinism.ts";

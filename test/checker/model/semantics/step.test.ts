@@ -1,3 +1,10 @@
+// Tests what a valid effect can do to the state.
+//
+// `prepareStep(effect, guard)` builds a spec, "raft", with the single action `act(i, m)`, and
+// `take()` runs it on the initial state. There, both nodes are `{ term: 0, log: [{ term: 1 }],
+// next: [0, 0], votes: {0} }`, `i` is node 0 (printed as p1), and `m` is the only message in the
+// network, a Vote of term 1.
+
 import { describe, expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { asSchema } from "../../../../checker/model/schema/schema.ts";
@@ -9,6 +16,8 @@ import { type ActionFunction, init, prepareStep, state } from "./sample-step.ts"
 const applyEffect = (effect: ActionFunction): Untyped => prepareStep(effect).take();
 
 describe("an effect", () => {
+  // Each row has a title, the effect, a function that reads the next state, and its expected
+  // result.
   test.each<[string, ActionFunction, (s: Untyped) => unknown, unknown]>([
     [
       "edits fields in place",

@@ -1,3 +1,6 @@
+// A refinement maps each state of a spec to a state of a more abstract spec, which must allow the
+// mapped steps. These tests cover how the abstract state is built from what the mapping returns.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";

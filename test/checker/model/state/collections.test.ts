@@ -1,3 +1,7 @@
+// Tests the immutable ("plain") collections that a state holds: sets, sent messages (never
+// removed), bags (unordered networks, which count copies) and channels (a queue for each sender and
+// receiver). Effects edit them through immer's drafts. The ids 0, 1 and 2 print as p1, p2 and p3.
+
 import { Immer, isDraft } from "immer";
 import { describe, expect, test } from "vitest";
 import {

@@ -1,4 +1,7 @@
-// The shortcuts for many initial states, compared with building every state.
+// `buildState` validates an `init` value and builds a state from it, which is slow for many initial
+// states. Two shortcuts must agree with it: `createInitMatcher` only validates, and
+// `findInitialState` looks a state up among the `init` values.
+
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { buildState } from "../../../../checker/model/state/build-state.ts";

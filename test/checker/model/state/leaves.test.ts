@@ -1,3 +1,7 @@
+// A leaf is a part of the state that remains after records and maps are flattened. Its group is its
+// path without the keys of maps. Each expected row is [path, group, whether its type is a `oneOf`,
+// value].
+
 import { expect, test } from "vitest";
 import { asSchema } from "../../../../checker/model/schema/schema.ts";
 import { buildState } from "../../../../checker/model/state/build-state.ts";

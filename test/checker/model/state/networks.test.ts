@@ -1,3 +1,7 @@
+// Tests networks and faults by searching tiny specs whose states can be counted by hand. A bag is
+// an unordered network. `searchWithReference(instance, properties)` returns `counts` as [states,
+// generated, depth], and `findings` as [violated property, depth].
+
 import { describe, expect, test } from "vitest";
 import {
   crashes,

@@ -1,3 +1,5 @@
+// A `Sequence` is an immutable list, stored as a balanced (AVL) tree.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
@@ -43,12 +45,26 @@ test("a sequence behaves like an array, stays balanced, and keeps its old versio
   );
 });
 
-test("a search visits one path, and a comparison finds any difference", () => {
+/** The numbers 0 to 4,095, in a tree of 13 levels. */
+const createAscending = () => {
   let sequence: Sequence<number>;
   for (let i = 0; i < 4_096; i++) sequence = insertItem(sequence, i, i);
+  return sequence;
+};
+
+test("countLeading visits at most one item on each level of the tree", () => {
+  const sequence = createAscending();
   let visits = 0;
-  expect(countLeading(sequence, (item) => ++visits > 0 && item < 1_234)).toBe(1_234);
+  const isBefore = (item: number) => {
+    visits++;
+    return item < 1_234;
+  };
+  expect(countLeading(sequence, isBefore)).toBe(1_234);
   expect(visits).toBeLessThanOrEqual(13);
+});
+
+test("areSameTrees tells equal edits of a sequence from different ones", () => {
+  const sequence = createAscending();
   expect(areSameTrees(insertItem(sequence, 7, -1), insertItem(sequence, 7, -1))).toBe(true);
   expect(areSameTrees(insertItem(sequence, 7, -1), insertItem(sequence, 7, -2))).toBe(false);
   expect(areSameTrees(removeItem(sequence, 7), removeItem(sequence, 8))).toBe(false);

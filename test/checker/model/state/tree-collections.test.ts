@@ -1,4 +1,8 @@
-// Collections that keep their members in trees must behave exactly like the plain ones.
+// The sets and networks of a state have two implementations: "plain" ones keep their members in
+// arrays, and others keep them in trees, for faster writes. The same random operations must give
+// the same results and errors on both.
+//
+// A `Tape` is a seeded random generator: `tape.choose(n)` returns an integer from 0 to n - 1.
 
 import { expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
@@ -24,6 +28,10 @@ import {
 } from "../../../../specs/language/index.ts";
 import { isLarge, seedCount } from "../../../large.ts";
 
+const STEPS = 300;
+/** After these steps, the tree is converted to a plain collection and back. */
+const ROUND_TRIP_STEPS = [70, 170, 270];
+
 const Node = range(0, 1);
 const messages = { Put: { key: range(0, 9), pair: tuple(Node, Node) }, Ack: { key: range(0, 9) } };
 const addressed = {
@@ -39,6 +47,7 @@ const pickMessage = (tape: Tape): Untyped => {
     : { type: "Put", ...fields, pair: [tape.choose(2), 0] };
 };
 
+/** For each kind of collection: how to create it, and how to pick a (sometimes invalid) member. */
 const KINDS: Record<string, { create: () => Untyped; pick: (tape: Tape) => Untyped }> = {
   set: {
     create: () => createPlainSet(setOf(optional(range(0, 99)), { atMost: 60 }) as Untyped, [5, 3]),
@@ -69,6 +78,10 @@ const describeResult = (run: () => unknown): string | undefined => {
 
 type Operation = (collection: Untyped) => unknown;
 
+/**
+ * Of 200 writes, 150 add `value`, so that the collection fills up. Where removal is possible, 20
+ * remove `value`, which may be absent, and the rest remove a member or, rarely, filter a set.
+ */
 const pickWrite = (tape: Tape, value: Untyped, plain: Untyped): Operation => {
   const choice = tape.choose(200);
   if (choice < 150)
@@ -82,14 +95,18 @@ const pickWrite = (tape: Tape, value: Untyped, plain: Untyped): Operation => {
   return (collection) => collection.assign(collection.filter((member: number) => member % 5 !== 0));
 };
 
+/** Picks random queries among those that this kind of collection supports. */
 const listReads = (tape: Tape, value: Untyped, plain: Untyped): Operation[] => {
   const limit = tape.choose(80);
   /** Also returns what the quantifier has visited. */
   const quantify = (name: string) => (collection: Untyped) => {
     const visited: unknown[] = [];
-    const result = collection[name](
-      (member: unknown) => visited.push(member) > limit === (name !== "every"),
-    );
+    const result = collection[name]((member: unknown) => {
+      visited.push(member);
+      // Both `every` and `some` should stop at the first member past the limit.
+      const isPastLimit = visited.length > limit;
+      return name === "every" ? !isPastLimit : isPastLimit;
+    });
     return [result, visited];
   };
   const reads: Operation[] = [
@@ -116,9 +133,10 @@ test.each(Object.entries(KINDS))(
     for (let seed = 0; seed < (isLarge ? seedCount(10) : 1); seed++) {
       const tape = new Tape({ seed });
       const start = create();
+      // Make a writable copy.
       const plain = Object.assign(Object.create(Object.getPrototypeOf(start)), start);
       let tree = toTreeCollection(start);
-      for (let step = 0; step < 300; step++) {
+      for (let step = 0; step < STEPS; step++) {
         const write = pickWrite(tape, pick(tape), plain);
         for (const operation of [write, ...listReads(tape, pick(tape), plain)]) {
           const expected = describeResult(() => operation(plain));
@@ -126,11 +144,12 @@ test.each(Object.entries(KINDS))(
           if (expected?.includes("is full")) errors.add("full");
         }
         largest = Math.max(largest, [...tree].length);
-        if (step % 100 !== 70) continue;
+        if (!ROUND_TRIP_STEPS.includes(step)) continue;
         expect(toPlainCollection(tree)).toStrictEqual(plain);
         tree = toTreeCollection(toPlainCollection(tree));
       }
     }
+    // Make sure that the run built a large tree, and reached the collection's capacity.
     expect(largest).toBeGreaterThan(40);
     expect([...errors]).toEqual(["full"]);
   },

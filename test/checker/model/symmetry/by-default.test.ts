@@ -1,4 +1,7 @@
-// Liveness cannot be checked with symmetry. These tests cover instances that enable it by default.
+// Symmetry reduction treats states that differ only by swapping ids as one. Liveness cannot be
+// checked with it. These tests cover an instance that has a liveness property, but enables symmetry
+// in its own options.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";
@@ -60,6 +63,7 @@ test("checkMutant reports a property that cannot be checked with symmetry, and d
   });
   expect(await checkMutant(strays)).toMatchObject({
     verdict: "violated",
+    // The mutant (a deliberate bug) cannot be shown to break only the property that it declares.
     asPromised: false,
     message: expect.stringContaining("arrives cannot be checked with symmetry"),
   });

@@ -1,5 +1,7 @@
-// The symmetry check must notice a property that treats one id specially, even in the first states
-// of a search, or in states that have many successors.
+// Symmetry reduction treats states that differ only by swapping ids as one. That is unsound if the
+// spec favors an id (treats it specially), so `check` must then report an error. Here a property
+// does so in the first states of a search, or in states that have many successors.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import {
@@ -114,8 +116,8 @@ test.each(sizes)(
 );
 
 /**
- * The invariant returns early if the favored id is absent, as it may be in an orbit's
- * representative.
+ * The invariant returns early if the favored id is absent, as it may be in the one state that is
+ * stored for a group of symmetric ones.
  */
 const createGroup = (favoredIndex: number | undefined) =>
   instance(() => {

@@ -1,3 +1,10 @@
+// Symmetry reduction treats states that differ only by swapping ids as one. That is unsound if the
+// spec favors an id (treats it specially), so `check` must then report an error.
+//
+// `createLateAsymmetry(bias, favoredIndex)` is a spec, "late", in which three nodes count and then
+// choose a leader. Only then does the part named by `bias` favor a node. If none is favored, it has
+// 1,773 states up to symmetry.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type AnySpec, ids, instance, range, spec } from "../../../../specs/language/index.ts";

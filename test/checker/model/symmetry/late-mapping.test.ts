@@ -1,5 +1,10 @@
-// A refinement whose mapping, or whose abstract ("other") spec, is asymmetric only late in the
-// search.
+// Symmetry reduction treats states that differ only by swapping ids as one. That is unsound if the
+// spec favors an id (treats it specially), so `check` must then report an error.
+//
+// A refinement maps each state of a spec to a state of a more abstract spec, which must allow the
+// mapped steps. Here the mapping, or the abstract ("other") spec, favors an id only after every
+// node has counted to 20.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import {

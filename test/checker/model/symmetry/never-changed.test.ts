@@ -1,3 +1,7 @@
+// A result's `strength` lists the variables and refinement mappings that have the same value in
+// every state, since they suggest a mistake in the spec. Symmetry reduction stores only one of the
+// states that differ by swapping ids, and must not change these lists.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import {

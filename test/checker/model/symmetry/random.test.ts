@@ -1,3 +1,8 @@
+// Symmetry reduction treats states that differ only by swapping ids as one. Such a group of states
+// is an orbit, and a canonicalizer maps each member to the same representative. The test counts
+// orbits by brute force, and compares that with both canonicalizers and both engines. `plans`
+// generates descriptions of random specs, and `instanceOf` builds them.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
@@ -150,5 +155,6 @@ test("with symmetry, both engines count one state for each orbit of a random spe
       seed: Number(process.env.QUORATE_SEED ?? 1),
     },
   );
+  // Make sure that the specs are useful: symmetry must halve the states of most of them.
   expect(totals.reduced * 2).toBeGreaterThan(totals.compared);
 });

@@ -1,5 +1,6 @@
-// These specs are asymmetric in only a few of their states. Symmetry must not hide a violation
-// there.
+// Symmetry reduction treats states that differ only by swapping ids as one. That is unsound if the
+// spec favors an id (treats it specially), so `check` must then report an error. These specs do so
+// in only a few of their states.
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -173,7 +174,10 @@ test("asymmetry is reported in any part of a spec, and in any state", async () =
   );
 });
 
-/** The action reads the network after sending, so it cannot be memoized. */
+/**
+ * The action reads the network after sending. The engine cannot record all paths of such an action,
+ * so it tests its symmetry only on sample states.
+ */
 const readsAfterSending = instance(() => {
   const Node = ids("node", 3);
   const network = unordered({ between: Node, messages: { Hail: {} }, atMost: 1 });

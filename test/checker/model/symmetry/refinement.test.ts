@@ -1,3 +1,8 @@
+// Symmetry reduction treats states that differ only by swapping ids as one. A refinement maps each
+// state of a spec to a state of a more abstract spec, which must allow the mapped steps. To combine
+// the two, the mapping and the abstract spec must be symmetric as well. A mutant is an instance
+// with a deliberate bug.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";

@@ -1,3 +1,8 @@
+// Symmetry reduction treats states that differ only by swapping ids as one. Such a group of states
+// is an orbit, and a canonicalizer maps each member to the same representative. The compiled engine
+// is the fast default, and the reference engine is a simple interpreter. `sampleInstances` are
+// small specs that together use ids in every position that a state allows.
+
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";

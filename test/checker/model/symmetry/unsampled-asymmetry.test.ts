@@ -1,5 +1,8 @@
-// With many ids, sampling can miss an asymmetry. It then shows as a counterexample that does not
-// replay.
+// Symmetry reduction treats states that differ only by swapping ids as one. That is unsound if the
+// spec favors an id (treats it specially), so `check` must then report an error. With many ids,
+// only some swaps are tried, so an asymmetry can be missed at first. It then shows as a
+// counterexample that does not replay.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import {

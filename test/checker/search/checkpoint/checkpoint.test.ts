@@ -1,3 +1,7 @@
+// A checkpoint is the saved progress of a search. In a result, `checkpoint.from` is the number of
+// states that it resumed from. `search.advance` does a little work and returns "more" until the
+// search ends. `InProcessPool` stands in for worker threads.
+
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
@@ -46,6 +50,7 @@ const searchInStages = (subject: Instance<AnySpec>, threads: number) => {
     }
     let status = "more";
     const { states } = search;
+    // Each stage doubles the number of states, and the first finds at least 50.
     while (status === "more" && (search.states < 2 * states || search.states < 50))
       status = search.advance(0, UNLIMITED);
     if (status !== "more") return { stages, summary: summarizeSearch(model, search, status) };
@@ -106,6 +111,7 @@ const createCounters = (by: { step: number }, max = 30) => {
 };
 
 describe("a checkpoint", () => {
+  // Each of the two counters reaches all 31 values.
   const three = createCounters({ step: 3 });
   const [states, search] = ["states.bin", "search.json"];
   const fileIn = (name: string) => join(folder, readdirSync(folder)[0], name);

@@ -1,4 +1,10 @@
-// Each edit leaves the text of every guard, effect and property as it was, and only shows after the first 256 states.
+// A checkpoint (the saved progress of a search) must not be resumed after the spec was edited.
+// These edits are hard to notice: they change only helpers and constants, not the text of a guard,
+// effect or property, and only show after the first 256 states.
+//
+// In a result's `checkpoint`, `from` counts the resumed states, `restarted` says why it was not
+// used, and `staleStates` counts the states of an unused checkpoint that is still on disk.
+
 import { cpSync, existsSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -37,6 +43,7 @@ const ORIGINAL = {
   top: LAST,
 };
 
+/** Counts from 0 to `LAST`. Each part uses a member of `ORIGINAL`, which `edit` can replace. */
 const gauge = (edit: Partial<typeof ORIGINAL> = {}) => {
   const {
     next,

@@ -1,3 +1,7 @@
+// A checkpoint is the saved progress of a search. In a result, `checkpoint.from` is the number of
+// states that it resumed from. The process is killed as soon as its first checkpoint is complete,
+// which is when search.json appears in the folder "kept".
+
 import { readdirSync, watch } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

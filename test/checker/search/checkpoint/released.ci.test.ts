@@ -1,4 +1,10 @@
 // Checkpoints that the release 1d859d69 wrote. They hash compiled text, so these tests use the build.
+//
+// A checkpoint is the saved progress of a search. In a result, `checkpoint.from` is the number of
+// states that it resumed from. If a later fix in Quorate changed the meaning of a spec, the saved
+// result may be wrong. The search must then start over, and `checkpoint.restarted` names that
+// correction.
+
 import { createHash } from "node:crypto";
 import { copyFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,6 +17,7 @@ import { runCliProcess } from "../../cli/spawn-cli.ts";
 
 const stored = join(import.meta.dirname, "stored");
 
+/** Creates a project with the stored specs and checkpoints. Its `check` stops at 300 states. */
 const createProject = () => {
   const cwd = temporaryFolder();
   mkdirSync(join(cwd, "node_modules"));
@@ -62,6 +69,7 @@ test.for([
   },
 );
 
+// This spec uses an id as a boolean. The release accepted that, but it is now an error.
 test("a released checkpoint that verified a truth test of an id does not resume", async () => {
   const args = ["check", "./late-owner.mjs", "--checkpoint", "saved", "--json"];
   const { stdout } = await runCliProcess(createProject().cwd, ...args);

@@ -1,3 +1,7 @@
+// A checkpoint is the saved progress of a search. In a result, `checkpoint.from` is the number of
+// states that it resumed from. If a value that the spec reads has changed, however well it is
+// hidden, the search must restart instead.
+
 import { expect, onTestFinished, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { instance, range, spec } from "../../../../specs/language/index.ts";
@@ -26,6 +30,7 @@ test("a search that went on after a violation in the initial state resumes", asy
   });
 });
 
+/** Defines `Array.prototype.maxCount`, and returns a predicate that uses it as its limit. */
 const patchArrays = (property: PropertyDescriptor) => {
   onTestFinished(() => void Reflect.deleteProperty(Array.prototype, "maxCount"));
   Object.defineProperty(Array.prototype, "maxCount", { ...property, configurable: true });

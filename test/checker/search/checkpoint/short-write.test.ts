@@ -1,4 +1,8 @@
 // A limit on the size of files makes a write come back short, as a disk that fills up does.
+//
+// A checkpoint is the saved progress of a search. In a result, `checkpoint.from` is the number of
+// states that it resumed from.
+
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { builtCommand } from "../../../build.setup.ts";
@@ -6,6 +10,7 @@ import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const cwd = temporaryFolder("suite");
 
+/** Runs `quorate check` with a checkpoint, and with files limited to this many disk blocks. */
 const check = (blocks: string, ...args: string[]) => {
   const command = [
     process.execPath,

@@ -1,4 +1,9 @@
 // Checkpoints that earlier releases wrote. Each is of `relay.mjs`, and holds 51 of its 108 states.
+//
+// A checkpoint is the saved progress of a search. In a result, `checkpoint.from` is the number of
+// states that it resumed from. Format 2 also stores a digest (hash) of everything that the spec
+// uses. Format 1 does not, so its states count as `uncheckedStates`.
+
 import { copyFileSync, cpSync, mkdirSync, mkdtempSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -34,7 +39,7 @@ test("format 1 resumes, and every result that builds on it says what could not b
   );
 });
 
-test("format 2 opens", async () => {
+test("a checkpoint in format 2 is read with all 51 states, and none counts as unchecked", async () => {
   const { verdict, checkpoint } = JSON.parse(
     await projectWith("format-2")("--json", "--states", "10"),
   );

@@ -1,3 +1,10 @@
+// When a liveness property is violated, the report suggests fairness that would make it hold. Weak
+// fairness assumes that an action which stays enabled is eventually taken. Strong fairness also
+// covers one that is enabled again and again.
+//
+// In a violation's `why`, `sufficient` lists the suggestions, and `fullyFair` says that no fairness
+// would help. `loop` is the step to which the infinite trace returns.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";

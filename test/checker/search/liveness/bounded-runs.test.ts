@@ -1,3 +1,9 @@
+// The bounds `within` and `allow` cut states and steps out of a search. A run that is cut off has
+// not really stopped, so it must not count as a violation of a liveness property.
+//
+// Weak fairness assumes that an action which stays enabled is eventually taken. Strong fairness
+// also covers one that is enabled again and again.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../../../../checker/check/engine.ts";

@@ -1,3 +1,12 @@
+// Checks liveness on a mutex whose two processes `ask`, `enter` and `leave`. `mutexInstance(name,
+// fairness)` sets the fairness of `enter`. Weak fairness assumes that an action which stays enabled
+// is eventually taken. Strong fairness also covers one that is enabled again and again. `{ weak:
+// ["p"] }` applies to each process separately.
+//
+// The properties are `someoneEnters` and `firstEnters` (waiting leads to entering), `entered` (the
+// first process eventually enters), `vacant` (the mutex is free again and again) and `settled`
+// (eventually everyone stays outside). A counterexample is a lasso: steps that end in a loop.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";

@@ -1,3 +1,10 @@
+// A refinement maps each state of a spec to a state of a more abstract spec, which must allow the
+// mapped steps. With `fairRefinement`, each fair run must also map to a fair run of the abstract
+// spec. A counterexample is a lasso: steps that end in a loop.
+//
+// Weak fairness assumes that an action which stays enabled is eventually taken. Strong fairness
+// also covers one that is enabled again and again.
+
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
@@ -67,6 +74,9 @@ const flaky = ({ each, fair }: { each: boolean; fair: Fair }) =>
     symmetric: [Worker],
   });
 
+/**
+ * `each` says whether the abstract spec is fair to each worker. `fair` is the fairness of `save`.
+ */
 const withFairRefinement = (each: boolean, fair: Fair) =>
   instance(flaky, { each, fair }, { fairRefinement: true });
 
@@ -174,7 +184,10 @@ const isFair = (actions: readonly Action[], states: readonly number[], steps: re
     return fair === "weak" ? !states.every(isEnabled) : !states.some(isEnabled);
   });
 
-/** Tries every state in which a run may stop, and every connected set of steps. */
+/**
+ * Whether a fair run of `lower` maps to an unfair run of the abstract spec `upper`, where `image`
+ * maps the states. Tries every state in which a run may stop, and every connected set of steps.
+ */
 const hasUnfairImage = (
   lower: readonly Action[],
   upper: readonly Action[],

@@ -1,5 +1,10 @@
 // Tests `fairTogether`, which makes a group of actions fair, and `where`, which selects some of
 // their steps.
+//
+// Weak fairness assumes that an action which stays enabled is eventually taken. Strong fairness
+// also covers one that is enabled again and again. `{ weak: ["d"] }` applies to each door
+// separately.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
@@ -65,6 +70,7 @@ const doors = spec({
   },
 });
 const base = instance(() => doors, {});
+/** Uses `mutant` only to override the fairness. Its required `breaks` plays no part here. */
 const withFairness = (
   name: string,
   overrides: Pick<Mutant<typeof doors>["spec"], "fairness" | "fairTogether">,

@@ -1,5 +1,11 @@
 // If no single action's fairness makes a property hold, the checker suggests a minimal set of
 // actions.
+//
+// Weak fairness assumes that an action which stays enabled is eventually taken. Strong fairness
+// also covers one that is enabled again and again. In a violation's `why`, `sufficient` lists the
+// actions whose fairness is enough by itself, `together` is the set, and `fullyFair` says that no
+// fairness would help.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import type { FairnessSuggestion } from "../../../../checker/result.ts";

@@ -1,3 +1,10 @@
+// `findLasso` looks for a fair infinite run that violates a liveness property: a path (the stem)
+// that leads into a cycle. A property has two flags for each state: `met` where its goal holds, and
+// `raised` where the premise of a `leadsTo` does. An edge's label stands for its action.
+//
+// Weak fairness assumes that an action which stays enabled is eventually taken. Strong fairness
+// also covers one that is enabled again and again.
+
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type {
@@ -113,17 +120,23 @@ describe("findLasso on small random graphs", () => {
 });
 
 const NO_FAIRNESS: FairnessConstraints = { kinds: [], constraintsOf: [[], [], []] };
+/** Gives label 0 the first kind of fairness, label 1 the second, and so on. */
 const fair = (...kinds: FairnessKind[]): FairnessConstraints => ({
   kinds,
   constraintsOf: [0, 1, 2].map((label) => (label < kinds.length ? [label] : [])),
 });
-const states = (count: number, ...marked: number[]) =>
+/** Returns a flag for each of `count` states, set for the marked ones. */
+const flagStates = (count: number, ...marked: number[]) =>
   Uint8Array.from({ length: count }, (_, state) => Number(marked.includes(state)));
 
 describe("findLasso", () => {
   test("lets a run stay in one state forever, unless fairness forbids it", () => {
     const graph = graphOf(2, [0], [[0, 1, 0]]);
-    const property: LivenessTable = { kind: "eventually", raised: states(2), met: states(2, 1) };
+    const property: LivenessTable = {
+      kind: "eventually",
+      raised: flagStates(2),
+      met: flagStates(2, 1),
+    };
     expect(findLasso(graph, NO_FAIRNESS, property)).toEqual({
       stem: [0],
       cycle: { states: [0], labels: [] },
@@ -142,7 +155,11 @@ describe("findLasso", () => {
         [2, 3, 1],
       ],
     );
-    const property: LivenessTable = { kind: "eventually", raised: states(4), met: states(4, 3) };
+    const property: LivenessTable = {
+      kind: "eventually",
+      raised: flagStates(4),
+      met: flagStates(4, 3),
+    };
     expect(findLasso(graph, fair("weak", "weak"), property)).toEqual({
       stem: [0],
       cycle: { states: [0, 1, 2], labels: [0, 0, 0] },
@@ -161,7 +178,11 @@ describe("findLasso", () => {
         [2, 3, 0],
       ],
     );
-    const property: LivenessTable = { kind: "eventually", raised: states(4), met: states(4, 1) };
+    const property: LivenessTable = {
+      kind: "eventually",
+      raised: flagStates(4),
+      met: flagStates(4, 1),
+    };
     expect(findLasso(graph, fair("weak"), property)).toEqual({
       stem: [0, 2, 3],
       cycle: { states: [3], labels: [] },
@@ -178,7 +199,11 @@ describe("findLasso", () => {
         [0, 2, 0],
       ],
     );
-    const property: LivenessTable = { kind: "eventually", raised: states(3), met: states(3, 2) };
+    const property: LivenessTable = {
+      kind: "eventually",
+      raised: flagStates(3),
+      met: flagStates(3, 2),
+    };
     expect(findLasso(graph, fair("weak", "weak"), property)).toEqual({
       stem: [0],
       cycle: { states: [0, 1], labels: [1, 1] },
@@ -195,12 +220,12 @@ describe("findLasso", () => {
         [1, 0, 0],
       ],
     );
-    const met = states(2, 1);
+    const met = flagStates(2, 1);
     expect(
-      findLasso(graph, fair("weak"), { kind: "infinitelyOften", raised: states(2), met }),
+      findLasso(graph, fair("weak"), { kind: "infinitelyOften", raised: flagStates(2), met }),
     ).toBeUndefined();
     expect(
-      findLasso(graph, fair("weak"), { kind: "eventuallyAlways", raised: states(2), met }),
+      findLasso(graph, fair("weak"), { kind: "eventuallyAlways", raised: flagStates(2), met }),
     ).toEqual({
       stem: [0],
       cycle: { states: [0, 1], labels: [0, 0] },
@@ -217,7 +242,7 @@ describe("findLasso", () => {
     }
     const property: LivenessTable = {
       kind: "eventuallyAlways",
-      raised: states(size),
+      raised: flagStates(size),
       met: new Uint8Array(size).fill(1),
     };
     property.met[size - 1] = 0;
@@ -226,7 +251,7 @@ describe("findLasso", () => {
     const last: LivenessTable = {
       kind: "leadsTo",
       raised: property.met.map((met) => 1 - met),
-      met: states(size),
+      met: flagStates(size),
     };
     expect(findLasso(builder.build(), NO_FAIRNESS, last)?.stem).toEqual(path);
   });

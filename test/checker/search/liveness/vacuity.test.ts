@@ -1,3 +1,7 @@
+// A liveness property can hold vacuously: because a bound (`within`) cuts off the runs that would
+// violate it, because its premise never holds, or because fairness assumes the failure away. The
+// result must say so.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../../../../checker/check/engine.ts";
@@ -17,6 +21,7 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 
+/** The simple reference engine, the default engine, and the default engine using WebAssembly. */
 const ENGINES: EngineOptions[] = [
   { engine: "reference" },
   {},
@@ -71,26 +76,29 @@ describe("a call whose failure changes nothing", () => {
     [{ call: "weak" }, NOTE],
     [{ call: "strong", blink: "weak" }, NOTE],
     [{ call: { weak: ["fails"] } }, undefined],
-  ])("with the fairness %j assumes %j", async (fairness, expected) => {
-    const payment = spec({
-      name: "payment",
-      state: { paid: boolean, light: boolean },
-      init: { paid: false, light: false },
-      actions: {
-        call: { params: { fails: boolean }, effect: (s, { fails }) => void (s.paid ||= !fails) },
-        blink: { effect: (s) => void (s.light = !s.light) },
-      },
-      fairness,
-      liveness: { pays: eventually((s) => s.paid) },
-    });
-    for (const options of ENGINES) {
-      const { verdict, assumptions } = await check(
-        instance(() => payment, {}),
-        options,
-      );
-      expect([verdict, assumptions]).toEqual(["verified", expected]);
-    }
-  });
+  ])(
+    "is verified with the fairness %j, and reports the assumptions %j",
+    async (fairness, expected) => {
+      const payment = spec({
+        name: "payment",
+        state: { paid: boolean, light: boolean },
+        init: { paid: false, light: false },
+        actions: {
+          call: { params: { fails: boolean }, effect: (s, { fails }) => void (s.paid ||= !fails) },
+          blink: { effect: (s) => void (s.light = !s.light) },
+        },
+        fairness,
+        liveness: { pays: eventually((s) => s.paid) },
+      });
+      for (const options of ENGINES) {
+        const { verdict, assumptions } = await check(
+          instance(() => payment, {}),
+          options,
+        );
+        expect([verdict, assumptions]).toEqual(["verified", expected]);
+      }
+    },
+  );
 });
 
 test.each([

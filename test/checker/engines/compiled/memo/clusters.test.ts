@@ -1,6 +1,9 @@
-// A cluster groups action instances that read the same bits. One lookup in its table gives the
-// decision tree leaf of each. The tests print that as a leaf number, as "-" if the action is
-// disabled, or as "-1" if its tree must be walked.
+// The compiled (default) engine packs the current state into 32-bit words (`CURRENT`). It caches
+// what an action does in a decision tree, which branches on bits of the state and has the outcomes
+// as leaves. A cluster is a group of actions, and one lookup in its table gives the leaf of each.
+//
+// `lookUp` prints one item for each action: the number of its leaf (10 for the first action, 11 for
+// the second, ...), "-" if it is disabled, or "-1" if its tree must be walked.
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { ActionInstance } from "../../../../../checker/engines/compiled/memo/action-instances.ts";
@@ -21,6 +24,11 @@ const leaf = (isEnabled: boolean): DecisionLeaf => ({
   writes: [],
   operations: [],
 });
+/** The table's only cluster. */
+const CLUSTER = 0;
+/** The entry that holds a result which cannot be cached. Cached entries come after it. */
+const SPARE_ENTRY = 1;
+
 const bit = (word: number, value: number) => ({ word, mask: 1, value });
 
 /** An action that is enabled if the lowest bit of this word of the state is set. */
@@ -35,6 +43,7 @@ const createAction = (word: number): { root: ActionInstance; enabled: DecisionLe
   };
 };
 
+/** Builds a table for one cluster. Only the leaves of `numbered` actions have generated code. */
 const createTable = (
   actions: readonly { root: ActionInstance; enabled: DecisionLeaf }[],
   { maxEntries = 100, numbered = actions } = {},
@@ -54,11 +63,11 @@ const createTable = (
     },
   );
   const lookUp = () => {
-    const entry = table.find(0, 1);
+    const entry = table.find(CLUSTER, SPARE_ENTRY);
     const leaves = actions.map((_, i) =>
       (table.bits[entry] >>> i) & 1 ? table.leaves[entry * table.stride + i] : "-",
     );
-    return { leaves: leaves.join(" "), isCached: entry > 1 };
+    return { leaves: leaves.join(" "), isCached: entry > SPARE_ENTRY };
   };
   return { table, lookUp, full };
 };
@@ -79,11 +88,11 @@ describe("an entry of a cluster table", () => {
   test("is keyed only by the bits that the actions read", () => {
     const { table } = createTable([createAction(0), createAction(1)]);
     setState(1, 0);
-    const entry = table.find(0, 1);
+    const entry = table.find(CLUSTER, SPARE_ENTRY);
     setState(0b101, 0b110, 7);
-    expect(table.find(0, 1)).toBe(entry);
+    expect(table.find(CLUSTER, SPARE_ENTRY)).toBe(entry);
     setState(0, 0);
-    expect(table.find(0, 1)).not.toBe(entry);
+    expect(table.find(CLUSTER, SPARE_ENTRY)).not.toBe(entry);
   });
 
   test("is not cached until every action's tree has a path for the state", () => {

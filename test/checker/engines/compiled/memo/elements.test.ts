@@ -1,5 +1,7 @@
-// The memo of an action that reads one element of a map or list must not depend on the other
-// elements.
+// The compiled (default) engine memoizes the functions of a spec: a memo caches results by the bits
+// of the state that were read. An action that reads one element of a map or list must not run again
+// just because another element differs.
+
 import { expect, test } from "vitest";
 import { createKernel } from "../../../../../checker/engines/compiled/kernel/kernel.ts";
 import { NO_OP_LISTENER } from "../../../../../checker/engines/compiled/kernel/listener.ts";
@@ -57,6 +59,10 @@ const entries = () =>
     },
   });
 
+/**
+ * Explores every state with the engine's inner loop (the kernel), and counts how often an action
+ * really ran instead of being looked up.
+ */
 const countActionRuns = (subject: Instance<AnySpec>) => {
   const model = buildModel(subject);
   const layout = buildLayout(model.variables);

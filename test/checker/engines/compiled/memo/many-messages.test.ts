@@ -1,5 +1,6 @@
-// Code generation must cope with many messages, and with large ranks. A message's rank is its index
-// among all possible messages.
+// The compiled (default) engine generates code that looks messages up by rank: their index among
+// all possible messages. That code must cope with many messages, and with large ranks.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
 import { rankTableSource } from "../../../../../checker/engines/compiled/memo/rank-table-source.ts";
@@ -12,6 +13,7 @@ describe("rankTableSource", () => {
     ["for ranks that are far apart", [2, 5_000_000]],
     ["without entries", []],
   ])("generates a lookup table %s", (_, ranks) => {
+    // The source of a table that maps each rank to ten times itself, and any other to -1.
     const table = rankTableSource(
       "table",
       ranks.map((rank) => [rank, String(rank * 10)]),

@@ -1,5 +1,9 @@
 // After a step, only "dirty" properties are evaluated again: those that read a bit which the step
 // wrote. Reads and writes are maps from a word of the packed state to a bit mask.
+//
+// Each property gets one bit, so a set of properties is a mask too, and -1 means all. `freeze`
+// records what each property has read so far. `onNewPath` reports that one took a new branch, and
+// may have read more. A property whose reads are undefined is untracked.
 
 import { describe, expect, test } from "vitest";
 import type { MemoizedPredicate } from "../../../../../checker/engines/compiled/memo/memoized-predicates.ts";
@@ -31,6 +35,7 @@ describe("dirtiedBy", () => {
     property(new Map([[0, 0b0110]])),
     property(new Map([[1, -1]])),
     property(undefined),
+    // Words from MAX_WORDS on belong to the previous state.
     property(new Map([[MAX_WORDS, -1]])),
   );
   const [readsWord0, readsWord1, untracked] = bits;

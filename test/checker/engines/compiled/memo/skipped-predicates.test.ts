@@ -1,6 +1,8 @@
-// A bound or a refinement mapping is skipped after a step that writes nothing that it reads. That
-// must be sound even for states that its memo has not seen: initial states, and representatives
-// under symmetry.
+// The compiled (default) engine records what a bound (`within`) or a refinement mapping reads, and
+// skips it after a step that writes none of that. This must be sound even in states for which no
+// reads were recorded: initial states, and states whose ids were swapped by symmetry reduction. The
+// reference engine skips nothing, so it gives the expected results.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
 import {
@@ -110,6 +112,7 @@ const elects = ({ ticks }: { readonly ticks: number }) => {
   });
 };
 
+// The sizes put the critical states late in the search, after the engine has optimized its steps.
 const CASES: Readonly<Record<string, Instance<AnySpec>>> = {
   "initial states": instance(
     modes,

@@ -1,5 +1,11 @@
-// A large `sentMessages` network gets an index of bits for its queries, so that a memo depends only
-// on the messages that it reads.
+// A `sentMessages` network is the set of all messages ever sent. If very many are possible, the
+// state stores those that were sent in a list of slots. The compiled (default) engine then keeps an
+// index with bits for each query (`has`, `where`), so that the cached result of a function (its
+// memo) depends only on the messages that it asked about.
+//
+// `runCompiled` and `runReference` search with the default engine and with the simple reference
+// interpreter, and summarize the status, counts and traces. The tuning `BATCHED.batched` uses
+// WebAssembly, which needs memos, and `UNCOMPARED` uses JavaScript.
 
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
@@ -106,6 +112,7 @@ test("actions stay memoized, so WebAssembly expands states", () => {
 });
 
 test("the index is not part of the stored state", () => {
+  // The variables of this Multi-Paxos spec take nine 32-bit words by themselves.
   expect(buildLayout(buildModel(oneSentSet).variables).words).toBe(9);
 });
 
@@ -237,17 +244,20 @@ const noise = (calls: { guard: number; step: number }) => () => {
   });
 };
 
-test.for([false, true])("memos ignore other messages; symmetry: %s", (symmetry) => {
-  const calls = { guard: 0, step: 0 };
-  const search = createCompiledSearch(
-    buildModel(instance(noise(calls), {}), undefined, symmetry),
-    UNCOMPARED,
-  );
-  expect(runToEnd(search)).toBe("exhausted");
-  expect(search.states).toBe(symmetry ? 384 : 512);
-  expect(calls.guard).toBeLessThan(60);
-  expect(calls.step).toBeLessThan(100);
-});
+test.for([false, true])(
+  "a function is not called again for messages that it does not query (symmetry: %s)",
+  (symmetry) => {
+    const calls = { guard: 0, step: 0 };
+    const search = createCompiledSearch(
+      buildModel(instance(noise(calls), {}), undefined, symmetry),
+      UNCOMPARED,
+    );
+    expect(runToEnd(search)).toBe("exhausted");
+    expect(search.states).toBe(symmetry ? 384 : 512);
+    expect(calls.guard).toBeLessThan(60);
+    expect(calls.step).toBeLessThan(100);
+  },
+);
 
 test("an action that is not memoized leaves the index of its state for the next one", () => {
   const subject = instance(
@@ -296,6 +306,7 @@ test("a step property that compares the network by identity is rejected", async 
 });
 
 test("a query that no longer fits into the index depends on the slots", () => {
+  // Leave two words for the index: room for 64 queries, but not for the 65th.
   const layout = { ...buildLayout(buildModel(roomy).variables), words: MAX_WORDS - 2 };
   const index = getMessageIndex(layout)!;
   const [asks] = index.parts;

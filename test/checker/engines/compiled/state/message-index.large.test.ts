@@ -1,4 +1,7 @@
-// Tests the index of a large `sentMessages` network on a real protocol.
+// A `sentMessages` network is the set of all messages ever sent. If very many are possible, the
+// compiled (default) engine answers queries from an index. The simple reference engine has no
+// index, and both must give the same results. `hugeSentSet` and `oneSentSet` are Multi-Paxos
+// instances with such a network.
 
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";

@@ -1,4 +1,8 @@
-// These ids differ only in their links to each other. Trying every permutation would take too long.
+// Symmetry reduction treats states that differ only by swapping ids as one. The general
+// canonicalizer picks the state that stands for each such group. Here the ids differ only in their
+// links to each other, so they cannot simply be sorted, and trying every permutation would take too
+// long. The number of states is compared with a formula.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
 import {

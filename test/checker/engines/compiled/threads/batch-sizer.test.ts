@@ -1,3 +1,7 @@
+// In a parallel search, a thread takes work in batches of chunks (runs of queued states).
+// `BatchSizer` aims for batches of 60 ms. A batch is at most twice the previous one, and at most
+// 128 chunks.
+
 import { expect, test } from "vitest";
 import { BatchSizer } from "../../../../../checker/engines/compiled/threads/phase-runner.ts";
 

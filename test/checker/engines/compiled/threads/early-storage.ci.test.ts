@@ -1,5 +1,11 @@
-// The main thread may store finished chunks while workers still expand the rest of a window of the
-// queue. The states and their order must match a single-threaded search.
+// A parallel search must store the same states in the same order as a single thread.
+//
+// Threads work through the queue of states one window (a range of it) at a time. A window is split
+// into chunks, and a thread expands a chunk into candidates: successors that may be new. The main
+// thread may store finished chunks "early", while the rest of the window is still being expanded.
+// `InProcessPool` runs the workers in turn on this thread, and `EAGER_POOL` makes them join at
+// once.
+
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import {
@@ -17,14 +23,18 @@ const Counter = ids("counter", 5);
 const MAX_COUNT = 4;
 const STATES = (MAX_COUNT + 1) ** Counter.values.length;
 type Counts = { counter: Record<string, { count: number }> };
+/** Writes a state as the digits of its five counters, such as "32110". */
 const textOf = (s: object) =>
   Object.values((s as Counts).counter)
     .map(({ count }) => count)
     .join("");
 
 /**
- * Counters, with constant padding that widens the state. Each witness ends a window and rolls back
- * a chunk.
+ * Five counters that go up. `padding` sizes an unused variable, to make the packed state wider, and
+ * `forbidden` is the state that violates the invariant.
+ *
+ * The witnesses are arbitrary states that the search must report when it reaches them. To report
+ * one, it ends the window and undoes the work from that chunk on, so they test that undoing.
  */
 const counters = (padding: number, forbidden?: string) =>
   spec({
@@ -53,13 +63,18 @@ const counters = (padding: number, forbidden?: string) =>
     ),
   });
 
-const WINDOWS = {
+const THREADS = 2;
+/** The worker expands this share of a window. The main thread stores early while it does the rest. */
+const WORKER_SHARE = 0.7;
+/** Gives each window many small chunks. */
+const POOL_TUNING = {
   ...EAGER_POOL,
   statesPerChunk: 8,
   firstWindow: 128,
   minWindowMs: 0,
   maxCandidates: 10_000,
 };
+/** Cross-checks only one state in 50 with the slow reference engine. */
 const RARELY_COMPARED = { ...DEFAULT_TUNING, comparedSteps: 0, comparedStates: 50 };
 
 const runAndSummarize = (
@@ -80,7 +95,7 @@ describe.each([
   { words: 1, padding: 0, slotWords: 1 },
   { words: 2, padding: 2 ** 10, slotWords: 2 },
   { words: 3, padding: 2 ** 16, slotWords: 1 },
-])("states of $words words", ({ words, padding, slotWords }) => {
+])("with early storage, states of $words 32-bit words", ({ words, padding, slotWords }) => {
   describe.each([
     ["JavaScript", { ...RARELY_COMPARED, wasmFrom: Number.POSITIVE_INFINITY }],
     ["WebAssembly", { ...RARELY_COMPARED, wasmFrom: 1 }],
@@ -88,13 +103,16 @@ describe.each([
     const expectAgreement = (forbidden?: string, limits = UNLIMITED) => {
       const model = buildModel(instance(() => counters(padding, forbidden), {}));
       expect(buildLayout(model.variables).words).toBe(words);
-      const pool = new InProcessPool(model, 2, WINDOWS, tuning, 0.7);
+      const pool = new InProcessPool(model, THREADS, POOL_TUNING, tuning, WORKER_SHARE);
       const summary = runAndSummarize(model, tuning, pool, limits);
       expect(summary).toEqual(runAndSummarize(model, tuning, undefined, limits));
+      // Make sure that early storage was really used.
       expect(pool.storedEarly).toBeGreaterThan(summary.order.length / 3);
-      expect(
-        pool.table.filter((value, i) => i % slotWords === slotWords - 1 && value !== 0),
-      ).toHaveLength(summary.order.length);
+      // A slot of the hash table has `slotWords` words, and is in use if the last is not zero.
+      const usedSlots = pool.table.filter(
+        (value, i) => i % slotWords === slotWords - 1 && value !== 0,
+      );
+      expect(usedSlots).toHaveLength(summary.order.length);
       return summary;
     };
 

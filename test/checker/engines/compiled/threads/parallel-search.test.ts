@@ -1,4 +1,6 @@
-// Workers join a search early only if its queue is long, or has been growing for long enough.
+// Workers join a search early only if its queue holds `longQueue` states, or holds `growingQueue`
+// states and is still growing after `growingMs`. An infinite `minSteadyMs` turns off the usual
+// start after some time. `InProcessPool(model, threads, tuning)` runs the workers on this thread.
 
 import { expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
@@ -8,6 +10,7 @@ import { instance } from "../../../../../specs/language/index.ts";
 import { runToEnd, UNLIMITED } from "../summary.ts";
 import { EAGER_POOL, InProcessPool } from "./in-process-pool.ts";
 
+/** Has 288 states. Its queue grows beyond 20 states, but never to 200. */
 const model = buildModel(instance(twoPhaseCommit, { resourceManagers: 3 }), ["consistent"]);
 
 test.for([

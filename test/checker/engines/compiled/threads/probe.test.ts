@@ -1,4 +1,8 @@
 // Before a worker joins a search, it warms up by expanding states that are already stored.
+//
+// A stepper computes the successors of states, and its `probe` does so without storing them. It is
+// warm once it no longer spends most of its time on caching and compiling the spec.
+
 import { afterEach, expect, test, vi } from "vitest";
 import type { Stepper } from "../../../../../checker/engines/compiled/search/stepper.ts";
 import { EventMonitor } from "../../../../../checker/engines/compiled/threads/event-monitor.ts";
@@ -27,6 +31,8 @@ const createFakeStepper = ({ warmUp = 0, failsAt = -1 }) => {
   return { stepper, probed };
 };
 
+// Columns: title, stepper, stored states, minMs, maxMs, and the expected number of probes. The
+// clock is read every 64 states, so a limit of 100 ms gives 128 probes.
 test.each([
   ["stops after minMs if the stepper is warm", { warmUp: 0 }, 10_000, 100, 1_000, 128],
   ["continues until the stepper is warm", { warmUp: 500 }, 10_000, 100, 1_000, 576],

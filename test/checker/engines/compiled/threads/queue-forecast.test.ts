@@ -1,3 +1,7 @@
+// `QueueForecast` estimates how many states a search has left, to decide whether more threads will
+// pay off. Each sample gives it the states expanded so far and those waiting in the queue, followed
+// by the expected estimate.
+
 import { expect, test } from "vitest";
 import { QueueForecast } from "../../../../../checker/engines/compiled/threads/forecast.ts";
 

@@ -1,3 +1,7 @@
+// In a parallel search, a thread writes the successors of each chunk of states into a ring buffer,
+// `CandidateRing`. `hold` reserves a range for a chunk, which waits there until it is stored.
+// `findFreeRange(n)` releases the first n chunks, and returns a contiguous free range.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CandidateRing } from "../../../../../checker/engines/compiled/threads/phase-runner.ts";
@@ -5,6 +9,7 @@ import { CandidateRing } from "../../../../../checker/engines/compiled/threads/p
 const [START, SIZE] = [40, 40];
 
 test("findFreeRange stays inside the ring, avoids waiting chunks, and covers at least half of the free space", () => {
+  // For each chunk: the slots that it needs, and how many more chunks are stored before it starts.
   const chunks = fc.array(fc.record({ length: fc.nat(12), stored: fc.nat(2) }), {
     maxLength: 60,
     size: "max",
@@ -20,6 +25,8 @@ test("findFreeRange stays inside the ring, avoids waiting chunks, and covers at 
         const [begin, end] = ring.findFreeRange(stored);
         expect([begin >= START, end <= START + SIZE]).toEqual([true, true]);
         expect(waiting.filter(([from, to]) => from < end && begin < to)).toEqual([]);
+        // If the waiting chunks wrap around, the free space is the one gap between the newest and
+        // the oldest, of size -span. Otherwise it is split between the two ends of the ring.
         const hasWrapped = waiting.length > 0 && waiting.at(-1)![1] <= waiting[0][0];
         const span = waiting.length === 0 ? 0 : waiting.at(-1)![1] - waiting[0][0];
         expect(end - begin).toBeGreaterThanOrEqual(hasWrapped ? -span : (SIZE - span) / 2);

@@ -1,7 +1,10 @@
+// A search runs in time slices. `ThroughputMeter` measures its steady time (elapsed time without
+// warm-up), and its rate in states per millisecond: the best of the last four samples of 250 ms.
+
 import { expect, test } from "vitest";
 import { ThroughputMeter } from "../../../../../checker/engines/compiled/threads/forecast.ts";
 
-type Slice = readonly [milliseconds: number, warmUp: number, expanded: number];
+type Slice = readonly [sliceMs: number, totalWarmUpMs: number, totalStates: number];
 
 /** Records each slice, and returns the meter's readings after each. */
 const measure = (slices: readonly Slice[]) => {

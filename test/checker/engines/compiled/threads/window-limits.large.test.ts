@@ -1,5 +1,11 @@
-// Threads expand the queue one window of states at a time. A limit or an error in the middle of a
-// window must give the same result as in a single-threaded search.
+// Threads work through the queue of states one window (a range of it) at a time. A window is split
+// into chunks, and a thread expands a chunk into candidates: successors that may be new. A limit or
+// an error in the middle of a window must give the same result as in a single-threaded search.
+//
+// `InProcessPool` runs the workers in turn on this thread, and `EAGER_POOL` makes them join at
+// once. The arena is the array of all stored states. `TUNINGS` set how often steps are
+// cross-checked with the reference engine.
+
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
@@ -46,6 +52,9 @@ const grid = (constants: Grid) => {
 };
 const textOf = (counts: readonly number[]) => counts.join("");
 
+/** The workers expand only this share of each window, and leave the rest to the main thread. */
+const PARTIAL_SHARE = 0.7;
+
 type Limits = typeof UNLIMITED;
 type Setup = readonly [tuningName: keyof typeof TUNINGS, tuning: Partial<PoolTuning>];
 
@@ -70,10 +79,11 @@ const textsOf = (states: Iterable<object>) =>
     textOf(Object.values((state as { count: Record<string, number> }).count)),
   );
 
+/** Asserts that two threads give the same result as one, and returns the parallel search. */
 const expectAgreement = (constants: Grid, setup: Setup, limits = UNLIMITED) => {
   const model = buildModel(instance(grid, constants));
   const expected = runAndSummarize(model, 1, setup, limits).summary;
-  expect(runAndSummarize(model, 2, setup, limits, 0.7).summary).toEqual(expected);
+  expect(runAndSummarize(model, 2, setup, limits, PARTIAL_SHARE).summary).toEqual(expected);
   const { search, summary } = runAndSummarize(model, 2, setup, limits);
   expect(summary).toEqual(expected);
   return search;
@@ -144,7 +154,7 @@ describe("windows that find far more states than are stored", () => {
     "respect the memory limit while the arena grows, with %f MiB to spare",
     (spareMiB) => {
       const bytes = baseBytes + spareMiB * 2 ** 20;
-      for (const share of [1, 0.7])
+      for (const share of [1, PARTIAL_SHARE])
         expect(
           runAndSummarize(model, 2, setup, { ...UNLIMITED, bytes }, share).search.bytes,
         ).toBeLessThanOrEqual(bytes);
@@ -193,11 +203,12 @@ describe("a hash table that several threads rebuild as it grows", () => {
     for (const [threads, share] of [
       [2, 1],
       [3, 1],
-      [2, 0.7],
+      [2, PARTIAL_SHARE],
     ]) {
       const pool = new InProcessPool(model, threads, tuning, undefined, share);
       const search = createCompiledSearch(model, undefined, pool);
       expect(runToEnd(search, UNLIMITED, 0)).toBe("exhausted");
+      // A slot has `slotWords` words, and is in use if the last is not zero.
       const taken = pool.table.filter(
         (value, i) => i % slotWords === slotWords - 1 && value !== 0,
       ).length;

@@ -1,5 +1,10 @@
-// Threads expand the queue in windows, which are split into chunks. Results and traces must match a
-// single-threaded search, whatever their sizes.
+// Threads work through the queue of states one window (a range of it) at a time. A window is split
+// into chunks, and a thread expands a chunk into candidates: successors that may be new. Results
+// and traces must match a single-threaded search, whatever the sizes of windows and chunks.
+//
+// `InProcessPool` runs the workers in turn on this thread, and `EAGER_POOL` makes them join at
+// once. The specimens are small specs that each exercise one feature of the spec language. `plans`
+// generates descriptions of random specs, and `instanceOf` builds them.
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -26,7 +31,7 @@ const instances = await loadAllInstances();
 
 /**
  * In order: small chunks, one state per chunk, one chunk with little space for successors, and
- * early storage.
+ * workers that expand only 60% of each window and leave the rest to the main thread.
  */
 const SETUPS: readonly (readonly [threads: number, poolTuning: PoolTuning, share?: number])[] = [
   [2, EAGER_POOL],
@@ -55,6 +60,7 @@ const runParallel = (
   };
 };
 
+/** Asserts that each setup matches one thread, and returns how many threads each one used. */
 const expectAgreement = (
   instance: Instance<AnySpec>,
   properties: readonly string[] | undefined,
@@ -124,6 +130,7 @@ describe("a parallel search finds the same violations as one thread", () => {
 });
 
 describe("a parallel search", () => {
+  // This instance has 1,568 states.
   const commit = instances.find(({ target }) => target === "two-phase-commit/4")!;
   test.for([1, 2, 17, 300, 1_025, 1_568])(
     "matches one thread at a limit of %i states",

@@ -1,6 +1,10 @@
-// A search in WebAssembly must store the same states in the same order as one in JavaScript, with
-// the same findings. In the long suite, tests that use TUNINGS also compare it with the reference
-// engine.
+// The compiled (default) engine can expand batches of states in WebAssembly. That must give the
+// same states, order and violations as JavaScript, and as the simple reference engine.
+//
+// WebAssembly runs none of the spec's code. It looks results up in memos: hash tables or decision
+// trees, keyed by the bits of the state that a function read. The `BATCHED` tunings use WebAssembly
+// from the first state, and `UNCOMPARED` never does. `search.batched()` counts the states that
+// WebAssembly expanded.
 
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
@@ -35,8 +39,8 @@ type Point = { readonly x: number; readonly y: number };
 type Step = { readonly name: string };
 
 /**
- * Both actions are fully memoized after one row and one column, so WebAssembly expands the
- * interior.
+ * A walk from (0, 0) to (`top`, `top`). Both actions are fully memoized after one row and one
+ * column, so WebAssembly expands the interior.
  */
 const grid = (properties: object, bounds: object = {}, top = 12): Model => {
   const walk = () =>
@@ -130,6 +134,7 @@ test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table
       BATCHED.batched,
     ),
   );
+  // `keep` stores one answer. Find the most answers that any one memo was given.
   const memos = keep.mock.contexts.filter((_, call) => keep.mock.calls[call][1] === ANSWER.holds);
   const max = Math.max(...memos.map((memo) => memos.filter((other) => other === memo).length));
   // Tables grow at 26 entries, and at 103. There is one answer for each value of x.
@@ -137,6 +142,8 @@ test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table
   expect(max).toBeLessThanOrEqual(top + 1);
 });
 
+// A cache in front of a step property's memo has a row for each key, with a bit for each change
+// that a step can make.
 describe("the cached rows of a step property", () => {
   const tuning = BATCHED["batched by rows"];
   type Draft = { x: number; y: number; z: number };
@@ -235,7 +242,7 @@ test("memos that outgrow their share of the memory are dropped, and the search i
 });
 
 test.for(["invariants", "steps"])(
-  "one of the %s that is too broad for a tree is still checked",
+  "a property under %s is still checked if it has too many cases for a decision tree",
   (kind) => {
     const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 300_301 } }, {}, 400);
     const { summary } = runAndSummarize(model, BATCHED.batched);

@@ -1,3 +1,7 @@
+// The compiled (default) engine can expand states in WebAssembly (`BATCHED`) or in JavaScript
+// (`UNCOMPARED`). Both must give the same summary: counts, violations, and stored states in order.
+// A mutant is an instance with a deliberate bug.
+
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import { isSymbolic } from "../../../../../specs/protocol-of.ts";
@@ -18,6 +22,7 @@ describe("WebAssembly with compression matches JavaScript on the catalogue and i
     const limits = { ...UNLIMITED, states: 10_000 };
     const { summary } = runAndSummarize(
       buildModel(subject),
+      // Low thresholds make a short search use the optimizations of a long one.
       { ...BATCHED.batched, memoReviewCost: 200, rowsFromBytes: 0, isCompressed: true },
       limits,
     );

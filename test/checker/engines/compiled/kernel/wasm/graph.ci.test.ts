@@ -1,4 +1,9 @@
 // WebAssembly and the reference engine must build exactly the same graph for the liveness check.
+//
+// The tuning `BATCHED.batched` makes the compiled (default) engine expand states in WebAssembly.
+// `shareBatched` is the fraction of states for which it did, and shows that it did not just fall
+// back to JavaScript. `InProcessPool` runs the workers in turn on this thread, and `EAGER_POOL`
+// makes them join at once.
 
 import { describe, expect, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
@@ -91,6 +96,7 @@ describe.for(Object.entries(WALKS))("the liveness graph of a spec with %s", ([, 
   });
 });
 
+// Memos (cached results) identify steps by numeric tags. `regroup` rebuilds them at every pause.
 test("steps keep their labels when the memos are rebuilt with other tags", () => {
   const model = buildModel(
     instance(

@@ -1,3 +1,7 @@
+// A refinement maps each state of a spec to a state of a more abstract spec, which must allow the
+// mapped steps. When a mapped network is encoded as a bag (an unordered network), equal messages
+// must be counted, not merged.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
 import type { Untyped } from "../../../../../../checker/model/schema/schema.ts";
@@ -53,6 +57,8 @@ test.each([
   ["in a queue", () => ordered({ ...NETWORK_OPTIONS, messages: { Job: {} } }), [job, job]],
   ["in a bag", bag, [job, job]],
 ])("a refinement maps two messages %s to two copies in the abstract bag", async (_, net, init) => {
+  // The first job is taken while there are two copies, so an abstract spec that demands exactly one
+  // copy must be violated.
   const refining = (mayTake: (copies: number) => boolean) => {
     const abstract = instance(() => jobs(bag(), [job, job], mayTake), {});
     return instance(

@@ -1,3 +1,6 @@
+// The arena is the array of all visited states, each a row of 32-bit words with the index of its
+// parent state. The option `compress` packs it in blocks of rows, without loss.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
@@ -12,6 +15,7 @@ import { instance } from "../../../../../../specs/language/index.ts";
 import { runToEnd, UNCOMPARED } from "../../summary.ts";
 
 test("unpackRow restores every row that packBlock packed", () => {
+  const ROW_WORDS = 6;
   const extremes = fc.constantFrom(-(2 ** 31), -1, 0, 2 ** 31 - 1);
   const row = fc.tuple(
     fc.integer({ min: -3, max: 3 }),
@@ -24,9 +28,9 @@ test("unpackRow restores every row that packBlock packed", () => {
   fc.assert(
     fc.property(fc.array(row, { minLength: 1, maxLength: 70, size: "max" }), (rows) => {
       const words = Int32Array.from(rows.flat());
-      const block = packBlock(words, 6);
+      const block = packBlock(words, ROW_WORDS);
       const read = new Int32Array(words.length);
-      for (let i = 0; i < rows.length; i++) unpackRow(block, i, 6, read, 6 * i);
+      for (let i = 0; i < rows.length; i++) unpackRow(block, i, ROW_WORDS, read, ROW_WORDS * i);
       expect(read).toEqual(words);
     }),
     { seed: 1 },

@@ -1,4 +1,8 @@
 // The hash table of visited states grows in place, and must still find every state afterward.
+//
+// A state is packed into 32-bit words. The table holds either the states themselves or, if
+// `isIndexed`, their offsets in the arena, which is the array of all states.
+
 import { describe, expect, test } from "vitest";
 import {
   allocateInts,
@@ -7,6 +11,10 @@ import {
 import { nextCapacity } from "../../../../../../checker/engines/compiled/state/store/arena-source.ts";
 import { tableSource } from "../../../../../../checker/engines/compiled/state/store/table-source.ts";
 
+/**
+ * Compiles the table's generated source, which defines `stage`, `insert` and `count`. `add(n)`
+ * inserts a state made from n unless it is present, and returns the number of stored states.
+ */
 const createTable = (words: number, isIndexed: boolean) => {
   const options = {
     isIndexed,

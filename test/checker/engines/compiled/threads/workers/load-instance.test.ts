@@ -1,4 +1,6 @@
-// A worker gets a locator, and must load the same instance from its own copy of the module.
+// Functions cannot be sent to a worker thread. It gets a locator, which describes an instance and
+// names its module, and must find the same instance in its own copy of that module. The fixtures
+// are instances of one counter spec that are easy to confuse.
 
 import { expect, test } from "vitest";
 import { createLocator, loadInstance } from "../../../../../../checker/loader/instance-locator.ts";

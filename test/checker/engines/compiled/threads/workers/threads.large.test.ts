@@ -1,5 +1,10 @@
 // Searches with real worker threads must match one thread. A failing worker must never cause a
 // wrong verdict.
+//
+// `two`, `five`, `six` and `nine` are two-phase commit with that many participants. `grids` are
+// specs of counters that misbehave as their names say. Before a worker joins, it builds the model
+// (`pollBuilds`) and expands some sample states for comparison (`pollProbes`). In a result,
+// `alone.why` says why only one thread was used.
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -25,6 +30,9 @@ import { until } from "../../../../../support/until.ts";
 import { runCompiled, summarizeSearch, UNLIMITED } from "../../summary.ts";
 import * as grids from "./grids.ts";
 
+/**
+ * Starts the workers at once and hands out work in small pieces, so that short searches use them.
+ */
 const EARLY: PoolTuning = {
   minQueue: 0,
   minSteadyMs: 0,
@@ -263,8 +271,9 @@ describe("a check", () => {
       used: 1,
       alone: { why: "reference" },
     });
-    const unaddressed = instance(twoPhaseCommit, { resourceManagers: 2 });
-    expect(await workersOf(unaddressed, { workers: 2 })).toEqual({
+    // This instance does not record its module, so a worker cannot import it.
+    const withoutModule = instance(twoPhaseCommit, { resourceManagers: 2 });
+    expect(await workersOf(withoutModule, { workers: 2 })).toEqual({
       asked: 2,
       used: 1,
       alone: { why: "unaddressed" },
