@@ -1,5 +1,13 @@
 // Programs written for earlier releases may still check today's protocols with the mappings in
-// impl/legacy/. Each mapping must accept the protocol, and reject a seeded bug.
+// impl/legacy/. Each mapping must accept the protocol, and reject a seeded bug. A mapping
+// translates an implementation's states and steps into those of its spec.
+//
+// Each entry of a conformance table becomes a test:
+// - `followed` compares all runs, or `walks` random ones, with the spec. `takes` lists the spec
+//   actions that must occur. `allows` filters the steps.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
+//   messages without waiting for the disk.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../checker/conform/conforms.ts";
 import { conformance } from "../../checker/testing/protocol/conformance.ts";

@@ -1,3 +1,6 @@
+// Tests `quorate backup` and `quorate restore`, and the access flags of the Redis port. A pattern
+// such as /^2 …/ matches the exit status and then the output. `planCluster` picks a free address
+// and a folder for each node.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
@@ -97,6 +100,7 @@ test("the Redis port's flags are checked before the node starts", async () => {
   expect(await quorate(...node, "--redis", "0", "--redis-password-file", file)).toMatch(
     /^2 .*on one line/,
   );
+  // A password that is passed in place of a file name must not be echoed.
   expect(await quorate(...node, "--redis", "0", "--redis-password-file", "hunter2")).toMatch(
     /^2 (?!.*hunter2).*cannot read/,
   );

@@ -1,3 +1,5 @@
+// Runs `quorate kv` against one real node. The tests share its store, whose version counts all
+// writes.
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../../../checker/cli/program.ts";

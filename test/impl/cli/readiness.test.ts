@@ -1,3 +1,6 @@
+// The readiness tracker watches a starting node's connection attempts, and reports that it is ready
+// or why its peers refuse it. The refusal "incarnation" means that the peer knew this node with
+// another disk.
 import { expect, test } from "vitest";
 import { createReadinessTracker } from "../../../impl/cli/serve.ts";
 
@@ -11,6 +14,7 @@ const createTracker = (peers: readonly string[]) => {
     }),
   };
 };
+// A failed attempt with the reason "no". Without a code, the peer is simply down.
 const unreachable = (peer: string, code?: "incarnation" | "busy") =>
   ({
     kind: "unreachable",

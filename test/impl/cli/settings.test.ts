@@ -1,3 +1,5 @@
+// Some flags, such as two-phase commit's --presumed, must never change after a node's first start.
+// They are saved in its data folder, and checked at each start.
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,5 @@
+// Node.js decodes invalid bytes in an argument as U+FFFD. To tell them from a real U+FFFD,
+// assertUtf8Arguments reads the raw command line through its second argument.
 import { expect, test } from "vitest";
 import { assertUtf8Arguments } from "../../../impl/cli/parse-flags.ts";
 

@@ -1,3 +1,5 @@
+// Compares Lamport, vector and hybrid clocks with their spec in every interleaving of two nodes.
+// `expectCoverage` compares the parts of the spec that were exercised with a golden file.
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import { hybridClock } from "../../../impl/clocks/hybrid-clock.ts";
@@ -70,6 +72,7 @@ const createClockSystem = <S>({ start, next }: Clock<S>, time: number) => ({
 });
 
 const verdictOf = async <S>(kind: "lamport" | "vector" | "hybrid", clock: Clock<S>) => {
+  // The highest physical time. Only the hybrid clock reads it.
   const time = kind === "hybrid" ? 1 : 0;
   const target = instance(logicalClocks, {
     clock: kind,
@@ -147,6 +150,7 @@ test("each clock's compare orders its timestamps", () => {
     { time: 2, node: "a" },
   ]);
 
+  // The name "constructor" must not be confused with the property that all objects inherit.
   const [one, other] = ["a", "constructor"].map((node) =>
     vectorClock.next(vectorClock.start, node),
   );

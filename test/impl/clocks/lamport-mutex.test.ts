@@ -1,5 +1,17 @@
-// Checks Lamport's mutex for mutual exclusion and progress, and against its spec. Each mutant is a
-// seeded bug that the check named by `foundBy` must detect.
+// Checks Lamport's mutex for mutual exclusion and progress, and against its spec. Its "letters" are
+// numbered messages that are resent until confirmed, and `line` is a node's queue of clients.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `scripted` takes fixed steps. `ask(i)` sends request i. `settle` delivers all messages among
+//   the given nodes.
+// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
+//   messages without waiting for the disk.
+// A request is [node, command]. The model `noObject` accepts any replies. Entries marked `large`
+// run only in the long suite.
 
 import { lamportMutexMapping } from "../../../impl/clocks/lamport-mutex.mapping.ts";
 import { type LamportMutexState, lamportMutex } from "../../../impl/clocks/lamport-mutex.ts";

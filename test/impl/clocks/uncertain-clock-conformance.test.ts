@@ -22,6 +22,7 @@ const states = graph.states as unknown as Read<typeof target.spec.state>[];
 const every = () => true;
 
 const replaySpec = async (createClock: typeof uncertainClock): Promise<void> => {
+  // A tour is a path through the spec's state graph. Together, the tours cover every edge.
   for (const { initial, edges } of planTours(graph, every, every)) {
     let time = 0;
     const sleepers = new Map<() => void, number>();

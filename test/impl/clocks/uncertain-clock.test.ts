@@ -1,3 +1,5 @@
+// An uncertain clock knows the time only to within ± `uncertainty` ms. Its timestamp is the latest
+// possible time, and `passed` waits until that is certainly in the past (commit wait).
 import { expect, test } from "vitest";
 import { uncertainClock } from "../../../impl/clocks/uncertain-clock.ts";
 import { createRandom } from "../../../impl/runtime/simulator/tape.ts";
@@ -6,7 +8,10 @@ import { createRandom } from "../../../impl/runtime/simulator/tape.ts";
  * Runs transactions in sequence on clocks that are off by up to `error`. Returns whether their
  * timestamps increase.
  */
-const isInOrder = async (seed: number, uncertainty: number, error: number) => {
+const isInOrder = async (
+  seed: number,
+  { uncertainty, error }: { uncertainty: number; error: number },
+) => {
   const random = createRandom(seed);
   let time = 0;
   const clocks = Array.from({ length: 3 }, () => {
@@ -26,20 +31,24 @@ const isInOrder = async (seed: number, uncertainty: number, error: number) => {
 };
 
 test("a transaction that begins after another has committed has a greater timestamp", async () => {
-  for (let seed = 0; seed < 50; seed++) expect(await isInOrder(seed, 5, 5)).toBe(true);
+  for (let seed = 0; seed < 50; seed++)
+    expect(await isInOrder(seed, { uncertainty: 5, error: 5 })).toBe(true);
 });
 
 test("timestamps can be out of order if the clock error exceeds the uncertainty", async () => {
   const results = await Promise.all(
-    Array.from({ length: 50 }, (_, seed) => isInOrder(seed, 1, 50)),
+    Array.from({ length: 50 }, (_, seed) => isInOrder(seed, { uncertainty: 1, error: 50 })),
   );
   expect(results).toContain(false);
 });
 
-test("a stopped clock never repeats a timestamp, and an invalid uncertainty is rejected", () => {
+test("a stopped clock never repeats a timestamp", () => {
   const clock = uncertainClock({ uncertainty: 5, now: () => 100 });
   expect([clock.timestamp(), clock.timestamp()]).toEqual([105, 106]);
   expect(clock.now()).toEqual({ earliest: 95, latest: 105 });
+});
+
+test("uncertainClock rejects an uncertainty of NaN", () => {
   expect(() => uncertainClock({ uncertainty: Number.NaN })).toThrow(
     "uncertainty: expected a number of milliseconds",
   );

@@ -1,3 +1,11 @@
+// Checks that all sites of Paxos Commit reach the same outcome for a transaction.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run. Entries marked `large` run
+// only in the long suite.
 import { type PaxosCommitState, paxosCommit } from "../../../impl/commit/paxos-commit.ts";
 import { conformance } from "../kit/conformance.ts";
 

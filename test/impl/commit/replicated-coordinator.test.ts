@@ -1,5 +1,7 @@
 // A client and a recovery process race to finish a transaction on two resource managers, and either
-// may crash at any call. Each step is compared with the spec of two-phase commit.
+// may crash at any call. Each step is compared with the spec of two-phase commit. As in the spec,
+// `rm` is a resource manager and `tm` the coordinator. A `Tape` is a seeded source of random
+// choices.
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { watchConformance } from "../../../checker/conform/watch.ts";
@@ -63,6 +65,7 @@ const simulateTransaction = async (
         ...fields,
         type,
         patience: 1,
+        // A transaction begins at time 0, so its deadline has passed at time 1.
         now: type === "begin" || (isFaulty && draw.chance(0.5)) ? 0 : 1,
       }),
     );
@@ -162,6 +165,7 @@ test("a transaction blocks if the coordinator has no deadline", async () => {
   ).toContain("blocked");
 });
 
+// Declares a test that the coordinator on Raft is linearizable in a random run with faults.
 conformance(raft(coordinator), {
   config: { keep: 2 },
   model: modelOfMachine(coordinator),

@@ -1,3 +1,13 @@
+// Checks that all sites of three-phase commit reach the same outcome despite crashes. Site a
+// coordinates first, and the timer "silence" makes a site suspect another.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
+//   delivers all messages among the given nodes.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command].
 import { expect, test } from "vitest";
 import { runScriptedRow, type Script } from "../../../checker/testing/protocol/scripted.ts";
 import type { ThreePhaseCommitState } from "../../../impl/commit/three-phase-commit/schema.ts";

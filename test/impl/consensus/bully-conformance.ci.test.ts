@@ -1,6 +1,10 @@
 // With exact timeouts, the bully election must elect the same leaders as its spec after each
 // sequence of faults. The two number terms differently, so only quiescent states are compared.
 // bully-election.test.ts checks single steps, with any timing.
+//
+// `majority` is an instance of the spec. A state is quiescent if only a fault can change it.
+// `timedCluster` runs nodes in virtual time: `run(ms)` lets time pass, and `fire` makes a timer
+// expire now.
 import { expect, test } from "vitest";
 import { buildStateGraph, type GraphEdge } from "../../../checker/conform/tours/tours.ts";
 import { bullyElection } from "../../../impl/consensus/leader-election/bully.ts";
@@ -66,6 +70,7 @@ const expectSameLeaders = (protocol: typeof bullyElection): void => {
 
 test("after each sequence of faults, every node follows the same leader as in the spec", () => {
   expectSameLeaders(bullyElection);
+  // The count guards against a comparison that silently covers fewer scenarios.
   expect(scenarios.size).toBe(13);
 });
 

@@ -1,5 +1,15 @@
-// Explores and simulates the bully election, and checks its steps against the spec. Each mutant is
-// a seeded bug that the check named by `foundBy` must detect.
+// Explores and simulates the bully election, and checks its steps against the spec.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `followed` compares all runs, or `walks` random ones, with the spec. `takes` lists the spec
+//   actions that must occur. `allows` filters the steps.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
+//   messages without waiting for the disk.
+// A request is [node, command]. `timers` limits the timeouts in a run. Entries marked `large` run
+// only in the long suite.
 
 import { bullyMapping } from "../../../impl/consensus/leader-election/bully.mapping.ts";
 import { type BullyState, bullyElection } from "../../../impl/consensus/leader-election/bully.ts";

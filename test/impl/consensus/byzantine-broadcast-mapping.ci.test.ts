@@ -1,5 +1,11 @@
 // Checks each step of Byzantine broadcast against its spec, while the sender d sends conflicting
 // values.
+//
+// Each entry of a conformance table becomes a test:
+// - `followed` compares all runs, or `walks` random ones, with the spec. `takes` lists the spec
+//   actions that must occur.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 
 import { byzantineBroadcastMapping } from "../../../impl/consensus/byzantine-broadcast.mapping.ts";
 import { byzantineBroadcast } from "../../../impl/consensus/byzantine-broadcast.ts";

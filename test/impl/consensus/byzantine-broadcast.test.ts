@@ -1,5 +1,10 @@
-// With one lying node, the correct nodes must agree on what they deliver. Each mutant is a seeded
-// bug that the random runs must detect.
+// With one lying node, the correct nodes must agree on what they deliver.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command].
 
 import {
   type ByzantineBroadcastState,

@@ -32,9 +32,11 @@ test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, 
   let joined = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
     const { history, isJoined } = simulateDiskLoss(casPaxos, seed, plan);
+    // This comparison always fails, and so prints the seed and the history.
     if (!isLinearizable(history, register)) expect({ seed, history }).toBe("linearizable");
     joined += Number(isJoined);
   }
+  // The runs would show little if the node rarely got as far as rejoining.
   expect(joined).toBeGreaterThan(SEEDS / 2);
 });
 

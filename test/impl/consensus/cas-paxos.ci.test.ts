@@ -1,5 +1,11 @@
-// Checks CASPaxos against a linearizable register: in every interleaving (`explored`), along the
-// spec's transitions (`toured`), in random runs with faults (`simulated`) and as real processes.
+// Checks that CASPaxos behaves like a linearizable register, in memory and as real processes, and
+// that the seeded bugs of cas-paxos.mutants.ts are detected.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `toured` expects to cover `steps: [n, total]` transitions of the spec.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// A request is [node, command]. Entries marked `large` run only in the long suite.
 
 import { casPaxosMapping } from "../../../impl/consensus/cas-paxos.mapping.ts";
 import { casPaxos as spec } from "../../../specs/consensus/cas-paxos.ts";

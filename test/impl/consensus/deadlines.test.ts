@@ -1,4 +1,6 @@
-// No replicated log forwards a request forever.
+// A node that cannot reach a leader keeps a request in `waiting` and retries it, but must give up
+// at a deadline. `timedCluster` runs nodes in virtual time: `run(ms)` lets time pass, and `fire`
+// makes a timer expire now.
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
@@ -39,7 +41,7 @@ test.each(Object.entries({ raft, multiPaxos, zab, primaryBackup, leaderFollower 
   },
 );
 
-test("a group of the database gives up on a client's request, but not on the node's own", () => {
+test("a database node gives up on a client's request, but keeps retrying its own internal one", () => {
   const cluster = startAlone(database);
   const replies = cluster.request("c", {
     type: "directory",
@@ -63,6 +65,7 @@ test("in a transition system, a request that its node has given up on has no rep
     timers: 100,
   });
   let [state] = system.initial();
+  // Submit the request, then fire its retry timer until the node gives up.
   do {
     const [next] = [...system.successors(state)].filter(
       ({ action, args }) =>

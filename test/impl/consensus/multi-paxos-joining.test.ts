@@ -35,9 +35,11 @@ test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, 
   let joined = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
     const { history, isJoined } = simulateDiskLoss(protocol, seed, plan);
+    // This comparison always fails, and so prints the seed and the history.
     if (!isLinearizable(history, model)) expect({ seed, history }).toBe("linearizable");
     joined += Number(isJoined);
   }
+  // The runs would show little if the node rarely got as far as rejoining.
   expect(joined).toBeGreaterThan(SEEDS / 2);
 });
 
@@ -69,6 +71,7 @@ test.each(Object.entries(mutations))(
 );
 
 test("a replacement logs the other nodes' votes before it joins", () => {
+  // Drives node b by hand. A log with only a Joining record marks it as a replacement.
   const core = createLiveCore(protocol);
   let { state } = core.boot(resolveConfig(protocol, { nodes: ["a", "b"] }), "b", {
     lsn: 1,

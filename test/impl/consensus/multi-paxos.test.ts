@@ -1,5 +1,15 @@
 // Checks that a key-value store on Multi-Paxos is linearizable in exhaustive, random and scripted
-// runs. Each mutant is a seeded bug that the check named by `foundBy` must detect.
+// runs.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
+//   delivers all messages among the given nodes.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
+//   messages without waiting for the disk.
+// A request is [node, command]. `timers` limits the timeouts in a run. Entries marked `large` run
+// only in the long suite.
 
 import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import type { Ballot } from "../../../impl/consensus/ballot.ts";
@@ -39,6 +49,7 @@ const findViolation = (states: readonly MultiPaxosState[]): string | undefined =
 };
 
 conformance(protocol, {
+  // Keeping only two old entries makes a lagging node need a snapshot.
   config: { keep: 2, batch: 3 },
   model: modelOfMachine(keyValue),
   findViolation,

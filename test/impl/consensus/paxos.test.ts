@@ -1,5 +1,11 @@
-// Checks single-decree Paxos against a write-once register and against its spec. Each mutant is a
-// seeded bug that the checks named by `foundBy` must detect.
+// Checks single-decree Paxos against a write-once register and against its spec.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. Entries marked `large` run only in the long suite.
 
 import type { Model, Tagged } from "../../../checker/testing/protocol/histories.ts";
 import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";

@@ -1,4 +1,9 @@
 // A bundle is a log entry that holds several requests. Bundling must not change their effects.
+//
+// A core is a node's logic without I/O: it turns an input into a new state and effects, such as
+// sending a message. The pure core copies its state, and the live core, which servers run, edits it
+// in place. `gathers` lets requests queue up for a bundle, `batch` limits the requests in a
+// message, and `keep` is how many stay in the log for lagging nodes.
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -159,6 +164,7 @@ test.for([createLiveCore, createPureCore])(
     const words = (count: number) => Array.from({ length: count }, (_, i) => `${100 * (i + 1)}`);
     const expectRetriesAnswered = () => {
       cluster.replies.clear();
+      // A session keeps its last 1,000 results. After 1,500 requests, number 500 gets no reply.
       cluster.submit([500, 501, 1_400].map(add));
       expect(Object.fromEntries(cluster.replies)).toEqual({
         "~x 501": { type: "all", words: words(5) },
@@ -169,6 +175,7 @@ test.for([createLiveCore, createPureCore])(
     };
     for (let first = 1; first <= 1_500; first += 20)
       cluster.submit(Array.from({ length: 20 }, (_, i) => add(first + i)));
+    // In memory the results are in a ring buffer, which must not appear on disk.
     expect(cluster.states()[0].answered["~x"]).toHaveProperty("ring");
     cluster.disconnected.clear();
     expectRetriesAnswered();
@@ -237,6 +244,7 @@ test("a long command has an entry of its own", () => {
     request: { session: "x", seq },
     command: { type: "add", words: ["w".repeat(length)] },
   }));
+  // Bundles hold up to 3 requests here. An entry with a single request has no count.
   expect(packIntoBundles(entries, 3).map(({ count }) => count)).toEqual([
     2,
     undefined,

@@ -1,4 +1,5 @@
-// Raft under an operator's mistakes, and its learners and stale reads, in virtual time.
+// Raft under an operator's mistakes, and its learners and stale reads, in virtual time. `run(ms)`
+// lets time pass. A learner is a member that gets the log but has no vote.
 import { describe, expect, test } from "vitest";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
@@ -17,11 +18,13 @@ const startCluster = (config: object = {}) => {
   });
   cluster.fire("a", { type: "election" });
   cluster.run(100);
+  // Sends a command, lets time pass, and returns the list in which its replies collect.
   const submit = (node: string, command: object, milliseconds = 1) => {
     const replies = cluster.request(node, command as never);
     cluster.run(milliseconds);
     return replies;
   };
+  // Unlike `crash`, this also waits until the leader has noticed.
   const stop = (node: string) => {
     cluster.crash(node);
     cluster.run(500);
@@ -45,7 +48,7 @@ describe("a leadership transfer", () => {
   });
 
   test.each([300, 3_000])(
-    "to a node that has just crashed ends after %i ms, for good",
+    "to a node that has just crashed is abandoned after %i ms, and is not retried",
     (timeoutMs) => {
       const { submit, crash, run, stateOf } = startCluster({
         election: [timeoutMs / 2, timeoutMs],

@@ -1,5 +1,6 @@
-// A checkpoint or a snapshot can keep a disk busy for longer than an election timeout. That must not
-// change the leader.
+// A checkpoint or a snapshot can keep a disk busy for longer than an election timeout. That must
+// not change the leader. `timedCluster` runs nodes in virtual time: `run(ms)` lets time pass, and
+// `fire` makes a timer expire now.
 import { expect, test } from "vitest";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
@@ -31,6 +32,7 @@ test.each(["a", "b"])("the leader stays while the disk of %s is busy for 2 s", (
 
 test("the leader stays if every response takes longer than a heartbeat", () => {
   const { network, deliver, run, leadership } = startCluster();
+  // Hold back each message from b for two heartbeats of 40 ms.
   const delayed: (typeof network)[] = [[], []];
   for (let i = 0; i < 50; i++) {
     const held: typeof network = [];

@@ -1,5 +1,7 @@
-// Runs the checks of raft.table.ts on Raft, and requires them to detect each bug of
-// raft.mutants.ts.
+// Checks that a key-value store on Raft is linearizable, that no term has two leaders, and that
+// nodes agree on committed entries. `conformance` declares a test for each exhaustive, random or
+// scripted run in raft.table.ts, and one for each seeded bug in raft.mutants.ts, which those runs
+// must detect.
 
 import { test } from "vitest";
 import { expectTable, markdownTable } from "../../tables.ts";

@@ -1,5 +1,11 @@
-// Explores and simulates the ring election, and checks its steps against the spec. Each mutant is a
-// seeded bug that the check named by `foundBy` must detect.
+// Explores and simulates the ring election, and checks its steps against the spec.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. Entries marked `large` run only in the long suite.
 
 import { ringMapping } from "../../../impl/consensus/leader-election/ring.mapping.ts";
 import { type RingState, ringElection } from "../../../impl/consensus/leader-election/ring.ts";

@@ -1,5 +1,9 @@
 // Replicas store each session's results to deduplicate retries. Session names of this release start
 // with "~".
+//
+// `applyOnce` returns the stored result for a retry, or undefined if that was evicted. A session
+// keeps its last 1,000 results. It loses them all if it is idle for a whole period, in which others
+// add 20,000.
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -34,6 +38,7 @@ const countStoredResults = ({ answered }: State) =>
 
 test("results of departed clients are evicted, and no request is applied twice", () => {
   const state = createState();
+  // The marker of a membership change must never be evicted.
   markChangeStarted(state, { session: "~0", seq: 600 });
   runShortLivedClients(state, 0, 199);
   expect(countStoredResults(state)).toBeLessThanOrEqual(40_000);

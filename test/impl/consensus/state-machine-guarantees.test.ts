@@ -1,4 +1,8 @@
 // Guarantees that a state machine gets from both Raft and Multi-Paxos.
+//
+// The tests drive one node by hand, and `node.start()` restarts it. A request has a session and a
+// sequence number, and a session keeps the results of its last 1,000 numbers. A lower `slack` or
+// `slackBytes` makes checkpoints more frequent.
 import { describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
@@ -106,6 +110,7 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
   test("old results are evicted even if reads leave gaps in the sequence numbers", () => {
     const [node, session] = [createNode(protocol), createSessionId()];
     for (let seq = 1; seq < 30_000; seq += 701) node.add(session, seq);
+    // Only the last two results remain, beside two bookkeeping fields.
     expect(Object.keys(node.state().answered[session])).toEqual([
       "28742",
       "29443",

@@ -1,4 +1,5 @@
-// The folders in `stored/` were written by the first version of each protocol, and hold checkpoints as well as later records.
+// The folders in `stored/` were written by the first version of each protocol, and hold checkpoints
+// as well as later records. Today's code must read from them the values that were stored then.
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

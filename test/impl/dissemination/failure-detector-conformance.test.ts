@@ -1,4 +1,9 @@
 // Drives the failure detector through every transition of its spec. Node a monitors node b.
+//
+// `replayTours` walks paths that cover the spec's state graph. It performs each action on the real
+// nodes, and compares `view` with the spec's state. `notOffered` counts transitions that the
+// implementation cannot take. `expectCoverage` compares the parts of the spec that were exercised
+// with a golden file.
 import { expect, test } from "vitest";
 import { replayTours } from "../../../checker/conform/tours/replay-tours.ts";
 import { tours } from "../../../checker/conform/tours/tours.ts";

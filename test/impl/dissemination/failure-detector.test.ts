@@ -1,5 +1,12 @@
-// The failure detector must suspect crashed nodes and eventually trust live ones. Each mutant is a
-// seeded bug that the script named by `foundBy` must detect.
+// The failure detector must suspect crashed nodes and eventually trust live ones.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `scripted` takes fixed steps. `fire` expires a timer.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 
 import {
   type FailureDetectorState,

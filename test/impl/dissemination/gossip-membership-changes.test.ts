@@ -1,4 +1,5 @@
 // An operator's change to a member must win against what the nodes say about that member meanwhile.
+// A member that is suspected of having crashed refutes that by raising its incarnation number.
 import { expect, test } from "vitest";
 import { gossipMembership } from "../../../impl/dissemination/gossip-membership.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
@@ -14,6 +15,7 @@ const clusterAfterRefutations = (refutations: number) => {
   const pingAll = () => {
     for (const _ of ["a", "c"]) cluster.fire("b", { type: "period" });
   };
+  // The first ping is lost and times out, so b suspects c. The second lets c refute that.
   for (let i = 0; i < refutations; i++) {
     pingAll();
     for (const type of ["patience", "silence"] as const) cluster.fire("b", { type, id: "c" });

@@ -1,4 +1,9 @@
 // Drives gossip membership through every transition of its spec. The other nodes monitor node m.
+//
+// `replayTours` walks paths that cover the spec's state graph. It performs each action on the real
+// nodes, and compares `view` with the spec's state. The timer "period" sends a ping, "patience" an
+// indirect ping, "silence" raises a suspicion, and "suspicion" declares the member dead. A member
+// refutes a suspicion by raising its incarnation number.
 import { expect, test } from "vitest";
 import { replayTours } from "../../../checker/conform/tours/replay-tours.ts";
 import { tours } from "../../../checker/conform/tours/tours.ts";

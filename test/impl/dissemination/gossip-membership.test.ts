@@ -1,5 +1,13 @@
-// Checks gossip membership in exhaustive, random and scripted runs. Each mutant is a seeded bug
-// that the check named by `foundBy` must detect.
+// Checks gossip membership in exhaustive, random and scripted runs.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `scripted` takes fixed steps. `fire` expires a timer. `settle` delivers all messages among the
+//   given nodes.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 
 import { join } from "node:path";
 import { expect, test } from "vitest";

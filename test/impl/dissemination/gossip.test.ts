@@ -1,5 +1,14 @@
-// Rumours and anti-entropy must make all nodes converge. Each mutant is a seeded bug that the check
-// named by `foundBy` must detect.
+// Rumours and anti-entropy must make all nodes converge.
+//
+// Each entry of a conformance table becomes a test:
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
+//   delivers all messages among the given nodes.
+// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run. The model `noObject` accepts
+// any replies. Entries marked `large` run only in the long suite.
 
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import { gossipMapping } from "../../../impl/dissemination/gossip.mapping.ts";

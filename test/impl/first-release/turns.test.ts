@@ -1,5 +1,6 @@
 // The first release exported `Turn`, with which a program builds one step of a node by calling the
-// handlers itself. These tests keep that API working.
+// handlers itself. These tests keep that API working. Each compares a hand-built step with that of
+// the protocol's own `step` function. `limits: { log: 1 }` makes the step write a checkpoint too.
 import { expect, test } from "vitest";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import { onStoreRequest } from "../../../impl/commit/two-phase-commit/requests.ts";
@@ -27,6 +28,7 @@ test("a Turn of the quorum store gives the same step as quorumStore()", () => {
   onStore(turn, "b", message);
   checkpointIfDue(turn);
   expect(turn.step()).toEqual(quorumStore().step(before, { kind: "message", from: "b", message }));
+  // A turn can be extended. A message to the node itself waits in `loopback` for the new record, 8.
   store.send(turn, "a", message, store.append(turn, [{ type: "Started", start: 9 }]));
   expect(turn.step().state).toMatchObject({
     keys: 1,

@@ -1,3 +1,6 @@
+// A checkpoint rewrites a node's state into its log, so that older records can be discarded. The
+// test drives one node by hand, with `records` as its disk and `lsn` as the last log position. A
+// low `slack` makes checkpoints frequent.
 import { expect, test } from "vitest";
 import type { CasPaxosState } from "../../../impl/consensus/cas-paxos.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
@@ -28,6 +31,7 @@ test("a large checkpoint is spread over many steps, and the remaining log restor
   for (let seq = 1; seq <= 3_000; seq++) {
     const command = { type: "put", key: `k${(seq * 7) % 1_000}`, value: String(seq) } as const;
     perform(core.step(state, { kind: "request", session: "s", seq, command }).effects);
+    // Report syncs until the node appends nothing more.
     for (let before = -1; before < lsn; ) {
       before = lsn;
       perform(core.step(state, { kind: "durable", lsn }).effects);

@@ -67,22 +67,25 @@ const startCluster = async (
 
 const logs = Object.entries({ raft, multiPaxos, zab, primaryBackup, leaderFollower });
 
-test.each(logs)("%s runs a keyed write once, and reports its leader", async (_, replicate) => {
-  const log = (replicate as typeof raft)(machine);
-  const { nodes, peers } = await startCluster(["a", "b", "c"], log);
-  const client = closeAfterTest(connect(log, { at: peers.c, timeoutMs: 60_000 }));
-  const options = { idempotencyKey: "order 1" };
-  const repeats = [nodes.c, client, client].map((via) => via.add({ by: 1 }, options));
-  expect(await Promise.all(repeats)).toEqual([total(1), total(1), total(1)]);
-  expect(await nodes.a.add({ by: 1 }, { idempotencyKey: "order 2" })).toEqual(total(2));
-  expect(await nodes.b.add({ by: 1 }, options)).toEqual(total(1));
-  expect(await client.read()).toEqual(total(2));
-  await eventually(() => {
-    const leaders = new Set(Object.values(nodes).map((node) => node.leadership().leader));
-    expect([...leaders]).toEqual([expect.any(String)]);
-    expect(nodes[[...leaders][0] as string].leadership().role).toMatch(/leader|primary/);
-  });
-});
+test.each(logs)(
+  "%s applies a write once per idempotency key, and its nodes agree on the leader",
+  async (_, replicate) => {
+    const log = (replicate as typeof raft)(machine);
+    const { nodes, peers } = await startCluster(["a", "b", "c"], log);
+    const client = closeAfterTest(connect(log, { at: peers.c, timeoutMs: 60_000 }));
+    const options = { idempotencyKey: "order 1" };
+    const repeats = [nodes.c, client, client].map((via) => via.add({ by: 1 }, options));
+    expect(await Promise.all(repeats)).toEqual([total(1), total(1), total(1)]);
+    expect(await nodes.a.add({ by: 1 }, { idempotencyKey: "order 2" })).toEqual(total(2));
+    expect(await nodes.b.add({ by: 1 }, options)).toEqual(total(1));
+    expect(await client.read()).toEqual(total(2));
+    await eventually(() => {
+      const leaders = new Set(Object.values(nodes).map((node) => node.leadership().leader));
+      expect([...leaders]).toEqual([expect.any(String)]);
+      expect(nodes[[...leaders][0] as string].leadership().role).toMatch(/leader|primary/);
+    });
+  },
+);
 
 test("an idempotency key survives a restart", async () => {
   const { nodes, run } = await startCluster(["a"]);
@@ -92,6 +95,7 @@ test("an idempotency key survives a restart", async () => {
   expect(await nodes.a.add({ by: 1 }, { idempotencyKey: "k" })).toEqual(total(1));
   await expect(nodes.a.add({ by: 1 }, { idempotencyKey: "" })).rejects.toThrow("idempotencyKey");
   await expect(nodes.a.add({ by: 1 }, { timeoutMs: Number.NaN })).rejects.toThrow("timeoutMs");
+  // `map` passes an index as the second argument, which must not be taken for options.
   expect(await Promise.all([{ by: 1 }].map(nodes.a.add))).toEqual([total(2)]);
 });
 

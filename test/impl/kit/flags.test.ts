@@ -1,3 +1,6 @@
+// `parseFlag(field, schema, text)` parses the command line flag for a field. `natural` is the
+// schema of a non-negative integer, and `interval` that of "min,max" in milliseconds, with its
+// defaults.
 import { expect, test } from "vitest";
 import { interval, name, natural, z } from "../../../impl/kit/fields.ts";
 import { parseFlag } from "../../../impl/kit/flags.ts";

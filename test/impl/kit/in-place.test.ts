@@ -1,5 +1,10 @@
 // Servers mutate their state in place. In random runs with faults, each of their steps must match
 // the pure cores that most tests run.
+//
+// A core is a node's logic without I/O: it turns an input into a new state and effects, such as
+// sending a message. A pure core never modifies its input. The kit is the library that builds cores
+// from a protocol's handlers. `compare` gives each input to the pure core and to a twin, and
+// expects equal states and effects.
 
 import { deepStrictEqual } from "node:assert";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// The handlers of protocols and state machines must be synchronous. An async function is rejected
+// when it is declared, and any other function when it returns a promise. The checker runs handlers
+// through createPureCore, and servers through createLiveCore.
 import { expect, test } from "vitest";
 import { mutate, protocol, replicated, schema } from "../../../impl/entries/kit.ts";
 import { createLiveCore, createPureCore } from "../../../impl/kit/create-core.ts";

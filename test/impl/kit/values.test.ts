@@ -1,3 +1,5 @@
+// Commands in a replicated log are frozen and shared. These tests check the copying that keeps a
+// state machine from changing them.
 import { expect, test } from "vitest";
 import { applyOnce } from "../../../impl/kit/log/sessions.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";

@@ -1,5 +1,10 @@
 // Compares each protocol with its spec in long random runs. These tests also write the protocol's
 // row of docs/explanation/tables/conformance.md, so that the table says only what a test has shown.
+//
+// Lockstep means simulating a cluster with faults, and comparing each step with the spec. A
+// protocol's plan lists its setups, which are the kinds of run to simulate. Ghosts are spec fields
+// that only record history. A mapping either gives a `view` of the cluster as a spec state, or has
+// its own `compare` function.
 import { describe, expect, test } from "vitest";
 import { getFollowedModel, getInitialStates } from "../../../checker/conform/followed-model.ts";
 import { planText } from "../../../checker/report/plan-text.ts";

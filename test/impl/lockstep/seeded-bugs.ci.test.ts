@@ -1,6 +1,9 @@
 // Replays, for each seeded bug, a recorded run in which the implementation diverges from its spec.
 // A change to a protocol or to the simulator changes what a seed does. Run this file with
 // UPDATE_GOLDEN=1 to search for new runs, and add `-t NAME` to search for one protocol only.
+//
+// Lockstep means simulating a cluster with faults, and comparing each step with the spec. A
+// protocol's plan lists its setups, which are the kinds of run to simulate.
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";

@@ -1,3 +1,6 @@
+// Lockstep means simulating a cluster with faults, and comparing each step with the spec. A
+// protocol's plan lists its setups, which are the kinds of run to simulate. A round runs each setup
+// with 3 and with 5 nodes.
 import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
 import { lockstepCases } from "./protocols/index.ts";
@@ -16,6 +19,8 @@ test.each(lockstepCases)(
       ).length;
       if (isLastOfRound) break;
     }
+    // A subject is what one copy of the spec follows, such as a key. Without any, nothing was
+    // compared.
     expect(conformingSubjects).toBeGreaterThan(0);
   },
 );

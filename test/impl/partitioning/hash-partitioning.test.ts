@@ -1,5 +1,15 @@
-// Keys must stay linearizable while their hash slot moves between nodes. Each mutant is a seeded
-// bug that the check named by `foundBy` must detect.
+// Keys must stay linearizable while their hash slot moves between nodes. Each key hashes to one of
+// 256 slots. During a move, the reply "ask" redirects a client to the new owner.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
+//   `allows` filters the steps.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
+//   messages without waiting for the disk.
+// A request is [node, command]. Entries marked `large` run only in the long suite.
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -18,6 +28,7 @@ import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 const slot = 0;
+// Three keys in the slot that moves.
 const KEYS = Array.from({ length: 2_000 }, (_, i) => `k${i}`)
   .filter((key) => slotOf(key) === slot)
   .slice(0, 3);

@@ -1,3 +1,6 @@
+// `rangeTable` maps key ranges to their owners. `ownedRanges` is one owner's view: `take` starts
+// serving a range, `close` begins to hand it over, `leave` ends that, and `expect` announces an
+// incoming range. The numeric argument is the range's epoch, which grows with each move.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ownedRanges } from "../../../impl/partitioning/owned-ranges.ts";

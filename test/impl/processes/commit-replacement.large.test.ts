@@ -1,5 +1,10 @@
 // Two-phase commit processes are killed during a transaction, and lose their folders or get stale
 // ones. The node "till" coordinates the stores "bank" and "shop".
+//
+// A purchase moves 30 of ann's 100 to bob, and makes the shop keep a file such as "1.1.prepared",
+// named after the transaction and its state. `hold` blocks the shop in prepare or commit until it
+// is released. `start` runs a node in a test program, and `run` through the command line.
+// `runCommand` runs `quorate`, and returns its exit status and output.
 import { cpSync, lstatSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

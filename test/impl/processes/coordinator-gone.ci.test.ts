@@ -1,5 +1,9 @@
 // The coordinator is killed and stays down. A prepared store is in doubt until it takes over with
 // the other store's consent.
+//
+// The site "bank" coordinates transfers between the stores "east" and "west", and `bank.check()`
+// compares the balances with the reported outcomes. `PRESUMED` lists the variants of two-phase
+// commit, and "1.1" is the id of the first transaction.
 import { expect, test } from "vitest";
 import { PRESUMED, variants } from "../../../impl/commit/two-phase-commit/variants.ts";
 import { isLarge } from "../../large.ts";

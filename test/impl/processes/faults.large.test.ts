@@ -1,4 +1,6 @@
-// Services as processes under concurrent clients, while nodes are killed and suspended and links are cut and frozen, again and again.
+// Services as processes under concurrent clients, while nodes are killed and suspended and links
+// are cut and frozen, again and again. A cut closes a link's connections, and a freeze silently
+// drops its traffic.
 import { expect, test } from "vitest";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
@@ -43,7 +45,9 @@ test.each(Object.keys(services))(
     );
     for (let i = 0; i < FAULT_COUNT; i++) {
       const node = cluster.names[i % cluster.names.length];
-      await injectFault(cluster, clients, FAULTS[i % 4], node, i % 8 < 4 ? 0 : LONG_FAULT_MS);
+      const isShortRound = Math.floor(i / FAULTS.length) % 2 === 0;
+      const holdMs = isShortRound ? 0 : LONG_FAULT_MS;
+      await injectFault(cluster, clients, FAULTS[i % FAULTS.length], node, holdMs);
     }
     const result = await clients.stopAndCheck();
     expect({ verdict: result.verdict, violations: result.violations }).toEqual({

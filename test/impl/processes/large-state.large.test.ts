@@ -1,4 +1,5 @@
-// A state that is longer than a frame must reach a node that fell behind, and survive a restart of all nodes.
+// A state that is too large for one network frame must reach a node that fell behind, and survive a
+// restart of all nodes. `--keep 100` shortens the log, so that the node needs a snapshot.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
@@ -52,6 +53,7 @@ test.for([
     await kill(nodes[2]);
     for (let key = 0; key < KEYS; key++) await client.put({ key: `${key}`, value: valueAt(key) });
     nodes[2] = await start(2);
+    // From here on, the cluster depends on the node that lagged.
     await kill(nodes[1]);
     expect(await client.get({ key: "0" })).toMatchObject({ value: valueAt(0) });
 

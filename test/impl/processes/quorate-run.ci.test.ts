@@ -1,4 +1,8 @@
-// Starts nodes with `quorate run`, and kills them with SIGKILL while clients use them.
+// Starts nodes with `quorate run`, and kills them with SIGKILL while clients use them. `runCommand`
+// runs `quorate`, and returns its exit status and output.
+//
+// The site "bank" coordinates transfers between the stores "east" and "west", and `bank.check()`
+// compares the balances with the reported outcomes.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

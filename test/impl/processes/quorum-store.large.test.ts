@@ -1,4 +1,7 @@
-// Kills a put's coordinator, or a replica that stores it, at each record of their logs.
+// Kills a put's coordinator, or a replica that stores it, at each record of their logs. A crash
+// point is a type of log record and a moment of its write: requested, torn, written, synced, or
+// sent (the messages that waited for it have left). A coordinator logs a put's version as `Write`,
+// and a replica its value as `Copy`.
 
 import { expect, test } from "vitest";
 import type { QuorumStore } from "../../../impl/replication/quorum-store/protocol.ts";

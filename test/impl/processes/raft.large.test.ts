@@ -3,12 +3,16 @@ import { expect, test } from "vitest";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { startClients, startRaftCluster } from "./raft-cluster.ts";
 
+/** The sixth node, f, joins later. */
+const INITIAL_MEMBERS = 5;
+const CLIENT_COUNT = 8;
+
 test("Raft stays linearizable while nodes are killed, suspended, partitioned and replaced", {
   timeout: 900_000,
 }, async () => {
   const names = ["a", "b", "c", "d", "e", "f"];
-  const cluster = await startRaftCluster(names, 5);
-  const clients = startClients(cluster, 8);
+  const cluster = await startRaftCluster(names, INITIAL_MEMBERS);
+  const clients = startClients(cluster, CLIENT_COUNT);
   await clients.waitForReplies(100);
   for (let round = 0; round < 2; round++) {
     const killed = await cluster.leader();

@@ -49,6 +49,7 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
             pending = undefined;
           }
         } catch {
+          // The type "info" marks an operation whose outcome is unknown.
           if (pending) history.push({ ...pending, type: "info" });
         }
         redis.disconnect();

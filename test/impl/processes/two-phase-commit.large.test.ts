@@ -1,5 +1,10 @@
 // Kills the coordinator and each store at every stage of writing each log record. Presumed abort
 // gets every crash point, and the other variants every fourth. Set `CRASHES=all` to run them all.
+//
+// A crash point is a type of log record and a moment of its write: requested, torn, written,
+// synced, or sent (the messages that waited for it have left). The site "bank" coordinates
+// transfers between the stores "east" and "west", and `bank.check()` compares the balances with the
+// reported outcomes.
 import { expect, test } from "vitest";
 import {
   PRESUMED,

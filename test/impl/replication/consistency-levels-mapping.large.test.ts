@@ -1,4 +1,10 @@
 // Compares each pair of write and read levels with the spec, on six nodes in two data centres.
+//
+// Each entry of a conformance table becomes a test:
+// - `followed` compares all runs, or `walks` random ones, with the spec. `takes` lists the spec
+//   actions that must occur.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command].
 import { consistencyLevelsMapping } from "../../../impl/replication/sloppy-quorum/consistency-levels.mapping.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import {
@@ -54,6 +60,7 @@ recordedConformance("consistency-levels", {
     "a copy in the other data centre counts as local": {
       mistake: {
         receive: {
+          // Counts the western nodes d, e and f as the eastern a, b and c.
           Stored: (node, message, from) =>
             receive.Stored(node, { ...message, replica: "abcabc"["abcdef".indexOf(from)] }, from),
         },

@@ -1,3 +1,13 @@
+// Checks that a key-value store on leader-follower replication is linearizable. The command
+// `promote` makes a node the leader of a new epoch.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
+//   delivers all messages among the given nodes.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
@@ -43,6 +53,7 @@ const drawCommandOrPromote = (draw: Chooser, count: number) =>
 const allNodes = ["a", "b", "c"];
 
 conformance<Schema, LeaderFollowerState, unknown>(protocol, {
+  // Keeping only two old entries makes a lagging node need a snapshot.
   config: { keep: 2, batch: 3, patience: [200, 400] },
   model: modelOfMachine(keyValue),
   findViolation,

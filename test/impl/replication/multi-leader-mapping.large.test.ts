@@ -1,3 +1,10 @@
+// Compares each step of multi-leader replication with its spec. The message Held carries a key's
+// versions to another node.
+//
+// Each entry of a conformance table becomes a test:
+// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 import { multiLeaderMapping } from "../../../impl/replication/multi-leader.mapping.ts";
 import { multiLeader } from "../../../impl/replication/multi-leader.ts";
 import { multiLeader as spec } from "../../../specs/replication/multi-leader.ts";

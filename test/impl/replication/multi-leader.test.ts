@@ -1,3 +1,14 @@
+// Checks that the nodes of multi-leader replication converge, and keep concurrent writes unless the
+// last writer wins.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `scripted` takes fixed steps. `ask(i)` sends request i. `settle` delivers all messages among
+//   the given nodes.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 import { describe } from "vitest";
 import { type MultiLeaderState, multiLeader } from "../../../impl/replication/multi-leader.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";

@@ -1,3 +1,6 @@
+// Tests collaborative text editing, in which sites (clients) submit changes to one server. An edit
+// removes `count` characters at a position, and inserts a text. The last argument of `transform`
+// breaks the tie between insertions at the same position.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";

@@ -1,4 +1,10 @@
 // Compares the write and read concerns of leader-follower replication with their spec.
+//
+// Each entry of a conformance table becomes a test:
+// - `followed` compares all runs, or `walks` random ones, with the spec. `takes` lists the spec
+//   actions that must occur. `allows` filters the steps.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 import type { FollowedRow } from "../../../checker/testing/protocol/followed.ts";
 import type { ProtocolMutation } from "../../../impl/kit/protocol.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";

@@ -1,4 +1,6 @@
 // Tests which value each read concern of leader-follower replication returns during a write.
+// `run.ask(i)` sends entry i of `requests`, and `run.settle` delivers all messages among the given
+// nodes.
 import { expect, test } from "vitest";
 import {
   runScriptedRow,
@@ -10,6 +12,10 @@ import type { Schema } from "../../../impl/kit/schema.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { noObject } from "../kit/no-object.ts";
+
+// Indexes into `requests`.
+const [PUT_OLD, PUT_NEW_AT_A, PROMOTE_B, PUT_NEW_AT_B] = [0, 1, 2, 3];
+const READS = [4, 5, 6];
 
 type Run = Script<Schema, unknown>;
 const protocol = leaderFollower(keyValue) as unknown as Protocol<Schema, unknown>;
@@ -44,10 +50,10 @@ const readWithEachConcern = (
         ...reads,
       ],
       script: (run) => {
-        run.ask(0);
+        run.ask(PUT_OLD);
         run.settle(ALL);
         scenario(run);
-        for (const i of [4, 5, 6]) run.ask(i);
+        for (const i of READS) run.ask(i);
         run.settle(reachable);
         answers = run.history
           .slice(-3)
@@ -61,16 +67,20 @@ const readWithEachConcern = (
 };
 
 const failOver = (run: Run): void => {
-  run.ask(2);
+  run.ask(PROMOTE_B);
   run.settle(["b", "c"]);
   run.fire("b", "claim");
   run.settle(["b", "c"]);
 };
 
 test("only a local read sees an unacknowledged write, which a failover can lose", () => {
-  expect(readWithEachConcern("a", ["a"], (run) => run.ask(1))).toEqual(["new", "old", "waits"]);
+  expect(readWithEachConcern("a", ["a"], (run) => run.ask(PUT_NEW_AT_A))).toEqual([
+    "new",
+    "old",
+    "waits",
+  ]);
   const crashLeaderAfterWrite = (run: Run) => {
-    run.ask(1);
+    run.ask(PUT_NEW_AT_A);
     run.sync("a");
     run.crash("a");
     run.lose();
@@ -86,7 +96,7 @@ test("only a local read sees an unacknowledged write, which a failover can lose"
 test("only a linearizable read never misses an acknowledged write", () => {
   const writeAtNewLeader = (run: Run) => {
     failOver(run);
-    run.ask(3);
+    run.ask(PUT_NEW_AT_B);
     run.settle(["b", "c"]);
   };
   expect(readWithEachConcern("a", ["a"], writeAtNewLeader)).toEqual(["old", "old", "waits"]);

@@ -1,3 +1,15 @@
+// With strict quorums, a key must behave like a linearizable register. With sloppy ones, other
+// nodes stand in for unreachable replicas, and must later hand off the copies (hints) that they
+// took.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
+//   delivers all messages among the given nodes.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 import { describe } from "vitest";
 import type { Model } from "../../../checker/testing/protocol/histories.ts";
 import { hashRing } from "../../../impl/partitioning/consistent-hashing.ts";

@@ -1,3 +1,5 @@
+// createDeadlines watches a collection of pending requests. `after(ms)` returns a deadline, and a
+// request's `late` callback runs if it is still in the collection by then.
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createDeadlines, type HasDeadline } from "../../../impl/runtime/deadlines.ts";
 

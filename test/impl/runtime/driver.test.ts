@@ -1,3 +1,6 @@
+// A core is a node's logic without I/O: it turns an input into a new state and effects, such as
+// sending a message. A driver calls the core. The checked driver also verifies that each step is a
+// pure function of plain data. `scripted` is a stub core that lists its inputs in `seen`.
 import { describe, expect, test } from "vitest";
 import type { Core } from "../../../impl/runtime/core.ts";
 import { createCheckedDriver, createDirectDriver } from "../../../impl/runtime/driver.ts";

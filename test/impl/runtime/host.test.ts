@@ -1,5 +1,10 @@
-// A host performs a core's effects. The scripts here map an input, such as "do write", to the
-// effects that it causes.
+// A core is a node's logic without I/O: it turns an input into a new state and effects, such as
+// sending a message. A host performs those effects on a model of a disk. Messages are `held` until
+// their records are synced, and are then `leaving`.
+//
+// A script maps an input, such as "do write", to its effects, and the core lists its inputs in
+// `seen`. `append(lsn, …)` writes records from that log position on. The last argument of `send`
+// and `reply` is the position that must be on disk first, or 0 for none.
 
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../../../impl/runtime/core.ts";

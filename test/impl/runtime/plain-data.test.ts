@@ -1,3 +1,6 @@
+// Plain data consists of primitives, arrays and ordinary objects. `canonicalText` serializes it so
+// that equal values have equal texts. An `Interner` names values, and keeps bags (multisets) of
+// them in a fixed order.
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { canonicalText, deepFreeze, isDeepEqual } from "../../../impl/runtime/plain-data.ts";

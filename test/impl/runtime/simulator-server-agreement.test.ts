@@ -1,5 +1,7 @@
 // Replays a core's inputs from the simulator in the engine of the TCP server. Each step must have
-// the same effects, messages and replies.
+// the same effects, messages and replies. A core is a node's logic without I/O: it turns an input
+// into a new state and effects, such as sending a message. A lifetime is a node's steps from a boot
+// to the next crash.
 import { describe, expect, test, vi } from "vitest";
 import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import * as storeWire from "../../../impl/replication/quorum-store/validation.ts";

@@ -1,3 +1,6 @@
+// createSystem turns a protocol's nodes into a transition system, and `exploreAll` visits all its
+// states. These tests check that it misses none and invents none. In the sample protocol `tally`,
+// primary p numbers each request, and replies once it and backup b have the number on disk.
 import { describe, expect, test } from "vitest";
 import type { Core } from "../../../impl/runtime/core.ts";
 import { exploreAll } from "./system-helpers.ts";

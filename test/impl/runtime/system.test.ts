@@ -1,5 +1,10 @@
-// createSystem turns cores into a transition system with network, disk and crash steps. The scripts
-// here map an input, such as the request "do it", to its effects.
+// createSystem turns nodes into a transition system with network, disk and crash steps. `walk`
+// takes the named steps and returns the state, and `runSteps` also lists the steps that are
+// possible next.
+//
+// A script maps a node's input, such as the request "do it", to its effects. `append(lsn, …)`
+// writes records from that log position on. The last argument of `send` and `reply` is the position
+// that must be on disk first, or 0 for none.
 
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../../../impl/runtime/core.ts";

@@ -1,5 +1,9 @@
 // Checks random runs of a RAID array against the spec at each sync, with power failures, lost disks
 // and rebuilds. A block is one byte, 0 or 1.
+//
+// An observation names the spec action that a step `does` (a list gives alternatives, and "stutter"
+// is none) and the state `after` it. `follow` throws if the spec does not allow the run.
+// `expectCoverage` compares the parts of the spec that were exercised with a golden file.
 import { expect, test } from "vitest";
 import type { Disk, Disks } from "../../../impl/storage/disks.ts";
 import { createRaid, openRaid } from "../../../impl/storage/raid.ts";

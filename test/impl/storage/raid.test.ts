@@ -1,5 +1,6 @@
 // Cuts the power at every disk call, then removes each disk in turn, and checks the invariant of
-// specs/storage/raid.ts.
+// specs/storage/raid.ts. Each block must hold its last acknowledged value, or one that was being
+// written.
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -194,7 +195,8 @@ describe("at the end of a rebuild", () => {
       const disk = await fake.create(path);
       const write: typeof disk.write = async (bytes, offset) => {
         if (++writes === failingWrite) throw new Error("EIO");
-        if ((bytes.length === blockSize) === (trigger === "block")) other ??= meanwhile(raid);
+        const kind = bytes.length === blockSize ? "block" : "header";
+        if (kind === trigger) other ??= meanwhile(raid);
         await disk.write(bytes, offset);
       };
       return { ...disk, write };

@@ -1,5 +1,9 @@
 // Checks the disk calls of two saves, and the file's contents after each, against the shadow-copy
 // spec. The power fails at every call.
+//
+// A save writes a temporary file, and renames it over the old one. An observation names the spec
+// action that a call `does` ("stutter" is none), and `follow` throws if the spec does not allow the
+// run. `twice` is the spec's instance with two saves.
 import { expect, test } from "vitest";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
 import { UNFINISHED_SUFFIX } from "../../../impl/runtime/wal/files.ts";

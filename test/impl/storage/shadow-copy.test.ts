@@ -1,5 +1,6 @@
-// Replaces a file during power failures, and checks the invariants and witnesses of
-// specs/storage/shadow-copy.ts.
+// `saveAs` and `replaceFile` replace a file atomically, by writing a copy and renaming it. These
+// tests cut the power during a save, and expect the outcomes that specs/storage/shadow-copy.ts
+// allows.
 import {
   chmodSync,
   lstatSync,

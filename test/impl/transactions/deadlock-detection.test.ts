@@ -1,5 +1,15 @@
-// Each detection method (probes, a central detector, timeouts) must resolve deadlocks. Each mutant
-// is a seeded bug that the check named by `foundBy` must detect.
+// Each detection method (probes, a central detector, timeouts) must resolve deadlocks.
+//
+// Each entry of a conformance table becomes a test:
+// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
+//   `unsettled` must eventually report nothing.
+// - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
+//   delivers all messages among the given nodes.
+// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
+//   `allows` filters the steps.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run. The model `noObject` accepts
+// any replies. Entries marked `large` run only in the long suite.
 
 import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";

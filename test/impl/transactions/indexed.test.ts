@@ -1,4 +1,6 @@
-// The database's indexed tables, compared with the plain ones that follow the specs.
+// The database uses indexed versions of the lock table and of the multi-version row store. These
+// tests give the same random operations to them and to the simple versions, which other tests
+// compare with the specs. A `Tape` is a seeded source of random choices. A span is a range of keys.
 import { expect, test } from "vitest";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
 import { IndexedLocks } from "../../../impl/transactions/indexed-locks.ts";
@@ -60,6 +62,7 @@ test("indexed rows read like plain ones in every retained snapshot", { timeout: 
       const written = drawKey(draw);
       versionedStore.write(plain, written, version, 0);
       indexed.write(written, version);
+      // Drop old versions by age (15 commits) and by a random size limit.
       oldest = Math.max(oldest, at - 15, indexed.shrinkHistory(100 + draw.choose(2_000)));
       indexed.collect(oldest);
       if (draw.chance(0.05)) {

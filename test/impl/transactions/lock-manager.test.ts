@@ -1,7 +1,12 @@
+// `acquire` returns whether a lock was granted, and queues the request otherwise. `randomHistory`
+// interleaves random transactions on a scheduler, and records what they read and wrote.
 import { describe, expect, test } from "vitest";
 import { type LockTable, lockManager, onKey } from "../../../impl/transactions/lock-manager.ts";
 import { serializable, strictSerializable } from "../../../specs/histories/isolation.ts";
 import { randomHistory, type Scheduler, seeds } from "./random-histories.ts";
+
+const SHARED = false;
+const EXCLUSIVE = true;
 
 const { acquire, release, waits, deadlockOf, victimOf } = lockManager;
 const [x, y] = [onKey("x"), onKey("y")];
@@ -14,13 +19,13 @@ const twoPhaseLocking = (strict = true): Scheduler => {
   return {
     begin: (t) => void written.set(t, new Set()),
     read: (t, key) => {
-      if (!acquire(locks, t, onKey(key), false)) return "waits";
+      if (!acquire(locks, t, onKey(key), SHARED)) return "waits";
       const value = written.get(t)!.has(key) ? t : (store.get(key) ?? null);
       if (!strict && written.get(t)!.size === 0) release(locks, t);
       return { value };
     },
     write: (t, key) => {
-      if (!acquire(locks, t, onKey(key), true)) return "waits";
+      if (!acquire(locks, t, onKey(key), EXCLUSIVE)) return "waits";
       written.get(t)!.add(key);
       return "done";
     },
@@ -41,44 +46,44 @@ const twoPhaseLocking = (strict = true): Scheduler => {
 describe("locks", () => {
   test("shared locks are compatible, and an exclusive lock excludes all others", () => {
     const locks: LockTable = [];
-    expect(acquire(locks, "a", x, false)).toBe(true);
-    expect(acquire(locks, "b", x, false)).toBe(true);
-    expect(acquire(locks, "c", x, true)).toBe(false);
-    expect(acquire(locks, "c", y, true)).toBe(true);
+    expect(acquire(locks, "a", x, SHARED)).toBe(true);
+    expect(acquire(locks, "b", x, SHARED)).toBe(true);
+    expect(acquire(locks, "c", x, EXCLUSIVE)).toBe(false);
+    expect(acquire(locks, "c", y, EXCLUSIVE)).toBe(true);
     release(locks, "a");
-    expect(acquire(locks, "c", x, true)).toBe(false);
+    expect(acquire(locks, "c", x, EXCLUSIVE)).toBe(false);
     release(locks, "b");
-    expect(acquire(locks, "c", x, true)).toBe(true);
+    expect(acquire(locks, "c", x, EXCLUSIVE)).toBe(true);
     expect(locks).toHaveLength(2);
   });
 
   test("waiters are served in order, but a holder can upgrade ahead of them", () => {
     const locks: LockTable = [];
-    acquire(locks, "a", x, false);
-    expect(acquire(locks, "b", x, true)).toBe(false);
-    expect(acquire(locks, "c", x, false)).toBe(false);
-    expect(acquire(locks, "a", x, true)).toBe(true);
+    acquire(locks, "a", x, SHARED);
+    expect(acquire(locks, "b", x, EXCLUSIVE)).toBe(false);
+    expect(acquire(locks, "c", x, SHARED)).toBe(false);
+    expect(acquire(locks, "a", x, EXCLUSIVE)).toBe(true);
     release(locks, "a");
-    expect(acquire(locks, "c", x, false)).toBe(false);
-    expect(acquire(locks, "b", x, true)).toBe(true);
+    expect(acquire(locks, "c", x, SHARED)).toBe(false);
+    expect(acquire(locks, "b", x, EXCLUSIVE)).toBe(true);
   });
 
   test("a range lock also covers keys that do not exist yet", () => {
     const locks: LockTable = [];
-    expect(acquire(locks, "a", { from: "b", until: "d" }, false)).toBe(true);
-    expect(acquire(locks, "b", onKey("c"), true)).toBe(false);
-    expect(acquire(locks, "c", onKey("d"), true)).toBe(true);
-    expect(acquire(locks, "d", { from: "b", until: null }, false)).toBe(false);
+    expect(acquire(locks, "a", { from: "b", until: "d" }, SHARED)).toBe(true);
+    expect(acquire(locks, "b", onKey("c"), EXCLUSIVE)).toBe(false);
+    expect(acquire(locks, "c", onKey("d"), EXCLUSIVE)).toBe(true);
+    expect(acquire(locks, "d", { from: "b", until: null }, SHARED)).toBe(false);
   });
 
   test("a cycle of waits is a deadlock, and all of its members choose the same victim", () => {
     const locks: LockTable = [];
-    acquire(locks, "a", x, true);
-    acquire(locks, "b", y, true);
-    acquire(locks, "a", y, true);
+    acquire(locks, "a", x, EXCLUSIVE);
+    acquire(locks, "b", y, EXCLUSIVE);
+    acquire(locks, "a", y, EXCLUSIVE);
     expect(deadlockOf(waits(locks), "a")).toEqual([]);
-    acquire(locks, "b", x, true);
-    acquire(locks, "c", x, true);
+    acquire(locks, "b", x, EXCLUSIVE);
+    acquire(locks, "c", x, EXCLUSIVE);
     const graph = waits(locks);
     expect(["a", "b", "c"].map((t) => victimOf(deadlockOf(graph, t)))).toEqual([
       "b",

@@ -1,5 +1,11 @@
-// Checks that the lock service on Raft is linearizable. Each mutant is a seeded bug that the check
-// named by `foundBy` must detect.
+// Checks that the lock service on Raft is linearizable. `waited` names a lease whose full duration
+// the client has waited out.
+//
+// Each entry of a conformance table becomes a test:
+// - `explored` tries every interleaving, and expects that number of `states`.
+// - `simulated` makes random runs with faults, with commands from `next`.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
+// A request is [node, command]. `timers` limits the timeouts in a run.
 
 import { expect, test } from "vitest";
 import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
@@ -22,6 +28,7 @@ const withFaultyMachine = (apply: Partial<Apply>) => {
 };
 
 conformance(raft(lockService), {
+  // Keeping only two old entries makes a lagging node need a snapshot.
   config: { keep: 2, batch: 3 },
   model: modelOfMachine(lockService),
   explored: {

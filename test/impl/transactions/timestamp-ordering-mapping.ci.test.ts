@@ -1,4 +1,6 @@
-// Checks every interleaving of three transactions on a timestamp table against the spec.
+// Checks every interleaving of three transactions on a timestamp table against the spec. The
+// program "r(x) w(y)" is a transaction that reads x and then writes y. `expectCoverage` compares
+// the parts of the spec that were exercised with a golden file.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import {

@@ -1,3 +1,6 @@
+// In timestamp ordering, each operation carries its transaction's timestamp (the second argument),
+// and is rejected as late if a younger transaction has already used the key in a conflicting way.
+// `randomHistory` interleaves random transactions t1, t2, … on a scheduler.
 import { expect, test } from "vitest";
 import { timestampOrdering } from "../../../impl/transactions/timestamp-ordering.ts";
 import { readCommitted, serializableInOrder } from "../../../specs/histories/isolation.ts";

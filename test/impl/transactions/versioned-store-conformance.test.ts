@@ -1,5 +1,6 @@
 // Checks every interleaving of transactions on the versioned store against the spec of snapshot
-// isolation.
+// isolation. The program "r(x) w(y)" is a transaction that reads x and then writes y.
+// `expectCoverage` compares the parts of the spec that were exercised with a golden file.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";

@@ -1,3 +1,6 @@
+// The versioned store keeps each key's values by commit time (`at`). The last argument of `write`
+// is the oldest snapshot that must stay readable. `randomHistory` interleaves random transactions
+// on a scheduler, whose answer "late" aborts one.
 import { expect, test } from "vitest";
 import { type VersionedStore, versionedStore } from "../../../impl/transactions/versioned-store.ts";
 import { isFreeOf } from "../../../specs/histories/anomalies.ts";

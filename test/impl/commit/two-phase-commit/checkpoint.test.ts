@@ -1,3 +1,11 @@
+// A checkpoint is a record that replaces a node's log once that exceeds `limits.log` records.
+//
+// A `TestSite` is one node, driven by hand: c coordinates, and the stores (participants) a and b
+// hold accounts. Each input returns its effects as text. "append 2: …" writes log record 2, and
+// "b after 2: …" sends to b once that record is on disk (0: at once). "s#1" is the client's request
+// 1, and "set …" starts a timer. Transaction 1.2, or `tx(2)`, is the second since the coordinator's
+// first start. `prepare(amount = -5, n = 1)` asks to add the amount to account x in transaction
+// 1.n.
 import { describe, expect, test } from "vitest";
 import { digestTransfer } from "../../../../impl/commit/two-phase-commit/deduplication.ts";
 import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/schema.ts";

@@ -1,4 +1,13 @@
-// A coordinator that replaces a lost one, step by step.
+// A coordinator that replaces a lost one asks each store for a Report, and infers the outcomes of
+// the transactions that it inherits. A store has forgotten those before `ended`, and a replaced
+// store knows none before `since`. The replacement here has term 9, so it accepts only transfer ids
+// that begin with "r9-".
+//
+// A `TestSite` is one node, driven by hand: c coordinates, and the stores (participants) a and b
+// hold accounts. Each input returns its effects as text. "append 2: …" writes log record 2, and
+// "b after 2: …" sends to b once that record is on disk (0: at once). "s#1" is the client's request
+// 1, and "set …" starts a timer. Transaction 1.2, or `tx(2)`, is the second since the coordinator's
+// first start.
 import { expect, test } from "vitest";
 import {
   createCoordinatorReplacementRecord,

@@ -1,3 +1,11 @@
+// Tests the coordinator of two-phase commit. `transfer(id)` moves 5 from account x at a to y at b.
+// `presumed` selects the variant: presumed abort, commit or nothing.
+//
+// A `TestSite` is one node, driven by hand: c coordinates, and the stores (participants) a and b
+// hold accounts. Each input returns its effects as text. "append 2: …" writes log record 2, and
+// "b after 2: …" sends to b once that record is on disk (0: at once). "s#1" is the client's request
+// 1, and "set …" starts a timer. Transaction 1.2, or `tx(2)`, is the second since the coordinator's
+// first start. All transactions before `low` have ended.
 import { describe, expect, test } from "vitest";
 import type { Message } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import type { Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
@@ -43,6 +51,7 @@ describe("the coordinator, when a transfer commits,", () => {
     expect(site.receive("a", ack())).toEqual([]);
     expect(site.receive("a", ack())).toEqual([]);
     expect(site.receive("b", ack())).toEqual(["append 3: end 1.1", "cancel transaction 1.1"]);
+    // The transaction is now forgotten, so a stale inquiry gets the presumed answer.
     expect(site.receive("b", inquiry())).toEqual(["b after 0: Decision 1.1 abort"]);
   });
 

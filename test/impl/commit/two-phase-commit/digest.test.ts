@@ -1,3 +1,5 @@
+// The coordinator remembers a digest (hash) of each transfer, to tell a retry from another transfer
+// with the same id.
 import { expect, test } from "vitest";
 import { digestTransfer } from "../../../../impl/commit/two-phase-commit/deduplication.ts";
 import type { Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";

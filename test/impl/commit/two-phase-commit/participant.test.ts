@@ -1,3 +1,12 @@
+// Tests a participant of two-phase commit. It is in doubt from its yes vote until it learns the
+// decision.
+//
+// A `TestSite` is one node, driven by hand: c coordinates, and the stores (participants) a and b
+// hold accounts. Each input returns its effects as text. "append 2: …" writes log record 2, and
+// "b after 2: …" sends to b once that record is on disk (0: at once). "s#1" is the client's request
+// 1, and "set …" starts a timer. Transaction 1.2, or `tx(2)`, is the second since the coordinator's
+// first start. `prepare(amount = -5, n = 1)` asks to add the amount to account x in transaction
+// 1.n. All transactions before `low` have ended.
 import { describe, expect, test } from "vitest";
 import {
   answer,

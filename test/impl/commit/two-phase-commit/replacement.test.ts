@@ -1,5 +1,7 @@
 // Coordinator a and store b may lose their disks at any point of a transfer, and are replaced. The
-// runs are compared with the spec of the replacement.
+// runs are compared with the spec of the replacement. `presumed` selects the variant of two-phase
+// commit. A store is fenced once it knows the new coordinator's term, and must then ignore the old
+// one. `expectCoverage` compares the parts of the spec that were exercised with a golden file.
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
@@ -154,6 +156,8 @@ if (isLarge)
   });
 
 test("a replacement store serves nothing until the coordinator answers its own inquiry", () => {
+  // Here a is the store and c the coordinator. Only an answer to inquiry 0.7 that names the `next`
+  // transaction counts. Each call returns the store's effects as text.
   const site = new TestSite("a", {}, [createStoreReplacementRecord(7)]);
   const [tx, next] = [
     { start: 0, number: 7 },

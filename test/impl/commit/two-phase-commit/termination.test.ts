@@ -1,3 +1,13 @@
+// A store that has voted yes is in doubt until it learns the decision. If the coordinator stays
+// silent, it sends TakeOver to the other stores that write, and each replies with an Agreement that
+// holds its state.
+//
+// A `TestSite` is one node, driven by hand: c coordinates, and the stores (participants) a and b
+// hold accounts. Each input returns its effects as text. "append 2: …" writes log record 2, and
+// "b after 2: …" sends to b once that record is on disk (0: at once). "s#1" is the client's request
+// 1, and "set …" starts a timer. Transaction 1.2, or `tx(2)`, is the second since the coordinator's
+// first start. `prepare(amount = -5, n = 1)` asks to add the amount to account x in transaction
+// 1.n.
 import { describe, expect, test } from "vitest";
 import type { Message } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { answer, decisionMessage, inquiry, open, prepare, TestSite, tx } from "./test-site.ts";

@@ -1,3 +1,6 @@
+// Tests the validation of two-phase commit's commands and messages. The imported builders return
+// valid values: `transfer` moves 5 from account x at store a to y at b. `also` adds payees, and
+// `provided` requires minimum balances.
 import { expect, test } from "vitest";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
 import { isCommand, isMessage, isResult } from "../../../../impl/commit/two-phase-commit/schema.ts";
@@ -59,6 +62,7 @@ test.each([
 });
 
 test("a node refuses commands that are for the other role", () => {
+  // A `TestSite` is a single node. "s#1 after 0" is its immediate reply to request 1.
   expect(new TestSite("c").request(1, balance("x"))).toEqual([
     "s#1 after 0: refused: the coordinator holds no accounts; ask one of the stores a, b",
   ]);

@@ -1,3 +1,8 @@
+// Replicas compare digests (hashes) of their states to detect a state machine that is not
+// deterministic. The tests cause that by giving one node a different fee.
+//
+// `createCluster` runs real nodes in this process. `testedLogs` names replication protocols such as
+// Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
 import { expect, onTestFinished, test } from "vitest";
 import { natural } from "../../../../impl/kit/fields.ts";
 import { startDigest } from "../../../../impl/kit/machine/digest.ts";
@@ -103,5 +108,6 @@ test("a digest ignores what JSON ignores, and nothing else", () => {
     [null],
   ];
   expect(new Set(states.map(hash)).size).toBe(states.length);
+  // A state of more than 50,000 values is not hashed.
   expect(hash(Array.from({ length: 50_001 }, () => 0))).toBeUndefined();
 });

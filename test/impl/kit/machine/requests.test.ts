@@ -1,3 +1,8 @@
+// Tests how a replicated state machine handles invalid results, clashing command names and the
+// `onApplied` hook.
+//
+// `createCluster` runs real nodes in this process. `testedLogs` names replication protocols such as
+// Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
 import { expect, onTestFinished, test, vi } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../../impl/kit/client.ts";
@@ -22,6 +27,7 @@ test.for(testedLogs)("%s fails only the request whose result is invalid", async 
   const { nodes, runAll, logOf } = await createCluster(log);
   await runAll(purse);
   for (const node of Object.values(nodes)) {
+    // This leaves -1, which the result's schema forbids. Spending -11 below restores the 10.
     await expect(node.spend({ amount: 11 })).rejects.toMatchObject({
       outcome: "unknown",
       message: expect.stringMatching(/spend was applied, but .* left: Too small.*\(got -1\)/),

@@ -1,3 +1,9 @@
+// Tests how a state machine's state is saved, restored and sent to other nodes. A machine with
+// `chunks`, such as keyValue, splits its own state into pieces.
+//
+// `createCluster` runs real nodes in this process. `testedLogs` names replication protocols such as
+// Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
+// `fillLog` writes enough to force a snapshot.
 import { expect, test } from "vitest";
 import { dictionary, z } from "../../../../impl/kit/fields.ts";
 import { loadReplica, saveReplica } from "../../../../impl/kit/log/snapshots.ts";
@@ -149,6 +155,8 @@ const createDriver = (protocol: Untyped, records: Untyped[] = [], lsn = records.
     step({ kind: "request", session: "~s", seq, command });
     for (let round = 0; !replies.has(seq); round++) {
       expect(round).toBeLessThan(100);
+      // Fire the protocol's timers, but the election timer only rarely, so that an election can
+      // finish.
       for (const timer of [...timers])
         if (
           !timer.startsWith("$") &&
@@ -187,11 +195,13 @@ test.for(testedLogs)(
     const [{ upTo, after }] = discards;
     expect(log.slice(begin, after).some(({ type }) => type !== "$checkpoint")).toBe(true);
 
+    // Boots on a part of the log, and counts the surviving writes: each raised the version by 1.
     const versionAfterCrash = (from: number, to: number) =>
       createDriver(protocol, log.slice(from, to), to).ask(9_999, { type: "delete", key: "none" })
         .result.version - 1;
     for (let end = begin; end <= log.length; end++) {
       const promised = acknowledged.filter((lsn) => lsn <= end).length;
+      // One more write may be on disk without having been acknowledged.
       expect([promised, promised + 1]).toContain(versionAfterCrash(0, end));
     }
     for (const from of [1, upTo - 1, upTo]) expect(versionAfterCrash(from, log.length)).toBe(seq);

@@ -1,4 +1,6 @@
-// The folders in `stored/` were written by the first release with these formats. Their files are compressed.
+// The folders in `stored/` were written by the first release with these formats. Their files are
+// compressed. Today's code must read all their data. Each test first checks that its sample really
+// contains the kinds of record in question.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -19,7 +21,7 @@ const unpack = (name: string) => {
   return { data, holds: (text: string) => files.some((bytes) => bytes.includes(text)) };
 };
 
-test("a log with a streamed checkpoint of the key-value store opens whole", async () => {
+test("the key-value store restores all keys from a checkpoint that was written in parts", async () => {
   const { data, holds } = unpack("streamed");
   expect(["$checkpoint", "SnapshotPart", "rewind"].filter(holds)).toHaveLength(3);
   const node = await start(raft(keyValue), { data });
@@ -38,7 +40,7 @@ test("a log with a streamed checkpoint of the key-value store opens whole", asyn
   expect(await node.read({ calls })).toMatchObject({ replies: [[3], 500_000, "31x", "kept"] });
 });
 
-test("a log with an upgrade opens whole", async () => {
+test("a bank restores its balance and fees from a log that spans an upgrade to version 2", async () => {
   const { data, holds } = unpack("upgraded");
   expect(["$upgrade", "$versioned"].filter(holds)).toHaveLength(2);
   const node = await start(raft(v2), { data });

@@ -1,3 +1,9 @@
+// Tests rolling upgrades of a state machine. `v1` is a bank. `v2` charges a fee of 1 per deposit,
+// and adds the command `fees`.
+//
+// `createCluster` runs real nodes in this process. `testedLogs` names replication protocols such as
+// Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
+// `fillLog` writes enough to force a snapshot.
 import { expect, test } from "vitest";
 import { dictionary } from "../../../../impl/kit/fields.ts";
 import { applyOnce } from "../../../../impl/kit/log/sessions.ts";
@@ -6,6 +12,7 @@ import { type AnyStateMachine, replicated } from "../../../../impl/kit/state-mac
 import { results, v1, v2 } from "./bank.ts";
 import { createCluster, eventually, fillLog, testedLogs } from "./clusters.ts";
 
+// Version 2 without the code to replay or migrate version 1.
 const { previous: _, migrate: __, ...rest } = v2;
 const v2Alone: typeof v2 = rest;
 

@@ -1,3 +1,6 @@
+// Tests the state-based CRDTs. `laws(type)` returns fast-check properties over random updates and
+// merges, such as that merging is commutative and idempotent. In the calls, "a" and "b" name
+// replicas.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {

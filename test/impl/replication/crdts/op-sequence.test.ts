@@ -1,4 +1,5 @@
-// The operation-based sequence, compared with the state-based one and with JavaScript strings.
+// The operation-based sequence, compared with the state-based one and with JavaScript strings. A
+// `Tape` is a seeded source of random choices. An update returns [new replica, operation to send].
 import { expect, test } from "vitest";
 import {
   type Operation,
@@ -11,6 +12,8 @@ import {
 } from "../../../../impl/entries/crdt.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { isLarge, seedCount } from "../../../large.ts";
+
+const LONG_INSERTION_STEP = 20;
 
 type Text = OpSequence<string>;
 const getText = (replica: Text): string => opSequence.value(replica).join("");
@@ -37,9 +40,9 @@ test("states and operations equal those of the state-based sequence", () => {
         models[i] = sequence.merge(models[i], operation.change);
       } else {
         const count = draw.choose(Math.min(40, length - index) + 1);
-        // Long insertions split leaves and branches.
-        const values = "x😀".repeat(step === 20 ? 520 : 1 + draw.choose(20));
-        const removes = step !== 20 && draw.chance(0.3);
+        // Long insertions split the nodes of the tree that holds the sequence.
+        const values = "x😀".repeat(step === LONG_INSERTION_STEP ? 520 : 1 + draw.choose(20));
+        const removes = step !== LONG_INSERTION_STEP && draw.chance(0.3);
         const model = removes
           ? sequence.remove(models[i], index, count)
           : sequence.insert(models[i], before.name, index, values);

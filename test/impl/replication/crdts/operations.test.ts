@@ -1,4 +1,6 @@
-// Tests the operation-based CRDTs. Operations may arrive in any order, and more than once.
+// Tests the operation-based CRDTs. Operations may arrive in any order, and more than once. An
+// update returns [new replica, operation to send]. A `Tape` is a seeded source of random choices.
+// `expectCoverage` compares the parts of the spec that were exercised with a golden file.
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import {

@@ -1,3 +1,11 @@
+// A node of the quorum store catches up by sending List to get a peer's Versions, and then Pull to
+// get the Copies that it lacks. A message's `after` field is the key at which the previous chunk
+// ended.
+//
+// A `TestNode` is node a of a, b and c, driven by hand. Each input returns its effects as text.
+// "append 2: …" writes log record 2, and "b after 2: …" sends to b once that record is on disk (0:
+// at once). A copy is a value with its version: "x@3:a.1.2" has counter 3, and comes from a's
+// operation 1.2, the second since its first start.
 import { describe, expect, test } from "vitest";
 import { listKeysAfter } from "../../../../impl/replication/quorum-store/copies.ts";
 import { copy, op, parseVersion, put, TestNode } from "./test-node.ts";

@@ -1,3 +1,10 @@
+// A checkpoint appends the quorum store's current state to its log, so that older records can be
+// discarded. The tests grow the log with Repair messages, each of which stores one copy.
+//
+// A `TestNode` is node a of a, b and c, driven by hand. Each input returns its effects as text.
+// "append 2: …" writes log record 2, and "b after 2: …" sends to b once that record is on disk (0:
+// at once). A copy is a value with its version: "x@3:a.1.2" has counter 3, and comes from a's
+// operation 1.2, the second since its first start.
 import { expect, test } from "vitest";
 import { listKeysAfter } from "../../../../impl/replication/quorum-store/copies.ts";
 import { copy, put, TestNode } from "./test-node.ts";

@@ -1,3 +1,11 @@
+// The node of the quorum store that receives a request coordinates it. It sends Ask until R
+// replicas Answer, and then Store until W have Stored.
+//
+// A `TestNode` is node a of a, b and c, driven by hand. Each input returns its effects as text.
+// "append 2: …" writes log record 2, and "b after 2: …" sends to b once that record is on disk (0:
+// at once). A copy is a value with its version: "x@3:a.1.2" has counter 3, and comes from a's
+// operation 1.2, the second since its first start. "s#1" is request 1 of client session s, and
+// "set …" starts a timer.
 import { describe, expect, test } from "vitest";
 import { copy, get, op, put, TestNode } from "./test-node.ts";
 

@@ -1,3 +1,5 @@
+// A node remembers a hash of each write, to tell a retry from another command with the same request
+// number. `r` and `w` are a command's quorum sizes.
 import { expect, test } from "vitest";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
 import { hashCommand } from "../../../../impl/replication/quorum-store/writes.ts";

@@ -1,3 +1,6 @@
+// Tests the linearizability check that other tests of the quorum store rely on. An operation's two
+// numbers are the times of its call and its return. An "unknown" write may take effect, and an
+// "unavailable" one must not.
 import { expect, test } from "vitest";
 import type { Result } from "../../../../impl/replication/quorum-store/schema.ts";
 import { findNonLinearizableKey, type Operation } from "./histories.ts";

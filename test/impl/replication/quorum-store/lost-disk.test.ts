@@ -1,4 +1,10 @@
 // One node loses its disk and is replaced while clients keep using the cluster.
+//
+// A `TestNode` is node a of a, b and c, driven by hand. Each input returns its effects as text.
+// "append 2: …" writes log record 2, and "b after 2: …" sends to b once that record is on disk (0:
+// at once). A copy is a value with its version: "x@3:a.1.2" has counter 3, and comes from a's
+// operation 1.2, the second since its first start. "s#1" is request 1 of client session s, and
+// "set …" starts a timer.
 import { expect, test } from "vitest";
 import { createLiveCore } from "../../../../impl/kit/create-core.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
@@ -83,6 +89,8 @@ test.each([
   [get(), "set operation 1 5-20"],
   [put("y"), "append 4: Write s#1@10:a.1.1"],
 ])("a coordinator sends no copy older than its own promise: %j", (command, firstEffect) => {
+  // During its own operation, the node promises version 9 to c. It must then back off for 5 to 20
+  // ms, or write with counter 10.
   const node = new TestNode();
   node.request(1, command);
   node.syncTo(node.state.lsn);

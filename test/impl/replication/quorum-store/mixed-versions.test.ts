@@ -25,6 +25,7 @@ const receive = Object.fromEntries(
 const pickNode = (command: Command) => ("value" in command && command.value === "x" ? "a" : "b");
 
 describe("a quorum store with one node of the first release", () => {
+  // Declares a test for each cluster size, which checks random runs with faults against the model.
   conformance({
     protocol: mutate(store, { receive }),
     config: SMALL_LIMITS,

@@ -1,3 +1,9 @@
+// A replica of the quorum store replies to Ask with an Answer, and to Store with Stored.
+//
+// A `TestNode` is node a of a, b and c, driven by hand. Each input returns its effects as text.
+// "append 2: …" writes log record 2, and "b after 2: …" sends to b once that record is on disk (0:
+// at once). A copy is a value with its version: "x@3:a.1.2" has counter 3, and comes from a's
+// operation 1.2, the second since its first start.
 import { expect, test } from "vitest";
 import { copy, op, TestNode } from "./test-node.ts";
 

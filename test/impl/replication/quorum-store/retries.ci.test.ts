@@ -89,6 +89,7 @@ const checkAllRuns = ({ options, requests, crashes }: Scenario, core = createSto
 };
 
 test.each(Object.entries(scenarios))("all runs of %s conform to the spec", async (_, scenario) => {
+  // `insensitive` lists the fields in which the comparison would overlook a wrong value.
   expect(await checkAllRuns(scenario)).toMatchObject({ verdict: "conforms", insensitive: [] });
 });
 

@@ -1,5 +1,6 @@
 // A node remembers its latest writes to recognize retries: at least as many as the limit, and at
-// most twice as many.
+// most twice as many. The table has a young and an old generation. When the young one is full, it
+// replaces the old one.
 import { expect, test } from "vitest";
 import {
   findWrite,
@@ -63,6 +64,7 @@ test("the table keeps the latest writes of interleaved sessions", () => {
     (table, entry) => withWrite(table, entry, 60),
     replayWrites([], 60),
   );
+  // Of 200 writes in generations of 60, the last 80 remain: numbers 61 to 100 of both sessions.
   const isKnown = ({ seq }: Write) => seq > 60;
   expect(entries.filter((entry) => findWrite(writes, entry))).toEqual(entries.filter(isKnown));
   expect(listWrites(writes)).toHaveLength(80);

@@ -23,6 +23,7 @@ const store = raft(keyValue);
 const owner = { cluster: "quorate", node: "a", protocol: store.name, version: store.version };
 const header = { ...owner, committed: null, settings: {} };
 
+// Yields the arrays. A function is called instead, to interfere in the middle of a backup.
 async function* batchesOf(...batches: (unknown[] | (() => void))[]): BackupContents["batches"] {
   for (const batch of batches)
     if (typeof batch === "function") batch();
@@ -60,11 +61,14 @@ test("records span blocks, and a missing block is noticed", async () => {
   const file = newBackupFile();
   const records = ["a", "b", "c"].map((letter) => ({ text: letter.repeat(2 ** 20) }));
   await writeBackupFile(file, { header, batches: batchesOf(records) });
+  // Only the owner may access the file.
   expect(statSync(file).mode & 0o077).toBe(0);
   const read: unknown[] = [];
   await readBackupFile(file, (record) => read.push(record));
   expect(read).toEqual(records);
   const whole = readFileSync(file);
+  // Cut out the second block. The first starts at byte 20, and each has an 8-byte header that
+  // begins with its length.
   const second = 28 + whole.readUInt32BE(20);
   const third = second + 8 + whole.readUInt32BE(second);
   writeFileSync(file, Buffer.concat([whole.subarray(0, second), whole.subarray(third)]));

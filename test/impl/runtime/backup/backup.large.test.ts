@@ -1,4 +1,6 @@
-// Backups of clusters that have lost their majority, and restores beside surviving old nodes.
+// Backups of clusters that have lost their majority, and restores beside surviving old nodes. A
+// restore marks the new cluster with an origin, which keeps the old nodes out. `planCluster` picks
+// a free address and a folder for each node.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,5 @@
 // Backups of running clusters and of stopped nodes, and the clusters that are restored from them.
+// `planCluster` picks a free address and a folder for each node.
 import { existsSync, readdirSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
@@ -72,7 +73,7 @@ test.each(isLarge ? Object.keys(logs) : ["raft"])(
   },
 );
 
-test("a machine's own command `members` is not run by a backup, and its version must be known", async () => {
+test("a custom machine is backed up without running its `members` command, and is not restored by code that lacks its version", async () => {
   const machine = replicated({
     name: "club",
     commands: { members: {} },
@@ -92,7 +93,7 @@ test("a machine's own command `members` is not run by a backup, and its version 
   expect(readdirSync(data)).toEqual([]);
 });
 
-test("other protocols are refused with advice", async () => {
+test("a backup of CASPaxos, which has no replicated log, is refused with advice", async () => {
   const { node } = await startNode(casPaxos, { data: temporaryFolder() });
   const options = { file: newBackupFile(), at: [node.address] };
   const advice = /cas-paxos has no backups.*Stop all nodes, copy all their folders/;

@@ -1,7 +1,8 @@
-// A backup of the database holds whole transactions, although its shards have separate logs.
+// The database's shards have separate logs, but a backup must never hold only a part of a
+// transaction. The keys "a" and "z" are in different shards. `planCluster` picks a free address and
+// a folder for each node.
 import { expect, onTestFinished, test } from "vitest";
 import { backupDatabase, restoreDatabase } from "../../../../impl/services/database/backup.ts";
-import { database } from "../../../../impl/services/database/database.ts";
 import {
   type DatabaseOptions,
   startDatabase,
@@ -17,7 +18,7 @@ const startNode = async (options: DatabaseOptions) => {
 };
 
 test.each(["serializable", "snapshot"] as const)(
-  "with %s isolation, backups under load have whole transactions",
+  "with %s isolation, a backup under load holds all of a transaction's writes or none",
   async (isolation) => {
     const plan = await planCluster("a", "b", "c");
     const nodes = await Promise.all(
@@ -35,6 +36,7 @@ test.each(["serializable", "snapshot"] as const)(
         acknowledged++;
       }
     })();
+    // `atLeast` is the number of transactions that the backup must hold.
     const backups: { file: string; atLeast: number }[] = [];
     for (let i = 0; i < 12; i++) {
       await until("more transactions", () => acknowledged > (backups.at(-1)?.atLeast ?? 0));
@@ -51,6 +53,8 @@ test.each(["serializable", "snapshot"] as const)(
     await stopAll(nodes);
     const file = newBackupFile();
     const { warning } = await backupDatabase({ file, data: plan.optionsOf("b").data });
+    // A folder's backup may warn that it leaves out the last entries. It must not warn of clients
+    // of an earlier release, whose transactions cannot be ordered across shards: none took part.
     expect(warning ?? "").not.toContain("earlier release");
     backups.push({ file, atLeast: 1 });
 
@@ -62,13 +66,14 @@ test.each(["serializable", "snapshot"] as const)(
         const [a, z] = await node.transaction(async (tx) => [await tx.get("a"), await tx.get("z")]);
         expect(a).toBe(z);
         expect(Number(a)).toBeGreaterThanOrEqual(atLeast);
+        // The restored node forms a new cluster of its own.
         expect(await node.members()).toMatchObject([{ id: "a" }]);
       }),
     );
   },
 );
 
-test("an idle node's folder is restored with its number of shards", async () => {
+test("a backup of a stopped node's folder restores a row of the second shard", async () => {
   const [old, data, file] = [temporaryFolder(), temporaryFolder(), newBackupFile()];
   const first = await startNode({ data: old, election: [5, 10] });
   await first.transaction((tx) => tx.put("z", "1"));
@@ -77,16 +82,4 @@ test("an idle node's folder is restored with its number of shards", async () => 
   await restoreDatabase({ file, data });
   const second = await startNode({ data, election: [5, 10] });
   expect(await second.transaction((tx) => tx.get("z"))).toBe("1");
-});
-
-test("the members of each group need an admin, and malformed commands are left to validation", () => {
-  const isAdmin = (type: string, command: unknown) =>
-    database.isAdminCommand?.({ type, command } as never);
-  expect([
-    isAdmin("shard", { type: "remove-member" }),
-    isAdmin("directory", { type: "add-member" }),
-  ]).toEqual([true, true]);
-  for (const command of [{ type: "members" }, { type: "read" }, null, 7])
-    expect(isAdmin("shard", command)).toBe(false);
-  expect(isAdmin("constructor", { type: "add-member" })).toBe(false);
 });

@@ -1,5 +1,6 @@
 // A cluster under load goes through a backup, the loss of two of its three disks, a restore at new
-// addresses, and a rolling upgrade of its state machine.
+// addresses, and a rolling upgrade of its state machine. A receipt is an acknowledged order, which
+// must stay at its position with its price.
 import { readdirSync, rmSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
@@ -107,7 +108,7 @@ const expectReceipts = (orders: readonly object[], receipts: readonly Receipt[])
     receipts.map(({ id, price }) => ({ id, price })),
   );
 
-test("nothing that the backup held is lost", async () => {
+test("backed-up orders survive the loss of a majority, a restore and a rolling upgrade", async () => {
   const old = await planCluster("a", "b", "c");
   const oldNodes = await startCluster(raft(v1), old, { config: { keep: 20 } });
   // The padding makes the log span segments, and be compacted before the backup.

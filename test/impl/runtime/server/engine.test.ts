@@ -1,4 +1,9 @@
-// Runs the engine on a fake log whose syncs finish only when the test says so.
+// A core is a node's logic without I/O: it turns an input into a new state and effects, such as
+// sending a message. The engine performs those effects in a server. Here it runs on a fake log
+// whose syncs finish only when the test says so.
+//
+// `append(lsn, …)` writes records from that log position on. The last argument of `send` and
+// `reply` is the position that must be on disk first, or 0 for none.
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Core, Effect, Input } from "../../../../impl/runtime/core.ts";
 import type { Driver } from "../../../../impl/runtime/driver.ts";
@@ -49,6 +54,7 @@ const append = (lsn: number, ...texts: string[]): Effect<Puppet> => ({
   lsn,
   records: texts.map((text) => ({ type: "Note", text })),
 });
+// The text travels inside a `reject` effect, so delivering the message logs "rejected TEXT".
 const send = (to: string, text: string, after = 0): Effect<Puppet> => ({
   kind: "send",
   to,

@@ -1,4 +1,6 @@
-// Compares the host of a running node with the pure host of the explorer and the simulator.
+// A host holds back a node's messages, replies and log discards until the record that they name in
+// `after` is on disk. This test gives the same random effects to the server's LiveHost and to the
+// pure host that the simulator uses. `leaving` is what a step releases.
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Effect, Step } from "../../../../impl/runtime/core.ts";
@@ -29,6 +31,7 @@ const moves: fc.Arbitrary<readonly Move[]> = fc.array(
   { maxLength: 30 },
 );
 
+// The kinds 0 to 3 are append, send, reply and discard.
 const effectsOf = (
   effects: readonly (readonly [number, number])[],
   from: number,

@@ -1,5 +1,6 @@
 // Node b is restored from a stale copy of its folder. Only node a still has the last acknowledged
-// value.
+// value. Node b must notice that, move its log into an ".old…" folder, and rejoin as a replacement.
+// An incarnation is the random id of a node's data folder, so it changes when the disk is replaced.
 import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

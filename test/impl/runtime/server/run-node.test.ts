@@ -1,3 +1,7 @@
+// Runs nodes as child processes, to test signals, exit statuses and crashes. In their sample
+// protocol, a and b keep the same sum on both disks.
+// `startProcess(name, folder, port, "new" | "old", diskFault?)` creates a new log or expects an old
+// one.
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";

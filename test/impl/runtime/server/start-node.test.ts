@@ -1,3 +1,10 @@
+// Tests startNode with real sockets and files. In the sample protocol "adder", nodes a and b keep
+// the same sum on both disks, and `Toss` returns a random choice. `introduce` and `moved` tell
+// nodes their peer's address.
+//
+// A core is a node's logic without I/O: it turns an input into a new state and effects, such as
+// sending a message. An incarnation is the random id of a node's data folder, so it changes when
+// the disk is replaced.
 import { cpSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

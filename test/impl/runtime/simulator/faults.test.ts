@@ -1,3 +1,5 @@
+// Each simulated run draws its own rate for each kind of fault, up to a maximum such as
+// `usualFaults`. A `Tape` is a seeded source of random choices. It records them in `entries`.
 import { expect, test } from "vitest";
 import {
   drawRates,

@@ -1,6 +1,9 @@
+// A tape lists the random choices of a simulated run. `shrink(tape, fails)` searches for a shorter
+// tape with smaller entries for which `fails` still holds.
 import { expect, test } from "vitest";
 import { shrink } from "../../../../impl/runtime/simulator/shrink.ts";
 
+// 200 scrambled entries from 0 to 99.
 const long = Array.from({ length: 200 }, (_, i) => (i * 7919) % 100);
 
 test.each<[what: string, fails: (tape: readonly number[]) => boolean, shrunk: number[]]>([
@@ -16,6 +19,7 @@ test.each<[what: string, fails: (tape: readonly number[]) => boolean, shrunk: nu
 
 test("shrink can remove any number of consecutive zeros", () => {
   const zeros = (count: number) => Array.from({ length: count }, () => 0);
+  // The failure remains only if exactly 11 or 22 zeros are removed at once.
   const fails = (tape: readonly number[]) => tape.length % 11 === 5 && tape.at(-1) === 1;
   expect(shrink([...zeros(26), 1], fails)).toEqual([...zeros(4), 1]);
 });

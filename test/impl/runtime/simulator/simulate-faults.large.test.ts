@@ -1,3 +1,6 @@
+// Checks that the simulator really injects each kind of fault, and that each has its effect. In the
+// sample protocol `tally`, primary p numbers each request, and replies once it and backup b have
+// the number on disk.
 import { describe, expect, test } from "vitest";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { FaultKind } from "../../../../impl/runtime/simulator/simulation.ts";

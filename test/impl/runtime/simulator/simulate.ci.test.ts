@@ -1,3 +1,9 @@
+// The simulator makes one random run of a cluster, and records its choices on a tape for replay.
+// The explorer (createSystem) lists all possible steps instead.
+//
+// In the sample protocol `tally`, primary p numbers each request, and replies once it and backup b
+// have the number on disk. `tallySimulation` takes the name of a bug to seed. A `scripted` node
+// maps each input, such as "do it", to fixed effects.
 import { describe, expect, test } from "vitest";
 import type { Cluster, ClusterEvent } from "../../../../impl/runtime/cluster.ts";
 import { canonicalText } from "../../../../impl/runtime/plain-data.ts";

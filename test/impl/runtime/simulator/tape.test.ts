@@ -1,4 +1,5 @@
 // A tape records the random draws of a simulation, so that the run can be replayed and shrunk.
+// `choose(n)` draws an integer below n, `pick(weights)` an index, and `chance(p)` a boolean.
 
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -72,6 +73,7 @@ describe("draws have their stated probabilities", () => {
     ["choose(5) is 4", 0.2, (draw) => draw.choose(5) === 4],
     ["between(1, 4) is 4", 0.25, (draw) => draw.between(1, 4) === 4],
   ])("%s", (_, probability, predicate) => {
+    // A precision of 1.7 digits allows an error of about 0.01.
     expect(frequencyOf(predicate)).toBeCloseTo(probability, 1.7);
   });
 

@@ -1,3 +1,6 @@
+// A connection that stalls or fails must not exhaust a node or block its shutdown. The tests use
+// nodes that only echo requests. Limits named `…Beats` count heartbeats of 25 ms. `helloBeats`
+// bounds the handshake, and `strangers` the connections that have not yet identified themselves.
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,5 +1,6 @@
 // A bound request may be retried only at the node that first received it. Here one client has
-// requests bound to different nodes.
+// requests bound to different nodes. Echo nodes have only a transport: they record what arrives,
+// and echo each request unless `mute` is set.
 import { expect, test } from "vitest";
 import type { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
 import { until } from "../../../support/until.ts";

@@ -1,3 +1,5 @@
+// An echo node runs the test protocol "parrot", whose only command is Say. Nothing listens at
+// `closedAddress`.
 import { describe, expect, test } from "vitest";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
 import { closedAddress, connectClient, echoCommand, startEchoNode } from "./echo-nodes.ts";

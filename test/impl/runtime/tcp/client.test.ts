@@ -1,3 +1,9 @@
+// Tests the TCP client's retries, timeouts and failover. Echo nodes have only a transport: they
+// record what arrives, and echo each request unless `mute` is set. Their cluster is "aviary" and
+// their protocol "parrot". Nothing listens at `closedAddress`.
+//
+// A hello is the first frame of a connection, and says who is calling. A bound request may be
+// retried only at the node that first received it.
 import { createServer } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createFrameDecoder, encodeFrame, type Frame } from "../../../../impl/runtime/tcp/frame.ts";

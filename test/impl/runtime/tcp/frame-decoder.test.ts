@@ -1,3 +1,5 @@
+// The decoder splits a TCP stream into frames. A frame has a length (4 bytes), a checksum (4), a
+// version (1), a type (1) and a payload. The length covers the last three.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
@@ -91,6 +93,7 @@ test("a flipped bit is detected, or leaves the frame incomplete", () => {
     const frames = () => decodeChunks([bad]).frames;
     try {
       expect(frames()).toEqual([]);
+      // Only a flip in the length can leave the decoder waiting for more bytes.
       expect(bit).toBeLessThan(32);
     } catch (error) {
       expect(error).toBeInstanceOf(Malformed);

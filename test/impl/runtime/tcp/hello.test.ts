@@ -1,3 +1,9 @@
+// A hello is the first frame of a connection, and says who is calling. By default, `helloFrame` is
+// that of node bob in cluster "aviary" with protocol "parrot". Limits named `…Beats` count
+// heartbeats of 25 ms.
+//
+// An incarnation is the random id of a node's data folder, so it changes when the disk is replaced.
+// `met` holds the known incarnations, and `meets` is called to store a new one.
 import { describe, expect, test } from "vitest";
 import { encodeFrame } from "../../../../impl/runtime/tcp/frame.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";

@@ -1,4 +1,6 @@
-// The three links of specs/dissemination/links.ts, over connections that are cut. Sends and deliveries are observed.
+// Records sends and deliveries over connections that get cut, and compares them with
+// specs/dissemination/links.ts. A fair-loss link may lose a message, a stubborn link resends it and
+// may deliver it twice, and a perfect link delivers it exactly once.
 import { expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
 import { protocol } from "../../../../impl/kit/protocol.ts";
@@ -96,7 +98,7 @@ test("requests to the transport behave like a stubborn link, and not like a fair
   expect(() => expectConforms("perfect", run)).toThrow(/deliver/);
 });
 
-test("requests to a kit protocol behave like a perfect link", async () => {
+test("requests to a protocol's handlers behave like a perfect link", async () => {
   const run: Run = [];
   const text = z.string();
   const echoSchema = schema({

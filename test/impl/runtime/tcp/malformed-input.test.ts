@@ -1,5 +1,9 @@
 // Bad input must close only its own connection. In each test, a well-behaved client and peer use
 // the same node at the same time.
+//
+// A hello is the first frame of a connection, and says who is calling. The nodes run the echo
+// protocol "parrot", whose guard validates each payload. Limits named `…Beats` count heartbeats of
+// 25 ms.
 import { randomBytes, randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";

@@ -1,3 +1,4 @@
+// The payload of a network frame is MessagePack, restricted to values that JSON can express.
 import { ExtData, encode } from "@msgpack/msgpack";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -72,6 +73,7 @@ test("random bytes either decode or throw Malformed", () => {
 });
 
 describe("payload validation", () => {
+  // The byte 0x91 opens a list of one element.
   const deep = (depth: number) => Buffer.concat([Buffer.alloc(depth, 0x91), Buffer.of(1)]);
   test.each([
     ["an empty payload", Buffer.of(), "ends before its value"],

@@ -1,4 +1,6 @@
-// Checks the permissions that a certificate gets from its issuer and its role.
+// Checks the permissions that a certificate gets from its issuer and its role. The role is the
+// certificate's organizational unit (OU), given here as `units`. `by` names an earlier certificate
+// that signs the new one.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";

@@ -1,3 +1,5 @@
+// Tests the TCP transport between nodes, with test nodes that record their messages and events.
+// `moved` tells a node a peer's address. Limits named `…Beats` count heartbeats of 25 ms.
 import { type AddressInfo, Server, type Socket } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { MultipartAssembler } from "../../../../impl/runtime/tcp/frame.ts";
@@ -74,6 +76,7 @@ test("a long message briefly throttles only messages of its type to the same pee
   const now = vi.spyOn(performance, "now").mockReturnValue(0);
   onTestFinished(() => now.mockRestore());
   const long = new LongMessageThrottle();
+  // A message of more than 2^24 bytes suppresses repeats for one second per 2^24 bytes.
   long.encoded("bob", "State", 2 ** 25);
   long.encoded("col", "State", 2 ** 24);
   now.mockReturnValue(1_999);

@@ -1,6 +1,8 @@
 // Checks the log against specs/storage/log-truncation.ts, with a power failure at every disk call.
 // The log knows nothing of the spec's cells, so the test builds the spec's records and compares the
-// recovered ones with the spec's log.
+// recovered ones with the spec's log. `FakeDisk` is an in-memory file system, and `openOn` opens
+// the log on it. `expectCoverage` compares the parts of the spec that were exercised with a golden
+// file.
 import { expect, test } from "vitest";
 import { watchConformance } from "../../../../checker/conform/watch.ts";
 import {
@@ -80,6 +82,7 @@ test("after a power failure at any call, the log is one that the spec allows", a
       reports.push(result.report);
       ({ isLast } = result);
     }
+  // A transaction has three records, so some runs kept none, one and both of the transactions.
   expect([...kept]).toEqual(expect.arrayContaining([0, 3, 6]));
   expectCoverage("write-ahead-log", target, reports);
 });

@@ -1,4 +1,6 @@
-// Crashes the log at every disk call of each workload, and at random calls of random workloads.
+// Crashes the log at every disk call of each workload, and at random calls of random workloads. The
+// write-ahead log must then reopen with every record that it had reported as durable, which
+// `History` tracks and `expectRecovery` asserts. The operation "meet" stores a peer's identity.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { seedCount } from "../../../large.ts";
@@ -14,6 +16,7 @@ import {
 import { FakeDisk, type Fault } from "./fake-disk.ts";
 import { History, type Operation, runOperations } from "./workload.ts";
 
+// Declares a test for each fixed workload and each fault: power failures, kills and disk errors.
 testCrashPoints(Object.keys(workloads));
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(

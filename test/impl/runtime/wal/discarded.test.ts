@@ -1,4 +1,7 @@
-// discarded.json lets recovery distinguish discarded segments from lost ones.
+// The write-ahead log consists of files called segments. It notes in discarded.json how far it has
+// deleted them on purpose, so that recovery can tell those from lost ones. `FakeDisk` is an
+// in-memory file system, and `openOn` opens the log on it. An `edit` that returns undefined deletes
+// the file.
 import { expect, test } from "vitest";
 import type { LogError } from "../../../../impl/runtime/wal/log-error.ts";
 import { FakeDisk } from "./fake-disk.ts";

@@ -1,3 +1,6 @@
+// A value that is too large for one log record or one string is split into fragments, and joined
+// when it is read. Most tests use tiny size limits to force that. A low `slack` makes a node write
+// checkpoints early.
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -185,6 +188,7 @@ describe.for([
       // The restart finds a long log, and writes a checkpoint.
       const { log, discarded } = boot(protocol, options, first.log, makeCore);
       expect(discarded).toBeGreaterThan(0);
+      // The bound is `maxRecordSize` plus room for a fragment's own fields.
       expect(Math.max(...log.map(estimateSize))).toBeLessThan(330);
       const expected = { type: "pushed", length: 13, characters: 601 };
       for (let end = first.log.length; end <= log.length; end++)

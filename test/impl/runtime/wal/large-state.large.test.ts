@@ -1,3 +1,5 @@
+// A JavaScript string holds at most about 537 million characters, so a state of 560 MB cannot be
+// serialized as one. Nodes must still store it and send it.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
@@ -34,7 +36,7 @@ const ballast = replicated({
 const protocols = [raft(ballast), leaderFollower(ballast) as never];
 
 test.for(protocols)(
-  "$name restarts with more than 256 MiB of log after a snapshot that exceeds a string",
+  "$name restarts with more than 256 MiB of log after a snapshot that is too large for one string",
   async (protocol) => {
     const options = { data: temporaryFolder(), timeoutMs: 600_000 };
     let node = await start(protocol, options);
@@ -53,7 +55,7 @@ test.for(protocols)(
   },
 );
 
-test("Raft sends a new member a snapshot that exceeds a string", async () => {
+test("Raft sends a new member a snapshot that is too large for one string", async () => {
   const folder = temporaryFolder();
   const [a, b] = [await findFreeAddress(), await findFreeAddress()];
   const common = {

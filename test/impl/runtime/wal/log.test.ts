@@ -1,3 +1,8 @@
+// Tests the write-ahead log. `FakeDisk` is an in-memory file system, and `openOn` opens the log on
+// it. The disk records its calls, and its constructor takes a function that injects errors.
+//
+// A segment is one file of the log. An LSN is a record's position in the log. An incarnation is the
+// random id of a node's data folder, so it changes when the disk is replaced.
 import { describe, expect, test } from "vitest";
 import { LogError } from "../../../../impl/runtime/wal/log-error.ts";
 import { openLog } from "../../../../impl/runtime/wal/open-log.ts";

@@ -1,3 +1,5 @@
+// Tests the storage code's dependence on the operating system: unsupported platforms, folder locks
+// and failed writes. A lock is a numbered link to a socket on which its holder listens.
 import { execFile, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -113,6 +115,7 @@ test("a short write is an error, and leaves the old file", async () => {
     console.log(await codeOf(() => replaceFile("file", long)), readFileSync("file", "utf8"));
     console.log(await codeOf(async () => saveSettings(".", { "--peers": { value: long } })), existsSync(".settings.json"));
     console.log(await codeOf(async () => (await fileDisks.create("disk")).write(Buffer.from(long), 0)));`,
+    // Limits files to one block, so that a longer write is cut short.
     "ulimit -f 1",
   );
   expect(output).toBe("EFBIG old\nEFBIG false\nEFBIG\n");

@@ -1,4 +1,6 @@
-// The log can preallocate its segments with zeros. The crash tests also cover such a log.
+// The write-ahead log can extend its files (segments) with `aheadBytes` of zeros before it needs
+// the space. On opening, `torn` reports unexpected bytes after the last record. `FakeDisk` is an
+// in-memory file system, and `openOn` opens the log on it. `line(n)` makes a record of size n.
 import { expect, test } from "vitest";
 import { FakeDisk } from "./fake-disk.ts";
 import { DIRECTORY, History, openOn } from "./workload.ts";
@@ -41,6 +43,7 @@ test.for([PREALLOCATING, {}])(
     }
     const { durable, torn } = await openOn(disk.restarted(), options);
     expect(durable.records).toEqual([...records, ...more]);
+    // Trailing zeros count as torn only if the log is reopened without preallocation.
     expect(torn === undefined).toBe(options === PREALLOCATING);
   },
 );

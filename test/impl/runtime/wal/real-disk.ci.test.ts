@@ -1,4 +1,7 @@
-// Tests the log and its lock on the real file system, with real processes.
+// Tests the log and its lock on the real file system, with real processes. A "hold" process opens
+// the write-ahead log and waits. An "append" process writes forever, and prints each durable
+// position (LSN). `until(n)` waits for n lines of output. An incarnation is the random id of a
+// node's data folder, so it changes when the disk is replaced.
 import { existsSync } from "node:fs";
 import { mkdir, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";

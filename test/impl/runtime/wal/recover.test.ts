@@ -1,4 +1,9 @@
-// Tests how openLog recovers or rejects a damaged directory.
+// Tests how openLog recovers or rejects a damaged directory. A segment is one file of the log. It
+// holds frames, each a checksummed batch of records. A torn tail is a last frame that a crash left
+// incomplete. An LSN is a record's position in the log.
+//
+// `FakeDisk` is an in-memory file system, and `openOn` opens the log on it. An `edit` that returns
+// undefined deletes the file.
 import { describe, expect, test } from "vitest";
 import { checksum } from "../../../../impl/runtime/crc32c.ts";
 import { encodeLogFrame, FRAME_HEADER_BYTES } from "../../../../impl/runtime/wal/frame.ts";
@@ -52,8 +57,10 @@ const flipBit = (offset: number) => (bytes: Buffer) => {
 /** Where the frames of a segment start, and where the last one ends. */
 const frameOffsets = async (disk: FakeDisk, path = LAST): Promise<number[]> => {
   const bytes = Buffer.from((await disk.files.read(path))!);
+  // A segment's header has 32 fixed bytes, an identity whose length is at byte 12, and a checksum.
   const starts = [32 + bytes.readUInt32BE(12) + 4];
-  for (let at = starts[0]; at < bytes.length; starts.push(at)) at += 28 + bytes.readUInt32BE(at);
+  for (let at = starts[0]; at < bytes.length; starts.push(at))
+    at += FRAME_HEADER_BYTES + bytes.readUInt32BE(at);
   return starts;
 };
 
@@ -120,7 +127,7 @@ describe("recovery truncates a torn tail of", () => {
     rubbish: () =>
       Buffer.from(Array.from({ length: 5000 }, (_, i) => (i * i * 31 + (i >> 3)) & 255)),
     "zeros for the header of a frame, and the rest of it": (frame) =>
-      Buffer.concat([Buffer.alloc(28), frame.subarray(28)]),
+      Buffer.concat([Buffer.alloc(FRAME_HEADER_BYTES), frame.subarray(FRAME_HEADER_BYTES)]),
     "less than a header": () => Buffer.from([1]),
   };
   for (const [name, tail] of Object.entries(tails))

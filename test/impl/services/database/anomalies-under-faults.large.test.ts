@@ -6,6 +6,9 @@ import { runBank } from "./bank.ts";
 import { moveRanges } from "./moving-ranges.ts";
 import { type ProcessCluster, startProcessCluster } from "./process-cluster.ts";
 
+const BANK_SEED = 2;
+const ANOMALY_SEED = 3;
+
 const ISOLATIONS = ["serializable", "snapshot"] as const;
 
 /** Repeats the work until it has met each kind of fault several times. */
@@ -32,12 +35,13 @@ const underFaults = async (
 };
 
 test.each(ISOLATIONS)("%s: bank transfers preserve the total", async (isolation) => {
-  const cluster = await startProcessCluster(isolation, 2);
+  const cluster = await startProcessCluster(isolation, BANK_SEED);
   await underFaults(cluster, async () => {
     const { totals, minBalance } = await runBank(
       { ...cluster, heal: async () => {} },
       { clients: 3, transfers: 6 },
     );
+    // Every audit must see the same total: six accounts that began with 100 each.
     expect(totals).toEqual([600]);
     expect(minBalance).toBeGreaterThanOrEqual(0);
   });
@@ -68,9 +72,9 @@ const anomalies = (n: number): Record<string, Anomaly> => ({
 });
 
 test.each(ISOLATIONS)(
-  "%s: only snapshots show write skew, and no update is lost",
+  "%s: no update is lost, and write skew occurs only under snapshot isolation",
   async (isolation) => {
-    const cluster = await startProcessCluster(isolation, 3);
+    const cluster = await startProcessCluster(isolation, ANOMALY_SEED);
     const clients = [cluster.client(), cluster.client()];
     const bothWrite = async ({ keys, isFree }: Anomaly): Promise<boolean> => {
       const signalRead: (() => void)[] = [];

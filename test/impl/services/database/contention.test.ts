@@ -1,4 +1,6 @@
-// Tests transactions that contend for the same keys.
+// Tests transactions that contend for the same keys. A read with `forUpdate` locks its key, like
+// SELECT FOR UPDATE. `virtualCluster` runs the real database in simulated time, and its `until`
+// advances that time until a promise settles.
 import { describe, expect, test } from "vitest";
 import type { Transaction } from "../../../../impl/services/database/client/transaction.ts";
 import { isLarge } from "../../../large.ts";
@@ -23,6 +25,7 @@ describe.each(["serializable", "snapshot"] as const)("%s", (isolation) => {
     const { run, until, retries } = setUp();
     const expected = ACCOUNTS.map(() => 0);
     const transfers = Array.from({ length: TRANSFERS }, (_, i) => {
+      // Cycles through the pairs of distinct accounts.
       const [from, to] = [i % 6, (i + 1 + (Math.floor(i / 6) % 5)) % 6];
       expected[from] -= i;
       expected[to] += i;
@@ -38,16 +41,19 @@ describe.each(["serializable", "snapshot"] as const)("%s", (isolation) => {
     expect(retries.length).toBeLessThan(2 * TRANSFERS);
   });
 
-  test.each([1, 2_000])("increments for update take turns, with %i characters", async (length) => {
-    const { run, until, retries } = setUp();
-    const increment = async (tx: Transaction) => {
-      const count = Number(await tx.get("count", { forUpdate }));
-      await tx.put("count", String(count + 1).padEnd(length));
-      return count;
-    };
-    const counts = await until(Promise.all(Array.from({ length: 6 }, () => run(increment))));
-    expect([counts.sort(), retries]).toEqual([[0, 1, 2, 3, 4, 5], []]);
-  });
+  test.each([1, 2_000])(
+    "increments with forUpdate need no retry, for values of %i characters",
+    async (length) => {
+      const { run, until, retries } = setUp();
+      const increment = async (tx: Transaction) => {
+        const count = Number(await tx.get("count", { forUpdate }));
+        await tx.put("count", String(count + 1).padEnd(length));
+        return count;
+      };
+      const counts = await until(Promise.all(Array.from({ length: 6 }, () => run(increment))));
+      expect([counts.sort(), retries]).toEqual([[0, 1, 2, 3, 4, 5], []]);
+    },
+  );
 
   test("a waiter is woken at once, whichever node it asks", async () => {
     const { run, until, time } = setUp();
@@ -80,7 +86,7 @@ describe.each(["serializable", "snapshot"] as const)("%s", (isolation) => {
     expect(retries).toEqual(["deadlock"]);
   });
 
-  test("a queue of killed clients is cleared together", async () => {
+  test("a killed client's queued transactions time out together, not one after another", async () => {
     const { run, until, time, client } = setUp();
     await until(run((tx) => tx.put("k", "0")));
     const killed = client();

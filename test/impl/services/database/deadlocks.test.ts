@@ -1,3 +1,5 @@
+// Compares chooseVictims with the lock manager's cycle search on random wait-for graphs. An edge
+// means that `from` waits for `to`, and a later letter is a younger transaction.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { chooseVictims } from "../../../../impl/services/database/deadlocks.ts";
@@ -14,6 +16,7 @@ test("chooseVictims picks the youngest transaction of each cycle, and leaves no 
         edges.filter(({ from }) => from === one).map(({ to }) => to);
       const victims = chooseVictims(new Map(NAMES.map((one) => [one, blockersOf(one)])));
       for (const one of NAMES) {
+        // A transaction must be a victim exactly if it is in a cycle with older ones that survive.
         const isLeft = ({ from }: Wait) => from === one || (from < one && !victims.has(from));
         expect(lockManager.deadlockOf(edges.filter(isLeft), one).length > 0).toBe(victims.has(one));
       }

@@ -5,7 +5,7 @@ import { connectDatabase, startDatabase } from "../../../../impl/services/databa
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { newBackupFile, planCluster } from "../../runtime/backup/clusters.ts";
 
-test("a client that outlives a restore does not hold back later backups", async () => {
+test("a backup of a restored node includes the write of a client that also used the original", async () => {
   const { optionsOf, at } = await planCluster("a");
   const start = (data: string) => startDatabase({ ...optionsOf("a"), data, election: [5, 10] });
   const [first, second, third] = [temporaryFolder(), temporaryFolder(), temporaryFolder()];
@@ -22,6 +22,8 @@ test("a client that outlives a restore does not hold back later backups", async 
   };
   await put(first, "ann");
   await copy(first, second);
+  // The client now sees log positions that the restored copy lacks. Its next write must not appear
+  // to depend on them, or the second backup would leave that write out.
   for (const key of ["tom", "zoe"]) await put(first, key);
   await put(second, "bob");
   await client.close();

@@ -1,5 +1,9 @@
 // Backups from one node's disk, taken at random moments while transfers run, ranges move and nodes
 // are cut off or crash. Each is restored, and must hold whole transactions and all that they read.
+//
+// A node runs four Raft groups with separate logs: the directory of key ranges, and three shards. A
+// backup must cut those logs at consistent positions. `virtualCluster` runs the real database in
+// simulated time, and its `until` advances that time until a promise settles.
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -55,6 +55,7 @@ test.each(["serializable", "snapshot"] as const)(
         clients: 4,
         transfers: 6,
       });
+      // Every audit must see the same total: six accounts that began with 100 each.
       expect({ seed, totals }).toEqual({ seed, totals: [600] });
       expect(minBalance).toBeGreaterThanOrEqual(0);
     }
@@ -74,7 +75,7 @@ const mutants: Readonly<Record<string, Mutant>> = {
   "reads lock nothing": {
     isolation: "serializable",
     mutation: {
-      // The lock goes into the tables of a copy.
+      // The lock is taken on a copy of the state, and so is lost.
       lock: (state, command) => apply.lock({ ...state }, command),
     },
   },

@@ -24,8 +24,9 @@ test("a transaction writes at most 100,000 keys", { timeout: 60_000 }, async () 
   expect(writes()).toHaveLength(100_000);
 });
 
-test("a transaction writes at most 100 million units, not counting overwritten ones", async () => {
+test("a transaction writes at most 100 million UTF-16 units, not counting overwritten ones", async () => {
   const { transaction: tx } = begin();
+  // With a key of 4 characters, a row has 50,000 units, so 2,000 rows reach the limit exactly.
   const value = "v".repeat(49_996);
   for (let i = 0; i < 2_000; i++) await tx.put(String(1_000 + i), value);
   await tx.put("1000", value);

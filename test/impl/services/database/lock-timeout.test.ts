@@ -1,3 +1,5 @@
+// `virtualCluster` runs the real database in simulated time, and its `until` advances that time
+// until a promise settles. `patienceMs` limits how long a transaction waits.
 import { expect, test } from "vitest";
 import { virtualCluster } from "./virtual-cluster.ts";
 
@@ -6,6 +8,7 @@ test("a transaction that times out on a lock aborts and releases its other locks
   const { time } = cluster;
   const [holder, waiter] = [cluster.client(), cluster.client()];
   const work = holder.transaction(async (held) => {
+    // This read locks "tom", so the writer below can lock only "ann".
     await held.get("tom");
     const writing = waiter.transaction(
       async (tx) => {
@@ -19,6 +22,7 @@ test("a transaction that times out on a lock aborts and releases its other locks
     name: "TransactionFailed",
     outcome: "aborted",
   });
+  // Listing all keys would time out if "ann" were still locked.
   expect(await cluster.until(holder.transaction((tx) => tx.list(), { patienceMs: 1_000 }))).toEqual(
     [],
   );

@@ -1,14 +1,18 @@
-// The database as processes, while nodes are killed, links are cut, clients disappear and ranges move.
+// Runs random transactions against database processes, while nodes are killed, links are cut,
+// clients disappear and key ranges move between shards. The history must satisfy the isolation
+// level.
 import { expect, test } from "vitest";
 import { findViolation } from "./find-violation.ts";
 import { startProcessCluster } from "./process-cluster.ts";
 import { runRandomTransactions } from "./random-transactions.ts";
 
+const SEED = 1;
+
 test.each(["serializable", "snapshot"] as const)(
   "%s isolation holds on real processes under kills, cut links and range moves",
   { timeout: 600_000 },
   async (isolation) => {
-    const cluster = await startProcessCluster(isolation, 1);
+    const cluster = await startProcessCluster(isolation, SEED);
     const outcome = await runRandomTransactions(cluster, {
       clients: 4,
       transactions: 40,

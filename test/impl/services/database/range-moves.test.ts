@@ -1,4 +1,6 @@
-// Tests transactions that access a range while it moves between shards.
+// Tests transactions that access a range while it moves between shards. `move("", 1)` moves the
+// first key range, which holds "a" to "c" but not "z", to shard 1. `virtualCluster` runs the real
+// database in simulated time, and its `until` advances that time until a promise settles.
 import { expect, test } from "vitest";
 import { virtualCluster } from "./virtual-cluster.ts";
 
@@ -7,6 +9,8 @@ test("a transaction that holds locks retries instead of waiting for a blocked ra
   const [one, other, mover] = [cluster.client(), cluster.client(), cluster.client()];
   const { sleep } = cluster.time;
   const reasons: string[] = [];
+  // If all waited, they would deadlock: `first` needs the lock of `second` on "z", `second` needs
+  // the moving range, and the move needs the lock of `first` on "a".
   const work = async () => {
     const first = one.transaction(async (tx) => {
       await tx.get("a");

@@ -1,5 +1,8 @@
 // Checks that the directory and the shards conform to the range spec in every interleaving of range
-// moves.
+// moves. A shard is the state machine that holds the rows and locks of some key ranges. The
+// directory records each range's owner, with an epoch that grows with each move. A move closes the
+// range at its source, copies the rows, lets the target take it, tells the directory, and drops the
+// old rows.
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";

@@ -1,3 +1,6 @@
+// A shard is the state machine that holds the rows and locks of some key ranges. Its snapshot is
+// saved in chunks, between which it keeps applying commands. `take` and `close` start and stop
+// serving a range, `prepare` locks a transaction's writes, and `decide` commits them.
 import { expect, test } from "vitest";
 import type { KeyValue } from "../../../../impl/services/database/schema.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
@@ -8,7 +11,7 @@ const nameOf = (number: number): string => `0000000000000000.t${number}@0`;
 const rowsOf = (count: number, value: string | null): KeyValue[] =>
   Array.from({ length: count }, (_, i) => ({ key: `k${i}`, value }));
 
-test("chunks hold the state at their start, whatever commands run meanwhile", () => {
+test("a shard's chunks restore the state from when saving began, despite later commands", () => {
   const state = shard.initial();
   const prepare = (number: number, writes: KeyValue[]) => {
     const request = { transaction: nameOf(number), begins: true, snapshot: null, commits: null };

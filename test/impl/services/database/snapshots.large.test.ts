@@ -1,3 +1,7 @@
+// A shard is the state machine that holds the rows and locks of some key ranges. A large shard's
+// snapshot is logged as SnapshotPart records. With `keep: 2`, Raft retains so little of its log
+// that a late node needs one. Nodes also compare digests (hashes) of their states, and print an
+// ALARM if they differ.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,3 +1,6 @@
+// A shard is the state machine that holds the rows and locks of some key ranges. With `keep: 2`,
+// Raft retains so little of its log that a late node needs a snapshot, which it logs as
+// SnapshotPart records.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

@@ -44,6 +44,7 @@ test.each(["serializable", "snapshot"] as const)(
     expect(await after.transaction((tx) => tx.list())).toEqual([alice, zoe]);
     await after.close();
 
+    // The isolation level cannot change later, and the number of shards cannot shrink.
     const other = await startDatabase({
       data,
       isolation: isolation === "snapshot" ? "serializable" : "snapshot",
@@ -93,7 +94,7 @@ test("an exception in the callback aborts the transaction", async () => {
   await db.close();
 });
 
-test("ranges are split, moved with their rows, and merged", async () => {
+test("key ranges can be split, moved to another shard with their rows, and merged", async () => {
   const db = await startDatabase({
     data: join(temporaryFolder(), "data"),
     shards: 2,

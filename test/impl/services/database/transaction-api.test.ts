@@ -1,4 +1,6 @@
 // The calls of a transaction, compared with a sorted map, and what a stalled client may see.
+// `virtualCluster` runs the real database in simulated time, and its `until` advances that time
+// until a promise settles.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type {
@@ -85,6 +87,7 @@ test.each(["serializable", "snapshot"] as const)(
           await until(
             db.transaction((tx) => Promise.all(rows.map(([key, value]) => tx.put(key, value)))),
           );
+          // The three initial ranges already start at these keys.
           if (splitAt !== null && !["", "i", "r"].includes(splitAt)) await until(db.split(splitAt));
 
           for (const { calls, awaitsEachCall, throws } of transactions) {

@@ -1,4 +1,6 @@
-// Tests how long a shard retains old versions for snapshot reads.
+// Tests how long a shard retains old versions for snapshot reads. A shard is the state machine that
+// holds the rows and locks of some key ranges. `at` and `snapshot` are commit numbers, and the
+// result "old" means that a snapshot's versions are gone.
 import { expect, test } from "vitest";
 import type { KeyValue } from "../../../../impl/services/database/schema.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
@@ -54,6 +56,7 @@ test("the size of the history is limited only by commands that set maxHistory", 
 test("a row with a long history is moved in a page that fits into a request", () => {
   const { state, commit } = createShard();
   for (let at = 1; at <= 100; at++) commit(at, [{ key: "k", value: String(at).padEnd(20_000) }]);
+  // `leaving` returns rows for a move to another shard. `trims` lets it omit old versions.
   const page = apply.leaving(state, { type: "leaving", ...ALL, trims: true });
   expect(page).toMatchObject({
     oldest: 98,

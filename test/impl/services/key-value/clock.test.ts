@@ -1,3 +1,8 @@
+// Keys expire by the time that nodes write into the log, so one wrong clock must not expire them
+// early or keep them forever.
+//
+// `createCluster` runs real nodes in this process. `testedLogs` names replication protocols such as
+// Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PeerClocks } from "../../../../impl/kit/supervisor/peer-clocks.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
@@ -25,6 +30,7 @@ test.for(testedLogs)(
     expect(logOf("a")).toMatch(/WARNING: the store's time is 86\d\d\d s ahead of the clock/);
     node = await run("a", keyValue);
     await eventually(async () => expect((await node.get({ key: "lock" })).value).toBeNull());
+    // Only a node may set the store's time back, and not a client.
     expect((await node.put({ key: "k", value: "", rewind: true })).why).toMatch(/only a node/);
   },
 );
@@ -48,6 +54,7 @@ test("a node whose clock jumps does not put that time into the log", async () =>
 });
 
 test.for([
+  // The peers' clock offsets, the offset to adopt, whether the own clock is confirmed, the warning.
   [{ b: 0, c: DAY_MS }, 0, true, undefined],
   [{ b: -DAY_MS, c: -DAY_MS }, -DAY_MS, false, /86400 s ahead of those of the majority/],
   [{ b: DAY_MS }, 0, false, /86400 s behind another node's, and no majority/],

@@ -1,3 +1,5 @@
+// Tests the parts that let the key-value store grow large: its indexed table of keys, snapshots
+// that are saved in chunks, and its size limit.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
@@ -11,6 +13,7 @@ import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { getKeys, type Store } from "../../../../impl/services/key-value/store.ts";
 import { storeChunks } from "../../../../impl/services/key-value/store-chunks.ts";
 
+// Applies one Redis command at the time `now`, and returns its reply.
 const run = (store: Store, line: string, now = 1_000, watching: string[] = []) => {
   const calls = [line.split(" ")];
   const result = keyValue.apply.run(store, {
@@ -76,9 +79,11 @@ test.for([10, 5_000])("the chunks of %i keys hold the store as it was when they 
   let step = 0;
   for (const chunk of storeChunks.save(store)) {
     storeChunks.load(loaded, JSON.parse(JSON.stringify(chunk)));
+    // Keep changing the store between chunks. None of that may reach the snapshot.
     run(store, step === count - 5 ? "FLUSHALL" : `MSET k${count - step++} new watched 1`, 1_003);
   }
   expect(JSON.parse(JSON.stringify(loaded))).toEqual(before);
+  // Key i expires at 1,001 + i, so two were gone at 1,002, and five are at 1,005.
   expect(scanAll(loaded, 100)).toHaveLength(count - 2);
   expect(run(loaded, "DBSIZE", 1_005)).toBe(count - 5);
 });
@@ -99,6 +104,7 @@ test("a full store refuses what would add data, and accepts what frees it", () =
   const context = { isClockConfirmed: true, warn: () => {} };
   const value = "x".repeat(500_000);
   let count = 0;
+  // `admitWrite` returns the write, or a string with the reason for refusing it.
   for (; typeof admitWrite(store, { value }, context) !== "string"; count++)
     keyValue.apply.put(store, { type: "put", key: `k${count}`, value });
   expect(count * value.length).toBeGreaterThan(0.99 * MAX_STORE_BYTES);

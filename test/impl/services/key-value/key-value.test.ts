@@ -1,3 +1,6 @@
+// Calls the key-value state machine directly, without a cluster. `now` is a command's time in
+// milliseconds. `run` and `read` execute Redis commands (`calls`), as one transaction if `whole` is
+// set. `watched` has the [key, version] pairs of WATCH, and `store.held` the stored entries.
 import { expect, test } from "vitest";
 import { bytesToText, textToBytes } from "../../../../impl/services/key-value/binary-text.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
@@ -154,13 +157,14 @@ test("calls whose replies would be too long are left for another request, except
     return answer.type === "replies" ? answer.replies.map((reply) => typeof reply) : answer;
   };
   expect(replies(false)).toEqual(Array.from({ length: 9 }, () => "string"));
+  // A transaction cannot be split, so the replies beyond the limit are error objects.
   expect(replies(true)).toEqual([
     ...Array.from({ length: 8 }, () => "string"),
     ...Array.from({ length: 4 }, () => "object"),
   ]);
 });
 
-test("arbitrary bytes round-trip through text, and __proto__ is a valid key", () => {
+test("arbitrary bytes round-trip through text", () => {
   for (const bytes of [
     "",
     "é",
@@ -172,6 +176,9 @@ test("arbitrary bytes round-trip through text, and __proto__ is a valid key", ()
   ].map((one) => Buffer.from(one)))
     expect(textToBytes(bytesToText(bytes))).toEqual(bytes);
   expect(bytesToText(Buffer.from("é"))).toBe("é");
+});
+
+test("__proto__ is a valid key", () => {
   const store = keyValue.initial();
   putKey(store, "__proto__");
   expect(get(store, { type: "get", key: "__proto__" })).toMatchObject({ value: "v" });

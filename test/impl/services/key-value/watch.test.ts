@@ -1,3 +1,6 @@
+// A watch streams the key-value store's changes, starting at the version `from`. Each write raises
+// the version by 1. `createCluster` runs real nodes in this process, and `testedLogs` names
+// replication protocols such as Raft.
 import { expect, expectTypeOf, onTestFinished, test } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../../impl/kit/client.ts";
@@ -74,9 +77,10 @@ test("a watch that needs changes beyond the history fails, and one within it is 
   expect(changes.findIndex(({ version }, i) => version !== oldest + i)).toBe(-1);
 });
 
-test("a node that has loaded a snapshot knows that it lacks the last expiry", async () => {
+test("a watch on a store loaded from a snapshot fails instead of missing an expiry", async () => {
   const store = keyValue.initial();
   keyValue.apply.put(store, { type: "put", key: "k", value: "", ttl: 1, now: 1 });
+  // This failed cas only advances the time, which expires the key without a new version.
   keyValue.apply.cas(store, { type: "cas", key: "k", expected: "no", value: null, now: 5 });
   expect(await take(watchStore(store, 2), 1)).toEqual([{ type: "expire", version: 1, key: "k" }]);
   await expect(watchStore(JSON.parse(JSON.stringify(store)), 2).next()).rejects.toThrow(

@@ -1,4 +1,7 @@
-// Fragments and joins, against the laws and strategies of specs/partitioning/fragmentation.ts and distributed-query.ts.
+// Fragments and joins, against the laws and strategies of specs/partitioning/fragmentation.ts and
+// distributed-query.ts. A fragment is the subset of a table's rows and columns that one site
+// stores. The laws say that each value is in exactly one fragment. A strategy is a way to move rows
+// between sites for a join.
 import { PGlite } from "@electric-sql/pglite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
@@ -81,6 +84,7 @@ test("each strategy returns the orders that it returns in the spec, wherever the
     { site: "b", where: `not ${among(ids)}` },
   ];
   const ran = new Set<string>();
+  // `first` and `placed` are the rows at site a. "derived" stores each order with its customer.
   for (const first of subsets(customers))
     for (const placed of [...subsets(orders), "derived" as const]) {
       const own =

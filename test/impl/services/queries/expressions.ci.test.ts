@@ -1,4 +1,6 @@
-// Queries over fragments, against the same text in one PostgreSQL.
+// A query over tables that are split across sites must return the same rows as in one PostgreSQL
+// database, with each strategy for moving rows between sites. Sites receive their parts of a query
+// as SQL, so parsed queries must also print back to equivalent text.
 import { PGlite } from "@electric-sql/pglite";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// Tests SQL queries over tables that are split into fragments at several sites, and the loading of
+// their rows. A strategy is a way to move rows between sites.
+// `compareWithSingleDatabase(database, runs, queriesPerRun)` asserts that random fragmented tables
+// give the same answers as whole ones.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PGlite, type QueryOptions } from "@electric-sql/pglite";
@@ -93,6 +97,7 @@ test("a join of 20 MB with 5,000 MB plans a semi-join, or ships the small table 
     expect([strategy, ...moves.map(({ bytes }) => bytes / MB)]).toEqual(["semi-join", 1.6, 250]);
     const planned = Object.fromEntries(strategies.map((each) => [each.strategy, each.bytes / MB]));
     expect(planned).toMatchObject({ "ship-whole": 5_000, "push-down": 5_000, "semi-join": 251.6 });
+    // The matching orders and the Bloom filter, plus false positives among the other 4,750 MB.
     expect(planned.bloom).toBeCloseTo(250.4 + 4_750 * 0.000_459, 1);
     expect((await at("warehouse")).bytes / MB).toBe(20);
     await expect(open.query(sql)).rejects.toThrow(
