@@ -1,5 +1,8 @@
 // Runs the examples of the README and the manual, and compares their output with the pages. `npm
 // run docs` updates the pages.
+//
+// A draft is an earlier version of a file that a tutorial goes on to edit. Large mode is the long
+// test suite.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -116,17 +119,14 @@ if (isLarge)
     }
   });
 
-test.each(["%s.sh fails with a message if quorate is not installed", "bank"])(
-  "%s.sh gives up where no node can start, and says why",
-  (name) => {
-    const elsewhere = join(project, `no-${name}`);
-    mkdirSync(elsewhere);
-    expect(runLine(elsewhere, `sh ../${name}.sh`)).toEqual({
-      status: 1,
-      output: expect.stringMatching(/quorate.* not found/),
-    });
-  },
-);
+test.each(["store", "bank"])("%s.sh fails with a message if quorate is not installed", (name) => {
+  const elsewhere = join(project, `no-${name}`);
+  mkdirSync(elsewhere);
+  expect(runLine(elsewhere, `sh ../${name}.sh`)).toEqual({
+    status: 1,
+    output: expect.stringMatching(/quorate.* not found/),
+  });
+});
 
 test.each(blocksOf("quote"))(
   "the lines quoted from $name appear in that file, in order",

@@ -181,16 +181,13 @@ test("quorate check works in a CommonJS project", () => {
 });
 
 // Each of these gives a test file a global object of its own.
-test.each(["check works under %s", "vmForks", "jest"])(
-  "the library checks in the realm of %s",
-  (runner) => {
-    write("realm.test.js", testFile);
-    const command =
-      runner === "jest" ? installJest() : [vitest, "run", "--globals", "--pool", runner];
-    const { status, output } = run(installation.project, process.execPath, ...command);
-    expect(status, output).toBe(0);
-  },
-);
+test.each(["vmThreads", "vmForks", "jest"])("check works under %s", (runner) => {
+  write("realm.test.js", testFile);
+  const command =
+    runner === "jest" ? installJest() : [vitest, "run", "--globals", "--pool", runner];
+  const { status, output } = run(installation.project, process.execPath, ...command);
+  expect(status, output).toBe(0);
+});
 
 const installJest = (): string[] => {
   run(
