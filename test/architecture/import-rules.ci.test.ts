@@ -1,3 +1,4 @@
+// Tests which folders may import which. The rules are in import-rules.ts.
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
@@ -11,6 +12,7 @@ const project = analyzeImports(ROOT);
 
 test("every import follows the rules", async () => {
   const { modules, violations } = await project;
+  // An analysis that found no modules would find no violations either.
   expect(modules).toBeGreaterThan(20);
   expect(violations).toEqual([]);
 });

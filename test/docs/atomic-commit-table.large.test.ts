@@ -1,4 +1,7 @@
 // Generates docs/explanation/tables/atomic-commit.md from the checker's results.
+//
+// `answer` checks a property of an instance, and returns a table cell with "yes" or "no". `runs`
+// collects the counterexamples that the cells link to.
 import { expect, test } from "vitest";
 import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
 import * as threePhase from "../../specs/commit/three-phase-commit/three-phase-commit.instances.ts";

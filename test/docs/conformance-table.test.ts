@@ -1,5 +1,8 @@
 // Builds docs/explanation/tables/conformance.md from what the tests record in test/golden/, and from the
 // descriptions in conformance-rows.ts.
+//
+// Each row says how one implementation is compared with its spec. `renderPage` explains the kinds
+// of comparison.
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// `applyEdit(text, diff)` applies a diff from the manual to an example file. A line starts with a
+// space (context), - or +, and @@ separates hunks. `$&` must be inserted literally, although it is
+// special to String.replace.
 import { expect, test } from "vitest";
 import { applyEdit } from "./edits.ts";
 

@@ -1,4 +1,7 @@
 // Generates docs/explanation/tables/replicated-log.md from the checker's results.
+//
+// `answer` checks a property of an instance, and returns a table cell with "yes" or "no". `runs`
+// collects the counterexamples that the cells link to.
 import { expect, test } from "vitest";
 import * as multiPaxos from "../../specs/consensus/multi-paxos.instances.ts";
 import * as raft from "../../specs/consensus/raft/raft.instances.ts";

@@ -1,3 +1,4 @@
+// A domain is a finite set of values, which a spec uses as the type of a variable or a parameter.
 import { describe, expect, test } from "vitest";
 import { formatTypeName } from "../../specs/language/domain.ts";
 import {

@@ -1,3 +1,6 @@
+// Tests the functions that declare instances and mutants, without running the checker. An instance
+// is a spec with fixed constants. A mutant is an instance with a deliberate bug, and names the
+// property that it `breaks`.
 import { describe, expect, test } from "vitest";
 import {
   ids,

@@ -1,3 +1,5 @@
+// The files in mistakes/ hold ill-typed specs, with an error directive above each mistake. This
+// test compiles them without the directives, to pin the messages that a user would see.
 import { execFile } from "node:child_process";
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -70,6 +72,7 @@ test("each type mistake in a spec gives exactly one compiler error, as in the go
     return lines.flatMap((line, index) => {
       const mistake = EXPECTED.exec(line)?.[1];
       if (mistake === undefined) return [];
+      // The mistake is on the line after its directive, and the compiler counts lines from 1.
       const errorsOnLine = errors.filter(
         (error) => error.file === file && error.line === index + 2,
       );

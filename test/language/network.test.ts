@@ -1,3 +1,6 @@
+// Tests how a spec declares a network. `unordered` and `ordered` hold messages in flight, each with
+// a sender and a receiver. `sentMessages` is the set of all messages ever sent. `any()` makes an
+// action's parameter range over a network's messages.
 import { describe, expect, test } from "vitest";
 import {
   boolean,

@@ -1,4 +1,8 @@
 // Checks each ready-made part against the catalogue's definition of the same thing.
+//
+// The parts are components for specs: a database, a queue, a lease and timers. The catalogue is the
+// set of built-in specs. A process runs its steps in order, `once` or in a `loop`, and `at` names
+// its next step. Each step gets the shared state and `me`, the process itself.
 import { describe, expect, test } from "vitest";
 import { check, walk } from "../../checker/index.ts";
 import type { Untyped } from "../../checker/model/schema/schema.ts";

@@ -1,10 +1,12 @@
+// Automatic mutants are small edits to a spec's source, which its properties should detect
+// ("kill"). The cache-aside spec uses library components (parts), such as a lease.
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { InstrumentingLoader } from "../../checker/check/mutation/instrumenting-loader.ts";
 import { planMutants, runMutant } from "../../checker/check/mutation/run-mutants.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
-test("generated mutants change the steps as written, and not the parts", async () => {
+test("automatic mutants edit a spec's own steps, and not the library parts that it uses", async () => {
   const folder = resolve(import.meta.dirname, "../../specs/patterns");
   const loader = new InstrumentingLoader();
   const { fixed } = await loader.load(`${folder}/cache-aside.instances.ts`);

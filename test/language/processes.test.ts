@@ -1,3 +1,6 @@
+// Tests `program`, which builds a spec from sequential processes. A process runs its steps in
+// order, `once` or in a `loop`, and `at` names its next step. Each step gets the shared state and
+// `me`, the process itself.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";

@@ -1,3 +1,6 @@
+// Tests the quantifiers of a domain: every, some, filter and count. They tell a listener which
+// values decided their result, so that a report can explain a violation. Ids are the numbers from 0
+// at run time.
 import { expect, test } from "vitest";
 import { ids, implies, range } from "../../specs/language/index.ts";
 import { type EvaluatedQuantifier, withQuantifierListener } from "../../specs/language/quantify.ts";

@@ -63,10 +63,13 @@ describe.each([
   });
 });
 
+// `rejoining` is a set of ready-made handlers, which uses the new name `status`.
 test("standing overrides the status handler that rejoining provides", () => {
   expect(declare({ ...rejoining({} as never).handlers, standing: first }).status).toBe(first);
 });
 
+// A conformance table describes the tests of a protocol. `wrong` is the old name of
+// `findViolation`, and `isBeside` that of `isClusterCommand`.
 describe("a conformance table", () => {
   /** This model matches no result, so a run passes only if its commands are not checked. */
   const model = {

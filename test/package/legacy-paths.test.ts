@@ -1,3 +1,6 @@
+// An earlier release let users import any file of the package. The legacy table keeps those imports
+// working: each row has an old import path and the names that it exported. No row or name may be
+// added or lost.
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
 import { legacyRows } from "./legacy-table.ts";

@@ -1,3 +1,6 @@
+// Rules for the catalogue, the set of built-in specs. They guard against properties that hold
+// trivially: a witness is a state that a search must reach, and a mutant is a deliberate bug that a
+// property must detect. Only declarations are read here. Each protocol's own test runs the checker.
 import { readdirSync } from "node:fs";
 import { basename, resolve, sep } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// `meetsListSpecification(edits, views)` says whether the replicas of a shared text behaved
+// correctly: each edit took effect at its position, and all replicas agree on one order of the
+// characters. Edits are numbered from 1.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { type ListEdit, meetsListSpecification } from "../../specs/histories/list-specification.ts";
@@ -5,7 +8,9 @@ import { instance } from "../../specs/language/index.ts";
 import { type Character, sequenceType } from "../../specs/replication/crdts/crdt-sequence.ts";
 import { type Sizes, stateBased } from "../../specs/replication/crdts/state-based.ts";
 
+// The text that a replica shows after it has seen the edits with these numbers.
 const view = (text: string, seen: number[]) => ({ elements: [...text], seen });
+// An edit at `index`, with the text after it. Its own number is the highest in `seen`.
 const edit =
   (kind: ListEdit["kind"]) =>
   (index: number, text: string, seen: number[]): ListEdit => ({
@@ -47,6 +52,7 @@ test.each(["", "aa", "ab"])("after one insertion of a, a replica cannot show %j"
   expect(meetsListSpecification([insert(0, "a", [1])], [view(text, [1])])).toBe(false);
 });
 
+// RGA (replicated growable array) is the algorithm of the sequence CRDT.
 test("an RGA that sorts its characters by time is not verified", async () => {
   const sortByTime = (text: Character[]) => text.sort((a, b) => a.time - b.time || a.by - b.by);
   const unordered = (sizes: Sizes) => {

@@ -1,4 +1,6 @@
 // The catalogue checks these protocols through their variants. Each must also verify on its own.
+//
+// A variant is a spec that extends a plain one, for example with crashes.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { plainPaxosCommit } from "../../specs/commit/paxos-commit.ts";

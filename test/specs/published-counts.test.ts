@@ -1,6 +1,8 @@
 // Compares the catalogue's recorded counts with those published for the same models. TLC's are in
 // the manifest.json files of tlaplus/Examples. consensus/tlc.ci.test.ts explains why `generated`
 // sometimes differs.
+//
+// TLC is the model checker of TLA+, and Stateright one for Rust.
 import { expect, test } from "vitest";
 import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";

@@ -1,3 +1,6 @@
+// Tests `quorate check` on scenarios, which run real asynchronous code in every order of its
+// events. Of those below, `alone` is correct, `racing` loses an update (reported on line 7), and
+// `escaping` ends with an error. `LIGHT_SPEC` is the source of an ordinary spec with a violation.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

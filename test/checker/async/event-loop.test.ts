@@ -1,4 +1,8 @@
-// The orders and argument checks of Node. real-node.ci.test.ts compares generated programs.
+// The simulated event loop must order callbacks and check arguments as Node does.
+// real-node.ci.test.ts compares generated programs.
+//
+// `collectOutcomes` runs a scenario in every order of its events (every schedule), and returns each
+// distinct `log`, joined by spaces.
 import { randomBytes, randomInt } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
@@ -116,6 +120,7 @@ test("replies on an ordered connection can arrive before any promise callback ru
   expect(outcomes).toEqual(["check check set set", "check set check set"]);
 });
 
+// A `late` fault delays one call, so that time passes while it is in flight.
 describe("one late fault", () => {
   const options = { faults: { late: 1 }, reduce: true, randomSchedules: 0 };
 

@@ -1,3 +1,9 @@
+// Tests `explore`, which runs asynchronous code in every order of its events. One such order is a
+// schedule.
+//
+// In `checkout`, two servers pay for one order, which must be charged once. `checkThenCharge` has a
+// race, `claimThenCharge` fails after a lost reply, and `chargeWithKey` is correct. The option
+// `reduce` skips equivalent orders of events.
 import assert from "node:assert/strict";
 import { describe, expect, test } from "vitest";
 import {
@@ -12,7 +18,7 @@ import {
 import { sleep } from "./outcomes.ts";
 import { chargeWithKey, checkout, checkThenCharge, claimThenCharge } from "./payments.ts";
 
-describe("a bug", () => {
+describe("a violation", () => {
   test.each([0, 100])("is found and shrunk after %i random schedules", async (randomSchedules) => {
     const options = { faults: { lose: 2, crash: 1 }, randomSchedules, reduce: true };
     const { verdict, counterexample } = await explore(checkout(claimThenCharge), options);
@@ -22,7 +28,7 @@ describe("a bug", () => {
     expect(counterexample!.steps.length).toBeLessThanOrEqual(12);
   });
 
-  test("loses the steps of bystanders when it is shrunk", async () => {
+  test("is shrunk to the steps of the processes that cause it", async () => {
     const { counterexample } = await explore((world) => {
       const db = world.remote("db", { ping() {} });
       for (const name of ["x", "y"]) world.process(name, () => db.ping().then(db.ping));
@@ -36,7 +42,7 @@ describe("a bug", () => {
     ]);
   });
 
-  test("is replayed from its line alone, and passes there after the fix", async () => {
+  test("is reproduced by its schedule, which no longer fails after the fix", async () => {
     const found = await explore(checkout(claimThenCharge), { faults: { lose: 1 } });
     const { schedule, message, steps } = found.counterexample!;
     expect(await replay(checkout(claimThenCharge), schedule)).toMatchObject({
@@ -61,7 +67,7 @@ describe("a bug", () => {
     );
   });
 
-  test("keeps control characters out of the terminal", async () => {
+  test("is printed without control characters", async () => {
     const result = await explore((world) => world.fail("a\u001b[2Jb"), { name: "x\ny" });
     expect(scenarioText(result)).not.toContain("\u001b");
     expect(scenarioText(result).split("\n").at(-1)).toMatch(/^violated x.+y schedules=1 /);
@@ -84,7 +90,7 @@ describe("a bug", () => {
     expect(result.message).toBe("late threw: wrong");
   });
 
-  test("of waiting forever is a deadlock, except in a daemon", async () => {
+  test("is reported as a deadlock if a process waits forever, unless it is a daemon", async () => {
     const waiting = (daemon: boolean) =>
       explore((world) => world.process("a", () => new Promise(() => {}), { daemon }));
     expect((await waiting(false)).verdict).toBe("deadlocked");
@@ -92,7 +98,7 @@ describe("a bug", () => {
   });
 });
 
-describe("verified", () => {
+describe("the verdict verified", () => {
   test("names its bounds and assumptions", async () => {
     const options = { faults: { lose: 1, skew: 1 }, reduce: true, randomSchedules: 5 };
     const text = scenarioText(await explore(scenario(checkout(chargeWithKey), options)));
@@ -198,7 +204,7 @@ test.each([
   await expect(explore(() => {}, options as object)).rejects.toThrow(message);
 });
 
-test("concurrent searches take turns", async () => {
+test("two concurrent searches of one scenario find the same counterexample", async () => {
   const results = await Promise.all(
     [checkThenCharge, checkThenCharge].map((pay) => explore(checkout(pay))),
   );

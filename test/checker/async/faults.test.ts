@@ -1,3 +1,6 @@
+// Tests the faults that `explore` injects. `{ lose: 1 }` allows up to one lost message in a run.
+// `collectOutcomes` runs a scenario in every order of its events (every schedule), and returns each
+// distinct `log`, joined by spaces.
 import assert from "node:assert/strict";
 import { expect, test } from "vitest";
 import {

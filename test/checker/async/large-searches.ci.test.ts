@@ -1,8 +1,12 @@
+// Tests what `explore` does and reports when there are too many orders of events (schedules) to try
+// them all. Two servers pay for one order: `claimThenCharge` can charge twice after a lost reply,
+// and `chargeWithKey` is correct.
 import { expect, test } from "vitest";
 import { type ExploreProgress, explore, scenarioText } from "../../../checker/async/index.ts";
 import { formatExploreProgress } from "../../../checker/async/report/scenario-text.ts";
 import { chargeWithKey, checkout, claimThenCharge, type Pay } from "./payments.ts";
 
+// Adds reads that change nothing but multiply the schedules.
 const readFirst =
   (pay: Pay): Pay =>
   async (db, bank, key) => {
@@ -11,7 +15,7 @@ const readFirst =
   };
 
 test.each([1, 3, 8])(
-  "random faults go on beside a search that cannot finish (seed %i)",
+  "random schedules find a bug although the exhaustive search cannot finish (seed %i)",
   async (seed) => {
     const options = {
       faults: { lose: 1 },

@@ -1,3 +1,9 @@
+// Tests the two links from a scenario to the other checkers. `followSpec` requires that each
+// reported step is one that a spec allows, where "stutter" means that the spec does nothing.
+// `recordHistory` requires that the recorded operations are linearizable.
+//
+// `two` is the spec of two-phase commit with a coordinator (tm) and two participants (rm). The
+// option `reduce` skips equivalent orders of events.
 import { describe, expect, test } from "vitest";
 import {
   explore,

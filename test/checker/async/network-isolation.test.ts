@@ -1,4 +1,7 @@
 // Code that started in a scenario must not reach the loopback servers that this file starts.
+//
+// Each test sends three times: during a search, from code that wakes after its search has ended,
+// and inside `world.outside`, which allows real I/O. Only the last may arrive.
 import { execFile } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { Resolver } from "node:dns/promises";

@@ -1,4 +1,8 @@
 // Parts of Node that must work in a scenario, without the real clock and without a false alarm.
+//
+// Virtual time starts on 1 January 2030. `runOnce` runs a function inside a scenario.
+// `collectOutcomes` runs a scenario in every order of its events (every schedule), and returns each
+// distinct `log`, joined by spaces.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { pbkdf2, scryptSync } from "node:crypto";
 import { write } from "node:fs";

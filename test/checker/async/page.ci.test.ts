@@ -1,3 +1,5 @@
+// Opens the HTML page of a scenario's counterexample in Chromium. In the scenario, a lost reply
+// makes two servers charge for the same order.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -20,7 +22,9 @@ test("the page shows each step with its source and its changes", async () => {
   expect(await page.locator(".message.lost").count()).toBe(1);
   const detail = await page.textContent(".step");
   expect(detail).toContain("await bank.charge(500);");
+  // The bank lists the idempotency key of each charge, and these two have none.
   expect(detail).toContain("[undefined] → [undefined, undefined]");
+  // The key k selects the previous step.
   for (const _ of counterexample!.steps) await page.keyboard.press("k");
   expect(await page.textContent(".step h2")).toBe("initially");
   expect(problems).toEqual([]);

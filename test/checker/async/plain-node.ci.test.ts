@@ -1,4 +1,7 @@
 // What a test runner would hide: Node's own module loader, and globals that need a flag.
+//
+// Each scenario passes a value out as the message of `world.fail`. Virtual time starts on 1 January
+// 2030.
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,8 @@
 // Runs generated programs on real Node, with real clients and servers behind a faulty proxy. Each
 // real outcome must be among those that the search finds for the same program.
+//
+// `collectOutcomes` runs a scenario in every order of its events (every schedule), and returns each
+// distinct `log`, joined by spaces.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

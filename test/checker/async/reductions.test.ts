@@ -1,10 +1,14 @@
 // On random programs, every reduction must reach the same states as the search without any.
+//
+// A reduction skips equivalent orders of events (schedules): "sleep" uses sleep sets, "states"
+// caches states, and `true` does both. `BUDGETS` are the combinations of faults to try.
+// `createProgram` adds each state that it reaches to the given set.
 import { expect, test } from "vitest";
 import { explore } from "../../../checker/async/index.ts";
 import { isLarge, seedCount } from "../../large.ts";
 import { BUDGETS, createProgram, FIRST_EVENT_LOOP_SEED } from "./random-program.ts";
 
-/** The short list has a seed for each budget, and seeds that expose a wrong independence. */
+/** The short list has a seed for each budget, and seeds that catch an unsound reduction. */
 const SEEDS = isLarge
   ? Array.from(
       { length: seedCount(160) },
@@ -32,6 +36,7 @@ test("each reduction reaches the same states as the full search", async () => {
     }
     compared++;
   }
+  // Enough programs must have been compared, and the reductions must have skipped something.
   expect(compared).toBeGreaterThan(SEEDS.length / 3);
   expect(savedSchedules).toBeGreaterThan(compared);
 });

@@ -1,3 +1,7 @@
+// Tests `world.remote`, which puts an object behind a simulated network. Plain data is copied,
+// while an object with methods is passed by reference, as a handle. `collectOutcomes` runs a
+// scenario in every order of its events (every schedule), and returns each distinct `log`, joined
+// by spaces.
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { describe, expect, test } from "vitest";
@@ -44,6 +48,7 @@ describe("calls", () => {
       { faults: { crash: 1 } },
     );
     expect(outcomes).toEqual([
+      // a' is the process a after its restart.
       "take:a",
       "take:a gone:a take:a'",
       "take:a take:a' gone:a",

@@ -1,3 +1,8 @@
+// A scenario must run the same way each time. So `explore` replaces clocks and random numbers,
+// refuses real I/O, and reports any other nondeterminism.
+//
+// `collectOutcomes` runs a scenario in every order of its events (every schedule), and returns each
+// distinct `log`, joined by spaces. The option `reduce` skips equivalent orders of events.
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { execFileSync } from "node:child_process";
@@ -17,6 +22,7 @@ const exploreProcess = (main: (world: World) => unknown, options: ExploreOptions
 
 const HOUR_MS = 3_600_000;
 
+// Waits for an hour in four ways, and logs the hours that each of three clocks has measured.
 const measureWaits = () =>
   collectOutcomes((world, log) =>
     world.process("a", async () => {
@@ -100,7 +106,7 @@ describe("time and randomness", () => {
     expect(outcomes).toEqual(["request"]);
   });
 
-  test("code outside a scenario keeps the real ones", async () => {
+  test("code outside a scenario keeps the real clock and timers", async () => {
     await measureWaits();
     expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(60_000);
     expect(new Date().constructor).toBe(Date);

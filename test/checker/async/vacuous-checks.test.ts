@@ -1,4 +1,7 @@
 // A scenario that checks less than it seems to must fail, or say so in its result.
+//
+// `collectOutcomes` runs a scenario in every order of its events (every schedule), and returns each
+// distinct `log`, joined by spaces. The option `reduce` skips equivalent orders of events.
 import assert from "node:assert/strict";
 import { describe, expect, test } from "vitest";
 import {
@@ -89,13 +92,16 @@ test.each<[string, Scenario]>([
 test.each([
   [2, "verified"],
   [3, "unwitnessed"],
-])("a witness that 1 or 2 equals %i is %s", async (wanted, verdict) => {
-  const result = await check((world) => {
-    const value: number = world.choose([1, 2]);
-    world.sometimes("isWanted", () => value === wanted);
-  });
-  expect(result).toMatchObject({ verdict, witnesses: { isWanted: verdict === "verified" } });
-});
+])(
+  "requiring that a choice of 1 or 2 is sometimes %i gives the verdict %s",
+  async (wanted, verdict) => {
+    const result = await check((world) => {
+      const value: number = world.choose([1, 2]);
+      world.sometimes("isWanted", () => value === wanted);
+    });
+    expect(result).toMatchObject({ verdict, witnesses: { isWanted: verdict === "verified" } });
+  },
+);
 
 test("methods of nested objects and arrays are remote, and have hooks", async () => {
   const outcomes = await collectOutcomes(

@@ -1,3 +1,7 @@
+// Tests `quorate mutants --auto`, which makes small edits (mutants) to the source of a spec's
+// actions and checks each. A mutant is "killed" if the check notices the edit, "survived" if it
+// does not, and "undecided" if the check cannot finish. The exit status is 1 if a mutant survives,
+// and 3 if one is undecided.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -71,9 +75,11 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
   let run: Awaited<ReturnType<typeof runAutoMutants>>;
   beforeAll(async () => {
     write("helpers.ts", HELPERS);
+    // Windows line ends must not shift the reported positions.
     write("tank.ts", TANK.replaceAll("\n", "\r\n"));
     run = await runAutoMutants("./tank.ts");
   });
+  // Returns the result of the mutant that replaces the code `original` by `replacement`.
   const find = (original: string, replacement: string) =>
     run.mutants.find(
       (mutant) => mutant.original === original && mutant.replacement === replacement,
@@ -91,7 +97,9 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
     ]);
   });
 
-  test("a property sees the original of a helper that it shares with a guard, and the smallest instance goes first", () => {
+  test("a helper that a guard and an invariant share is mutated only for the guard", () => {
+    // If `fits` also used the mutated `hasRoom`, it would accept the overfull tank. The target is
+    // tank/1 because the smallest instance is checked first.
     expect(find("level < size", "level <= size")).toMatchObject({
       outcome: "killed",
       property: "fits",
@@ -111,7 +119,9 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
     });
   });
 
-  test("a changed state count does not kill a mutant, and survivors are classified", () => {
+  test("a mutant that breaks no property survives, and is classified by its effect", () => {
+    // The kinds: "more" states or steps than the original, the "same-counts", or code that is
+    // "never-run".
     expect(find("s.open", "true")).toMatchObject({ outcome: "survived", kind: "more" });
     expect(find("s.level > 9", "false")).toMatchObject({
       outcome: "survived",
@@ -142,6 +152,7 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
             lines[line - 1].slice(column - 1),
           ];
           expect(tail.startsWith(original)).toBe(true);
+          // Lines and columns are counted from 1.
           lines[line - 1] = head + replacement + tail.slice(original.length);
         }
         write(`edited/${index}/${name}`, lines.join("\n"));
@@ -149,6 +160,7 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
       killed.push((await runCli(cwd, "check", `./edited/${index}/tank.ts`)).status !== 0);
     }
     expect(mutants.map(({ outcome }) => outcome === "killed")).toEqual(killed);
+    // Both outcomes must have occurred.
     expect(new Set(killed).size).toBe(2);
   });
 
@@ -161,7 +173,7 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
   });
 });
 
-test("a mutant that reaches a limit is undecided, and an instance that does is left out", async () => {
+test("--states makes a larger mutant undecided, and leaves out a larger instance", async () => {
   const instances =
     "export const a = instance(counter, { max: 3 }), b = instance(counter, { max: 40 });";
   const action =
@@ -170,6 +182,7 @@ test("a mutant that reaches a limit is undecided, and an instance that does is l
     "limit.ts",
     counterSource(action, { instances, members: "witnesses: { moved: (s) => s.n > 0 }" }),
   );
+  // The instances have 4 and 41 states. With the guard replaced by `true`, there are 50.
   const { status, mutants, summary } = await runAutoMutants("./limit.ts", "--states", "10");
   expect(mutants[0]).toMatchObject({
     replacement: "true",
@@ -190,7 +203,7 @@ test("a mutant that reaches a limit is undecided, and an instance that does is l
   });
 });
 
-test("a mutant that loops forever is undecided, and one that causes an error is killed", async () => {
+test("a mutant is undecided if its effect never ends, but killed if its effect fails", async () => {
   write(
     "loop.ts",
     counterSource(
@@ -205,9 +218,10 @@ test("a mutant that loops forever is undecided, and one that causes an error is 
   expect(mutants[0]).toMatchObject({ replacement: "true", outcome: "killed", verdict: "error" });
 });
 
-test("a mutant that removes an expected violation is killed, in a CommonJS package with import.meta", async () => {
+test("a mutant that removes an expected violation is killed", async () => {
   const instances =
     'export const one = instance(counter, {}, { expect: { verdict: "violated" } });';
+  // This fixture also covers loading: import.meta must work although the package is CommonJS.
   const before =
     'if (!import.meta.url.endsWith("/common/expected.ts")) throw new Error(import.meta.url);';
   write("common/package.json", '{"type":"commonjs"}');
@@ -225,7 +239,7 @@ test("a mutant that removes an expected violation is killed, in a CommonJS packa
   });
 });
 
-test("a protocol of the catalogue is mutated", async () => {
+test("mutants --auto also works on a built-in spec", async () => {
   const { mutants, summary } = await runAutoMutants("consensus");
   expect(summary.killed).toBeGreaterThan(0);
   expect(mutants[0].file).toMatch(

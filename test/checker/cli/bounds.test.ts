@@ -1,3 +1,6 @@
+// An instance's `bounds` option is a function from its constants to the predicates that limit its
+// search (`within`). When --constants changes the constants, the bounds must be computed again.
+// `two` is the instance of Lamport's mutex with two processes.
 import { expect, test } from "vitest";
 import { createLocator, loadInstance } from "../../../checker/loader/instance-locator.ts";
 import { lamportMutex, two } from "../../../specs/clocks/lamport-mutex.instances.ts";
@@ -42,6 +45,7 @@ test("a worker rebuilds the same bounds from the constants", async () => {
     symmetry: false,
     bounds,
   });
+  // A locator is the plain data from which a worker thread loads an instance.
   const { options } = await loadInstance(structuredClone(createLocator(original)!));
   const { clock } = options.within as Record<string, (s: object) => boolean>;
   expect([5, 6].map((at) => clock({ process: [{ clock: at }] }))).toEqual([true, false]);

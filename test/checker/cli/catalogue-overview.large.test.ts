@@ -1,3 +1,5 @@
+// Runs `quorate check` on all built-in specs. "As recorded" means that an instance has the result
+// that it declares, which may be a violation.
 import { expect, onTestFinished, test } from "vitest";
 import { catalogue } from "../../../specs/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";

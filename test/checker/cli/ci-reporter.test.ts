@@ -1,3 +1,5 @@
+// Tests the output of `quorate check` for CI systems. `counters` is the path of a small spec whose
+// exports are named after their results, such as `#good` and `#violated`.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,9 @@
+// Tests the `quorate` command.
+//
+// `counters` is the path of a small spec whose exports are named after their results, such as
+// `#good` and `#violated`. `LIGHT_SPEC` is the source of a spec that violates its invariant `dark`.
+// `expectGolden` compares a text with a file in test/golden/. The exit status is 0 for expected
+// results, 1 for an unexpected one, 2 for an error and 3 for an incomplete search.
 import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";

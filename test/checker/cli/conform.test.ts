@@ -1,3 +1,6 @@
+// Tests `quorate conform`, which checks that a log is a run that a spec allows. In each line,
+// `does` names an action of the spec and `after` gives a part of the next state. The spec is
+// two-phase commit, with a transaction manager (tm) and two resource managers (rm).
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
@@ -144,6 +147,8 @@ test("conform rejects a target with several instances", async () => {
   });
 });
 
+// A plan tells --simulate how to run an implementation against its spec. In this file, `right` is
+// correct, `votesTwice` has a bug, and the runs of `tooSmall` exceed the spec's bounds.
 const PLANS = resolve("test/checker/testing/vote-plan.ts");
 
 test("--simulate checks a user's plan, and prints a command that replays a divergence", async () => {

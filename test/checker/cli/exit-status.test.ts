@@ -1,3 +1,5 @@
+// The exit status is 0 for expected results, 1 for an unexpected one, 2 for an error and 3 for an
+// incomplete search. A result is "as recorded" if it is the one that its instance declares.
 import { describe, expect, test } from "vitest";
 import { getCheckExitStatus } from "../../../checker/cli/check-command.ts";
 import type { Result, Verdict } from "../../../checker/result.ts";
@@ -25,6 +27,7 @@ describe("the exit status of check is the most severe of its targets", () => {
     ["an error outranks everything", [incomplete, resultWith("violated"), resultWith("error")], 2],
     ["an error, even a recorded one", [resultWith("error", "error")], 2],
   ];
+  // The second argument of getCheckExitStatus says whether the check was interrupted.
   for (const [name, results, status] of cases)
     test(name, () => expect(getCheckExitStatus(results, false)).toBe(status));
 

@@ -1,3 +1,9 @@
+// Tests `quorate explore`, which lets a user step through a spec in a browser or a terminal. A URL
+// lists the steps so far: `?run=a~2.b` takes the second enabled step of action a, and then b.
+//
+// `two` is the spec of two-phase commit with a coordinator (tm) and two participants (rm).
+// `commitsEarly` is two-phase commit with a bug: it commits after one vote, which violates
+// `consistent`.
 import { once } from "node:events";
 import { request } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -129,6 +135,7 @@ test("buildRoute encodes the steps of a trace", () => {
 
 test("in the terminal, entering a number takes that step", async () => {
   const [input, output] = [new PassThrough(), new PassThrough()];
+  // Take step 1, list the disabled steps, go back, enter an invalid number, and quit.
   input.end("1\nr\nb\n99\nq\n");
   const printed = text(output);
   expect(await exploreInTerminal(two, { from: 0, run: "" }, { input, output })).toBe(0);

@@ -1,3 +1,5 @@
+// Tests how a target on the command line (`protocol`, `protocol/instance`, `file` or `file#export`)
+// is resolved to instances. The catalogue and the files are stubs.
 import { describe, expect, test } from "vitest";
 import { findMutants, findTargets } from "../../../checker/cli/targets/find-targets.ts";
 import { classifyExports } from "../../../checker/cli/targets/module-exports.ts";
@@ -234,7 +236,7 @@ describe("--constants", () => {
   });
 });
 
-test("an instance without an address gets that of its file", async () => {
+test("an instance that does not record its module gets the file that exports it", async () => {
   expect(await findTargets({ targets: ["x/lamp.ts#one"] }, sources)).toMatchObject([
     { address: { module: "file:///house/x/lamp.ts" } },
   ]);

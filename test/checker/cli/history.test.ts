@@ -1,3 +1,5 @@
+// Tests `quorate history`, which checks recorded client operations for consistency. In an event,
+// `f` is the name of the operation. Exit status 3 means that the check did not finish.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

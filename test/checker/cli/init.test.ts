@@ -1,3 +1,4 @@
+// Tests `quorate init`, which adds a first spec, its test and a CI workflow to a project.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { expect, test, vi } from "vitest";
@@ -74,6 +75,7 @@ test("--from copies a catalogue spec that can be checked and edited", async () =
   for (const file of ["saga.ts", "saga.instances.ts"]) {
     const path = join(cwd, "specs/saga", file);
     const text = readFileSync(path, "utf8").replace('"quorate"', JSON.stringify(source));
+    // This edit breaks the spec, so a violation shows that the copy is what gets checked.
     writeFileSync(path, text.replace("tombstones || ", ""));
   }
   const { stdout } = await runCli(cwd, "check", "./specs/saga/saga.instances.ts#fixed");

@@ -1,4 +1,6 @@
 // Traces and logs must load in the encodings that editors and shells produce.
+//
+// ITF is the Informal Trace Format, in which other model checkers write traces.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,5 @@
+// `checkInParallel` spreads the targets of one command over threads. The targets here are two-phase
+// commit with two to five participants, and its faulty variant `commitsEarly`.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { checkInParallel, type ParallelCheck } from "../../../checker/cli/parallel-targets.ts";
@@ -11,12 +13,14 @@ import {
 } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
 
-const unaddressed = instance(() => two.spec, {}, { name: "nowhere" });
+// A worker imports an instance from its module. This one records no module, so no worker can take
+// it.
+const mainThreadOnly = instance(() => two.spec, {}, { name: "nowhere" });
 const instances = [
   two,
   three,
   commitsEarly,
-  unaddressed,
+  mainThreadOnly,
   four,
   five,
 ] as unknown as Instance<AnySpec>[];
@@ -28,11 +32,14 @@ const summarize = ({ target, verdict, states, violations }: Result) => ({
   runs: violations.map(({ property, steps }) => ({ property, steps })),
 });
 
-const checkAll = async (
-  threads: number,
+/** Starts the workers at once, since these checks are short. */
+const WORKER_START_DELAY_MS = 0;
+
+const checkAll = async ({
+  threads = 1,
   signal = new AbortController().signal,
-  wait = async () => {},
-) => {
+  beforeFirstCheck = async () => {},
+}) => {
   const results: Result[] = [];
   const inMainThread: string[] = [];
   const job: ParallelCheck = {
@@ -40,32 +47,32 @@ const checkAll = async (
     options: {},
     signal,
     checkInMainThread: async (subject) => {
-      if (inMainThread.push(subject.target) === 1) await wait();
+      inMainThread.push(subject.target);
+      if (inMainThread.length === 1) await beforeFirstCheck();
       return check(subject);
     },
     onProgress: () => {},
     onResult: ({ result }) => void results.push(result),
   };
-  const started = await checkInParallel(job, threads, 0);
+  const started = await checkInParallel(job, threads, WORKER_START_DELAY_MS);
   return { started, inMainThread, results: results.map(summarize) };
 };
 
 test("two threads give the same results as one, in the same order", async () => {
-  const sequential = await checkAll(1);
+  const sequential = await checkAll({ threads: 1 });
   expect(sequential.inMainThread).toHaveLength(instances.length);
   // The main thread yields, so that the worker gets a target.
-  const parallel = await checkAll(
-    2,
-    undefined,
-    () => new Promise((resolve) => setTimeout(resolve, 1)),
-  );
+  const parallel = await checkAll({
+    threads: 2,
+    beforeFirstCheck: () => new Promise((resolve) => setTimeout(resolve, 1)),
+  });
   expect(parallel.inMainThread).toContain("two-phase-commit/nowhere");
   expect(parallel.inMainThread.length).toBeLessThan(instances.length);
   expect(parallel).toMatchObject({ started: instances.length, results: sequential.results });
 });
 
 test("no target is started after an interruption", async () => {
-  expect(await checkAll(2, AbortSignal.abort())).toEqual({
+  expect(await checkAll({ threads: 2, signal: AbortSignal.abort() })).toEqual({
     started: 0,
     inMainThread: [],
     results: [],

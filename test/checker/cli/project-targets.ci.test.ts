@@ -1,4 +1,8 @@
 // A name selects the project's own spec before a built-in one.
+//
+// The project below has a broken spec named outbox/fixed, which is also the name of a correct
+// built-in one. The exit status is 0 for expected results, 1 for an unexpected one, 2 for an error
+// and 3 for an incomplete search.
 import { mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -58,7 +62,7 @@ test.for([
   expect(status).toBe(expected);
 });
 
-test("a copy that cannot be loaded is an error, but only for its own name", async () => {
+test("a project's spec that fails to load is an error for its name, but not for other names", async () => {
   const cwd = createProject({ "specs/mine.mjs": `${SPECS}throw new Error("typo");` });
   expect(await runCliProcess(cwd, "check", "outbox/fixed")).toMatchObject({
     status: 2,

@@ -1,3 +1,6 @@
+// Tests the usage errors of `quorate query`, which runs SQL on tables that are spread over sites.
+// Each case has a title, the flags, the content of people.json and the expected message.
+//
 // These errors are found before a database starts. docs/reference/services/queries.md tests normal
 // output.
 import { writeFileSync } from "node:fs";

@@ -1,3 +1,9 @@
+// Tests `quorate replay`, which takes the steps of a saved counterexample again, and confirms it if
+// they still lead to the violation.
+//
+// `counters` is the path of a small spec whose exports are named after their results, such as
+// `#good` and `#violated`. `LIGHT_SPEC` is the source of a spec that violates its invariant `dark`.
+// `expectGolden` compares a text with a file in test/golden/.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

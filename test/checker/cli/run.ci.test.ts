@@ -1,4 +1,7 @@
 // Tests `quorate run` and its client commands, each in a separate process.
+//
+// `runCommand` returns the exit status and the output. `expectGolden` compares a text with a file
+// in test/golden/.
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,5 @@
+// Tests how a counterexample is saved for `quorate replay`. The sample is a violation of the
+// property `oneOwner` in the instance relay/2.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

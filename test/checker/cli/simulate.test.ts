@@ -1,3 +1,7 @@
+// Tests `quorate simulate`, which takes random runs through a spec. That proves nothing, so its
+// verdict without a violation is "incomplete". `counters` is the path of a small spec whose exports
+// are named after their results, such as `#good` and `#violated`. `expectGolden` compares a text
+// with a file in test/golden/.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,5 @@
+// Tests the line that shows the progress of a search. The terminal codes `[2K` and `[1G` erase the
+// line and move the cursor to its start.
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
 import { createStatusLine } from "../../../checker/cli/status-line.ts";

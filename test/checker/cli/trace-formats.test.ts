@@ -1,3 +1,6 @@
+// Tests --format, which prints a counterexample for another tool. A replay "confirms" a trace if
+// the spec still allows it, and "refutes" it otherwise. `counters` is the path of a small spec
+// whose exports are named after their results, such as `#good` and `#violated`.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

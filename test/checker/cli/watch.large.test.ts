@@ -1,3 +1,5 @@
+// Tests `quorate check --watch` in a real process. lamp.ts is a spec of a counter with the
+// invariant `n <= 3`.
 import type { ChildProcess } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

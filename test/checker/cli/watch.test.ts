@@ -12,6 +12,7 @@ test("FileWatcher reports a file that is changed, replaced or added", async () =
   writeFileSync(other, "1");
   const reports: (readonly string[])[] = [];
   let notify = () => {};
+  // The first callback selects the new files that matter, and the second receives the changes.
   const watcher = new FileWatcher(
     (path) => path === added,
     (files) => {

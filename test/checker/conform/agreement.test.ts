@@ -1,4 +1,9 @@
 // Compares the conformance checker with a naive implementation of trace inclusion, on random specs.
+//
+// Each case is a random spec and a random implementation. Only a state's "colour", a label that
+// several states may share, can be observed. Candidates are the states that the spec could be in
+// after the steps so far. A hidden step is an action of the spec that the implementation does not
+// report.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { conforms, Matcher, watchConformance } from "../../../checker/index.ts";
@@ -21,8 +26,11 @@ test("conforms gives the same verdict and divergence length as the naive algorit
         },
       );
       const { diverges, pairs } = checkInclusion(testCase);
+      // The naive algorithm also passes an implementation in which no step matches an action.
       const verdict = result.because === "nothing-matched" ? "conforms" : result.verdict;
       expect(verdict).toBe(diverges === undefined ? "conforms" : "diverges");
+      // `product` counts the pairs of an implementation state and its candidates. It is comparable
+      // only if all hidden steps were followed (`eager`).
       if (diverges === undefined && (result.eager || testCase.hidden.length === 0))
         expect(result.product).toBe(pairs);
       if (result.divergence)

@@ -1,3 +1,10 @@
+// Tests `conforms`, which checks every step of an implementation (a system) against a spec.
+//
+// A mapping gives the observed part of the spec's state (`view`), and the spec's action for each
+// step (`does`), or "stutter" for none. Candidates are the states that the spec could be in after
+// the steps so far. A hidden step is an action of the spec that the implementation does not report.
+// `script` builds a system that has a single run. `three` is two-phase commit with three
+// participants, which has 288 states.
 import { expect, test } from "vitest";
 import {
   type ConformSystem,
@@ -94,6 +101,7 @@ test("states beyond a system's own bounds are checked and counted, but not expan
 const register = instance(quorumRegister, constants, { name: "two-writes" });
 
 test("a client that does not wait for its quorum diverges when it returns", async () => {
+  // This store waits for one response, which is less than the spec's quorum.
   const result = await conforms(register, store(1), createStoreMapping(register));
   expect(result.verdict).toBe("diverges");
   expect(result.divergence).toMatchObject({
@@ -111,6 +119,7 @@ test("a client that does not wait for its quorum diverges when it returns", asyn
   ]);
 });
 
+// In `runWithRepair`, only a repair in the last step reveals that the light failed earlier.
 test("conforms finds a hidden step that happened several steps before its effect showed", async () => {
   const { system, mapping } = script<typeof light.spec>(lightView("off"), runWithRepair, {
     hidden: ["fail"],

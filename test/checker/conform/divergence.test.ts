@@ -1,5 +1,12 @@
 // One test for each class of divergence. Each compares its report with a file in
 // test/golden/conform/.
+//
+// A divergence is a step of an implementation that the spec cannot follow. `script` builds an
+// implementation from its first view and its steps. A mapping gives the observed part of the spec's
+// state (`view`), and the spec's action for each step (`does`), or "stutter" for none. Candidates
+// are the states that the spec could be in after the steps so far. A hidden step is an action of
+// the spec that the implementation does not report. `two` is the spec of two-phase commit with a
+// coordinator (tm) and two participants (rm).
 import { expect, test } from "vitest";
 import {
   type AnySpec,

@@ -1,4 +1,9 @@
 // The error messages for mappings, options and systems that were written without a type check.
+//
+// A system is an implementation that `conforms` checks against a spec. A mapping gives the observed
+// part of the spec's state (`view`), and the spec's action for each step (`does`), or "stutter" for
+// none. Each alternative in `does` is called a hint. `two` is the spec of two-phase commit with a
+// coordinator (tm) and two participants (rm).
 import { describe, expect, test } from "vitest";
 import { conforms, Matcher, unobserved, watchConformance } from "../../../checker/index.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";

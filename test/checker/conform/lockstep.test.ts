@@ -1,3 +1,7 @@
+// A `Matcher` checks one run of an implementation against a spec, step by step. Its "reference"
+// engine tracks every state that the spec could be in. Its "lockstep" engine updates a single state
+// in place, which suits long runs. In a step, `does` is the spec's action, and `before` and `after`
+// are the observed parts of the state.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Matcher, runText, watchConformance } from "../../../checker/index.ts";
@@ -82,6 +86,9 @@ describe.each(["lockstep", "reference", undefined] as const)("with the engine %s
 test("both engines give the same outcome, also if some steps leave a choice", () => {
   const target = instance(queue, { capacity: 6, values: 9 });
   const classes = new Set<string>();
+  // Each step is [kind, fault, value]. A kind below 4 takes an item, and the others put one. Faults
+  // 0, 1 and 2 falsify the state before, the argument and the state after. Faults from 55 on leave
+  // the action unobserved, and the rest change nothing.
   const steps = fc.array(fc.tuple(fc.nat(9), fc.nat(59), fc.nat(8)), { minLength: 25 });
   fc.assert(
     fc.property(steps, (choices) => {
@@ -110,6 +117,7 @@ test("both engines give the same outcome, also if some steps leave a choice", ()
           }
         });
         expect(outcomes[0]).toBe(outcomes[1]);
+        // Only a step that conforms gives a JSON array.
         if (!outcomes[0].startsWith("[")) break;
       }
       expect(matchers[0].report(0).actions).toEqual(matchers[1].report(0).actions);
@@ -210,6 +218,7 @@ test("a run with large states changes to lockstep after fewer steps", () => {
   });
 });
 
+// Such a mapping compares the two states itself, and does not build a view of the whole state.
 describe("an incremental mapping", () => {
   type Step = { action: "push" | "pop" | "idle"; args: { value: number } };
   const mapping: IncrementalMapping<Queue, { size: number }, Step> = {

@@ -1,3 +1,6 @@
+// A view is the part of a spec's state that an implementation reveals. These tests match views with
+// a state that has a variable of every type. Interning turns a view into a list of observed values
+// (leaves), and returns the same object for equal views.
 import { describe, expect, test } from "vitest";
 import { perturbValue } from "../../../checker/conform/coverage.ts";
 import {
@@ -259,6 +262,8 @@ test("views are interned as one object exactly if they observe the same values",
   expect(new Set(different.map(intern)).size).toBe(different.length);
 });
 
+// The checker perturbs observed values to learn whether it would notice a wrong one. The salt
+// selects the change, and `foreign` marks a value outside its type.
 test("perturbValue returns a different valid value for every type", () => {
   const fields = getVariableSchemas(tracker.model.variables);
   const observed = intern({

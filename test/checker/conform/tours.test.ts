@@ -1,3 +1,7 @@
+// `tours` generates runs of a spec that together take every edge of its state graph. `replayTours`
+// makes an implementation take them through a driver, and compares the states. A driver answers
+// "not offered" for a step that it cannot take. `two` and `three` are two-phase commit with that
+// many participants.
 import { expect, test } from "vitest";
 import { type Driver, replayTours, tours } from "../../../checker/index.ts";
 import { formatToursResult } from "../../../checker/report/conformance-text.ts";

@@ -1,4 +1,7 @@
 // Runs that check nothing must not pass: callbacks that return promises, and observations that are empty.
+//
+// The tests cover each function that compares an implementation with a spec. A view is the part of
+// the spec's state that the implementation reveals.
 import { describe, expect, test } from "vitest";
 import { followLog } from "../../../checker/conform/logs/follow-log.ts";
 import { runGuidedTour } from "../../../checker/conform/tours/guided-tour.ts";

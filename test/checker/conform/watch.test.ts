@@ -1,3 +1,9 @@
+// Tests `watchConformance` and `Matcher`, which check one run of an implementation against a spec
+// while it happens.
+//
+// Candidates are the states that the spec could be in after the steps so far. A hidden step is an
+// action of the spec that the implementation does not report. The window is the latest steps, which
+// are kept to explain a divergence.
 import { expect, test } from "vitest";
 import { RunFollower } from "../../../checker/conform/run-follower.ts";
 import { EMPTY_VIEW, Tracker } from "../../../checker/conform/tracker.ts";
@@ -29,6 +35,7 @@ const run = (steps: number, { bug = false, window = 50 } = {}) => {
   let taken = 0;
   for (; taken < steps && outcome.verdict === "conforms"; taken++) {
     const choices = [...system.successors(state)];
+    // A linear congruential generator.
     seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31;
     const step = choices[Math.floor((seed / 2 ** 31) * choices.length)];
     state = step.state;
@@ -83,7 +90,9 @@ const clock = instance(
 
 test("the follower evicts old states without losing track of the run", () => {
   const tracker = new Tracker(clock);
-  const follower = new RunFollower(tracker, 5, 300);
+  const windowSteps = 5;
+  const maxCacheEntries = 300;
+  const follower = new RunFollower(tracker, windowSteps, maxCacheEntries);
   const createView = (seen: number, unseen?: number) =>
     tracker.internView(unseen === undefined ? { seen } : { seen, unseen }, "the test");
   const step = (seen: number, unseen?: number) => {
@@ -114,6 +123,9 @@ test("the follower evicts old states without losing track of the run", () => {
   expect(outcome.divergence.start).toEqual({ seen: outcome.divergence.omitted });
 });
 
+// In `runWithRepair`, only a repair in the last step reveals that the light failed earlier. A
+// divergence is "narrowed" if a hidden step before the window might have avoided it. `eager`
+// follows all hidden steps from the start.
 test("an earlier hidden step is found only within the window, unless eager is set", () => {
   const listVerdicts = (options: MatcherOptions<typeof light.spec>) => {
     const matcher = new Matcher(light, { hidden: ["fail"], maxHidden: 1, ...options });

@@ -1,5 +1,8 @@
 // Compares every model and level, except Elle's transactions, with a brute-force search over all
 // orders of small random histories.
+//
+// Histories use Jepsen's terms: `f` names an operation, and its outcome is "ok", "fail" (no effect)
+// or "info" (unknown).
 import { describe, expect, test } from "vitest";
 import { SESSION_GUARANTEES, type SessionGuarantee } from "../../../checker/history/consistency.ts";
 import {
@@ -193,6 +196,7 @@ const generate = (seed: number, reference: Reference, keys: number): Call[] => {
     } else if (applied.has(call)) {
       pending.delete(process);
       call.end = clock++;
+      // One call in five times out.
       if (random(5) === 0) call.outcome = "info";
     } else {
       applied.add(call);
@@ -267,6 +271,8 @@ const bruteForce = (
   );
 };
 
+// Expects the same verdict as brute force on histories with up to `keys` keys. Both verdicts must
+// occur.
 const compare = (
   reference: Reference,
   level: keyof typeof PRECEDES,

@@ -1,4 +1,7 @@
 // Reads history files in each supported format and encoding.
+//
+// Histories use Jepsen's terms: `f` names an operation, and its outcome is "ok", "fail" (no effect)
+// or "info" (unknown). EDN is the Clojure notation in which Jepsen writes histories.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// Tests the check of transaction histories for isolation levels, above all where it must search for
+// the order of writes. `createChecker` returns a function from a level to a violation (an object),
+// undefined if the level holds, or "unknown". `ISOLATION_LEVELS` starts with the strongest: the
+// first three forbid write skew.
 import { expect, test } from "vitest";
 import { checkHistory } from "../../../checker/history/check-history.ts";
 import { ISOLATION_LEVELS, type Isolation } from "../../../checker/history/consistency.ts";
@@ -25,7 +29,10 @@ const MODELS = ["list-append", "rw-register"] as const;
 const createChecker = (txns: Txn[], model: TxnModel) =>
   createIsolationCheck(toOperations(txns), model, String);
 
-/** Concurrent transactions in the notation `w x 1, r y -, a z 2, r z [1,2]`. A leading `?` marks one that timed out. */
+/**
+ * Concurrent transactions in the notation `w x 1, r y -, a z 2, r z [1,2]`: w writes, r reads, a
+ * appends to a list, and - is null. A leading `?` marks a transaction that timed out.
+ */
 const parse = (...texts: string[]): Txn[] =>
   texts.map((text, i) => ({
     steps: text
@@ -114,6 +121,7 @@ test.each(MODELS)("%s agrees with brute force at every level", { timeout: 600_00
     expect(actual, `seed ${seed}: ${JSON.stringify(txns)}`).toEqual(expected);
     for (const verdict of expected) counts.set(verdict, (counts.get(verdict) ?? 0) + 1);
   }
+  // Each level must have held and failed at least five times.
   expect([...counts.values()].filter((count) => count >= 5)).toHaveLength(
     2 * ISOLATION_LEVELS.length,
   );

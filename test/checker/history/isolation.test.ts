@@ -1,3 +1,7 @@
+// Isolation levels are implemented twice: in the checker of recorded histories, and as definitions
+// for specs (`LEVELS`). These tests compare the two on random transactions, which either append to
+// lists or write registers. `decide(level)` returns a violation or undefined, and `next(n)` is a
+// random integer below n.
 import { expect, test } from "vitest";
 import { ISOLATION_LEVELS, type Isolation } from "../../../checker/history/consistency.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
@@ -115,6 +119,8 @@ test("the list-append check agrees with the specs at every level", () => {
     for (const level of ISOLATION_LEVELS) {
       const expected = LEVELS[toSpecName(level)](history);
       const holds = decide(level) === undefined;
+      // Without a final read, the checker does not know the order of all versions, and may find
+      // another order that is valid.
       if (hasFinalRead || !holds) expect(holds, `seed ${seed}, ${level}`).toBe(expected);
       (verdictCounts.get(level) as number[])[Number(expected)]++;
     }

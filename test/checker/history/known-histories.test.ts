@@ -1,4 +1,6 @@
 // Well-known anomalies, each with a consistency level that it violates and one that it satisfies.
+//
+// A step of a transaction is [operation, key, value], where "r" reads and "w" writes.
 import { expect, test } from "vitest";
 import { type Consistency, checkHistory, type HistoryEvent } from "../../../checker/index.ts";
 
@@ -155,6 +157,7 @@ test.each<
 ])("checkHistory names the anomaly: %s", (_, history, breaks, keeps, anomaly) => {
   const result = checkHistory(history, { consistency: breaks });
   expect(result).toMatchObject({ verdict: "violated", violations: [{ anomaly }] });
+  // A dirty write satisfies no level, so its row repeats the violated one.
   if (keeps !== breaks) expect(checkHistory(history, { consistency: keeps }).verdict).toBe("holds");
 });
 

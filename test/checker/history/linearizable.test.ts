@@ -1,3 +1,6 @@
+// Compares the fast linearizability check for registers with slower, general ones on random
+// histories. Histories use Jepsen's terms: `f` names an operation, and its outcome is "ok", "fail"
+// (no effect) or "info" (unknown).
 import { expect, test } from "vitest";
 import { checkOperations } from "../../../checker/history/check-history.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
@@ -58,6 +61,7 @@ test.each([
     ).toBe(expected);
     verdictCounts[Number(expected)]++;
   }
+  // Both verdicts must be common, or the comparison would show little.
   expect(Math.min(...verdictCounts)).toBeGreaterThan(30);
 });
 

@@ -1,3 +1,6 @@
+// Tests the models of `checkHistory`. A model says how an object, such as a queue, behaves when its
+// operations run one at a time. Histories use Jepsen's terms: `f` names an operation, and its
+// outcome is "ok", "fail" (no effect) or "info" (unknown).
 import { expect, test } from "vitest";
 import { Budget, findViolation } from "../../../checker/history/search/budget.ts";
 import {

@@ -1,4 +1,6 @@
-// Long lines, deep nesting, and the same Jepsen history in two formats.
+// Tests the readers of histories, traces and logs on extreme input.
+//
+// The cases are long lines, deep nesting, and the same Jepsen history in two formats.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -17,6 +19,7 @@ const save = (content: string): [file: string, cwd: string] => {
 test.for(["\n", "\r\n", "\r"])(
   "readLines handles the line break %j at the end of a chunk",
   async (lineBreak) => {
+    // The first line break starts at the last byte of a 256 KiB chunk.
     const lengths = [2 ** 18 - 1, 0, 2 ** 20, 3];
     const found: number[] = [];
     for await (const lines of readLines(...save(lengths.map((n) => "x".repeat(n)).join(lineBreak))))

@@ -1,3 +1,6 @@
+// Compares the fast checks for sequential consistency and session guarantees with their
+// definitions, on random histories of reads and writes. A check returns a violation, or undefined
+// if there is none. Registers start as 0, and `next(n)` is a random integer below n.
 import { expect, test } from "vitest";
 import type { Operation } from "../../../checker/history/operation.ts";
 import { groupIntoRegisters } from "../../../checker/history/registers/accesses.ts";
@@ -97,6 +100,7 @@ test.each([
           `seed ${seed}`,
         ).toBe(false);
     }
+    // Both verdicts must be common, or the comparison would show little.
     expect(Math.min(...verdictCounts)).toBeGreaterThan(20);
   },
 );

@@ -1,3 +1,6 @@
+// An action with `clock: true` lets time pass. A state in which the system can only wait is a
+// deadlock unless some number of ticks lets it continue. Actions with `environment: true` never
+// count as progress. `checkWithAllEngines` also requires that the checker's engines agree.
 import { expect, test } from "vitest";
 import { replay, resultText, simulate, walk } from "../../../checker/index.ts";
 import { boolean, instance, range, spec } from "../../../specs/language/index.ts";
@@ -26,14 +29,14 @@ const timer = ({ clock, dueAt }: Constants) =>
     terminal: (s) => s.claimed,
   });
 
-test("waiting for a clock is no deadlock", async () => {
+test("waiting for a clock is not a deadlock", async () => {
   const waiting = instance(timer, { clock: true, dueAt: 1 });
   expect((await checkWithAllEngines(waiting)).verdict).toBe("verified");
   expect((await simulate(waiting, { runs: 10, seed: 1 })).violations).toEqual([]);
   expect(walk(waiting).trace().verdict).toBe("incomplete");
 });
 
-test("a wait that no tick ends is a deadlock from its start", async () => {
+test("waiting for a time that never comes is a deadlock in the first state", async () => {
   const stuck = instance(timer, { clock: true, dueAt: 0 });
   const result = await checkWithAllEngines(stuck);
   expect(result.properties.deadlock).toMatchObject({ verdict: "deadlocked", depth: 1 });
@@ -41,7 +44,7 @@ test("a wait that no tick ends is a deadlock from its start", async () => {
   expect((await simulate(stuck, { runs: 10, seed: 1 })).verdict).toBe("deadlocked");
 });
 
-test("a tick that misses the only chance leads to a deadlock", async () => {
+test("ticking past the only time at which the job can be claimed is a deadlock", async () => {
   const result = await checkWithAllEngines(instance(timer, { clock: true, dueAt: 2 }));
   expect(result.properties.deadlock).toMatchObject({ verdict: "deadlocked", depth: 3 });
 });

@@ -1,3 +1,7 @@
+// Tests the `database` part, a ready-made model of SQL transactions for specs. Each step of a
+// process gets the state and `me`, the process itself, whose connection is `me.db`. The part keeps
+// its bookkeeping in fields named `_internal`. `checkWithAllEngines` also requires that the
+// checker's engines agree.
 import { expect, test } from "vitest";
 import { check, replay, resultText, walk } from "../../../checker/index.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
@@ -22,6 +26,8 @@ import { buildScript } from "./transaction-scripts.ts";
 
 const Teller = ids("teller", 2);
 const Count = range(0, 2);
+// Two tellers each run the steps `once` on a table with the rows x and y, which have the type `row`
+// and start as `initial`.
 const declareTellers = (
   once: Steps,
   row: Untyped,
@@ -56,6 +62,7 @@ const invariants = {
   noneLost: (s: Untyped) => s.db.rows.x === Teller.count((t) => s.teller[t].at === "done"),
 };
 
+// Above read committed, one of two concurrent increments aborts, and nothing retries it.
 test.each([
   ["readCommitted", "verified"],
   ["snapshotIsolation", "violated"],
@@ -149,6 +156,8 @@ test("selectForUpdate does not wait for an uncommitted insert, but update does",
 });
 
 test.each([
+  // In a script, "|" separates transactions, and a statement is a letter and a key: r selects, l
+  // selects for update, u updates, w upserts, i inserts and d deletes.
   ["dx ix|lx", "readCommitted"],
   ["wx wy|wy wx", "readCommitted"],
   ["rx uy|ry ux", "serializable"],

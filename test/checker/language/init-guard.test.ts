@@ -1,3 +1,5 @@
+// A spec's `init` may have parameters, which give one initial state for each choice, and a guard
+// that filters these states.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { instance, range, spec } from "../../../specs/language/index.ts";
@@ -23,7 +25,7 @@ const pairs = (guard: (s: { readonly sum: number }, args: { a: number; b: number
 test.each(["compiled", "reference"] as const)(
   "the %s engine starts only from the choices that the guard accepts",
   async (engine) => {
-    // The first test excludes the sums that are outside their range.
+    // The first condition excludes the sums that are outside their range.
     const result = await check(
       pairs((s, { a, b }) => a + b <= 3 && s.sum % 2 === 1),
       { engine },

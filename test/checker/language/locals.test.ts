@@ -1,3 +1,5 @@
+// Tests the local variables of processes. A process runs its steps in order, `once` or in a `loop`,
+// and `at` names its next step. Each step gets the shared state and `me`, the process itself.
 import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import { check, resultText, walk } from "../../../checker/index.ts";
@@ -55,6 +57,7 @@ test("a crash at the first step resets every kind of local, unless there is noth
   const result = await checkProgram(
     declareProgram({ client: { locals, init, loop, crashes: true } }),
   );
+  // Four locals are each changed or not. A crash is possible in all states but the initial one.
   expect(result).toMatchObject({ verdict: "verified", states: 16, actions: { clientCrashes: 15 } });
 });
 

@@ -1,5 +1,8 @@
 // A step that does not fit the types is cut off if it also leaves the bounds. Each spec here must
 // give the same result as with types that have room to spare.
+//
+// For example, with the type range(0, 3) and the bound `within: x <= 3`, a step to x = 4 is skipped
+// and is not an error. `checkWithAllEngines` also requires that the checker's engines agree.
 import { describe, expect, test } from "vitest";
 import { check, replay, simulate, walk } from "../../../checker/index.ts";
 import {
@@ -112,6 +115,8 @@ const CASES: Record<string, Case> = {
   },
 };
 
+// Builds a spec whose variable x grows. With `room` 0 its type ends at the bound, and with 2 it
+// extends beyond it.
 const create = ({ type, init, grow }: Case, room: number, options: object, more: object = {}) =>
   instance(
     () =>

@@ -1,3 +1,7 @@
+// A part is a ready-made component of a spec: a database, a lease, a queue or timers. Misusing one
+// must give an error or a printed assumption. A process runs its steps in order, `once` or in a
+// `loop`, and `at` names its next step. Each step gets the shared state and `me`, the process
+// itself.
 import { describe, expect, test } from "vitest";
 import { check, replay } from "../../../checker/index.ts";
 import {
@@ -111,6 +115,8 @@ describe("a process that ends with an open transaction", () => {
   });
 });
 
+// A deadline is a timer that time cannot pass: once it is due, the clock waits until it is
+// cancelled.
 describe("a deadline", () => {
   const cancel: Steps[string] = (_, me) => me.clock.cancel("heartbeat");
   const declare = (later: Steps, leader = {}) =>

@@ -1,4 +1,8 @@
 // The texts of a page's diagram, without a browser. pages.ci.test.ts tests that they are drawn.
+//
+// The diagram of a counterexample has a row for each step, a dot for the process that takes it, and
+// a column for each shared variable. A column's `reads` are the values that the violated property
+// read. In both fixtures, two clients read a balance and then write it back.
 
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";

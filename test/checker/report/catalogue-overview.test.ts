@@ -1,3 +1,5 @@
+// Tests the summary that a check of all built-in specs prints. The constructor takes the protocol
+// of each instance, in order. `add` takes the next result, and returns the text to print.
 import { expect, test } from "vitest";
 import { CatalogueOverview } from "../../../checker/report/catalogue-overview.ts";
 import { NO_COLORS } from "../../../checker/report/colors.ts";

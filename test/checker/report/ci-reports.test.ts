@@ -1,3 +1,8 @@
+// Tests the reports for CI systems. A finding is one problem to report.
+//
+// The instances in lamp.ts count up to the number in their name, with the invariants `low` (at most
+// 3) and `lower` (at most 4). So `three` is correct, `five` has a violation that it expects, and
+// `nine` an unexpected one. In lamp.ts, the action `up` is on line 9 and `low` on line 12.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";

@@ -1,3 +1,4 @@
+// Tests the output that depends on the terminal: colors and the progress line.
 import { expect, test } from "vitest";
 import { chooseColors, NO_COLORS } from "../../../checker/report/colors.ts";
 import { formatProgress } from "../../../checker/report/progress-text.ts";

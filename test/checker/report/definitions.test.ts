@@ -1,3 +1,6 @@
+// A report quotes the violated property from the spec's source. The definition finder returns its
+// location (`at`), its comment (`says`) and its `text`. `original` maps compiled code back to what
+// the author wrote.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";

@@ -1,3 +1,10 @@
+// Tests the export of counterexamples for other tools, and the import of ITF, the Informal Trace
+// Format of the Apalache model checker.
+//
+// `two` is the spec of two-phase commit with a coordinator (tm) and two participants (rm).
+// `commitsEarly` is two-phase commit with a bug: it commits after one vote, which violates
+// `consistent`. In `sending`, one node sends messages to another over a lossy network, and `node`
+// sets their name.
 import { instance as graphviz } from "@viz-js/viz";
 import { beforeAll, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";

@@ -1,3 +1,7 @@
+// Tests the output of `quorate mutants` on handwritten results. A mutant is a spec with a
+// deliberate bug. It is `killed` if it violates the property that it declares, and `asPromised` if
+// the other properties that it breaks are also the declared ones. `expectGolden` compares a text
+// with a file in test/golden/.
 import { describe, expect, test } from "vitest";
 import type { MutantResult } from "../../../checker/check/mutants.ts";
 import { NO_COLORS } from "../../../checker/report/colors.ts";

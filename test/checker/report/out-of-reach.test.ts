@@ -1,3 +1,5 @@
+// A witness is a condition that some reachable state must satisfy. `outOfReach` exempts a witness.
+// This counter stops at 2, so it reaches neither of its two.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";

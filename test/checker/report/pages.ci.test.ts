@@ -1,4 +1,8 @@
 // Loads each kind of page in Chromium. ../async/page.ci.test.ts loads the page of a scenario.
+//
+// `problems` collects a page's errors, dialogs and requests for other resources. `two` is the spec
+// of two-phase commit with a coordinator (tm) and two participants (rm). `commitsEarly` is
+// two-phase commit with a bug: it commits after one vote, which violates `consistent`.
 
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -93,6 +97,7 @@ describe("in Chromium", () => {
       expect(await page.locator("h1").innerText()).toContain(
         "consistent does not hold after step 5",
       );
+      // 4.5 is the minimum contrast for text at WCAG level AA.
       for (const text of ["h1 .wrong", "header p", "li .name", ".step h3"])
         expect(await measureContrast(page, text), `${text} in ${scheme}`).toBeGreaterThan(4.5);
       expect(await page.locator("svg .value").allTextContents()).toContain("tmCommit");
@@ -128,7 +133,7 @@ describe("in Chromium", () => {
     await page.close();
   });
 
-  test("a run of 700 steps and 9 processes is drawn whole", async () => {
+  test("the page of a long run shows all 700 steps and 9 processes", async () => {
     const target = instance(ring, { nodes: 9 });
     const { page, problems } = await openPage(
       browser,

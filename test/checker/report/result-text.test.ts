@@ -1,3 +1,7 @@
+// Tests how the result of a check is printed. sample-results.ts has a result of each kind for the
+// small spec relay/2. "As recorded" means that the instance expects this verdict, and "miscounted"
+// that it expects another number of states. `expectGolden` compares a text with a file in
+// test/golden/.
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { NO_COLORS } from "../../../checker/report/colors.ts";

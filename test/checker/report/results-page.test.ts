@@ -1,3 +1,6 @@
+// Tests the HTML page of `quorate check --html`. `two` is the spec of two-phase commit with a
+// coordinator (tm) and two participants (rm). It has 56 states. `buildStateGraph` takes a limit on
+// states, and returns undefined above it.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
@@ -11,6 +14,7 @@ test("the graph of a small instance has every state and every step", async () =>
   const graph = buildStateGraph(buildModel(two, undefined, false), 56)!;
   const { states, generated, properties } = await check(two);
   expect(graph.states).toHaveLength(states);
+  // `generated` counts the initial state as well as the steps.
   expect(graph.states.flatMap(({ steps }) => steps)).toHaveLength(generated - 1);
   // Following the predecessors gives a shortest path.
   const depthOf = (at: number): number =>

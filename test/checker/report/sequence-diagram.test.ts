@@ -1,3 +1,7 @@
+// Tests how a counterexample is drawn as a Mermaid sequence diagram. `commitsEarly` is two-phase
+// commit with a bug: it commits after one vote, which violates `consistent`. In `sending`, one node
+// sends messages to another over a lossy network, and `node` sets their name. `nine` is a plain
+// counter that exceeds its limit.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { formatSequenceDiagram } from "../../../checker/report/formats/mermaid.ts";

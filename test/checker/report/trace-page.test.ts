@@ -1,3 +1,10 @@
+// Tests the HTML page of a counterexample, and `TraceEvents`, which works out who took each step
+// and what became of each message. A message is `kept` if it stays in the network after it is
+// received.
+//
+// `commitsEarly` is two-phase commit with a bug: it commits after one vote, which violates
+// `consistent`. In `sending`, one node sends messages to another over a lossy network, and `node`
+// sets their name. `sticks` is a counter that deadlocks.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
@@ -67,6 +74,7 @@ test("the trace page escapes names, and loads no other resource", async () => {
     NO_SOURCES,
     "quorate check <it>",
   );
+  // Only the page's own two script elements may end.
   expect(page.match(/<\/script>/g)).toHaveLength(2);
   expect(page).not.toContain("<b>");
   expect(page).toContain("default-src 'none'");

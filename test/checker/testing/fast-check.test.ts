@@ -1,4 +1,7 @@
 // Model-based testing of asynchronous code: tours, and random traces that fast-check shrinks.
+//
+// Tours are runs of a spec that together take every edge of its state graph. A driver makes an
+// implementation take each step, and its `view` is compared with the spec's state.
 import { setImmediate } from "node:timers/promises";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -36,7 +39,7 @@ const createDriver = (hasBug: boolean): AsyncDriver<typeof small.spec> => {
     start: () => later(() => (balance = 0)),
     actions: {
       deposit: ({ amount }) => later(() => (balance += amount)),
-      withdraw: ({ amount }) => later(() => (balance = Math.max(balance - amount, +hasBug))),
+      withdraw: ({ amount }) => later(() => (balance = Math.max(balance - amount, hasBug ? 1 : 0))),
     },
     view: async () => ({ balance }),
   };

@@ -1,3 +1,9 @@
+// Tests the matchers that check a spec inside a test.
+//
+// `two` is the spec of two-phase commit with a coordinator (tm) and two participants (rm).
+// `commitsEarly` is two-phase commit with a bug: it commits after one vote, which violates
+// `consistent`. The others are counters from lamp.ts: `three` is correct, `nine` violates the
+// invariant `low` on line 12, and `sticks` deadlocks.
 import { expect, test } from "vitest";
 import "../../../checker/testing/vitest.ts";
 import { assertHolds } from "../../../checker/testing/assertions.ts";

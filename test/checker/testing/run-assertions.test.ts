@@ -1,3 +1,7 @@
+// `assertBreaks` requires that a handwritten run violates a property, and `assertAvoids` that it
+// does not. `two` is the spec of two-phase commit with a coordinator (tm) and two participants
+// (rm). Its mutant `commitsUnasked` commits without any votes. `sticks` is a counter that
+// deadlocks.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { formatTestFile } from "../../../checker/report/formats/test-file.ts";

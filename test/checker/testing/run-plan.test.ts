@@ -1,3 +1,7 @@
+// `runPlan` runs an implementation with random faults, and compares each step with its spec. A
+// divergence is a step that the spec does not allow. The plans are for a small voting protocol:
+// `right` is correct, `votesTwice` and `throws` do what they say, `hasty` grants a vote before it
+// is on disk, and `tooSmall` has a spec with too tight bounds.
 import { expect, test } from "vitest";
 import { planText, runPlan } from "../../../checker/testing/protocol/conformance.ts";
 import { hasty, right, throws, tooSmall, votesTwice } from "./vote-plan.ts";

@@ -1,4 +1,7 @@
 // Runs Vitest, Jest and node:test in a project that has Quorate installed.
+//
+// lamp.ts is a spec of a counter. Its instance lamp/3 is correct, and lamp/9 (`nine`) violates the
+// invariant `low` on line 12.
 
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";

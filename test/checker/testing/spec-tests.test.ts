@@ -1,3 +1,8 @@
+// `testSpecs` turns the instances and mutants of a module into tests.
+//
+// The instances in lamp.ts count up to the number in their name, with the invariants `low` (at most
+// 3) and `lower` (at most 4). So `three` is correct, `five` has a violation that it expects, and
+// `nine` an unexpected one. Of the mutants, `sticks` deadlocks and `harmless` changes nothing.
 import { expect, test } from "vitest";
 import { assertHolds, assertKilled } from "../../../checker/testing/assertions.ts";
 import { buildSpecTests, type SpecTestOptions } from "../../../checker/testing/spec-tests.ts";

@@ -1,4 +1,8 @@
+// Transaction Commit: the problem that every commit protocol solves, stated without an algorithm.
 import * as transactionCommit from "../../../specs/commit/transaction-commit.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(transactionCommit);

@@ -1,4 +1,8 @@
 // Compares the measured cost of each two-phase commit variant with its formula.
+//
+// "Presumed" nothing, abort or commit names the variant, by what a coordinator assumes about a
+// transaction that it has no record of. Readers are participants that have written nothing. A
+// forced write must reach the disk before a message is sent.
 import { expect, test } from "vitest";
 import type { CostConstants } from "../../../specs/commit/two-phase-commit-recovery/costs.ts";
 import { PRESUMED } from "../../../specs/commit/two-phase-commit-recovery/variants.ts";

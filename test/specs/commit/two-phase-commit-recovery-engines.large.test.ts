@@ -1,5 +1,9 @@
 // Compares both engines on small instances of two-phase commit with recovery, and tests the
 // recovery rules.
+//
+// The checker has a fast compiled engine and a simple reference engine, which must agree.
+// "Presumed" nothing, abort or commit names the variant, by what a coordinator assumes about a
+// transaction that it has no record of.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";

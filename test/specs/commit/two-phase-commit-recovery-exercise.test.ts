@@ -1,4 +1,9 @@
 // Textbook exercises on two-phase commit: traces of a transfer, and the outcomes after crashes.
+//
+// To get a trace in which something happens, a test checks the claim that it never does.
+// `situation(coordinator, participants, comesBack)` starts the sites in the given states, and
+// `comesBack` lets crashed ones restart. "Presumed" nothing, abort or commit names the variant, by
+// what a coordinator assumes about a transaction that it has no record of.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
@@ -43,6 +48,7 @@ test.each([
 
 /** Returns which outcomes are reachable from the given situation. */
 const findOutcomes = async (target: ReturnType<typeof situation>) => {
+  // All but the first are witnesses, which are "verified" if some reachable state satisfies them.
   const names = [
     "deadlock",
     "allAreBack",

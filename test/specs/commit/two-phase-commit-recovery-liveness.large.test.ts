@@ -1,5 +1,10 @@
 // Tests which fairness assumptions the liveness of two-phase commit needs, and shows the run in
 // which it blocks.
+//
+// A fair action must eventually be taken if it stays enabled (weak) or is enabled again and again
+// (strong). The properties say that every participant `decides`, that the coordinator `forgets` the
+// transaction, and that no participant waits forever after voting yes (`outOfDoubt`). Instances
+// whose names end in 1 have one participant.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";

@@ -1,4 +1,8 @@
+// Consensus: at most one of several values is chosen, and the choice is final.
 import * as consensus from "../../../specs/consensus/consensus.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(consensus);

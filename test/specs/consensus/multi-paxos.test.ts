@@ -1,4 +1,9 @@
+// Multi-Paxos: replicas execute the same commands in the same order, as long as a majority of the
+// acceptors is up.
 import * as multiPaxos from "../../../specs/consensus/multi-paxos.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(multiPaxos);

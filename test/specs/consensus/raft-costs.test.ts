@@ -1,3 +1,5 @@
+// Tests the table in which raft-mutants.large.test.ts records how much search it takes to find each
+// deliberate bug (mutant) in Raft.
 import { expect, test } from "vitest";
 import type { MutantResult } from "../../../checker/check/mutants.ts";
 import { costTable, withoutSeconds } from "./raft-costs.ts";

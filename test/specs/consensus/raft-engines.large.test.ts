@@ -1,4 +1,7 @@
 // Compares the counts and state hashes of both engines on Raft's small instances.
+//
+// The checker has a fast compiled engine and a simple reference engine, which must agree. The
+// counts are [distinct states, generated states, depth].
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";

@@ -1,4 +1,7 @@
 // A textbook exercise on Raft with five servers, A to E, answered by the checker.
+//
+// Most questions are invariants that deny something, so a counterexample shows that it can happen.
+// `notB` says that B never becomes the next leader, and the result 1 that it can in one step.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { aComesBack, aStaysDown } from "../../../specs/consensus/raft/exercise.ts";
@@ -34,6 +37,8 @@ describe("leader A replicates an entry of term 3 to B and C, and then crashes pe
   );
 
   test("the entry is committed only with one of the new term, and is never overwritten", async () => {
+    // The entry can be known as committed after six steps, but never alone, and no other entry
+    // takes its place.
     expect(await checkProperty("neverKnown")).toBe(6);
     expect(await checkProperty("neverKnownAlone")).toBe("verified");
     expect(await checkProperty("neverReplaced")).toBe("verified");

@@ -1,3 +1,7 @@
+// Tests Raft's membership changes. C(x) is the log entry that makes x the set of servers, and
+// C(x,y) the joint configuration between two sets. `settled` makes a leader wait until its latest
+// such entry is committed.
+//
 // Joint consensus does not need the condition `settled` of `beginChange` for safety. Without it, a
 // leader may append C(new,next) while C(new) is uncommitted. But C(old,new) is committed by then,
 // so every server that can be elected uses C(old,new), C(new) or C(new,next), and each of these

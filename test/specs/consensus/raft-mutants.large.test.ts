@@ -1,4 +1,7 @@
 // Checks every Raft mutant, and records the cost of finding it.
+//
+// A mutant is the spec with a deliberate bug. It is killed `asPromised` if it violates exactly the
+// properties that it declares. Its `base` is the instance without the bug.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { checkMutant, type MutantResult } from "../../../checker/check/mutants.ts";

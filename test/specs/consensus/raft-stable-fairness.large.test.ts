@@ -1,4 +1,8 @@
 // Tests the liveness spec of Raft, which replaces terms by their ranks to stay finite.
+//
+// A rank is a term's position among the terms in use. The properties say that a leader is
+// eventually `elected`, and that it `commits`. An empty `cut` means that no bound limited the
+// search.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { checkMutant } from "../../../checker/check/mutants.ts";

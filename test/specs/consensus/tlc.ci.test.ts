@@ -1,3 +1,6 @@
+// Compares the Voting and Paxos specs with TLC, the model checker of TLA+. As in Lamport's specs,
+// `acc` is an acceptor, `bal` a ballot and `val` a value, and -1 means no ballot.
+//
 // TLC counts states up to symmetry, and counts an action once for each witness of an existential
 // quantifier in its guard. Counted that way, our specs must match its published figures. They are
 // in the manifest.json of specifications/Paxos and specifications/PaxosHowToWinATuringAward in
@@ -23,6 +26,7 @@ interface Messages {
   ): readonly { readonly acc: number; readonly mbal: number; readonly mval: number | null }[];
 }
 
+// The quorums of three acceptors.
 const pairs = [
   [0, 1],
   [0, 2],

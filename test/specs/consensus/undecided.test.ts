@@ -8,6 +8,7 @@ import { voting } from "../../../specs/consensus/voting.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 
+// Returns the length of the shortest run to a witness: a named state that the spec must reach.
 const stepsToWitness = async (
   target: Parameters<typeof check>[0],
   witness: string,

@@ -1,4 +1,9 @@
+// Three kinds of links, each built on the one before: a fair-loss link, a stubborn link, a perfect
+// link.
 import * as links from "../../../specs/dissemination/links.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(links);

@@ -1,4 +1,8 @@
+// CockroachDB's parallel commits: a coordinator rolls back a transaction that is already committed.
 import * as implicitCommit from "../../../specs/lessons/implicit-commit.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(implicitCommit);

@@ -1,4 +1,9 @@
+// Kafka's truncation by high watermark: a restarted follower drops an acknowledged message, and
+// then becomes the leader.
 import * as kafkaTruncation from "../../../specs/lessons/kafka-truncation.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(kafkaTruncation);

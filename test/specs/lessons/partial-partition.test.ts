@@ -1,4 +1,9 @@
+// Raft in a partial partition: no leader is stable, although a majority of the servers can reach
+// each other.
 import * as partialPartition from "../../../specs/lessons/partial-partition.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(partialPartition);

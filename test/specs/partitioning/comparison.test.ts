@@ -1,3 +1,6 @@
+// Compares ways to divide 10,000 keys among four nodes. `moved` counts the keys that move when a
+// fifth node joins, `asked` the nodes that a range query contacts, and `hottest` the most of 1,000
+// new consecutive keys that go to one node.
 import { expect, test } from "vitest";
 import { addNode } from "../../../specs/partitioning/slots.ts";
 import { compare, KEYS, NODES } from "./comparison.ts";

@@ -1,3 +1,6 @@
+// A table can be split into fragments by rows (horizontally) or by columns (vertically). Three laws
+// must hold: nothing is missing, nothing but the key is stored twice, and the fragments combine to
+// the original table.
 import { describe, expect, test } from "vitest";
 import {
   belongsTo,

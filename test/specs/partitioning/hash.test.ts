@@ -1,3 +1,5 @@
+// Tests the 32-bit hash of keys. `byRemainder` assigns a hash to one of n nodes modulo n, and
+// `bySlots` by cutting the hashes into n equal ranges. `toDegrees` places a hash on a circle.
 import { expect, test } from "vitest";
 import {
   byRemainder,

@@ -1,5 +1,8 @@
 // Compares three partition keys for the table in posts.ts: time, hashed id, and hashed user with
 // time. Each list of expected values is in that order.
+//
+// The table has 1,000 posts on four nodes. `load` counts the posts on each node, and `newest` is
+// 100 later posts.
 
 import { expect, test } from "vitest";
 import { matches, nodesFor, rowsRead } from "../../../specs/partitioning/table-key.ts";

@@ -1,3 +1,5 @@
+// Tests the table that assigns ranges of keys to nodes. A range extends to the start of the next
+// one, and its epoch increases when its owner changes.
 import { expect, test } from "vitest";
 import { endOf, merge, move, rangeOf, split } from "../../../specs/partitioning/ranges.ts";
 

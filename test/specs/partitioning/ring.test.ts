@@ -1,3 +1,5 @@
+// Tests consistent hashing. A token is a node's position on the ring. Nodes are single letters, so
+// "ABCD" is a list of nodes, and "ABCDAA" the owners of the six `KEYS`.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { isInArc, ownerOf, replicasOf, ringOf } from "../../../specs/partitioning/ring.ts";

@@ -1,3 +1,6 @@
+// `runJoin(strategy, query, sites, coordinator, sizes)` joins customers with their orders across
+// sites. It counts the bytes that are first `exchanged` between sites, and then `returned` to the
+// coordinating site. In the fixture, site 0 has the customers and site 1 the orders.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
@@ -18,6 +21,8 @@ describe("for any number of sites and any placement of rows", () => {
     (name) => {
       fc.assert(
         fc.property(
+          // The number of sites, the customers as [site, is selected], and the orders as [site,
+          // customer].
           fc.integer({ min: 1, max: 5 }),
           fc.array(fc.tuple(fc.nat(4), fc.boolean()), { maxLength: 12 }),
           fc.array(fc.tuple(fc.nat(4), fc.nat(14)), { maxLength: 30 }),

@@ -1,4 +1,9 @@
+// Transactional outbox: a service saves an order and announces it, and a consumer sends one email
+// for it.
 import * as outbox from "../../../specs/patterns/outbox.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(outbox);

@@ -1,4 +1,9 @@
+// A schema migration without downtime: a column is replaced while servers of two releases run side
+// by side.
 import * as schemaMigration from "../../../specs/patterns/schema-migration.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(schemaMigration);

@@ -1,4 +1,8 @@
+// CAP: a register is replicated at two sites, and the network between them can fail.
 import * as cap from "../../../specs/replication/cap.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(cap);

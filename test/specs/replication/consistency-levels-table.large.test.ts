@@ -83,6 +83,7 @@ test("read-your-writes holds exactly if every write quorum intersects every read
 });
 
 test("QUORUM reads and writes are linearizable only with read repair", () => {
+  // `broken` has the length of the shortest counterexample for each violated guarantee.
   expect(rowOf("QUORUM", "QUORUM").broken).toEqual({ monotonicReads: 4, linearizable: 4 });
   expect(rowOf("QUORUM", "QUORUM", true).broken).toEqual({});
 });

@@ -1,11 +1,17 @@
 // Checks the pairs of levels with all guarantees, and one with none. The long suite checks every
 // pair.
+//
+// A pair is the number of replicas that a write and a read wait for, such as ONE and ONE.
 import * as levels from "../../../specs/replication/consistency-levels.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
 const { consistencyLevels, oneOne, allAll, quorumQuorumRepair, allLocalRepair } = levels;
+// These four are the mutants.
 const { tooEarly, forgets, localOnly, staysLocal } = levels;
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol({
   consistencyLevels,
   oneOne,

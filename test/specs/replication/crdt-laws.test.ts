@@ -1,5 +1,8 @@
 // Checks on all short runs that each CRDT's merge is a semilattice join, and that its updates are
 // inflationary.
+//
+// That is, merging is commutative, associative and idempotent, and merging an updated state with
+// its predecessor gives the updated state.
 import { describe, expect, test } from "vitest";
 import { counterType, joined } from "../../../specs/replication/crdts/crdt-counter.ts";
 import { registerType } from "../../../specs/replication/crdts/crdt-register.ts";

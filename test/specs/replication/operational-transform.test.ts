@@ -1,7 +1,12 @@
+// Operational transformation without a server: several sites concurrently edit their own copies of
+// a text and exchange the edits.
 import { expect, test } from "vitest";
 import * as operationalTransform from "../../../specs/replication/operational-transform/operational-transform.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
 testProtocol(operationalTransform);
 
 test("operationalTransform rejects sizes that exceed its alphabet", () => {

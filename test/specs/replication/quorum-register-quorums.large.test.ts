@@ -1,3 +1,7 @@
+// Tests a register that is read and written through quorums. `n3w1r1` has three replicas, and waits
+// for one in a write and one in a read. With write-back, a read stores its result on a quorum
+// before it returns. The checker has a fast compiled engine and a simple reference engine, which
+// must agree.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";

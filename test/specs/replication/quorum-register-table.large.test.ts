@@ -1,3 +1,6 @@
+// Compares the checker's results with the textbook formulas for N replicas, write quorums of W and
+// read quorums of R. `meets` says that the quorums intersect, `stale` is the length of the shortest
+// trace to a stale read, and `tolerated` is how many replicas may be down for each operation.
 import { expect, test } from "vitest";
 import { expectGolden } from "../../golden.ts";
 import { type QuorumRow, quorumRow, quorumTable, type Sizes } from "./quorum-register-table.ts";
@@ -22,6 +25,7 @@ test.each(all)(
     expect(await rowOf(sizes)).toEqual({
       ...sizes,
       meets: write + read > replicas,
+      // One step for each replica that responds, and a start and an end for the write and the read.
       stale: write + read > replicas ? undefined : write + read + 4,
       tolerated: {
         read: replicas - read,

@@ -1,5 +1,8 @@
 // Checks the operational transformation properties TP1 and TP2 on all edits of a three-character
 // text.
+//
+// `transformed(b, a)` adjusts the edit b so that it can run after the concurrent edit a. TP2 says
+// that adjusting an edit for two others gives the same edit in either order. `by` is the author.
 import { expect, test } from "vitest";
 import {
   type Edit,

@@ -1,3 +1,5 @@
+// Tests where RAID layouts put blocks. `data` is the capacity in disks. `placeOf` gives the `disk`
+// of a block, and the disk with its mirror or parity (`check`).
 import { expect, test } from "vitest";
 import { disksNeeded, type Layout, othersOf, placeOf } from "../../../specs/storage/raid-layout.ts";
 

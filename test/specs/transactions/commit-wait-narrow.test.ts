@@ -1,3 +1,6 @@
+// In Spanner's commit wait, a clock returns an interval that must contain the true time. In the
+// instance `narrow` it may not. A transaction that begins after another has committed can then fail
+// to get a greater timestamp, which violates external consistency.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { narrow } from "../../../specs/transactions/commit-wait.instances.ts";

@@ -1,3 +1,6 @@
+// Tests `fakeFetch`, which serves HTTP requests inside a scenario. `collectOutcomes` runs a
+// scenario in every order of its events (every schedule), and returns each distinct `log`, joined
+// by spaces. `findRefusal` expects a check to end with an error, and returns its message.
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";

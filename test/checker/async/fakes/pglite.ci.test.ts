@@ -1,3 +1,6 @@
+// Tests `remotePGlite`, which gives a scenario real SQL on an in-process PostgreSQL. PGlite has one
+// connection, so `overlap` says whether a second transaction waits or is an error. `findRefusal`
+// expects a check to end with an error, and returns its message.
 import { PGlite } from "@electric-sql/pglite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
@@ -17,6 +20,8 @@ afterAll(() => pglite.close());
 
 const setup = "CREATE TABLE counter (n int); INSERT INTO counter VALUES (0)";
 
+// Runs `work` in two processes, or in one if `faults` is given. Returns the possible final values
+// of the counter, or the failure as text.
 const race = async (
   work: (db: SqlPool) => Promise<unknown>,
   overlap: "error" | "wait",

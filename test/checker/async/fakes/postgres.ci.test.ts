@@ -1,4 +1,7 @@
 // Compares the fake tables, and SQL on PGlite, with a real PostgreSQL.
+//
+// Three sessions run the same steps on both, and the real outcome must be one that the fake can
+// have. `ANOMALIES` has the steps of known cases, such as a lost update.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";

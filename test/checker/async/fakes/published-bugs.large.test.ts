@@ -1,3 +1,6 @@
+// Reproduces published concurrency bugs in unmodified npm packages, such as redis-semaphore.
+// `broken` is a scenario with the faulty version, and `fixed` one with a later version. A schedule
+// is the order of events that led to the failure.
 import { describe, expect, test } from "vitest";
 import { explore, fakeRedis, replay } from "../../../../checker/async/index.ts";
 import { listBugs, loadPackages } from "./published-bugs.ts";

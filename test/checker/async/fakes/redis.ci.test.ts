@@ -1,4 +1,6 @@
 // Sends the same calls to the fake and, through the real clients, to a real server.
+//
+// `findRefusal` expects a check to end with an error, and returns its message.
 
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
@@ -71,6 +73,8 @@ const compare = async (library: "ioredis" | "nodeRedis", calls: readonly [string
 
 const label = (calls: Call[]) => calls.map((call): [string, Call] => [String(call), call]);
 
+// Sample arguments, some invalid: keys, values, integers, scores, score bounds, times to live,
+// expiry times, two kinds of flag, and patterns.
 const WORDS: Record<string, string[]> = {
   k: ["a", "b", "é"],
   v: ["1", "-5", "x", "", "é", "07"],
@@ -216,6 +220,7 @@ test("a script that never ends is refused", async () => {
   );
 });
 
+// The SHA-1 of the script "return 1".
 const SHA = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
 const BYTES = Buffer.of(0, 255, 128);
 

@@ -1,4 +1,8 @@
 // What the fake Redis does in schedules. redis.ci.test.ts compares its replies with a real one.
+//
+// `collectOutcomes` runs a scenario in every order of its events (every schedule), and returns each
+// distinct `log`, joined by spaces. `findRefusal` expects a check to end with an error, and returns
+// its message.
 
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";
@@ -12,6 +16,7 @@ const raceIncrements = (increment: (client: Redis) => Promise<unknown>, reduce =
     (world, log) => {
       const redis = fakeRedis(world);
       for (const name of ["a", "b"]) world.process(name, () => increment(redis.ioredis(Redis)));
+      // The log becomes text at the end of a schedule, so this gives the final value.
       log.push({ toString: () => redis.peek("n") });
     },
     { reduce },
@@ -55,6 +60,7 @@ test("a key expires in virtual time, and races with a request at that moment", a
         log.push(await client.pttl("k"));
       }),
     );
+  // PTTL gives the milliseconds that are left, or -2 if the key is gone.
   expect([await read(99), await read(100), await read(101)]).toEqual([["1"], ["-2", "0"], ["-2"]]);
 });
 

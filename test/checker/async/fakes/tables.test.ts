@@ -1,4 +1,9 @@
 // The fake tables in schedules. postgres.ci.test.ts compares them with a real PostgreSQL.
+//
+// A schedule is one order of a scenario's events. `ANOMALIES` has the statements of each named
+// case. In outcomes, "1=10a" is the row with id 1, value 10 and tag a. The error codes are
+// PostgreSQL's: 40001 is a serialization failure, 40P01 a deadlock and 23505 a duplicate key.
+// `findRefusal` expects a check to end with an error, and returns its message.
 
 import { expect, test } from "vitest";
 import {

@@ -1,3 +1,5 @@
+// Checks the lock server of lock.ts against the spec of a lock. With `bug`, the server grants a
+// lock that is already held. `expectGolden` compares a text with a file in test/golden/.
 import { expect, test } from "vitest";
 import { conforms, instancesOf } from "../../../../checker/index.ts";
 import { formatConformResult } from "../../../../checker/report/conformance-text.ts";
@@ -38,6 +40,8 @@ test("the server conforms for other numbers of clients", async () => {
     expect(result).toMatchObject({
       verdict: "conforms",
       states,
+      // Every action of the spec was matched, and a wrong value in any observed field would be
+      // noticed.
       neverMatched: [],
       insensitive: [],
     });

@@ -1,3 +1,6 @@
+// Checks traces of etcd against the Raft spec, and that edited traces are rejected at the right
+// line.
+//
 // Both traces were recorded from etcd's raft v3.7.0, built with the tag with_tla. The nodes ran in
 // one process, over a network that reorders and loses messages. In the second trace, nodes also
 // join, leave and crash, sometimes before their last writes reach the disk.
@@ -84,6 +87,7 @@ test("a changed term, vote or commit index is found at its line", {
   for (const [at, event] of changingMembership.entries()) {
     if (event.name === "InitState" && event.log > 0) restarting.add(event.nid);
     for (const [field, change] of listAlterations(event, restarting.has(event.nid))) {
+      // There are thousands of alterations, so only an evenly spaced sample is checked.
       if (count++ % (isLarge ? 5 : 211) !== 0) continue;
       const result = await follow(changingMembership.with(at, { ...event, ...change }));
       if (result.verdict !== "diverges" || result.at?.line !== at + 1)

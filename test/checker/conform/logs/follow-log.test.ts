@@ -1,3 +1,7 @@
+// Tests that logs are checked against a spec: one log by `followLog`, and the unordered logs of
+// several nodes by `followInterleavedLogs`. In an event, `does` names the spec's action and `after`
+// gives a part of the next state. `randomRun(instance, steps, random)` generates valid events, and
+// `random(n)` is an integer below n.
 import { expect, test } from "vitest";
 import { followLog } from "../../../../checker/conform/logs/follow-log.ts";
 import { followInterleavedLogs } from "../../../../checker/conform/logs/interleave.ts";

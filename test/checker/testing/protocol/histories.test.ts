@@ -1,3 +1,6 @@
+// `findHistoryViolation` checks that the requests of clients are linearizable. An unanswered
+// request may or may not have taken effect. `after` lists the operations that ended before this one
+// began. The model is a number, and each call returns its previous value.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
@@ -61,6 +64,7 @@ test.for([
   ["are equal", () => ({ type: "add", n: 1 })],
 ] as const)("unanswered writes that %s are not tried in every combination", ([, createCall]) => {
   const writes = Array.from({ length: 40 }, (_, i) => ({ call: createCall(i), result: undefined }));
+  // No write gives 99, so the search must rule out every order.
   const read = { call: { type: "get", n: 0 }, result: { type: "was", n: 99 } };
   const history = [...writes, read].map((one, i) => ({
     id: `${i}`,

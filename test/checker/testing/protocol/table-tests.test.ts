@@ -1,4 +1,9 @@
 // The tests of a conformance table must fail if the protocol or the table is wrong.
+//
+// A table describes how to test an implementation, here CASPaxos, and each row becomes a test. An
+// `explored` row tries every interleaving, a `toured` row must cover the spec's actions, and a
+// `followed` row checks runs against the spec. `mutants` are deliberate bugs, each with the kinds
+// of row that must find it.
 import { expect, test } from "vitest";
 import type { AnyTable } from "../../../../checker/testing/protocol/rows.ts";
 import { buildTableTests } from "../../../../checker/testing/protocol/table-tests.ts";
@@ -23,6 +28,7 @@ const table = {
   explored: { one },
   toured: { one },
 };
+// Two bugs: `silent` ignores Accepted messages, and `early` sends them before the write is durable.
 const silent = { receive: { Accepted: () => {} } };
 const early = { early: ["Accepted"] } as const;
 
