@@ -11,13 +11,13 @@ import { built } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
 import { kill } from "../../impl/processes/processes.ts";
 import {
-  folder,
   runCommand,
   spawnQuorate,
   spawnQuorateVia,
   startCliCluster,
   waitUntilReady,
 } from "../../impl/processes/quorate-run.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { storeClient } from "../../impl/processes/store-client.ts";
 
 describe("help and usage errors of run and its clients", () => {
@@ -149,7 +149,7 @@ const lastLine = (stderr: string): string =>
 
 describe("a node", () => {
   test("prints its address, stops on Ctrl-C, and recovers from its log", async () => {
-    const data = join(folder(), "new/a");
+    const data = join(temporaryFolder(), "new/a");
     const first = startSingleNode(data, "--initialise");
     const at = ["--at", formatAddress(await waitUntilReady(first))];
     expect(first.stdout()).toBe(`quorum-store a is ready at ${at[1]}\n`);
@@ -181,7 +181,7 @@ describe("a node", () => {
   });
 
   test("does not start with a missing, locked or foreign log, or on an address in use", async () => {
-    const home = folder();
+    const home = temporaryFolder();
     const data = join(home, "a");
     const getStartupError = async (...args: Parameters<typeof startSingleNode>) => {
       const node = startSingleNode(...args);
@@ -232,7 +232,7 @@ describe("a node", () => {
 
   test("ends with status 2 when its disk fails", async () => {
     const address = formatAddress(await findFreeAddress());
-    const data = join(folder(), "a");
+    const data = join(temporaryFolder(), "a");
     // Limit the size of files, so that writing the log fails.
     const limited = `ulimit -f 4096 && exec "$0" "$@"`;
     const node = spawnQuorateVia(

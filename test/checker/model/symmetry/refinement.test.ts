@@ -34,11 +34,11 @@ describe("a refinement is verified with symmetry", () => {
   ];
   test.each(counts.map(([subject, states]) => [subject.target, states, subject] as const))(
     "%s: %i states",
-    async (_target, states, subject) => {
-      const { verdict, depth, properties } = await check(subject, { symmetry: true });
+    async (_target, expectedStates, subject) => {
+      const { verdict, states, depth, properties } = await check(subject, { symmetry: true });
       expect({ verdict, states, depth }).toEqual({
         verdict: "verified",
-        states,
+        states: expectedStates,
         depth: subject.options.expect?.depth,
       });
       const refinements = Object.keys(subject.spec.refines ?? {}).map((name) => [
