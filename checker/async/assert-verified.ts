@@ -9,7 +9,8 @@ import type { Scenario } from "./world.ts";
 
 /**
  * Explores a scenario, and throws unless the verdict is `verified`. The error's message is the
- * counterexample, or says why the search is incomplete. Works with any test runner:
+ * counterexample, or says why the search is incomplete. Warnings go to the console. Works with
+ * any test runner:
  *
  * ```ts
  * test("an order is charged once", () => assertVerified(checkout, { faults: { lose: 1 } }));
@@ -20,7 +21,10 @@ export const assertVerified = async (
   options: ExploreOptions = {},
 ): Promise<void> => {
   const result = await explore(target, options);
-  if (result.verdict === "verified") return;
+  if (result.verdict === "verified") {
+    if (result.warnings !== undefined) console.warn(scenarioText(result));
+    return;
+  }
   const error = new Error(scenarioText(result));
   const at = result.counterexample?.at;
   // Test runners quote the source of the first frame.

@@ -50,7 +50,7 @@ export interface RunOptions {
   readonly coverage?: Coverage;
   /** Whether a step waits for `import()`. Looking for one is slow. A traced run always does. */
   readonly watchesImports?: boolean | undefined;
-  /** Lets events overtake immediates freely, as they do in the schedules of earlier releases. */
+  /** Lets events overtake immediates and unreferenced timers, as in earlier releases. */
   readonly allowsAnyOrder?: boolean | undefined;
   /** Whether to record the steps with their source lines, which is slow. */
   readonly isTraced?: boolean;

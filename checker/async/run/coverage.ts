@@ -16,8 +16,8 @@ export class Coverage {
   readonly warnings = new Set<string>();
   /** By label, such as `db.get`. */
   readonly methods = new Map<string, MethodCoverage>();
-  /** The remote objects whose methods have been listed. */
-  readonly remotes = new Set<string>();
+  /** The first object that was given for each remote name. Its methods have been listed. */
+  readonly remotes = new Map<string, object>();
   /** Whether each witness has been true. */
   readonly witnesses = new Map<string, boolean>();
   /** Grows when a process calls a method at a point where it never did before. */

@@ -99,6 +99,10 @@ export const createWorld = (simulation: Simulation): World => {
     sometimes(name, holds) {
       if (typeof name !== "string" || typeof holds !== "function")
         simulation.rejectUsage("world.sometimes needs a name and a function.");
+      if (simulation.witnesses.some((witness) => witness.name === name))
+        simulation.rejectUsage(
+          `world.sometimes: there is already a witness named ${name}. Give each its own name.`,
+        );
       if (!coverage.witnesses.has(name)) coverage.witnesses.set(name, false);
       simulation.witnesses.push({ name, holds, at: simulation.locate() });
     },

@@ -33,8 +33,8 @@ export const listChoices = (simulation: Simulation): Choice[] => {
   }
   const isIdle = choices.length === 0;
   const canTick = nextDueMs < Infinity && nextDueMs <= simulation.horizonMs;
-  if (isIdle && !(canTick && isAlive))
-    return listFinalChoices(simulation, isAlive ? nextDueMs : Infinity);
+  if (isIdle && !isAlive) return listBackgroundChoices(simulation, nextDueMs);
+  if (isIdle && !canTick) return listFinalChoices(simulation, nextDueMs);
   if (isIdle) choices.push(createTick(simulation, nextDueMs));
   else if (simulation.options.faults.late) addPauseChoices(simulation, deliverable, choices);
   addCrashes(simulation, choices);
@@ -138,6 +138,27 @@ const addPartitionChoices = (
       choices.push({ id: `${name}:partition`, text, fault: "partition", take });
     }
   }
+};
+
+/** Only unreferenced timers are left. A server would run them, but they may never end. */
+const listBackgroundChoices = (simulation: Simulation, nextDueMs: number): Choice[] => {
+  const { actors, nowMs, horizonMs, onSettled } = simulation;
+  const finalChoices = listFinalChoices(simulation, Infinity);
+  const owner = [...actors.values()].find(({ timers }) =>
+    timers.some(({ timer }) => !timer.isExpiry),
+  );
+  if (owner === undefined) return finalChoices;
+  if (onSettled !== undefined && nowMs < horizonMs && horizonMs < Infinity) {
+    const tick = createTick(simulation, Math.min(nextDueMs, horizonMs));
+    const { allowsAnyOrder } = simulation.options;
+    return [tick, ...finalChoices.filter(({ fault }) => allowsAnyOrder || fault !== undefined)];
+  }
+  if (horizonMs < Infinity) simulation.reachedHorizonMs ??= horizonMs;
+  else if (simulation.reachedHorizonMs === undefined)
+    simulation.warn(
+      `a schedule did not wait for an unreferenced timer of ${owner.name}. Use world.settled(ms) to run it`,
+    );
+  return finalChoices;
 };
 
 /** Nothing can happen before the horizon: `settled` resolves, the run ends, or it is deadlocked. */

@@ -26,6 +26,11 @@ function* listMembers(object: object): Generator<[string, PropertyDescriptor]> {
 export const hasMethods = (instance: object): boolean =>
   [...listMembers(instance)].some(([, { value }]) => typeof value === "function");
 
+/** Returns the members of a function that is also an object, as in `http(url)` and `http.get(url)`. */
+export const listFunctionMembers = (fn: object): string[] =>
+  // The members of a test runner's mock configure it, and are no part of the service.
+  "_isMockFunction" in fn ? [] : Object.keys(fn);
+
 /** Whether a field leads to methods. A proxy or a getter may, so it counts too. */
 export const isNestedService = (field: unknown, visited = new Set<object>()): field is object => {
   if (!canHoldMethods(field) || visited.has(field)) return false;

@@ -1,5 +1,6 @@
 // Starts, crashes and restarts processes.
 
+import { types } from "node:util";
 import type { ProcessOptions } from "../world.ts";
 import { Actor } from "./actor.ts";
 import type { Simulation } from "./simulation.ts";
@@ -11,7 +12,14 @@ export const runMain = async (
   main: () => unknown,
 ): Promise<void> => {
   try {
-    await main();
+    const result = await main();
+    if (types.isGeneratorObject(result))
+      simulation.rejectUsage(
+        `${actor.id} returned a generator, which nothing runs. Loop over it in an async function.`,
+      );
+    // This is no error, since `() => subscribe(listener)` may return a function to unsubscribe.
+    if (typeof result === "function")
+      simulation.warn(`${actor.name} returned a function, which the search does not call`);
   } catch (error) {
     simulation.reportThrow(error, actor.id);
   }

@@ -10,7 +10,7 @@ import { copyValue } from "./copy-value.ts";
 import { READY_MADE } from "./coverage.ts";
 import { describeValue, getLabel, setLabel } from "./describe-value.ts";
 import { EventRelay, isEmitter, LISTENER_METHODS } from "./events.ts";
-import { hasMethods, isNestedService, listMethodLabels } from "./members.ts";
+import { hasMethods, isNestedService, listFunctionMembers, listMethodLabels } from "./members.ts";
 import type { Simulation } from "./simulation.ts";
 
 /** The way that a value travels. */
@@ -58,9 +58,14 @@ export class Remotes {
     if (!(READY_MADE in options)) {
       actor.hasCustomState = true;
       const id = count === 1 ? name : `${name} ${count}`;
-      if (!coverage.remotes.has(id))
+      if (coverage.remotes.get(id) === object)
+        this.simulation.assume(
+          `the scenario resets ${name}, which is the same object in each schedule`,
+        );
+      if (!coverage.remotes.has(id)) {
         for (const label of listMethodLabels(name, object)) coverage.addMethod(label);
-      coverage.remotes.add(id);
+        coverage.remotes.set(id, object);
+      }
     }
     const stub = this.createStub(service, name, object, on);
     this.stubs.set(object, stub);
@@ -124,7 +129,15 @@ export class Remotes {
       const invoke = Function.prototype.apply.bind(member, target);
       const onReturn = hooks[key] as Endpoint["onReturn"];
       const endpoint = { service, label: `${label}.${key}`, owner, invoke, onReturn };
-      return (...args: unknown[]) => this.call(endpoint, args);
+      const method = (...args: unknown[]) => this.call(endpoint, args);
+      for (const name of listFunctionMembers(member))
+        Object.defineProperty(method, name, {
+          get: () =>
+            owner === undefined
+              ? Reflect.get(this.createStub(service, endpoint.label, member, {}), name)
+              : readField(key),
+        });
+      return method;
     };
     // The prototype and `has` keep `instanceof` and `in` working.
     const stub: object = new Proxy(Object.create(Object.getPrototypeOf(target)), {

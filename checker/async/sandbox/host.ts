@@ -53,6 +53,8 @@ export const runOutside = <T>(work: () => T): T => contexts.run(undefined, work)
 export class VirtualTimer {
   /** Assigned by the host. */
   id = 0;
+  /** Whether it only expires a signal or a key, so that the run need not wait for it. */
+  isExpiry = false;
   private keepsAlive = true;
   private isCleared = false;
   /** Carries the application's own `AsyncLocalStorage` to the callback, as a real timer does. */
@@ -81,6 +83,11 @@ export class VirtualTimer {
   unref(): this {
     this.keepsAlive = false;
     return this;
+  }
+
+  markAsExpiry(): void {
+    this.isExpiry = true;
+    this.unref();
   }
 
   hasRef(): boolean {

@@ -13,6 +13,7 @@ import { isStandardStream, listSynchronousFunctions, refuse } from "./escapes.ts
 import { contexts, runOutside } from "./host.ts";
 import { isCalledByLoader } from "./module-loading.ts";
 import { applyPatches, intercept, type Patch, type VirtualFunction } from "./patch.ts";
+import { listClientPatches } from "./queueing-clients.ts";
 
 const waitForever = (): Promise<never> => new Promise(() => {});
 
@@ -86,6 +87,7 @@ export const listNetworkPatches = (): Patch[] => [
   ),
   ...listDnsPatches(),
   ...listPoolPatches(),
+  ...listClientPatches((operation) => block(operation, waitForever)),
   HTTP2_PATCH,
   // Another process or thread would have none of these patches.
   intercept(childProcess.ChildProcess.prototype, "spawn", startProgram("a child process")),

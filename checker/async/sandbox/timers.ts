@@ -131,7 +131,7 @@ const createTimeoutSignal: VirtualFunction = ({ host, callOriginal }, delay) => 
   if (typeof delay !== "number" || delay !== delay >>> 0) return callOriginal();
   const controller = new AbortController();
   const reason = new DOMException("The operation was aborted due to timeout", "TimeoutError");
-  startTimer(host, () => controller.abort(reason), normalizeDelay(delay)).unref();
+  startTimer(host, () => controller.abort(reason), normalizeDelay(delay)).markAsExpiry();
   return controller.signal;
 };
 

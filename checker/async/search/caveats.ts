@@ -14,6 +14,10 @@ export const listAssumptions = (exploration: Exploration): string[] => {
     assumptions.push("all processes share the variables of a module, such as a lock or a cache");
   assumptions.push(...listTimeAssumptions(exploration));
   if (usesRandomness) assumptions.push(`random numbers are those of seed ${settings.seed}`);
+  if (exploration.hasRealConnections)
+    assumptions.push(
+      "the scenario queues nothing on the real connections that were open at its start",
+    );
   return [...assumptions, ...coverage.assumptions];
 };
 

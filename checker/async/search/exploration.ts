@@ -8,6 +8,7 @@ import type { Picker, RunOptions } from "../run/choice.ts";
 import { Coverage } from "../run/coverage.ts";
 import { History } from "../run/history.ts";
 import { Run } from "../run/run.ts";
+import { hasRealConnections } from "../sandbox/queueing-clients.ts";
 import { readRealSeconds } from "../sandbox/sandbox.ts";
 import type { Scenario } from "../world.ts";
 import { isBug } from "./counterexample.ts";
@@ -47,6 +48,7 @@ export class Exploration {
   reachedHorizonMs: number | undefined;
   usesRandomness = false;
   usesClock = false;
+  readonly hasRealConnections = hasRealConnections();
   readonly injectedFaults = new Set<Fault>();
   readonly coverage = new Coverage();
   round: Round | undefined;

@@ -1,5 +1,6 @@
 // The keys of a fake Redis, with their expiry and the connections that watch them.
 
+import { VirtualTimer } from "../../sandbox/host.ts";
 import { CommandError, type Reply } from "./protocol.ts";
 
 export interface Values {
@@ -125,7 +126,9 @@ export class Keyspace {
       this.startRequest();
       this.scheduleExpiry(key, expiresAtMs);
     };
-    this.timers.set(key, setTimeout(check, Math.min(remainingMs, MAX_TIMER_MS)).unref());
+    const timer = setTimeout(check, Math.min(remainingMs, MAX_TIMER_MS)).unref();
+    if (timer instanceof VirtualTimer) timer.markAsExpiry();
+    this.timers.set(key, timer);
   }
 
   private clearTimer(key: string): void {

@@ -47,6 +47,10 @@ export class Database {
     }
   }
 
+  get hasOpenTransaction(): boolean {
+    return this.open.size > 0;
+  }
+
   /** Runs a statement in the transaction with this id, which begins if it is new. */
   execute(
     id: string,

@@ -1,6 +1,7 @@
 // Real SQL in a scenario, on PGlite. PGlite has one connection, so transactions cannot overlap.
 
 import { EventEmitter } from "node:events";
+import { getSimulation } from "../../run/create-world.ts";
 import { contexts } from "../../sandbox/host.ts";
 import type { World } from "../../world.ts";
 import {
@@ -20,7 +21,7 @@ import {
   type SqlResult,
   TEXT,
 } from "./pg-results.ts";
-import { DEFAULT_SQL_FAULTS, runTransaction, Session } from "./session.ts";
+import { DEFAULT_SQL_FAULTS, runTransaction, Session, warnOfOpenTransaction } from "./session.ts";
 
 /** The part of `PGlite` that `remotePGlite` uses. */
 export interface PGliteInstance {
@@ -93,6 +94,17 @@ const FIND_FOREIGN_TABLE = `SELECT oid::regclass::text AS name FROM pg_class
 const SESSION_STATE =
   /\bpg_(try_)?advisory_lock(_shared)?\b|^\s*(listen|set(?!\s+(local|transaction|constraints)\b)|create\s+temp(orary)?)\b/i;
 
+/** `set_config` is local to the transaction only if its last argument is true. */
+const SESSION_CONFIG = /\bset_config\s*\((?!([^()]|\(([^()]|\([^()]*\))*\))*,\s*true\s*\))/i;
+const LEADING_COMMENTS = /^(\s|--.*|\/\*[\s\S]*?\*\/)*/;
+
+const changesSession = (sql: string): boolean =>
+  SESSION_STATE.test(sql.replace(LEADING_COMMENTS, "")) || SESSION_CONFIG.test(sql);
+
+/** The class of error codes for wrong syntax, unknown names and mismatched types. */
+const INVALID_STATEMENT_CLASS = "42";
+const UNDEFINED_TABLE = "42P01";
+
 /** The message Sync. Its answer ends with the status of the transaction. */
 const SYNC = Uint8Array.of(0x53, 0, 0, 0, 4);
 const IDLE = "I".charCodeAt(0);
@@ -121,6 +133,7 @@ export const remotePGlite = async (
   );
 
   const server = new SharedConnection(world, pglite, overlap);
+  warnOfOpenTransaction(world, name, () => server.isInUse);
   const query = (sql: string, params: unknown[], id: string, isPooled = false) =>
     server.query(sql, params, id, isPooled);
   const remote = world.remote(
@@ -143,7 +156,7 @@ export const remotePGlite = async (
 
   const send = async (query: Query, id: string, isPooled: boolean) => {
     const { sql, params } = query;
-    if (SESSION_STATE.test(sql))
+    if (changesSession(sql))
       world.unsupported(
         `remotePGlite: PGlite has one connection, so it cannot keep the state of a session apart: ${sql}`,
       );
@@ -278,6 +291,10 @@ class SharedConnection {
     private readonly overlap: "error" | "wait",
   ) {}
 
+  get isInUse(): boolean {
+    return this.owner !== undefined;
+  }
+
   async query(sql: string, params: unknown[], id: string, isPooled: boolean): Promise<RawResult> {
     const { world, pglite } = this;
     if (this.owner === undefined || this.owner === id) this.owner = id;
@@ -293,6 +310,13 @@ class SharedConnection {
       const { code, message } = Object(error);
       if (code === undefined || message.includes("cannot insert multiple commands"))
         world.unsupported(`remotePGlite cannot run this as pg does (${message}): ${sql}`);
+      if (code === UNDEFINED_TABLE && message.includes('"public.'))
+        world.unsupported(
+          `remotePGlite: the tables are not in the schema public. Name them without a schema: ${sql}`,
+        );
+      // Code that catches lost messages would hide a typo too. A migration may expect these errors.
+      if (String(code).startsWith(INVALID_STATEMENT_CLASS))
+        getSimulation(world).warn(`an SQL statement was invalid: ${message}`);
       throw error;
     } finally {
       const answer = await world.outside(() => pglite.execProtocolRaw(SYNC));

@@ -1,6 +1,7 @@
 // The client's end of a database connection.
 
-import type { NetworkFault } from "../../world.ts";
+import { getSimulation } from "../../run/create-world.ts";
+import type { NetworkFault, World } from "../../world.ts";
 
 /** A connection runs on TCP, which does not duplicate requests. */
 export const DEFAULT_SQL_FAULTS: readonly NetworkFault[] = ["lose", "partition"];
@@ -42,6 +43,15 @@ export class Session {
     }
   }
 }
+
+/** A transaction that is never ended loses its writes, and keeps its locks and its connection. */
+export const warnOfOpenTransaction = (world: World, name: string, isOpen: () => boolean): void => {
+  const simulation = getSimulation(world);
+  simulation.finalChecks.push(() => {
+    if (isOpen())
+      simulation.warn(`a transaction of ${name} was still open at the end of a schedule`);
+  });
+};
 
 interface Endable {
   commit(): Promise<unknown>;
