@@ -25,7 +25,7 @@ import {
   interceptFields,
   listRealFields,
 } from "./fields.ts";
-import { lockstepCases } from "./protocols/index.ts";
+import { lockstepCases } from "./protocols/cases.ts";
 import { CLUSTER_SIZES, listRuns } from "./runs.ts";
 
 /** The conformance table states this number. */

@@ -13,7 +13,7 @@ import type {
   ConformanceSetup,
 } from "../../../impl/kit/conformance-plan.mapping.ts";
 import { expectGolden } from "../../golden.ts";
-import { lockstepCases } from "./protocols/index.ts";
+import { lockstepCases } from "./protocols/cases.ts";
 import { planWithWrongReadResults } from "./protocols/raft.ts";
 import { expectConformingRun, listRuns } from "./runs.ts";
 

@@ -3,7 +3,7 @@
 // with 3 and with 5 nodes.
 import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
-import { lockstepCases } from "./protocols/index.ts";
+import { lockstepCases } from "./protocols/cases.ts";
 import { expectConformingRun, listRuns } from "./runs.ts";
 
 test.each(lockstepCases)(
