@@ -1,6 +1,6 @@
-// The option `profile` reports what makes a search expensive. The engine caches (memoizes) an
-// action's result for each combination of values that it reads. `remembered` says that an action is
-// cached, and `ways` counts those combinations, which the report calls paths.
+// The option `profile` reports what makes a search expensive: the size of a state, and the cost of
+// each action. The engine memoizes an action by storing one "path" for each combination of values
+// that it reads, so an action that reads much of the state is costly.
 
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
@@ -8,6 +8,7 @@ import { resultText } from "../../checker/report/result-text.ts";
 import { ids, instance, mapOf, range, spec } from "../../specs/language/index.ts";
 import { queues } from "../bench/styles.specs.ts";
 
+// `tick` reads one bit, so it has two paths. `mix` reads four numbers, so it has hundreds.
 const mixing = instance(() => {
   const Place = ids("place", 4);
   return spec({
@@ -32,18 +33,21 @@ const mixing = instance(() => {
 }, {});
 
 test("a profile gives the size of each variable", async () => {
+  // The only variable of `queues` is a network of 6 × 6 queues, each with room for one message.
   const result = await check(queues, { profile: true, states: 10 });
-  // 36 queues, each with a bit for its length and four for a job; sender and receiver are not stored.
+  // A queue takes 5 bits: 1 for its length and 4 for its message. The 36 queues take 180 bits,
+  // which are rounded up to six 32-bit words, or 24 bytes.
   expect(result.width).toEqual({ bytes: 24, variables: { network: 24 } });
   expect(resultText(result)).toMatch(/state size +24 bytes, .*: network 24/);
 });
 
-test("a profile names the action that reads everything", async () => {
+test("a profile lists the costliest action first, and counts the memoized paths of each", async () => {
   expect((await check(mixing)).profile).toBeUndefined();
   const result = await check(mixing, { profile: true });
-  const [first] = result.profile!;
-  expect(first).toMatchObject({ of: "mix", remembered: true });
-  expect(first.ways).toBeGreaterThan(100);
+  const [costliest] = result.profile!;
+  // `of` is the action, `remembered` says that it is memoized, and `ways` counts its paths.
+  expect(costliest).toMatchObject({ of: "mix", remembered: true });
+  expect(costliest.ways).toBeGreaterThan(100);
   expect(result.profile!.find(({ of: subject }) => subject === "tick")).toMatchObject({ ways: 2 });
   expect(resultText(result)).toMatch(/cost +\d+\.\d\d s {2}mix: memoized \(\d+ paths\)/);
 });

@@ -4,6 +4,9 @@
 // several states may share, can be observed. Candidates are the states that the spec could be in
 // after the steps so far. A hidden step is an action of the spec that the implementation does not
 // report.
+//
+// The implementation is a graph. Each edge has hints: alternatives for what the spec does in that
+// step, such as a sequence of actions, or nothing.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { conforms, Matcher, watchConformance } from "../../../checker/index.ts";
@@ -14,7 +17,7 @@ import { buildInstance, buildMapping, buildSystem, type Case, cases } from "./ra
 const RUNS = isLarge ? seedCount(5_000) : 1_000;
 
 test("conforms gives the same verdict and divergence length as the naive algorithm", async () => {
-  const counts = { conforms: 0, diverges: 0, eager: 0, hidden: 0, many: 0 };
+  const counts = { conforms: 0, diverges: 0, eager: 0, needsMoreHidden: 0, severalCandidates: 0 };
   await fc.assert(
     fc.asyncProperty(cases, async (testCase) => {
       const result = await conforms(
@@ -22,23 +25,27 @@ test("conforms gives the same verdict and divergence length as the naive algorit
         buildSystem(testCase),
         buildMapping(testCase),
         {
+          // Skip the check of whether wrong observations would be noticed.
           samples: 0,
         },
       );
-      const { diverges, pairs } = checkInclusion(testCase);
+      // The length of the shortest run that the spec cannot follow, if there is one.
+      const { diverges: divergenceLength, pairs } = checkInclusion(testCase);
       // The naive algorithm also passes an implementation in which no step matches an action.
       const verdict = result.because === "nothing-matched" ? "conforms" : result.verdict;
-      expect(verdict).toBe(diverges === undefined ? "conforms" : "diverges");
+      expect(verdict).toBe(divergenceLength === undefined ? "conforms" : "diverges");
       // `product` counts the pairs of an implementation state and its candidates. It is comparable
       // only if all hidden steps were followed (`eager`).
-      if (diverges === undefined && (result.eager || testCase.hidden.length === 0))
+      if (divergenceLength === undefined && (result.eager || testCase.hidden.length === 0))
         expect(result.product).toBe(pairs);
       if (result.divergence)
-        expect(result.divergence.run.length + (result.divergence.step ? 1 : 0)).toBe(diverges);
+        expect(result.divergence.run.length + (result.divergence.step ? 1 : 0)).toBe(
+          divergenceLength,
+        );
       counts[verdict as "conforms"]++;
       if (result.eager) counts.eager++;
-      if (result.divergence?.class === "needs-more-hidden") counts.hidden++;
-      if (result.mostCandidates > 1) counts.many++;
+      if (result.divergence?.class === "needs-more-hidden") counts.needsMoreHidden++;
+      if (result.mostCandidates > 1) counts.severalCandidates++;
     }),
     { numRuns: RUNS, seed: 4 },
   );
@@ -47,38 +54,40 @@ test("conforms gives the same verdict and divergence length as the naive algorit
 });
 
 /** Takes a random walk through the system, and compares the candidate states at each step. */
-const walk = (testCase: Case, choices: readonly number[]) => {
+const compareAlongWalk = (testCase: Case, choices: readonly number[]) => {
   const instance = buildInstance(testCase);
   const { hidden = [], maxHidden = 0 } = buildMapping(testCase);
   const matcher = new Matcher(instance, { hidden, maxHidden, eager: true });
   const watcher = watchConformance(instance, buildMapping(testCase), { eager: true, window: 2 });
   const { actions, view } = buildMapping(testCase);
   let current = 0;
-  let candidates = [0].filter(
-    () => testCase.colours[0] === undefined || testCase.colours[0] === testCase.spec.colours[0],
-  );
-  const compare = (outcomes: readonly { readonly verdict: string }[]) => {
+  // Both start in state 0. An undefined colour is not observed, so it matches any state.
+  const startsAlike =
+    testCase.colours[0] === undefined || testCase.colours[0] === testCase.spec.colours[0];
+  let candidates = startsAlike ? [0] : [];
+  const expectAgreement = (outcomes: readonly { readonly verdict: string }[]) => {
     expect(outcomes.map(({ verdict }) => verdict)).toEqual(
       outcomes.map(() => (candidates.length > 0 ? "conforms" : "diverges")),
     );
     if (candidates.length > 0)
       expect(matcher.candidates.map((state) => state.at).sort((a, b) => a - b)).toEqual(candidates);
   };
-  compare([matcher.start(view(0)), watcher.start(0)]);
+  expectAgreement([matcher.start(view(0)), watcher.start(0)]);
   for (const choice of choices) {
     const edges = testCase.edges[current];
     if (edges.length === 0 || candidates.length === 0) return;
-    const args = edges[choice % edges.length];
-    const step = { action: "edge" as const, args };
-    candidates = advanceCandidates(testCase, candidates, args.hints, testCase.colours[args.to]);
-    const does = actions.edge(args, current, args.to, step);
-    current = args.to;
-    compare([matcher.step({ does, after: view(current) }), watcher.step(step, current)]);
+    const edge = edges[choice % edges.length];
+    const step = { action: "edge" as const, args: edge };
+    candidates = advanceCandidates(testCase, candidates, edge.hints, testCase.colours[edge.to]);
+    // A Matcher is told what the spec `does`, so translate the hints. A watcher does that itself.
+    const does = actions.edge(edge, current, edge.to, step);
+    current = edge.to;
+    expectAgreement([matcher.step({ does, after: view(current) }), watcher.step(step, current)]);
   }
 };
 
 test("Matcher and watchConformance agree with the naive algorithm at every step", () => {
-  fc.assert(fc.property(cases, fc.array(fc.nat({ max: 1 }), { maxLength: 12 }), walk), {
+  fc.assert(fc.property(cases, fc.array(fc.nat({ max: 1 }), { maxLength: 12 }), compareAlongWalk), {
     numRuns: RUNS,
     seed: 5,
   });

@@ -48,6 +48,7 @@ test("a view of the whole state leaves one candidate for each state", async () =
     verdict: "conforms",
     states: 288,
     transitions: 1_145,
+    // Pairs of a system state and its candidates.
     product: 288,
     specStates: 288,
     depth: 11,
@@ -58,6 +59,7 @@ test("a view of the whole state leaves one candidate for each state", async () =
     insensitive: [],
     eager: false,
   });
+  // A match is certain if no other action could explain the step.
   expect(result.actions.tmCommit).toEqual({ matched: 1, certain: 1 });
   expect(Object.keys(result.sensitivity)).toEqual([
     "rm[].state",
@@ -127,6 +129,7 @@ test("conforms finds a hidden step that happened several steps before its effect
   });
   expect(await conforms(light, system, mapping)).toMatchObject({
     verdict: "conforms",
+    // The check had to follow all hidden steps, not only those needed at once.
     eager: true,
   });
   expect(await conforms(light, system, { ...mapping, hidden: [] })).toMatchObject({
@@ -144,6 +147,7 @@ test("a field is reported as insensitive if changing its value causes no diverge
   ]);
   const { verdict, sensitivity, insensitive } = await conforms(light, system, mapping);
   expect([verdict, insensitive]).toEqual(["conforms", ["light"]]);
+  // The checker falsifies (perturbs) observed values, and counts how often the spec rejects them.
   expect(sensitivity).toEqual({
     light: { perturbed: 1, rejected: 0 },
     broken: { perturbed: 2, rejected: 2 },

@@ -133,11 +133,11 @@ describe("a call", () => {
   const { system, mapping } = script<TwoPhase>({} as never, [
     { action: "step", does: "tmAbort", view: {} as never },
   ]);
-  const changing = { ...system, successors: (at: number) => system.successors(at) };
+  const nondeterministic = { ...system, successors: (at: number) => system.successors(at) };
   let calls = 0;
-  changing.successors = (at) => (calls++ === 0 ? system.successors(at) : []);
-  const started = watchConformance(two, mapping);
-  started.start(0);
+  nondeterministic.successors = (at) => (calls++ === 0 ? system.successors(at) : []);
+  const startedWatcher = watchConformance(two, mapping);
+  startedWatcher.start(0);
 
   test.each([
     [
@@ -177,12 +177,12 @@ describe("a call", () => {
     ],
     [
       "a second start",
-      () => started.start(0),
+      () => startedWatcher.start(0),
       "the run has already started. Call reset, or create a new matcher for each run.",
     ],
     [
       "a nondeterministic system",
-      () => conforms(two, changing, { ...mapping, actions: { step: () => "tmCommit" } }),
+      () => conforms(two, nondeterministic, { ...mapping, actions: { step: () => "tmCommit" } }),
       "the system returned different successors for the same state. They must depend only on the state.",
     ],
   ])("with %s is rejected", (_, run, message) => expectError(run, message));
@@ -262,12 +262,13 @@ describe("a system", () => {
   );
 
   test("without any of these faults gets a verdict", async () => {
+    // It diverges because `forget` removes a message, which the spec never does.
     expect((await check({})).verdict).toBe("diverges");
   });
 });
 
 test("a hint that names an action which the constants disable is an error", async () => {
-  const one = instance(
+  const lossless = instance(
     (constants: { lossy: boolean }) =>
       spec({
         name: "line",
@@ -280,7 +281,7 @@ test("a hint that names an action which the constants disable is an error", asyn
       }),
     { lossy: false },
   );
-  const matcher = new Matcher(one);
+  const matcher = new Matcher(lossless);
   matcher.start({ sent: 0 });
   expect(() => matcher.step({ does: "drop" })).toThrowErrorMatchingInlineSnapshot(
     `[SpecError: step 1 names the action "drop", but its \`when\` is false for the constants of line/only. Use "stutter" if the spec should do nothing, or use an instance that has this action.]`,

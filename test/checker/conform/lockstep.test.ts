@@ -60,22 +60,24 @@ describe.each(["lockstep", "reference", undefined] as const)("with the engine %s
   });
 
   test("a full list, a large argument, within and allow make a run inconclusive", () => {
-    const two = [{ does: put(1) }, { does: put(2) }];
-    expect(follow(small, ...two).verdict).toBe("conforms");
-    expect(follow(small, ...two, { does: put(3) })).toMatchObject(boundReached("a list of 3"));
+    const twoPuts = [{ does: put(1) }, { does: put(2) }];
+    expect(follow(small, ...twoPuts).verdict).toBe("conforms");
+    expect(follow(small, ...twoPuts, { does: put(3) })).toMatchObject(boundReached("a list of 3"));
     expect(follow(small, { does: put(10) })).toMatchObject(
       boundReached("argument value of put is 10"),
     );
     const constants = { capacity: 2, values: 9 };
     const within = instance(queue, constants, { within: { short: (s) => s.items.length < 2 } });
-    expect(follow(within, ...two)).toMatchObject(boundReached("put(value=2) is cut by short"));
+    expect(follow(within, ...twoPuts)).toMatchObject(boundReached("put(value=2) is cut by short"));
     const allow = instance(queue, constants, {
       allow: { fromEmpty: (before) => before.items.length === 0 },
     });
-    expect(follow(allow, ...two)).toMatchObject(boundReached("put(value=2) is cut by fromEmpty"));
+    expect(follow(allow, ...twoPuts)).toMatchObject(
+      boundReached("put(value=2) is cut by fromEmpty"),
+    );
   });
 
-  test("an argument that no instance has is a divergence", () => {
+  test("a negative argument is a divergence, since larger bounds would not allow it either", () => {
     expect(follow(small, { does: put(-1) })).toMatchObject({
       verdict: "diverges",
       divergence: { class: "no-action-enabled" },
@@ -148,6 +150,7 @@ test("both engines pass the same states to allow, and cut the same step", () => 
     return { seen, verdicts };
   });
   expect(runs[0]).toEqual(runs[1]);
+  // The six steps have eight actions. The last takes the queue from 3 items to 4, and is cut.
   expect(runs[0].seen).toHaveLength(8);
   expect(runs[0].verdicts.indexOf("inconclusive")).toBe(5);
 });
@@ -183,6 +186,7 @@ const large = instance(queue, { capacity: 50_000, values: 50_000 });
 test("a long run switches to lockstep automatically, and a late divergence is found at its step", () => {
   const matcher = new Matcher(large, { window: 2 });
   matcher.start();
+  // 1,200 steps. The values start above 7, which would violate the invariant.
   for (let value = 10; value < 610; value++) {
     matcher.step({ does: put(value), after: { items: [value] } });
     matcher.step({ does: take(value), after: { taken: value - 9 } });
@@ -229,6 +233,7 @@ describe("an incremental mapping", () => {
     },
     compare: ({ items }, { size }) =>
       items.length === size ? [] : [{ field: "size", implementation: size, spec: items.length }],
+    // This guard condition only limits the model. It is not a rule of the queue.
     bounds: ["room"],
   };
   const follow = (steps: [Step["action"], number, size: number][], changes = {}) => {
@@ -260,11 +265,12 @@ describe("an incremental mapping", () => {
   });
 
   test("is inconclusive if a condition in its bounds is false, or if it never names an action", () => {
-    const pair: [Step["action"], number, number][] = [
+    const pushThenPop: [Step["action"], number, number][] = [
       ["push", 1, 1],
       ["pop", 1, 0],
     ];
-    expect(follow(Array(10_001).fill(pair).flat())).toMatchObject({
+    // The condition `room` is false after 10,000 takes.
+    expect(follow(Array(10_001).fill(pushThenPop).flat())).toMatchObject({
       steps: 20_001,
       outcome: { verdict: "inconclusive", divergence: { class: "bound-reached" } },
     });

@@ -29,6 +29,7 @@ test("the tours cover every edge of the state graph", () => {
       }
     }
     expect(taken.size).toBe(edges);
+    // `tests` are the tours. On average, each covers more than three new edges.
     expect(planned.tests.length).toBeLessThan(edges / 3);
     expect(planned.steps).toBe(planned.tests.reduce((total, { steps }) => total + steps.length, 0));
   }
@@ -43,14 +44,15 @@ test("tours are deterministic", () => {
 test("tours start from every initial state within the instance's bounds", () => {
   const replicas = { replicas: 2, write: 1, read: 1, tolerated: 1, clients: [["write"]] } as const;
   const all = tours(instance(quorumRegister, replicas));
+  // Each of the two replicas starts up or down.
   expect(new Set(all.tests.map(({ initial }) => initial)).size).toBe(4);
-  const up = tours(
+  const firstReplicaUp = tours(
     instance(quorumRegister, replicas, {
       within: (s) => s.replica[all.instance.spec.state.replica.keys.values[0]].up,
     }),
   );
-  expect(new Set(up.tests.map(({ initial }) => initial)).size).toBe(2);
-  expect(up.edges).toBeLessThan(all.edges);
+  expect(new Set(firstReplicaUp.tests.map(({ initial }) => initial)).size).toBe(2);
+  expect(firstReplicaUp.edges).toBeLessThan(all.edges);
 });
 
 test("tours throws if the instance exceeds the state limit", () => {

@@ -22,13 +22,13 @@ import { expectGolden } from "../../golden.ts";
 import { lock, mapping, server } from "./example/lock.ts";
 import { light, lightView, runWithRepair } from "./light.ts";
 
-const three = instance(lock, { clients: 3 });
-const context = { ...EMPTY_CONFORMANCE_CONTEXT, spec: three.spec };
+const threeClients = instance(lock, { clients: 3 });
+const context = { ...EMPTY_CONFORMANCE_CONTEXT, spec: threeClients.spec };
 
 /** Passes a random run of the lock server to a watcher. The seed is fixed. */
 const run = (steps: number, { bug = false, window = 50 } = {}) => {
   const system = server(3, bug);
-  const watcher = watchConformance(three, mapping(three), { window });
+  const watcher = watchConformance(threeClients, mapping(threeClients), { window });
   let [state] = system.initial();
   let outcome = watcher.start(state);
   let seed = 7;
@@ -57,11 +57,12 @@ test("a divergence is reported immediately, with the last steps before it", () =
   if (outcome.verdict === "conforms") return;
   const { omitted, run: kept } = outcome.divergence;
   expect(omitted + kept.length + 1).toBe(taken);
+  // At least one window of steps is kept, and fewer than two.
   expect(kept.length).toBeGreaterThanOrEqual(3);
   expect(kept.length).toBeLessThan(6);
   expectGolden(
     "conform/watch-bug",
-    `${formatRunReport(three.target, watcher.report(), context).join("\n")}\n`,
+    `${formatRunReport(threeClients.target, watcher.report(), context).join("\n")}\n`,
   );
   // Later steps do not change the outcome.
   const [state] = server(3).initial();
@@ -88,6 +89,7 @@ const clock = instance(
   { hours: 400 },
 );
 
+// A `RunFollower` does the work of a Matcher, and its `Tracker` caches the spec's states.
 test("the follower evicts old states without losing track of the run", () => {
   const tracker = new Tracker(clock);
   const windowSteps = 5;
@@ -110,9 +112,12 @@ test("the follower evicts old states without losing track of the run", () => {
     expect(step(i, i % 10 === 0 ? i / 2 : undefined).verdict).toBe("conforms");
     peakSize = Math.max(peakSize, tracker.size);
   }
+  // The cache stays near its limit, although far more states passed through it.
   expect(peakSize).toBeLessThan(330);
   expect(tracker.states.visitedCount).toBeGreaterThan(1_000);
+  // Nine ticks have passed since the other hand was observed, so it has ten possible positions.
   expect(follower.candidates).toHaveLength(10);
+  // The observed hand should now be at 390.
   const outcome = step(7);
   expect(outcome).toMatchObject({
     verdict: "diverges",
@@ -195,12 +200,13 @@ test("an invariant that an earlier hidden step breaks is reported at the step wh
 });
 
 test("partial observations of actions, arguments and states narrow the candidates", () => {
+  // `two` is two-phase commit with a coordinator (tm) and two participants (rm).
   const [rm1, rm2] = two.spec.state.rm.keys.values;
   const matcher = new Matcher(two);
-  const sizes: number[] = [];
+  const candidateCounts: number[] = [];
   const step = (observation: Parameters<typeof matcher.step>[0]) => {
     expect(matcher.step(observation).verdict).toBe("conforms");
-    sizes.push(matcher.candidates.length);
+    candidateCounts.push(matcher.candidates.length);
   };
   matcher.start({ messages: [] });
   step({ does: ["rmPrepare", "rmChooseToAbort"] });
@@ -215,7 +221,7 @@ test("partial observations of actions, arguments and states narrow the candidate
     after: { messages: { lacks: [{ type: "Commit" }] } },
   });
   step({ does: "stutter", after: { rm: () => ({ state: "aborted" }) } });
-  expect(sizes).toEqual([4, 2, 1, 2, 3, 1]);
+  expect(candidateCounts).toEqual([4, 2, 1, 2, 3, 1]);
   expect(matcher.candidates[0].tm.state).toBe("aborted");
   expect(matcher.report().neverMatched).toEqual(["tmCommit", "rmReceiveCommit"]);
 });

@@ -11,7 +11,7 @@ import { simulateWithWatchdog } from "../../../checker/simulate/simulate.ts";
 import { type AnySpec, eventually, instance, range, spec } from "../../../specs/language/index.ts";
 
 const TIMEOUT_MS = 400;
-/** This is longer than the normal work of a slice takes. */
+/** This is longer than a search normally runs between two pauses. */
 const LONG_TIMEOUT_MS = 1_000;
 
 const hang = (): never => {
@@ -97,9 +97,9 @@ test.each(engines)("the %s engine reports a liveness property that hangs", async
 // Atomics.wait uses no CPU time, so it looks like a suspended process.
 test.each(engines)("the %s engine continues after the process was suspended", async (_, engine) => {
   const runWithSuspensions = async (suspendedAt: readonly string[]) => {
-    const left = new Set(suspendedAt);
+    const pending = new Set(suspendedAt);
     const visit = (where: string) => {
-      if (left.delete(where))
+      if (pending.delete(where))
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * LONG_TIMEOUT_MS);
       return true;
     };
@@ -120,7 +120,7 @@ test.each(engines)("the %s engine continues after the process was suspended", as
     const { states, generated, depth, taken } = search;
     return {
       ending,
-      left: left.size,
+      missedSuspensions: pending.size,
       states,
       generated,
       depth,
@@ -140,15 +140,15 @@ test.each(engines)("the %s engine continues after the process was suspended", as
 
 test("the watchdog does not limit how long a search takes to recover", async () => {
   const search = createCompiledSearch(buildModel(createCounter("nowhere")));
-  const resume = search.recover.bind(search);
+  const recover = search.recover.bind(search);
   // The status "broken" makes `runSearch` call `recover`, which here outlasts the timeout.
   vi.spyOn(search, "advance").mockReturnValueOnce("broken");
-  const resumed = vi.spyOn(search, "recover").mockImplementation(() => {
+  const recoverSpy = vi.spyOn(search, "recover").mockImplementation(() => {
     for (const until = performance.now() + 1.5 * TIMEOUT_MS; performance.now() < until; );
-    resume();
+    recover();
   });
   expect((await runSearch(search, {}, TIMEOUT_MS)).ending).toBe("exhausted");
-  expect(resumed).toHaveBeenCalledOnce();
+  expect(recoverSpy).toHaveBeenCalledOnce();
 });
 
 test("a simulation reports a function that hangs", async () => {

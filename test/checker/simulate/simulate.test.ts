@@ -60,6 +60,7 @@ describe("a seed", () => {
       };
       const first = withoutTimings(await simulate(paxos.threeBallots, options));
       expect(withoutTimings(await simulate(paxos.threeBallots, options))).toEqual(first);
+      // `cut` is left out, because a tiny cache may forget a cut step and count it again.
       const { cut: _, ...counts } = first;
       expect(
         withoutTimings(await simulate(paxos.threeBallots, { ...options, memory: 0.001 })),
@@ -79,11 +80,11 @@ describe("a seed", () => {
     });
     expect(first.verdict).toBe("violated");
     expect(withoutTimings(repeated)).toEqual(withoutTimings(first));
-    const before = await simulate(twoPhaseCommit.commitsEarly, {
+    const oneRunFewer = await simulate(twoPhaseCommit.commitsEarly, {
       ...options,
       runs: Math.max(1, first.found!.run - 1),
     });
-    if (first.found!.run > 1) expect(before.verdict).toBe("incomplete");
+    if (first.found!.run > 1) expect(oneRunFewer.verdict).toBe("incomplete");
   });
 
   test("is chosen at random and reported if none is given", async () => {
@@ -187,6 +188,7 @@ describe("simulate", () => {
       0,
       "incomplete",
     ]);
+    // Reaching a witness that is declared unreachable is an error.
     expect(await reached(0, { outOfReach: ["one"] })).toEqual(["error", 1, 0, "incomplete"]);
   });
 
@@ -318,6 +320,7 @@ describe("simulate returns an error for", () => {
     expect(violations[0].steps.length).toBe(4);
   });
 
+  // Each entry builds a nondeterministic part of a spec. It must not be reported as a checker bug.
   test.for(Object.entries(NONDETERMINISTIC))("%s", async ([, construct]) => {
     const { verdict, message } = await simulate(serversWith(construct()), { seed: 1, runs: 3_000 });
     expect({ verdict, message }).toMatchObject({

@@ -42,6 +42,7 @@ const filesWith = (beforeWrite: () => Promise<void> | undefined): Files => ({
   },
 });
 
+// The victim, whose disk will fail, is a node with this role. The client uses the other two.
 const startCluster = async (protocol: Log, role: string) => {
   const root = temporaryFolder();
   const peers = {
@@ -49,7 +50,7 @@ const startCluster = async (protocol: Log, role: string) => {
     b: await findFreeAddress(),
     c: await findFreeAddress(),
   };
-  const disks = new Map<Name, () => Promise<void>>();
+  const diskFaults = new Map<Name, () => Promise<void>>();
   const start = async (self: Name, initialise = false) => {
     const config = { keep: 500, election: [600, 1_200] };
     const options = buildNodeOptions(protocol, {
@@ -61,7 +62,7 @@ const startCluster = async (protocol: Log, role: string) => {
     });
     const node = await startNode(options, {
       ...realEnvironment,
-      files: filesWith(() => disks.get(self)?.()),
+      files: filesWith(() => diskFaults.get(self)?.()),
     });
     onTestFinished(() => node.stop());
     return node;
@@ -81,15 +82,16 @@ const startCluster = async (protocol: Log, role: string) => {
   const totals: number[] = [];
   return {
     node: nodes[victim],
-    beforeWrite: (fault: () => Promise<void>) => disks.set(victim, fault),
+    beforeWrite: (fault: () => Promise<void>) => diskFaults.set(victim, fault),
     restart: async () => {
-      disks.clear();
+      diskFaults.clear();
       nodes[victim] = await start(victim);
     },
+    // Sends `count` increments, 50 at a time. `ballast` only makes each request larger.
     add: async (count: number, ballast = "") => {
-      let left = count;
+      let remaining = count;
       const work = async () => {
-        while (left-- > 0) {
+        while (remaining-- > 0) {
           const answer = await client.add({ ballast });
           totals.push(answer.type === "total" ? answer.total : 0);
         }

@@ -98,8 +98,10 @@ conformance(protocol, {
       script: (run) => {
         electLeader(run, "a");
         for (const request of [0, 1, 2]) run.ask(request);
+        // With `gathers`, requests queue up until this timer sends them as one batch.
         run.fire("a", "gathered");
         run.require("b is sent one message", run.deliver("a", "b") && !run.deliver("a", "b"));
+        // Deliver all messages between a and b, but sync only a's disk.
         run.settle(["a", "b"], () => false, /./, ["a"]);
         run.require(
           "nothing is chosen while only a has it on disk",

@@ -59,6 +59,7 @@ const createCluster = (createCore: typeof createPureCore, config: object) => {
           lsn: disks[node].push(...effect.records.map((record) => encodePayload(record))),
         },
       ]);
+    // Only timers without a delay fire by themselves.
     if (effect.kind === "setTimer" && effect.milliseconds[1] === 0)
       queue.push([node, { kind: "timer", timer: effect.timer }]);
     if (effect.kind === "reply")
@@ -73,20 +74,20 @@ const createCluster = (createCore: typeof createPureCore, config: object) => {
       },
     ]);
   };
-  const settle = (node: string, { state, effects }: Step): void => {
+  const applyStep = (node: string, { state, effects }: Step): void => {
     memory[node] = state;
     for (const effect of effects) perform(node, effect);
   };
   const submit = (inputs: readonly object[]): void => {
     for (const input of inputs) queue.push(["a", input]);
-    for (const [node, input] of queue) settle(node, core.step(memory[node], input as never));
+    for (const [node, input] of queue) applyStep(node, core.step(memory[node], input as never));
     queue.length = 0;
   };
   const fire = (type: string) => submit([{ kind: "timer", timer: JSON.stringify({ type }) }]);
   const start = (): void => {
     for (const node of nodes) {
       const records = disks[node].map((bytes) => decodePayload(bytes)) as never[];
-      settle(
+      applyStep(
         node,
         core.boot(resolveConfig(protocol, { nodes, ...config }), node, {
           lsn: records.length,
@@ -109,6 +110,7 @@ const createCluster = (createCore: typeof createPureCore, config: object) => {
 };
 
 const anyRequest = fc.record({
+  // "constructor" would collide with an inherited property of a plain object.
   session: fc.constantFrom("x", "constructor"),
   seq: fc.integer({ min: 1, max: 12 }),
   word: fc.string({ unit: "binary", maxLength: 3 }),
@@ -130,19 +132,24 @@ test.for([createLiveCore, createPureCore])(
     const property = fc.property(fc.array(fc.array(anyRequest)), config, (bursts, config) => {
       const cluster = createCluster(createCore, config);
       for (const burst of bursts) cluster.submit(burst.map(toRequest));
+      // The expected outcome: the first copy of each request adds its word, and gets all so far.
       const [words, replies] = [[] as string[], new Map<string, unknown>()];
       for (const { session, seq, word } of bursts.flat())
-        if (!replies.has(`${session} ${seq}`))
+        if (!replies.has(`${session} ${seq}`)) {
+          words.push(word);
           replies.set(`${session} ${seq}`, {
             type: "all",
-            words: words.slice(0, words.push(word)),
+            words: [...words],
           });
+        }
       expect(cluster.replies).toEqual(replies);
+      // First reconnect c, then restart all nodes.
       for (const change of [() => cluster.disconnected.clear(), cluster.start]) {
         change();
         for (let beats = 0; beats < 3; beats++) cluster.fire("heartbeat");
         for (const { machine, kept, log } of cluster.states()) {
           expect(machine).toEqual({ words });
+          // `kept` counts the requests in the log.
           expect(kept).toBe(log.entries.reduce((sum, { count = 1 }) => sum + count, 0));
         }
       }
@@ -206,7 +213,7 @@ test("`keep` counts requests, not bundles", () => {
 });
 
 test("unpackBundle gives the leader the same values as followers parse, without sharing objects", () => {
-  const odd = fc.constantFrom(
+  const nonJsonValue = fc.constantFrom(
     -0,
     Number.NaN,
     undefined,
@@ -215,24 +222,24 @@ test("unpackBundle gives the leader the same values as followers parse, without 
     new Array(2),
     Object.create(null),
   );
-  const value = fc.oneof(fc.jsonValue(), odd, fc.array(odd), fc.anything());
+  const value = fc.oneof(fc.jsonValue(), nonJsonValue, fc.array(nonJsonValue), fc.anything());
   const objectsIn = (whole: unknown): unknown[] =>
     whole === Object(whole) ? [whole, ...Object.values(whole as object).flatMap(objectsIn)] : [];
   const property = fc.property(
     fc.array(value, { minLength: 2, maxLength: 3 }),
     fc.boolean(),
-    (values, isAhead) => {
+    (values, isPrefetched) => {
       const entries = values.map((value, seq) => ({
         term: 1,
         request: { session: "s", seq },
         command: { type: "set", value },
       }));
       const [{ bundle = "" }] = packIntoBundles(entries, 10);
-      if (isAhead) prefetchBundle(bundle);
+      if (isPrefetched) prefetchBundle(bundle);
       const requests = unpackBundle(bundle);
       expect(isDeepStrictEqual(requests, JSON.parse(bundle))).toBe(true);
-      const waiting = new Set(objectsIn(entries));
-      expect(objectsIn(requests).filter((part) => waiting.has(part))).toEqual([]);
+      const originalObjects = new Set(objectsIn(entries));
+      expect(objectsIn(requests).filter((part) => originalObjects.has(part))).toEqual([]);
     },
   );
   fc.assert(property, { numRuns: 1_000 });

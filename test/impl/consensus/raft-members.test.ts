@@ -34,13 +34,14 @@ const startCluster = async () => {
   onTestFinished(async () => {
     await Promise.all(Object.values(nodes).map(({ close }) => close()));
   });
-  const run = async (
+  const startNode = async (
     id: string,
     known: readonly string[],
     options: { join?: boolean; folder?: string } = {},
   ) => {
     const peers = Object.fromEntries(known.map((peer) => [peer, addresses[peer]]));
     const { folder = id, ...rest } = options;
+    // Keep few log entries, so that a new member may need a snapshot. `piece` limits its parts.
     const config = { keep: 10, piece: 20_000 };
     nodes[id] = await start(counter, {
       id,
@@ -52,27 +53,30 @@ const startCluster = async () => {
     });
     return nodes[id];
   };
-  const first = ["a", "b", "c"];
-  await Promise.all(first.map((id) => run(id, first)));
-  const client = connect(counter, { at: first.map((id) => addresses[id]), timeoutMs: 60_000 });
+  const initialMembers = ["a", "b", "c"];
+  await Promise.all(initialMembers.map((id) => startNode(id, initialMembers)));
+  const client = connect(counter, {
+    at: initialMembers.map((id) => addresses[id]),
+    timeoutMs: 60_000,
+  });
   onTestFinished(() => client.close());
-  return { addresses, nodes, run, client };
+  return { addresses, nodes, startNode, client };
 };
 
 const members = (...ids: string[]) => ids.map((id) => expect.objectContaining({ id, votes: true }));
 
 test("no write is lost while members join, are replaced, leave and return with an empty disk", async () => {
-  const { addresses, nodes, run, client } = await startCluster();
-  let [isDone, counted] = [false, 0];
-  const counting = (async () => {
-    for (; !isDone; counted++) await client.add({ by: 1 });
+  const { addresses, nodes, startNode, client } = await startCluster();
+  let [isDone, writeCount] = [false, 0];
+  const backgroundWrites = (async () => {
+    for (; !isDone; writeCount++) await client.add({ by: 1 });
   })();
 
-  await run("d", ["a", "b", "c", "d"], { join: true });
+  await startNode("d", ["a", "b", "c", "d"], { join: true });
   expect(await client["add-member"]({ id: "d", address: addresses.d })).toMatchObject({
     members: members("a", "b", "c", "d"),
   });
-  await run("e", ["a", "b", "c", "e"], { join: true });
+  await startNode("e", ["a", "b", "c", "e"], { join: true });
   const replaced = await client["replace-member"]({ id: "c", by: "e", address: addresses.e });
   expect(replaced).toMatchObject({ type: "members", members: members("a", "b", "d", "e") });
   await nodes.c.close();
@@ -81,7 +85,7 @@ test("no write is lost while members join, are replaced, leave and return with a
     members: members("a", "d", "e"),
   });
   await nodes.b.close();
-  await run("b", ["a", "b", "d", "e"], { join: true, folder: "b-2" });
+  await startNode("b", ["a", "b", "d", "e"], { join: true, folder: "b-2" });
   expect(await client["add-member"]({ id: "b", address: addresses.b })).toMatchObject({
     members: members("a", "d", "e", "b"),
   });
@@ -89,10 +93,10 @@ test("no write is lost while members join, are replaced, leave and return with a
   expect(await client["transfer-leadership"]({ to: "b" })).toEqual({ type: "leader", id: "b" });
   expect(await client.members()).toMatchObject({ leader: "b" });
   isDone = true;
-  await counting;
-  expect(counted).toBeGreaterThan(0);
+  await backgroundWrites;
+  expect(writeCount).toBeGreaterThan(0);
   for (const id of ["a", "b", "d", "e"])
-    expect(await nodes[id].read()).toEqual({ type: "total", total: counted });
+    expect(await nodes[id].read()).toEqual({ type: "total", total: writeCount });
 });
 
 test("an invalid membership change is refused and changes nothing", async () => {
@@ -116,12 +120,12 @@ test("an invalid membership change is refused and changes nothing", async () => 
 });
 
 test("a node that was removed while it was down stops serving clients", async () => {
-  const { addresses, nodes, run, client } = await startCluster();
+  const { addresses, nodes, startNode, client } = await startCluster();
   const { leader } = (await client.members()) as { leader: string };
   const [removed, other] = ["a", "b", "c"].filter((id) => id !== leader);
   await nodes[removed].close();
   await nodes[other]["remove-member"]({ id: removed });
-  await run(removed, ["a", "b", "c"]);
+  await startNode(removed, ["a", "b", "c"]);
   const removedClient = connect(counter, { at: addresses[removed], timeoutMs: 60_000 });
   onTestFinished(() => removedClient.close());
   // The other nodes disconnect it only some time after its removal.

@@ -132,10 +132,11 @@ describe("while c is down", () => {
 
 test("a change waits for a member that is only slow", () => {
   const { submit, run, request, voters } = startCluster();
-  const withoutReplies = ({ from }: { from: string }) => from !== "c";
-  run(120, withoutReplies);
+  const isNotFromC = ({ from }: { from: string }) => from !== "c";
+  // Only messages that pass the filter are delivered, so c is silent for a short time.
+  run(120, isNotFromC);
   const removal = request("a", { type: "remove-member", id: "b" } as never);
-  run(1, withoutReplies);
+  run(1, isNotFromC);
   expect(voters()).toEqual(["a", "b", "c"]);
   submit("a", put, 50);
   expect(removal).toMatchObject([{ type: "members" }]);
@@ -172,6 +173,7 @@ test("a stale read is answered by a node that is alone, and no other command may
   crash("b");
   const get = { type: "get", key: "k" };
   expect(submit("c", { ...get, stale: true })).toMatchObject([{ value: "v" }]);
+  // A normal read gets no reply without a majority.
   expect(submit("c", { ...get, stale: false }, 500)).toEqual([]);
   expect(submit("c", { ...put, stale: true })).toEqual(refused("stale"));
 });

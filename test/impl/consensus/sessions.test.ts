@@ -29,6 +29,7 @@ type State = Parameters<typeof applyOnce>[0];
 const createState = (): State => ({ machine: counter.initial(), answered: {} });
 const add = (state: State, session: string, seq: number) =>
   applyOnce(state, counter, { session, seq }, { type: "add" });
+// Each client with a number in [from, to) sends 500 requests, and is then idle.
 const runShortLivedClients = (state: State, from: number, to: number) => {
   for (let client = from; client < to; client++)
     for (let seq = 1; seq <= 500; seq++) add(state, `~${client}`, seq);
@@ -41,6 +42,7 @@ test("results of departed clients are evicted, and no request is applied twice",
   // The marker of a membership change must never be evicted.
   markChangeStarted(state, { session: "~0", seq: 600 });
   runShortLivedClients(state, 0, 199);
+  // Of the 199 × 500 = 99,500 results, at most those of two periods remain.
   expect(countStoredResults(state)).toBeLessThanOrEqual(40_000);
   expect(state.answered["~0"][600]).toEqual({ type: "begun" });
   expect(add(state, "~0", 500)).toBeUndefined();
@@ -80,6 +82,8 @@ test("a replica restored from a snapshot evicts the same results", () => {
 });
 
 test("a session stored in a ring buffer returns and evicts the same results as one without", () => {
+  // "add" sends `count` requests, starting `offset` from the highest number so far. "begin" marks a
+  // membership change, "ring" switches to a ring buffer, and "restore" reloads from JSON.
   const step = fc.record({
     action: fc.constantFrom("add", "add", "add", "begin", "ring", "ring", "restore"),
     session: fc.constantFrom("~a", "~a", "~b", "earlier"),
@@ -89,7 +93,7 @@ test("a session stored in a ring buffer returns and evicts the same results as o
     ),
     count: fc.constantFrom(1, 1, 3, 400, 1_100),
   });
-  let rings = 0;
+  let runsWithRing = 0;
   const property = fc.property(fc.array(step, { minLength: 15, maxLength: 30 }), (steps) => {
     const [plain, ringed] = [createState(), createState()];
     const highest: Record<string, number> = {};
@@ -113,11 +117,11 @@ test("a session stored in a ring buffer returns and evicts the same results as o
       );
       expect(found).toBe(expected);
     }
-    if ("ring" in (ringed.answered["~a"] ?? {})) rings++;
+    if ("ring" in (ringed.answered["~a"] ?? {})) runsWithRing++;
     expect(JSON.stringify(withoutRings(ringed.answered))).toBe(JSON.stringify(plain.answered));
   });
   fc.assert(property, { numRuns: 60, seed: 1 });
-  expect(rings).toBeGreaterThan(10);
+  expect(runsWithRing).toBeGreaterThan(10);
 });
 
 test("the ring buffer of a departed session is dropped", () => {

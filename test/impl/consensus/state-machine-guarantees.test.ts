@@ -77,9 +77,11 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
     const [node, session] = [createNode(protocol, { slack: 700 }), createSessionId()];
     for (let seq = 1; seq <= 1_001; seq++) node.add(session, seq);
     node.start();
+    // Request 2 is the oldest whose result is kept. The result of request 1 was evicted.
     expect(node.add(session, 2)).toMatchObject({ count: 2 });
     const immediateReply = node.add(session, 1);
     expect(node.add(session, 1_002)).toMatchObject({ count: 1_002 });
+    // The failure is reported either at once, or when this timer retries the waiting requests.
     node.fire("askAgain");
     expect(immediateReply ?? node.lastReply()).toMatchObject({
       type: "$no-answer",
@@ -94,6 +96,7 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
     const before = node.disk.records.length;
     node.start();
     expect(node.add(session, 2_001)).toMatchObject({ count: 2_001 });
+    // A rewrite would add a record for each of the 2,000 requests.
     expect(node.disk.records.length - before).toBeLessThan(300);
   });
 
@@ -120,6 +123,7 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
   });
 
   test("a late request in a session of an earlier release is still applied, so old logs replay correctly", () => {
+    // Earlier releases used plain UUIDs as session names.
     const [node, session] = [createNode(protocol), crypto.randomUUID()];
     node.add(session, 5_000);
     expect(node.add(session, 1)).toMatchObject({ count: 2 });

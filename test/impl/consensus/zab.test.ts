@@ -27,8 +27,13 @@ const protocol = zab(keyValue);
 const findViolation = (states: readonly ZabState[]): string | undefined => {
   for (const one of states) {
     for (const other of states) {
-      const both = Math.min(one.delivered, other.delivered);
-      for (let at = Math.max(one.history.base.at, other.history.base.at) + 1; at <= both; at++) {
+      const deliveredByBoth = Math.min(one.delivered, other.delivered);
+      // Transactions up to `base.at` have been replaced by a snapshot.
+      for (
+        let at = Math.max(one.history.base.at, other.history.base.at) + 1;
+        at <= deliveredByBoth;
+        at++
+      ) {
         const [a, b] = [one, other].map(
           ({ history }) => history.transactions[at - history.base.at - 1],
         );

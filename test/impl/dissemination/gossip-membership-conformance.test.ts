@@ -37,6 +37,7 @@ const replaySpec = (protocol: typeof gossipMembership, views = trackViews(target
     const node = nameOf(o);
     ping(node);
     for (const type of ["patience", "silence"] as const) cluster.fire(node, { type, id: "m" });
+    // Lose all messages in flight.
     cluster.settle(() => false);
     // The timer of a refuted suspicion must not end this one.
     cluster.fire(node, { type: "suspicion", id: "m", incarnation: entryAt(node)!.incarnation - 1 });
@@ -120,16 +121,19 @@ test.each([
   [["a", "m"], {}],
   [["a", "b", "m"], {}],
   [["a", "b", "m"], { period: [20, 30] }],
-])("all of %j notice a crash, with %j", (nodes, config) => {
-  const cluster = timedCluster(gossipMembership, nodes, config);
-  const statuses = () =>
-    new Set(nodes.flatMap((node) => cluster.stateOf(node)?.members.m.status ?? []));
-  for (let round = 0; round < 2; round++) {
-    cluster.run(1_000);
-    expect(statuses()).toEqual(new Set(["alive"]));
-    cluster.crash("m");
-    cluster.run(5_000);
-    expect(statuses()).toEqual(new Set(["dead"]));
-    cluster.start("m");
-  }
-});
+])(
+  "the nodes %j notice when m crashes and when it returns, with the config %j",
+  (nodes, config) => {
+    const cluster = timedCluster(gossipMembership, nodes, config);
+    const statuses = () =>
+      new Set(nodes.flatMap((node) => cluster.stateOf(node)?.members.m.status ?? []));
+    for (let round = 0; round < 2; round++) {
+      cluster.run(1_000);
+      expect(statuses()).toEqual(new Set(["alive"]));
+      cluster.crash("m");
+      cluster.run(5_000);
+      expect(statuses()).toEqual(new Set(["dead"]));
+      cluster.start("m");
+    }
+  },
+);

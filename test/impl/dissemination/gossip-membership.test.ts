@@ -24,7 +24,7 @@ import { conformance } from "../kit/conformance.ts";
 const listMembers = { type: "members" } as const;
 const { apply, expire } = gossipMembership;
 
-/** Only a member itself increases its incarnation. */
+// An incarnation is a counter that a member raises to refute a suspicion. No other node may.
 const findViolation = (states: readonly GossipMembershipState[]): string | undefined => {
   for (const { self, members } of states)
     for (const other of states)
@@ -70,6 +70,7 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
       requests: [],
       script: (run) => {
         run.fire("a", "period");
+        // The direct ping to b is lost. The timer "patience" then pings b through c.
         run.lose();
         run.fire("a", "patience");
         run.settle(["a", "b", "c"]);

@@ -128,6 +128,7 @@ test("a node has a status, metrics and a structured log, and reports a job that 
   const entries: object[] = [];
   const info = (fields: object, message: string) => entries.push({ ...fields, message });
   const { nodes } = await startCluster(["a"], counter, {
+    // Serve metrics on any free port.
     metrics: 0,
     logger: { info, warn: info, error: info },
   });
@@ -158,14 +159,15 @@ test("a node that has lost its leader turns clients away, but answers their stal
   const { nodes, peers } = await startCluster(["a", "b"]);
   await nodes.a.add({ by: 5 });
   await eventually(async () => expect(await nodes.a.read({ stale: true })).toEqual(total(5)));
-  const early = closeAfterTest(connect(counter, { at: peers.a }));
-  await early.read({ stale: true });
+  const existingClient = closeAfterTest(connect(counter, { at: peers.a }));
+  await existingClient.read({ stale: true });
   await nodes.b.close();
-  const late = closeAfterTest(connect(counter, { at: peers.a }));
+  const newClient = closeAfterTest(connect(counter, { at: peers.a }));
   await eventually(() =>
-    expect(late.read({}, { timeoutMs: 100 })).rejects.toThrow("no contact with a leader"),
+    expect(newClient.read({}, { timeoutMs: 100 })).rejects.toThrow("no contact with a leader"),
   );
-  for (const client of [early, late]) expect(await client.read({ stale: true })).toEqual(total(5));
+  for (const client of [existingClient, newClient])
+    expect(await client.read({ stale: true })).toEqual(total(5));
 });
 
 /** Gives up on the first `after` attempts, and ignores all later ones unless `answers` is set. */

@@ -32,6 +32,7 @@ const slot = 0;
 const KEYS = Array.from({ length: 2_000 }, (_, i) => `k${i}`)
   .filter((key) => slotOf(key) === slot)
   .slice(0, 3);
+// A key holds rows, which are ordered by a second key, `sort`. These commands use a single row.
 const put = (key: string, value: string) => ({ type: "put", key, sort: "", value }) as const;
 const get = (key: string) => ({ type: "get", key, sort: "" }) as const;
 const move = (to: string) => ({ type: "move", slot, to }) as const;
@@ -39,24 +40,30 @@ const [x, y] = KEYS;
 const { serve, receive } = hashPartitioning;
 
 type Command = Tagged & { readonly key: string; readonly value?: string };
+// The sequential model for linearizability: each key is a register.
 const register: Model<string | null> = {
   initial: null,
   apply: (value, command) =>
     command.type === "get"
       ? { state: value, result: { type: "value", value } }
       : { state: (command as Command).value ?? null, result: { type: "written" } },
+  // No reply leaves it uncertain whether a command took effect.
   open: [],
+  // These replies mean that the command had no effect.
   undone: ["moved", "ask", "moving"],
   partOf: (command) => (command as Command).key,
   isClusterCommand: ({ type }) => type === "move",
 };
 
 const servePut = (serve as Exclude<typeof serve, (...args: never) => void>).put;
-const putWithoutRedirect: typeof servePut = (node, command, request) =>
+// A seeded bug: every put is treated as if the old owner had redirected it. A redirected command
+// carries the number of the current move in `redirected`.
+const putAsIfRedirected: typeof servePut = (node, command, request) =>
   servePut(node, { ...command, redirected: getSlotStatus(node.state, slot).move + 1 }, request);
 
 recordedConformance("hash-partitioning", {
   protocol: hashPartitioning,
+  // An unanswered message is sent again after 50 to 100 ms.
   config: { again: [50, 100] },
   model: register,
   unsettled: (states) => {
@@ -120,6 +127,7 @@ recordedConformance("hash-partitioning", {
           ["b", { ...put(y, "1"), redirected: 1 }],
         ],
       ],
+      // A client may send a redirected command only after an "ask" reply.
       allows: ({ action, args }, { replies }) =>
         action !== "request" ||
         !("redirected" in args.command) ||
@@ -139,11 +147,11 @@ recordedConformance("hash-partitioning", {
   },
   mutants: {
     "a write that was not redirected is taken during a move": {
-      mistake: { serve: { put: putWithoutRedirect } },
+      mistake: { serve: { put: putAsIfRedirected } },
       foundBy: "followed",
     },
     "the new owner takes writes that were not redirected": {
-      mistake: { serve: { put: putWithoutRedirect } },
+      mistake: { serve: { put: putAsIfRedirected } },
       foundBy: "simulated",
       large: true,
     },
@@ -168,7 +176,7 @@ recordedConformance("hash-partitioning", {
   },
 });
 
-test("a router finds rows while their range is split and merged", async () => {
+test("a router finds rows written during a move, and reports invalid moves and a full key", async () => {
   const folder = temporaryFolder();
   const peers = { a: await findFreeAddress(), b: await findFreeAddress() };
   const nodes = await Promise.all(
@@ -180,6 +188,7 @@ test("a router finds rows while their range is split and merged", async () => {
   onTestFinished(
     async () => void (await Promise.all([router, operator, ...nodes].map((one) => one.close()))),
   );
+  // Writes four rows under the key, out of order.
   const write = async (key: string) => {
     for (const sort of "3142")
       expect(await router.put({ key, sort, value: key })).toEqual({ type: "written" });
@@ -187,10 +196,12 @@ test("a router finds rows while their range is split and merged", async () => {
   const ranges = async () =>
     (await operator.slots()).ranges.map(({ first, last, owner }) => `${first}-${last} ${owner}`);
 
+  // Moving slots 0 and 1 splits a's range, and moving them back merges it again.
   await write(x);
   await Promise.all([
     operator.move({ first: 0, last: 1, to: "b" }),
     ...KEYS.map(write),
+    // This key would break a store that uses plain objects carelessly.
     write("__proto__"),
   ]);
   expect(await ranges()).toEqual(["0-1 b", "2-127 a", "128-255 b"]);
@@ -202,17 +213,19 @@ test("a router finds rows while their range is split and merged", async () => {
       rows: [..."23"].map((sort) => ({ sort, value: key })),
     });
 
+  // There is no node z, and no slot 256.
   expect(await operator.move({ first: 0, to: "z" })).toEqual({
     type: "refused",
     why: 'to: "z" is not one of the nodes: a, b',
   });
   expect(await operator.move({ first: 256, to: "a" })).toMatchObject({ type: "refused" });
-  const large = await Promise.all(
+  // A key holds about a million characters, so exactly one of these 16 rows does not fit.
+  const largePuts = await Promise.all(
     [..."0123456789abcdef"].map((sort) =>
       router.put({ key: "large", sort, value: "v".repeat(65_536) }),
     ),
   );
-  expect(large.filter(({ type }) => type === "refused")).toEqual([
+  expect(largePuts.filter(({ type }) => type === "refused")).toEqual([
     { type: "refused", why: expect.stringContaining("the key is full") },
   ]);
 });

@@ -105,6 +105,7 @@ test("a message that nobody sent is found where it is received", async () => {
   const sent = changingMembership.findIndex(({ msg }) => JSON.stringify(msg) === message);
   expect(await follow(changingMembership.toSpliced(sent, 1))).toMatchObject({
     verdict: "diverges",
+    // Lines count from 1, but one earlier line was removed.
     at: { line: received },
   });
 });
@@ -138,6 +139,7 @@ test("a node that forgets a vote that it has sent is found when it restarts", as
   const at = findEvent("BecomeLeader");
   const voter = (changingMembership[at - 1].msg as EtcdMessage).from;
   const last = changingMembership.slice(0, at).findLast(({ nid }) => nid === voter) as EtcdEvent;
+  // etcd logs a restart as these two events. The vote "0" means no vote.
   const blank = { ...last, msg: undefined, conf: [[], []] };
   const restart = [
     { ...blank, name: "InitState", state: { term: 0, vote: "0", commit: 0 } },

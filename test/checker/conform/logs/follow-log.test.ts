@@ -48,6 +48,7 @@ test("a missing event or a changed value is reported at its line", async () => {
   const follow = (changed: readonly LogEvent[]) =>
     followLog(three, inBatches(toLogEntries(changed)), {});
   expect(await follow(events)).toMatchObject({ verdict: "conforms", steps: 7 });
+  // Without rm2's vote, the commit (now in line 6) is not allowed.
   expect(await follow(events.toSpliced(4, 1))).toMatchObject({
     verdict: "diverges",
     steps: 5,
@@ -84,20 +85,30 @@ test("the logs of several nodes conform if some interleaving of them does", asyn
     const files = ["rm3", "tm", "rm1", "rm2"].map((node) =>
       events.filter((event) => event.node === node),
     );
-    const all = await followInterleavedLogs(
+    const fromSeparateFiles = await followInterleavedLogs(
       three,
       combineFiles(files.map((own, i) => inBatches(toLogEntries(own, `${i}`)))),
       {},
     );
-    expect(all, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
+    expect(fromSeparateFiles, `seed ${seed}`).toMatchObject({
+      verdict: "conforms",
+      steps: events.length,
+    });
     // Now all events are in one file, with a different delay for each node.
-    const late = events.map((event, i) => ({
+    const delayed = events.map((event, i) => ({
       event,
       at: i + { tm: 0, rm1: 9, rm2: 4, rm3: 14 }[event.node as "tm"],
     }));
-    const mixed = late.sort((one, other) => one.at - other.at).map(({ event }) => event);
-    const one = await followInterleavedLogs(three, splitByNode(inBatches(toLogEntries(mixed))), {});
-    expect(one, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
+    const mixed = delayed.sort((one, other) => one.at - other.at).map(({ event }) => event);
+    const fromOneFile = await followInterleavedLogs(
+      three,
+      splitByNode(inBatches(toLogEntries(mixed))),
+      {},
+    );
+    expect(fromOneFile, `seed ${seed}`).toMatchObject({
+      verdict: "conforms",
+      steps: events.length,
+    });
   }
 });
 
@@ -194,8 +205,8 @@ test("logs of 10,000 events conform, and a missing event near their end is found
   // Remove one unlock.
   const at = events.findIndex(({ does }, i) => i > 8_000 && does === "unlock");
   const node = events[at].args?.n;
-  const next = events.slice(at).findIndex(({ does }) => does === "lock");
-  expect(next).toBeGreaterThan(0);
+  const stepsToNextLock = events.slice(at).findIndex(({ does }) => does === "lock");
+  expect(stepsToNextLock).toBeGreaterThan(0);
   const result = await followInterleavedLogs(writers, files(events.toSpliced(at, 1)), {});
   expect(result.verdict).toBe("diverges");
   expect([result.at, ...(result.waiting ?? [])].map((line) => line?.file)).toContain(node);

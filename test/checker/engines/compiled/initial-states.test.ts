@@ -88,8 +88,9 @@ describe("a lazy list of initial states", () => {
     expect(resumed.findDifference!(first.checkpoint!()!)).toBeUndefined();
     resumed.restoreCheckpoint!(first.checkpoint!()!);
     expect(runToEnd(resumed)).toBe("exhausted");
+    runToEnd(first);
     expect(resumed).toMatchObject({
-      states: (runToEnd(first), first.states),
+      states: first.states,
       generated: first.generated,
     });
   });
@@ -121,7 +122,7 @@ describe("searches with a billion initial states", () => {
       }),
     {},
   );
-  const stop = (options: CheckOptions) => check(endless, { properties: [], ...options });
+  const checkEndless = (options: CheckOptions) => check(endless, { properties: [], ...options });
 
   test("stop at the limit on states, and their violations have traces", async () => {
     const result = await check(endless, { states: 5_000 });
@@ -131,13 +132,13 @@ describe("searches with a billion initial states", () => {
 
   describe.for([{}, { engine: "symbolic" }] as const)("with %o", (engine) => {
     test("stop at the time limit, which includes the time to list them", async () => {
-      const { stoppedBy, seconds } = await stop({ ...engine, seconds: 0.02 });
+      const { stoppedBy, seconds } = await checkEndless({ ...engine, seconds: 0.02 });
       expect(stoppedBy).toBe("time");
       expect(seconds).toBeGreaterThanOrEqual(0.02);
     });
 
     test("stop at the limit on memory", async () => {
-      expect(await stop({ ...engine, memory: 1 })).toMatchObject({
+      expect(await checkEndless({ ...engine, memory: 1 })).toMatchObject({
         verdict: "incomplete",
         stoppedBy: "memory",
       });
@@ -150,7 +151,11 @@ describe("searches with a billion initial states", () => {
         reports.push(progress);
         controller.abort();
       };
-      const { stoppedBy } = await stop({ ...engine, signal: controller.signal, onProgress });
+      const { stoppedBy } = await checkEndless({
+        ...engine,
+        signal: controller.signal,
+        onProgress,
+      });
       expect(stoppedBy).toBe("interrupted");
       expect(reports[0].generated).toBeGreaterThan(0);
     });

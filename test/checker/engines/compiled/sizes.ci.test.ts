@@ -148,6 +148,7 @@ test("an action with too many arguments to list is not cross-checked excessively
   effects = 0;
   expect(runToEnd(search)).toBe("exhausted");
   expect([search.states, search.generated]).toEqual([5_001, 5_002]);
+  // The calls must grow linearly with the 5,000 arguments. The factor 20 is a generous margin.
   expect(effects).toBeLessThan(20 * 5_000);
 });
 

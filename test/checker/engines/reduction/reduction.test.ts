@@ -32,13 +32,17 @@ const up = (name: keyof State) => ({
 
 /** Three independent counters. `parts` replaces members of the spec. */
 const counters = (parts: object, options: object = {}): Instance<AnySpec> => {
-  const usual = {
+  const defaults = {
     name: "counters",
     state: { a: N, b: N, c: N },
     init: { a: 0, b: 0, c: 0 },
     terminal: () => true,
   };
-  const declared: Untyped = { ...usual, actions: { a: up("a"), b: up("b"), c: up("c") }, ...parts };
+  const declared: Untyped = {
+    ...defaults,
+    actions: { a: up("a"), b: up("b"), c: up("c") },
+    ...parts,
+  };
   return instance(
     (() => spec(declared)) as Untyped,
     {} as never,
@@ -51,6 +55,7 @@ test("independent steps are taken in one order, and recorded counts are not comp
   const result = await checkReduced(counters({}, { expect: { states: 27 } }));
   expect(JSON.parse(formatResultJson(result))).toMatchObject({
     verdict: "verified",
+    // One path of six steps, instead of all 3^3 states.
     states: 7,
     partialOrder: { skipped: 6 },
     mismatches: [],
@@ -165,6 +170,7 @@ describe("the independence proof", () => {
     const { verdict, partialOrder } = await check(subject, { partialOrder: true, memory: 4 });
     expect([verdict, partialOrder?.unused]).toEqual([
       "verified",
+      // The proof may use 1,000 cases for each MiB.
       "the proof needs more than 4000 cases, and sum has the most",
     ]);
   });

@@ -28,7 +28,8 @@ const NO_PROPERTIES: readonly string[] = [];
 describe("the reference engine's counts", () => {
   test("every enabled action is generated, repeats included", () => {
     const { ended, counts, taken } = searchWithReference(counting(3), NO_PROPERTIES);
-    // 0: +1 +2; 1: +1 +2 -1; 2: +1 -1; 3: -1; and the initial state.
+    // The steps from each state are 0: +1 +2; 1: +1 +2 -1; 2: +1 -1; 3: -1. With the initial state,
+    // that makes 9 generated states.
     expect([ended, counts, taken]).toEqual(["exhausted", [4, 9, 3], { up: 5, down: 3 }]);
   });
 
@@ -38,6 +39,7 @@ describe("the reference engine's counts", () => {
       { most: 3 },
       { init: { params: { a: range(0, 1), b: range(0, 1) }, state: ({ a, b }) => ({ n: a * b }) } },
     );
+    // 4 initial states (0, 0, 0 and 1) and 8 steps are generated.
     expect(searchWithReference(several, NO_PROPERTIES).counts).toEqual([4, 4 + 8, 2]);
   });
 
@@ -64,7 +66,7 @@ describe("the reference engine's counts", () => {
     const named = counting(4, {
       within: { most: (s) => s.n < 3, low: (s) => s.n < 2, least: () => true },
     });
-    // 0: 1 (2); 1: (2) (3) 0.
+    // State 0 leads to 1 and 2, and state 1 to 2, 3 and 0. `most` cuts the 3, and `low` both 2s.
     expect(searchWithReference(named, NO_PROPERTIES)).toMatchObject({
       counts: [2, 6, 2],
       cut: { most: 1, low: 2, least: 0 },
@@ -92,7 +94,8 @@ describe("violations", () => {
       "slow",
     ]);
     expect(ended).toBe("violated");
-    // 1 is odd and comes first; the step to 2 is the same depth.
+    // The step from 0 to 1 violates `even`. The step from 0 to 2, at the same depth, violates
+    // `slow`.
     expect(findings).toEqual([
       ["even", 2],
       ["slow", 2],
@@ -146,7 +149,7 @@ describe("deadlock", () => {
   test("is reported where only the environment can act, before deeper violations", () => {
     const { findings, runs } = searchWithReference(counting(3), ["deadlock", "small"]);
     expect(findings).toEqual([["deadlock", 3]]);
-    // 3 cannot go up; it is reached by 1, 2 or by 2, 1.
+    // `up` is disabled at 3. The trace is the first of the two shortest paths to it.
     expect(runs).toEqual([[{ n: 0 }, { n: 1 }, { n: 3 }]]);
     const both = searchWithReference(counting(2, { init: { n: 2 } }), ["deadlock", "upwards"]);
     expect(both.findings).toEqual([
@@ -292,11 +295,11 @@ describe("coverage", () => {
 describe("limits", () => {
   test("a search stops at the state limit, and can resume", () => {
     const search = createReferenceSearch(buildModel(counting(9), NO_PROPERTIES));
-    const all = Number.POSITIVE_INFINITY;
-    expect(search.advance(1_000, { states: 4, bytes: all })).toBe("states");
+    const unlimited = Number.POSITIVE_INFINITY;
+    expect(search.advance(1_000, { states: 4, bytes: unlimited })).toBe("states");
     expect([search.states, search.queue > 0]).toEqual([4, true]);
-    expect(search.advance(1_000, { states: 4, bytes: all })).toBe("states");
-    expect(search.advance(1_000, { states: 100, bytes: all })).toBe("exhausted");
+    expect(search.advance(1_000, { states: 4, bytes: unlimited })).toBe("states");
+    expect(search.advance(1_000, { states: 100, bytes: unlimited })).toBe("exhausted");
     expect([search.states, search.generated, search.queue]).toEqual([
       ...searchWithReference(counting(9), NO_PROPERTIES).counts.slice(0, 2),
       0,
@@ -315,7 +318,7 @@ describe("limits", () => {
     expect(search.advance(1_000, { states: 100, bytes: 1_000 })).toBe("memory");
   });
 
-  test("a slice ends when its time is up", () => {
+  test("advance returns with work left when its time is up", () => {
     const search = createReferenceSearch(buildModel(counting(9), NO_PROPERTIES));
     expect(search.advance(0, { states: 100, bytes: Number.POSITIVE_INFINITY })).toBe("more");
     expect(search.states).toBeLessThan(10);

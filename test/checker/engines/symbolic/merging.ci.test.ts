@@ -52,6 +52,7 @@ const createVote = (size: number, countVotes: (Node: Loose, s: Loose) => number)
 
 test("a quantifier in the guard of a step is merged", async () => {
   const vote = createVote(24, (Node, s) => Node.count((n: Loose) => s.voted[n]));
+  // 2^24 sets of votes, plus a committed state for each majority.
   expect(await check(vote, LIMITED)).toMatchObject({ verdict: "verified", states: 23_813_746 });
 });
 
@@ -62,6 +63,7 @@ const countWithSideEffect = (Node: Loose, s: Loose) => {
 };
 
 test("the guard of a step keeps its side effects", async () => {
+  // 16 sets of votes, plus a committed state for each of the 5 majorities.
   expect(await compareEngines(createVote(4, countWithSideEffect))).toMatchObject({ states: 21 });
 });
 
@@ -101,6 +103,7 @@ test("coverage counters do not restart a checkpoint", async () => {
   const instrumented = createInstrumented(3);
   const checkpoint = temporaryFolder();
   await check(instrumented, { checkpoint });
+  // The second check resumes with all 2^3 states.
   expect((await check(instrumented, { checkpoint })).checkpoint).toEqual({ from: 8 });
 });
 

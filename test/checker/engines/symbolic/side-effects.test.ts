@@ -214,13 +214,13 @@ const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
 test.for(Object.entries(invariants))(
   "the violation is found in an invariant with %s",
   async ([, holds]) => {
-    const one = switches(6, (Switch) => ({
+    const subject = switches(6, (Switch) => ({
       invariants: { holds: (s: Loose) => holds(Switch, s) },
     }));
     // These settings make a small spec use the methods meant for large ones. The violation is at
     // depth 7: the initial state, and a step for each switch.
     for (const tuning of [SATURATION_FIRST, SUMS_FIRST]) {
-      const result = await check(one, { engine: "symbolic", ...tuning });
+      const result = await check(subject, { engine: "symbolic", ...tuning });
       expect(result.properties.holds, result.message).toMatchObject({
         verdict: "violated",
         depth: 7,
@@ -246,13 +246,15 @@ describe("a callback that writes to the state", () => {
     }));
 
   test("takes effect in an effect", async () => {
-    const one = createWritingSpec((note) => ({ effect: (s: Loose) => void note(s) }));
-    expect(await compareEngines(one, { engine: "reference" })).toMatchObject({ states: 15 });
+    const subject = createWritingSpec((note) => ({ effect: (s: Loose) => void note(s) }));
+    expect(await compareEngines(subject, { engine: "reference" })).toMatchObject({ states: 15 });
   });
 
   test("is an error in a guard", async () => {
-    const one = createWritingSpec((note) => ({ guard: note, effect: () => {} }));
-    expect(await compareEngines(one, { engine: "reference" })).toMatchObject({ verdict: "error" });
+    const subject = createWritingSpec((note) => ({ guard: note, effect: () => {} }));
+    expect(await compareEngines(subject, { engine: "reference" })).toMatchObject({
+      verdict: "error",
+    });
   });
 });
 

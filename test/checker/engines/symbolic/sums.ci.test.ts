@@ -73,6 +73,7 @@ const { expression } = fc.letrec<{ expression: string }>((tie) => ({
       .map(([left, operator, right]) => `(${left} ${operator} ${right})`),
   ),
 }));
+// A random statement that updates or tests `n`. Each # is replaced by an expression.
 const statement = fc
   .tuple(
     fc.constantFrom(
@@ -104,7 +105,7 @@ const createProperties = (Switch: Loose, statements: readonly string[]) =>
 
 test("merged sums agree with the compiled engine on random arithmetic", async () => {
   const compare = async (statements: string[]) => {
-    const one = switches(2, (Switch) => {
+    const subject = switches(2, (Switch) => {
       const { steps, probe } = createProperties(Switch, statements);
       return {
         state: { n: range(0, 2), few: setOf(range(0, 1)), log: listOf(range(0, 2), { atMost: 1 }) },
@@ -120,8 +121,8 @@ test("merged sums agree with the compiled engine on random arithmetic", async ()
     });
     const options = { all: true, keepGoing: true };
     expectSameResult(
-      await check(one, { ...options, ...SUMS_FIRST, engine: "symbolic" }),
-      await check(one, options),
+      await check(subject, { ...options, ...SUMS_FIRST, engine: "symbolic" }),
+      await check(subject, options),
     );
   };
   await fc.assert(fc.asyncProperty(fc.array(statement, { minLength: 1, maxLength: 3 }), compare), {

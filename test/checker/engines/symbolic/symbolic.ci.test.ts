@@ -37,8 +37,8 @@ import type { Loose } from "../compiled/specimens/servers.ts";
 import { compareEngines, SATURATION_FIRST } from "./compare.ts";
 import { switches } from "./switches.ts";
 
-const checkSymbolically = (one: Instance<AnySpec>, options: EngineOptions = {}) =>
-  check(one, { engine: "symbolic", ...options });
+const checkSymbolically = (subject: Instance<AnySpec>, options: EngineOptions = {}) =>
+  check(subject, { engine: "symbolic", ...options });
 
 test("counts beyond 2^53 are exact, in JSON and in the last line", async () => {
   const result = await checkSymbolically(switches(60), SATURATION_FIRST);
@@ -155,24 +155,31 @@ describe("the rules of the language are enforced even if only one state breaks t
 });
 
 test("within and allow cut the same steps as in the reference engine", async () => {
-  const one = switches(4, () => ({ invariants: { any: (s: Loose) => !s.on[0] || !s.on[3] } }), {
+  const subject = switches(4, () => ({ invariants: { any: (s: Loose) => !s.on[0] || !s.on[3] } }), {
     within: { notBoth: (s: Loose) => !s.on[0] || !s.on[3] },
     allow: { inOrder: (before: Loose, _: Loose, { args }: Loose) => args.i !== 2 || before.on[1] },
   });
-  const { verdict, cut } = await compareEngines(one, { engine: "reference" }, { keepGoing: true });
+  const { verdict, cut } = await compareEngines(
+    subject,
+    { engine: "reference" },
+    { keepGoing: true },
+  );
   expect(verdict).toBe("violated");
   expect(Math.min(cut.notBoth, cut.inOrder)).toBeGreaterThan(0);
 });
 
 describe("limits", () => {
   const large = instance(paxos, { acceptors: 5, values: 2, ballots: 3 });
+  // Always true, but the engine must try every combination of switches to learn that.
   const sumOf = (Switch: Loose) => (s: Loose) =>
     Switch.values.filter((i: Loose) => s.on[i]).length >= 0;
 
   test("a property that is too wide is named, and the others are decided", async () => {
-    const one = switches(24, (Switch) => ({ invariants: { sum: sumOf(Switch), any: () => true } }));
+    const subject = switches(24, (Switch) => ({
+      invariants: { sum: sumOf(Switch), any: () => true },
+    }));
     const tuning = { ...SATURATION_FIRST[SYMBOLIC_TUNING_OPTION], maxPropertyWork: 2_000 };
-    const result = await checkSymbolically(one, { [SYMBOLIC_TUNING_OPTION]: tuning });
+    const result = await checkSymbolically(subject, { [SYMBOLIC_TUNING_OPTION]: tuning });
     expect(result).toMatchObject({
       verdict: "incomplete",
       message: expect.stringContaining("too wide for the symbolic engine: sum."),
@@ -181,24 +188,24 @@ describe("limits", () => {
   });
 
   test.runIf(isLarge)("an action that is too wide is named", async () => {
-    const one = switches(40, (Switch) => ({
+    const subject = switches(40, (Switch) => ({
       actions: { sum: { guard: sumOf(Switch), effect: () => {} } },
     }));
     const options = { [SYMBOLIC_TUNING_OPTION]: { maxPropertyWork: 50_000 } };
-    expect(await checkSymbolically(one, options)).toMatchObject({
+    expect(await checkSymbolically(subject, options)).toMatchObject({
       verdict: "incomplete",
       message: expect.stringContaining("the action sum is too wide"),
     });
   });
 
-  test("an action that leaves the types in too many states is named", async () => {
+  test("an action that exceeds a variable's range in too many states is named", async () => {
     const more = () => ({
       state: { n: range(0, 0) },
       init: { n: 0 },
       actions: { grow: { effect: (s: Loose) => void s.n++ } },
     });
-    const one = switches(21, more, { within: (s: Loose) => s.n === 0 });
-    expect(await checkSymbolically(one, SATURATION_FIRST)).toMatchObject({
+    const subject = switches(21, more, { within: (s: Loose) => s.n === 0 });
+    expect(await checkSymbolically(subject, SATURATION_FIRST)).toMatchObject({
       verdict: "incomplete",
       message: expect.stringMatching(/the action grow is too wide.* Give the types room/),
     });
@@ -208,8 +215,8 @@ describe("limits", () => {
     ["time", large, { seconds: 0.05 }],
     ["memory", large, { memory: 0.5 }],
     ["states", switches(4), { states: 10 }],
-  ] as const)("the search stops at the limit of %s", async ([stoppedBy, one, limit]) => {
-    expect(await checkSymbolically(one, limit)).toMatchObject({
+  ] as const)("the search stops at the limit of %s", async ([stoppedBy, subject, limit]) => {
+    expect(await checkSymbolically(subject, limit)).toMatchObject({
       verdict: "incomplete",
       stoppedBy,
     });
@@ -223,12 +230,13 @@ describe("limits", () => {
   });
 
   test("garbage is collected, so that a search fits into less memory than it allocates", async () => {
-    const one = instance(twoPhaseCommit, { resourceManagers: 16 });
+    const subject = instance(twoPhaseCommit, { resourceManagers: 16 });
     const searchWithin = async (memory: number) => {
-      const search = new SymbolicSearch(buildModel(one, ["consistent"]), {});
+      const search = new SymbolicSearch(buildModel(subject, ["consistent"]), {});
       expect((await runSearch(search, { memory })).ending).toBe("exhausted");
       return search;
     };
+    // The limits are in MiB. `nodes` counts the nodes of the decision diagrams that hold the sets.
     const [tight, roomy] = [await searchWithin(0.7), await searchWithin(100)];
     expect([tight.states, tight.generated]).toEqual([roomy.states, roomy.generated]);
     expect(tight.nodes).toBeLessThan(roomy.nodes / 2);
@@ -238,7 +246,7 @@ describe("limits", () => {
 test.runIf(isLarge)(
   "a shallow violation is found although the state space is out of reach",
   async () => {
-    const one = switches(60, (Switch) => ({
+    const subject = switches(60, (Switch) => ({
       actions: {
         sum: {
           guard: (s: Loose) => Switch.values.filter((i: Loose) => s.on[i]).length > 60,
@@ -247,14 +255,14 @@ test.runIf(isLarge)(
       },
       invariants: { early: (s: Loose) => !s.on[7] },
     }));
-    const { verdict, violations } = await checkSymbolically(one);
+    const { verdict, violations } = await checkSymbolically(subject);
     expect([verdict, violations[0].steps.length]).toEqual(["violated", 2]);
   },
 );
 
 describe.runIf(isLarge)("a loop that does not end", () => {
   const searchWithLoopAt = async (endless: number) => {
-    const one = switches(2, () => ({
+    const subject = switches(2, () => ({
       state: { n: range(0, 2) },
       init: { n: 0 },
       actions: {
@@ -268,7 +276,7 @@ describe.runIf(isLarge)("a loop that does not end", () => {
       },
       steps: { rises: (before: Loose, after: Loose) => after.n >= before.n },
     }));
-    const search = new SymbolicSearch(buildModel(one), {});
+    const search = new SymbolicSearch(buildModel(subject), {});
     const { ending } = await runSearch(search, {}, 2_000);
     return { ending, states: search.states };
   };

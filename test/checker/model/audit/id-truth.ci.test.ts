@@ -151,6 +151,7 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
   );
 
   test("rejects a truth test that runs only in a late state", async () => {
+    // `!s.owner` is evaluated at just one arbitrary tick, near the end of the 500.
     const isFree = (s: Untyped) => s.tick !== 477 || !s.owner || !s.flag;
     expect(await run(createLock({ invariants: { isFree } }, 500))).toMatchObject(REJECTED);
     expect(await run(createLock(withGuard(isFree), 500))).toMatchObject(REJECTED);
@@ -179,6 +180,7 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
   test.each(Object.entries(CORRECT))("accepts %s", async (_, guard) => {
     const { verdict, message } = await run(createLock(withGuard(guard)));
     expect(verdict, message).not.toBe("error");
+    // The check must leave the ids as plain numbers.
     expect(Node.values).toEqual([0, 1]);
   });
 

@@ -335,6 +335,7 @@ describe("buildModel rejects an invalid spec, and says where and why", () => {
     expect(() => buildSampleModel(parts, {}, ["gone"])).toThrow(
       'sample: with these constants, the property "gone" is left out',
     );
+    // A valid selection keeps only the named properties.
     expect(buildSampleModel(parts, {}, ["ends"])).toMatchObject({
       invariants: [],
       liveness: [{ name: "ends" }],

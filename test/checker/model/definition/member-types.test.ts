@@ -10,8 +10,8 @@ import { buildSampleModel, createNetwork } from "./sample.ts";
 
 const effect = () => undefined;
 const never = () => false;
-const GROUP = "expected an object with named entries: { name: ... }";
-const FLAG = "expected true or false";
+const EXPECTED_OBJECT = "expected an object with named entries: { name: ... }";
+const EXPECTED_BOOLEAN = "expected true or false";
 const HINT = "For an optional constant write: constants.lossy ?? false.";
 
 describe("buildModel rejects a member of the wrong type", () => {
@@ -26,28 +26,38 @@ describe("buildModel rejects a member of the wrong type", () => {
       "one function in place of invariants",
       withMembers({ invariants: never }),
       {},
-      `sample.invariants: ${GROUP}, got a function.`,
+      `sample.invariants: ${EXPECTED_OBJECT}, got a function.`,
     ],
     [
       "a list of invariants",
       withMembers({ invariants: [never] }),
       {},
-      `sample.invariants: ${GROUP}, got a list.`,
+      `sample.invariants: ${EXPECTED_OBJECT}, got a list.`,
     ],
     [
       "true in place of steps",
       withMembers({ steps: true }),
       {},
-      `sample.steps: ${GROUP}, got true.`,
+      `sample.steps: ${EXPECTED_OBJECT}, got true.`,
     ],
     [
       "a list in place of fairness",
       withMembers({ fairness: ["up"] }),
       {},
-      `sample.fairness: ${GROUP}, got a list.`,
+      `sample.fairness: ${EXPECTED_OBJECT}, got a list.`,
     ],
-    ["no state", withMembers({ state: undefined }), {}, `sample.state: ${GROUP}, got undefined.`],
-    ["no actions", withMembers({ actions: null }), {}, `sample.actions: ${GROUP}, got null.`],
+    [
+      "no state",
+      withMembers({ state: undefined }),
+      {},
+      `sample.state: ${EXPECTED_OBJECT}, got undefined.`,
+    ],
+    [
+      "no actions",
+      withMembers({ actions: null }),
+      {},
+      `sample.actions: ${EXPECTED_OBJECT}, got null.`,
+    ],
     [
       "no name",
       withMembers({ name: undefined }),
@@ -88,25 +98,25 @@ describe("buildModel rejects a member of the wrong type", () => {
       "a string in place of environment",
       withAction({ environment: "yes" }),
       {},
-      `sample.act.environment: ${FLAG}, got "yes". ${HINT}`,
+      `sample.act.environment: ${EXPECTED_BOOLEAN}, got "yes". ${HINT}`,
     ],
     [
       "a when that is undefined",
       withAction({ when: undefined }),
       {},
-      `sample.act: when: ${FLAG}, got undefined. ${HINT}`,
+      `sample.act: when: ${EXPECTED_BOOLEAN}, got undefined. ${HINT}`,
     ],
     [
       "a string in place of when",
       withAction({ when: "false" }),
       {},
-      `sample.act: when: ${FLAG}, got "false". ${HINT}`,
+      `sample.act: when: ${EXPECTED_BOOLEAN}, got "false". ${HINT}`,
     ],
     [
       "a property's when that is undefined",
       withMembers({ invariants: { never: when(undefined as Untyped, never) } }),
       {},
-      `sample.invariants.never: when: ${FLAG}, got undefined. ${HINT}`,
+      `sample.invariants.never: when: ${EXPECTED_BOOLEAN}, got undefined. ${HINT}`,
     ],
     [
       "a string in place of options",
@@ -148,7 +158,7 @@ describe("buildModel rejects a member of the wrong type", () => {
       "a string in place of expect",
       {},
       { expect: "violated" },
-      `sample/1: options.expect: ${GROUP}, got "violated".`,
+      `sample/1: options.expect: ${EXPECTED_OBJECT}, got "violated".`,
     ],
     [
       "an unknown verdict",

@@ -31,8 +31,8 @@ const sortedValues: readonly (readonly [
   values: readonly unknown[],
 ])[] = [
   ["ids", P, [0, 1, 2]],
-  ["oneOf, not by the alphabet", oneOf("b", "a", "c"), ["b", "a", "c"]],
-  ["range, not by the text", range(-1, 10), [-1, 0, 2, 10]],
+  ["oneOf, which is not alphabetical", oneOf("b", "a", "c"), ["b", "a", "c"]],
+  ["range, which is numeric", range(-1, 10), [-1, 0, 2, 10]],
   ["boolean", boolean, [false, true]],
   ["optional", optional(oneOf("y", "x")), [null, "y", "x"]],
   [
@@ -64,7 +64,7 @@ const sortedValues: readonly (readonly [
     ],
   ],
   [
-    "list, the short first",
+    "lists, with shorter ones first",
     listOf(range(0, 9), { atMost: 3 }),
     [[], [5], [9], [0, 0], [0, 1], [1, 0]],
   ],
@@ -106,10 +106,10 @@ describe("isValueOf and canonicalize", () => {
       const schema = asSchema(type);
       for (const value of values) {
         expect(isValueOf(schema, value)).toBe(true);
-        const once = canonicalize(schema, structuredClone(value));
-        expect(once).toEqual(value);
-        expect(Object.isFrozen(once)).toBe(true);
-        expect(canonicalize(schema, once)).toBe(once);
+        const canonical = canonicalize(schema, structuredClone(value));
+        expect(canonical).toEqual(value);
+        expect(Object.isFrozen(canonical)).toBe(true);
+        expect(canonicalize(schema, canonical)).toBe(canonical);
       }
     },
   );

@@ -116,6 +116,7 @@ test("effects with several writes, some of which fail, match the reference engin
 test("an invalid element is found after a shift has moved it, unless it was shifted out", () => {
   const model = createMixedModel([
     (s, shifts) => {
+      // 9 is outside the range of `Value`. It takes two shifts to remove it.
       s.log[1] = 9;
       for (let i = 0; i < shifts; i++) s.log.shift();
     },
@@ -146,10 +147,10 @@ test.for<[string, (s: Untyped) => unknown, string | undefined]>([
   );
   const start = buildState(model.variables, model.initials[0], "init");
   const inPlace = new InPlaceState(model, start);
-  const slow = attempt(() => applyAction(model, model.actions[0], start, {}));
-  const fast = attempt(() => inPlace.apply(model.actions[0], {}));
-  expect([slow.error, fast.error], slow.message).toEqual([error, error]);
-  expect(inPlace.snapshot()).toStrictEqual(slow.value ?? start);
+  const expected = attempt(() => applyAction(model, model.actions[0], start, {}));
+  const actual = attempt(() => inPlace.apply(model.actions[0], {}));
+  expect([expected.error, actual.error], expected.message).toEqual([error, error]);
+  expect(inPlace.snapshot()).toStrictEqual(expected.value ?? start);
 });
 
 test("the state before a step shares what has not changed, and cannot be written", () => {
@@ -212,9 +213,9 @@ test.for<[string, boolean, (s: Untyped) => unknown]>([
   const start = buildState(model.variables, model.initials[0], "init");
   const [args] = listArguments(model, action, start);
   const inPlace = new InPlaceState(model, start);
-  const slow = attempt(() => applyAction(model, action, start, args));
+  const expected = attempt(() => applyAction(model, action, start, args));
   expect(action.rivals).toBeDefined();
-  expect(slow.message ?? "").toMatch(isError ? /is compared by identity/ : /^$/);
-  expect(attempt(() => inPlace.apply(action, args)).message).toBe(slow.message);
-  expect(inPlace.snapshot()).toStrictEqual(slow.value ?? start);
+  expect(expected.message ?? "").toMatch(isError ? /is compared by identity/ : /^$/);
+  expect(attempt(() => inPlace.apply(action, args)).message).toBe(expected.message);
+  expect(inPlace.snapshot()).toStrictEqual(expected.value ?? start);
 });

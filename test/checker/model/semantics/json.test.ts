@@ -156,6 +156,7 @@ describe("hashStateKeys", () => {
   test("differs when one key does, in both halves", () => {
     const hashes = keys.map((_, i) => hashStateKeys(keys.slice(i, i + 1)));
     expect(new Set(hashes).size).toBe(keys.length);
+    // Each half has only 32 bits, so a few collisions are tolerated.
     expect(new Set(hashes.map((hash) => hash.slice(0, 8))).size).toBeGreaterThan(keys.length - 5);
     expect(new Set(hashes.map((hash) => hash.slice(8))).size).toBeGreaterThan(keys.length - 5);
     expect(hashStateKeys(keys.slice(1))).not.toBe(hashStateKeys(keys));

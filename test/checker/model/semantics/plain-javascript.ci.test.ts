@@ -118,6 +118,7 @@ const compare = async (body: string, usesSlowEngines = true): Promise<string | u
     inPlace.apply(model.actions[0], {});
     expect(equal(inPlace.snapshot(), expected), "in place").toBe(true);
   }
+  // Either all engines and modes refuse the effect, or none does.
   expect(new Set(errors.map(Boolean)).size, errors.join("\n")).toBe(1);
   return errors[0];
 };
@@ -134,6 +135,7 @@ const PLACES = [
   "s.list[0]",
 ];
 const place = fc.constantFrom(...PLACES);
+// Each effect declares `held`, an alias of a record in the state, and `own`, a new record.
 const row = fc.constantFrom(...PLACES, "held", "held", "own");
 
 const TEMPLATES: ((place: string, row: string) => string)[] = [

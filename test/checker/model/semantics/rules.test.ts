@@ -207,20 +207,21 @@ describe("an invalid effect throws an error that names the step and the problem"
 
   test("a nondeterministic effect or guard", () => {
     let n = 0;
-    const random = prepareStep((s) => void (s.node[0].term = n++ % 2));
+    const unstableEffect = prepareStep((s) => void (s.node[0].term = n++ % 2));
     expect(
       getErrorMessage(() =>
         assertDeterministicStep(
-          random.model,
-          random.action,
-          random.before,
-          random.args,
-          random.take(),
+          unstableEffect.model,
+          unstableEffect.action,
+          unstableEffect.before,
+          unstableEffect.args,
+          unstableEffect.take(),
         ),
       ),
     ).toContain(
       "is not deterministic: when run twice on the same state, the effect led to two different states",
     );
+    // The effect above ran twice, so n is 2, and this guard is true only on its first call.
     const unstableGuard = prepareStep(
       () => undefined,
       () => n++ < 3,
@@ -290,6 +291,7 @@ describe("an error is thrown for a guard", () => {
       "raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)), condition odd: expected the guard to return true or false, got 1.",
     );
     expect(
+      // Conditions after a false one are not evaluated.
       prepareStep(idle, { fine: () => true, refuses: () => false, odd: () => 1 }).isEnabled(),
     ).toBe(false);
   });

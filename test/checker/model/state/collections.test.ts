@@ -154,6 +154,7 @@ describe("sent messages", () => {
 });
 
 describe("a bag", () => {
+  // A bag is created from pairs of a message and its number of copies.
   const twoCopies = createPlainBag(bag(), [[vote(0, 1, 2), 2]], "network");
 
   test("counts copies, and iterates each message once", () => {
@@ -268,6 +269,7 @@ test("a quantifier reports its result to the listener, with the name of its coll
     },
   );
   expect(
+    // `because` lists the members that decided the result.
     reports.map(({ over, quantifier, result, because }) => [over, quantifier, result, because]),
   ).toEqual([
     ["setOf(tuple(p, oneOf(b, a)))", "some", true, [[0, "a"]]],

@@ -170,6 +170,8 @@ describe("sent messages", () => {
     // The states are the initial one, and three values of `seen` for each of three non-empty sets.
     expect(searchWithReference(instance(board, {}), ["counted"])).toMatchObject({
       ended: "exhausted",
+      // Generated: the initial state, two posts from each of the 10 states, and a `count` for each
+      // note in the sets {p1}, {p2} and {p1, p2}, at two values of `seen`.
       counts: [1 + 3 * 3, 1 + 10 * 2 + 2 * 1 + 2 * 1 + 2 * 2, 5],
     });
   });

@@ -145,6 +145,7 @@ test.each([0, 1, 2, 3, 4, 5, 6])(
     });
     expect(await check(createGroup(undefined), { symmetry: true })).toMatchObject({
       verdict: "verified",
+      // One state for each size of the set, from 0 to 7.
       states: 8,
     });
   },

@@ -144,6 +144,7 @@ test("with symmetry, both engines count one state for each orbit of a random spe
           verdict: "verified",
           states: orbits,
           message: undefined,
+          // The coverage report, such as guards that were never false, must not change.
           strength: unreduced.strength,
         });
       }

@@ -49,6 +49,7 @@ test.each(["compiled", "reference"] as const)(
       message: expect.stringContaining("order: fine is not symmetric"),
     });
     expect(await check(counters(6, [5, 2, 3]))).toMatchObject({ verdict: "violated" });
+    // Forbidding equal counts is symmetric. The nodes can reach 5, but not 7.
     expect(await check(counters(6, [5, 5, 5]), { symmetry: true, engine })).toMatchObject({
       verdict: "violated",
     });

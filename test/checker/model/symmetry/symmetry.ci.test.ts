@@ -178,9 +178,9 @@ describe("a counterexample found with symmetry is a shortest trace of the origin
         symmetry: true,
         properties: [property],
       });
-      const without = await check(twoPhase.commitsEarly, { engine, properties: [property] });
-      expect(verdict).toBe(without.verdict);
-      expect(violations[0]?.steps.length).toBe(without.violations[0]?.steps.length);
+      const unreduced = await check(twoPhase.commitsEarly, { engine, properties: [property] });
+      expect(verdict).toBe(unreduced.verdict);
+      expect(violations[0]?.steps.length).toBe(unreduced.violations[0]?.steps.length);
       for (const trace of violations)
         expect(replay(trace, twoPhase.commitsEarly)).toMatchObject({ confirmed: true });
     }
@@ -274,6 +274,7 @@ test("if an instance enables symmetry, its expected counts apply only to searche
   const { properties: _, refines: __, ...subject } = twoPhaseCommit({ resourceManagers: 3 });
   const expectingStates = (states: number) =>
     instance(() => spec(subject as never) as AnySpec, {}, { symmetry: true, expect: { states } });
+  // The spec has 288 states, which form 80 orbits.
   expect(await check(expectingStates(80))).toMatchObject({
     verdict: "verified",
     states: 80,

@@ -30,7 +30,10 @@ beforeEach(() => {
   folder = temporaryFolder();
 });
 
-/** Runs a search in stages. Each stage is a new search that resumes from the previous checkpoint. */
+/**
+ * Runs a search in stages, each of which resumes from the checkpoint of the one before. Returns the
+ * final summary, and how many stages found new states and were then interrupted.
+ */
 const searchInStages = (subject: Instance<AnySpec>, threads: number) => {
   const model = buildModel(subject);
   const createSearch = () =>
@@ -39,27 +42,30 @@ const searchInStages = (subject: Instance<AnySpec>, threads: number) => {
       undefined,
       threads > 1 ? new InProcessPool(model, threads) : undefined,
     );
-  let stages = 0;
+  let interruptions = 0;
   for (;;) {
     const search = createSearch();
-    const store = new CheckpointFolder(folder, "pieces");
+    const store = new CheckpointFolder(folder, "any-target");
     const checkpoint = store.read();
     if (checkpoint !== undefined) {
+      // The checkpoint must be recognized as belonging to this spec.
       expect(search.findDifference!(checkpoint)).toBeUndefined();
       search.restoreCheckpoint!(checkpoint);
     }
     let status = "more";
-    const { states } = search;
+    const restoredStates = search.states;
     // Each stage doubles the number of states, and the first finds at least 50.
-    while (status === "more" && (search.states < 2 * states || search.states < 50))
+    while (status === "more" && (search.states < 2 * restoredStates || search.states < 50))
       status = search.advance(0, UNLIMITED);
-    if (status !== "more") return { stages, summary: summarizeSearch(model, search, status) };
+    if (status !== "more")
+      return { interruptions, summary: summarizeSearch(model, search, status) };
     store.write(search.checkpoint!()!, { uncheckedStates: 0 });
-    // Simulate a crash while the next checkpoint is written. These states must not count.
+    // Simulate a crash: the search goes on, but its next checkpoint is only partly written. The
+    // next stage must ignore that file.
     search.advance(0, UNLIMITED);
-    const longer = search.checkpoint!()!;
+    const unsavedCheckpoint = search.checkpoint!()!;
     writeFileSync(join(store.path, "search.json.next"), "{");
-    if (longer.states > states) stages++;
+    if (unsavedCheckpoint.states > restoredStates) interruptions++;
     store.close();
   }
 };
@@ -76,9 +82,9 @@ describe("a search that resumes from checkpoints gives the same result as an uni
       const model = buildModel(subject);
       const search = createCompiledSearch(model);
       const complete = summarizeSearch(model, search, runToEnd(search));
-      const { stages, summary } = searchInStages(subject, threads);
+      const { interruptions, summary } = searchInStages(subject, threads);
       expect(summary).toEqual(complete);
-      expect(stages).toBeGreaterThan(1);
+      expect(interruptions).toBeGreaterThan(1);
     });
   }
 });
@@ -112,22 +118,21 @@ const createCounters = (by: { step: number }, max = 30) => {
 
 describe("a checkpoint", () => {
   // Each of the two counters reaches all 31 values.
-  const three = createCounters({ step: 3 });
-  const [states, search] = ["states.bin", "search.json"];
+  const counters = createCounters({ step: 3 });
   const fileIn = (name: string) => join(folder, readdirSync(folder)[0], name);
 
   test("resumes a stopped search, and repeats the result of a finished one", async () => {
-    const stopped = await check(three, { checkpoint: folder, states: 500 });
+    const stopped = await check(counters, { checkpoint: folder, states: 500 });
     expect(stopped).toMatchObject({ verdict: "incomplete", checkpoint: {} });
-    const complete = await check(three, { checkpoint: folder });
+    const complete = await check(counters, { checkpoint: folder });
     expect(complete).toMatchObject({
       verdict: "verified",
       states: 31 ** 2,
       generated: 2 * 31 ** 2 + 1,
     });
     expect(complete.checkpoint?.from).toBeGreaterThan(0);
-    const again = await check(three, { checkpoint: folder });
-    expect(again).toMatchObject({
+    const repeated = await check(counters, { checkpoint: folder });
+    expect(repeated).toMatchObject({
       verdict: "verified",
       states: 31 ** 2,
       depth: complete.depth,
@@ -136,28 +141,28 @@ describe("a checkpoint", () => {
   });
 
   test("is rejected if it is damaged", async () => {
-    await check(three, { checkpoint: folder });
-    const bytes = readFileSync(fileIn(states));
+    await check(counters, { checkpoint: folder });
+    const bytes = readFileSync(fileIn("states.bin"));
     bytes[bytes.length >> 1] ^= 1;
-    writeFileSync(fileIn(states), bytes);
+    writeFileSync(fileIn("states.bin"), bytes);
     const path = join(folder, readdirSync(folder)[0]);
     const advice = "Delete the folder to start again.";
-    const messageOf = async () => (await check(three, { checkpoint: folder })).message;
+    const messageOf = async () => (await check(counters, { checkpoint: folder })).message;
     expect(await messageOf()).toBe(
       `the checkpoint in ${path} is damaged: its checksum does not match. ${advice}`,
     );
-    writeFileSync(fileIn(states), bytes.subarray(0, 100));
+    writeFileSync(fileIn("states.bin"), bytes.subarray(0, 100));
     expect(await messageOf()).toBe(
       `the checkpoint in ${path} is damaged: states are missing. ${advice}`,
     );
-    writeFileSync(fileIn(search), "{");
+    writeFileSync(fileIn("search.json"), "{");
     expect(await messageOf()).toBe(
       `the checkpoint in ${path} is damaged: search.json cannot be read. ${advice}`,
     );
   });
 
   test("is rejected if it belongs to another search, with the difference named", async () => {
-    await check(three, { checkpoint: folder });
+    await check(counters, { checkpoint: folder });
     const messageOf = async (...args: Parameters<typeof check>) => (await check(...args)).message;
     expect(await messageOf(createCounters({ step: 3 }, 32), { checkpoint: folder })).toMatch(
       /^the checkpoint in .* belongs to a different search: the layout of a state differs\./,
@@ -165,14 +170,14 @@ describe("a checkpoint", () => {
     expect(await messageOf(createCounters({ step: 2 }), { checkpoint: folder })).toMatch(
       /: the behavior of its actions differs\./,
     );
-    expect(await messageOf(three, { checkpoint: folder, engine: "reference" })).toBe(
+    expect(await messageOf(counters, { checkpoint: folder, engine: "reference" })).toBe(
       "the reference engine does not support checkpoints. Remove the engine option or the checkpoint option.",
     );
   });
 
   test("gives an error if its folder is a file", async () => {
     writeFileSync(join(folder, "file"), "");
-    const { verdict, message } = await check(three, { checkpoint: join(folder, "file") });
+    const { verdict, message } = await check(counters, { checkpoint: join(folder, "file") });
     expect([verdict, message]).toEqual([
       "error",
       expect.stringMatching(/^cannot write checkpoints to .*file.*: E/),

@@ -98,7 +98,7 @@ test("if no fairness helps, the trace is a loop that survives full fairness", as
 
 test("a report makes no claim about fairness that was not examined", async () => {
   const result = await check(withFairness(stealing, {}));
-  // A check that is stopped before the advice leaves this, and so did earlier releases.
+  // `fullyFair` is missing if a check was stopped before it computed its suggestions.
   const violations = [{ ...result.violations[0], why: { because: [], sufficient: [] } }];
   expect(resultText({ ...result, violations })).not.toContain("no fairness");
 });
@@ -121,6 +121,7 @@ test("a suggestion covers every value of a forEach", async () => {
     'fairness: { first: "weak", "second job": "weak" },',
   ]);
   const [{ why }] = (await check(withFairness(twoJobs(false), {}))).violations;
+  // `choice` is the value of the forEach for which the property fails.
   expect(why).toEqual({ because: [], choice: [1], sufficient: [], fullyFair: true });
 });
 

@@ -214,7 +214,7 @@ describe("a liveness check", () => {
   });
 });
 
-test("a mutant may take fairness away", async () => {
+test("a mutant that removes fairness violates a liveness property", async () => {
   const base = instance(
     () =>
       spec({
@@ -234,6 +234,7 @@ test("a mutant may take fairness away", async () => {
       mutant(base, "nothing need happen", { fairness: {}, breaks: "ends", after: 0 }),
     ),
   ).toMatchObject({
+    // The mutant violates the property named in `breaks`, after the stated number of steps.
     asPromised: true,
   });
 });

@@ -195,16 +195,16 @@ const hasUnfairImage = (
 ) => {
   const edges = lower.flatMap((action) => action.edges);
   const reached = reachable(0, edges);
-  const ends = [...reached].map((state): [number[], Edge[]] => [[state], []]);
+  const loops = [...reached].map((state): [number[], Edge[]] => [[state], []]);
   for (let subset = 1; subset < 2 ** edges.length; subset++) {
     const steps = edges.filter((_, i) => subset & (1 << i));
     const states = [...new Set(steps.flat())];
     if (
       states.every((state) => reached.has(state) && reachable(state, steps).size === states.length)
     )
-      ends.push([states, steps]);
+      loops.push([states, steps]);
   }
-  return ends.some(
+  return loops.some(
     ([states, steps]) =>
       isFair(lower, states, steps) &&
       !isFair(
@@ -227,27 +227,32 @@ test("verdicts on random graphs agree with the definition, and every lasso repla
   const images = fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 3, maxLength: 3 });
   const verdicts = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(actionsOver(3), actionsOver(2), images, async (lower, fairPart, others) => {
-      const image = [0, ...others];
-      // An unfair action allows every mapped step, so that safety holds.
-      const mapped = lower.flatMap(({ edges }) =>
-        edges.map(([from, to]): Edge => [image[from], image[to]]),
-      );
-      const upper = [...fairPart, { edges: mapped, fair: undefined }];
-      const abstract = instance(() => graphSpec("upper", upper), {});
-      const refines = {
-        upper: refinement(abstract, (s: Untyped) => ({ at: image[s.at] }) as Untyped),
-      };
-      const subject = instance(
-        () => graphSpec("lower", lower, refines),
-        {},
-        { fairRefinement: true },
-      );
-      const { verdict, violations } = await check(subject);
-      expect(verdict).toBe(hasUnfairImage(lower, upper, image) ? "violated" : "verified");
-      for (const trace of violations) expect(replay(trace, subject).confirmed).toBe(true);
-      verdicts.add(verdict);
-    }),
+    fc.asyncProperty(
+      actionsOver(3),
+      actionsOver(2),
+      images,
+      async (lower, fairPart, otherImages) => {
+        const image = [0, ...otherImages];
+        // An unfair action allows every mapped step, so that safety holds.
+        const mapped = lower.flatMap(({ edges }) =>
+          edges.map(([from, to]): Edge => [image[from], image[to]]),
+        );
+        const upper = [...fairPart, { edges: mapped, fair: undefined }];
+        const abstract = instance(() => graphSpec("upper", upper), {});
+        const refines = {
+          upper: refinement(abstract, (s: Untyped) => ({ at: image[s.at] }) as Untyped),
+        };
+        const subject = instance(
+          () => graphSpec("lower", lower, refines),
+          {},
+          { fairRefinement: true },
+        );
+        const { verdict, violations } = await check(subject);
+        expect(verdict).toBe(hasUnfairImage(lower, upper, image) ? "violated" : "verified");
+        for (const trace of violations) expect(replay(trace, subject).confirmed).toBe(true);
+        verdicts.add(verdict);
+      },
+    ),
     { numRuns: isLarge ? seedCount(300) : 30 },
   );
   expect(verdicts.size).toBe(2);

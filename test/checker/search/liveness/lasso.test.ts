@@ -46,6 +46,7 @@ const arbitraryCase = fc.integer({ min: 1, max: 5 }).chain((states) => {
         fc.array(fc.tuple(state, state, fc.nat(LABELS - 1)), { maxLength: 9 }),
       )
       .map(([initial, steps]) => graphOf(states, initial, steps)),
+    // Two fairness constraints. `constraintsOf` lists, for each label, those that cover it.
     fairness: fc.record({
       kinds: fc.array(fc.constantFrom<FairnessKind[]>("weak", "strong"), {
         minLength: 2,
@@ -66,7 +67,7 @@ const isCounterexample = (
 ): boolean => {
   const edges = edgesOf(graph);
   const { states, labels } = cycle;
-  const follows = (from: number, to: number) =>
+  const hasEdge = (from: number, to: number) =>
     edges.some((edge) => edge.from === from && edge.to === to);
   const loop = labels.map((label, i) => ({
     from: states[i],
@@ -74,7 +75,7 @@ const isCounterexample = (
     label,
   }));
   const isRun =
-    graph.initial.includes(stem[0]) && stem.slice(1).every((to, i) => follows(stem[i], to));
+    graph.initial.includes(stem[0]) && stem.slice(1).every((to, i) => hasEdge(stem[i], to));
   const isClosed =
     stem.at(-1) === states[0] &&
     (labels.length === states.length || (labels.length === 0 && states.length === 1)) &&
@@ -104,18 +105,18 @@ const isCounterexample = (
 
 describe("findLasso on small random graphs", () => {
   test("returns a valid counterexample exactly when brute force finds a violation", () => {
-    const totals = { broken: 0, kept: 0 };
+    const totals = { violated: 0, satisfied: 0 };
     fc.assert(
       fc.property(arbitraryCase, ({ graph, fairness, property }) => {
         const lasso = findLasso(graph, fairness, property);
         const expected = isViolated(graph, fairness, property);
-        totals[expected ? "broken" : "kept"]++;
+        totals[expected ? "violated" : "satisfied"]++;
         expect(lasso !== undefined).toBe(expected);
         if (lasso) expect(isCounterexample(graph, fairness, property, lasso)).toBe(true);
       }),
       { numRuns: 6_000 },
     );
-    expect(Math.min(totals.broken, totals.kept)).toBeGreaterThan(1_000);
+    expect(Math.min(totals.violated, totals.satisfied)).toBeGreaterThan(1_000);
   });
 });
 
@@ -248,11 +249,11 @@ describe("findLasso", () => {
     property.met[size - 1] = 0;
     const loop = findLasso(builder.build(), fair("weak"), property)!;
     expect([loop.stem, loop.cycle.states.length]).toEqual([[0], size]);
-    const last: LivenessTable = {
+    const raisedInLastState: LivenessTable = {
       kind: "leadsTo",
       raised: property.met.map((met) => 1 - met),
       met: flagStates(size),
     };
-    expect(findLasso(builder.build(), NO_FAIRNESS, last)?.stem).toEqual(path);
+    expect(findLasso(builder.build(), NO_FAIRNESS, raisedInLastState)?.stem).toEqual(path);
   });
 });

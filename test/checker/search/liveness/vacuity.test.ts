@@ -107,7 +107,7 @@ test.each([
   // Beyond its bound the abstract spec could still retry, so stopping there is unfair.
   [true, false, "violated"],
 ])(
-  "refining an instance that relies on within, with fairness %s and finishing %s, is %s",
+  "refining an instance that relies on within, with fairRefinement = %s and finishes = %s, is %s",
   async (fairRefinement, finishes, verdict) => {
     const createJob = (limit: number, refines: Untyped) =>
       spec({
@@ -121,6 +121,7 @@ test.each([
         fairness: { retry: "weak", finish: "weak" },
         refines,
       });
+    // The abstract job would retry nine times, but its bound stops it at two.
     const bounded = instance(() => createJob(9, {}), {}, { within: (s) => s.tries <= 2 });
     const job = refinement(bounded, (s: Untyped) => ({ tries: s.tries, done: s.done }));
     for (const options of ENGINES) {

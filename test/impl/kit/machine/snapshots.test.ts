@@ -96,6 +96,7 @@ test.for(isLarge ? [1, 5] : [1])(
   },
 );
 
+// A large value, with characters that need escaping or several bytes.
 const valueOf = (i: number) => `${i}é"\n`.padEnd(100_000, "v");
 
 const readKey = (state: Untyped, key: string) => state.texts?.[key] ?? state.held?.[key]?.value;
@@ -113,8 +114,9 @@ test.for(transfers)(
     await Promise.all([run("a", machine), run("b", machine)]);
     for (let i = 0; i < 30; i++) await nodes.a.put({ key: `k${i}`, value: valueOf(i) });
     await run("c", machine);
-    // Only then does a spare get the state.
+    // In primary-backup, c is a spare, which gets the state only when the backup b fails.
     if (log === "primaryBackup") await nodes.b.close();
+    // Write two new keys, and overwrite k0.
     for (let i = 30; i < 33; i++) await nodes.c.put({ key: `k${i % 32}`, value: valueOf(i) });
     await eventually(() => expect(readKey(stateOf("c"), "k0") === valueOf(32)).toBe(true));
     await run("c", machine);
@@ -150,6 +152,7 @@ const createDriver = (protocol: Untyped, records: Untyped[] = [], lsn = records.
     perform();
   };
   perform();
+  // Runs a request to its reply. `after` is the log's length (its lsn) when the reply was made.
   const ask = (seq: number, command: object) => {
     expect(log.length).toBeLessThan(500);
     step({ kind: "request", session: "~s", seq, command });
@@ -178,32 +181,35 @@ test.for(testedLogs)(
   (name) => {
     const protocol = (logs[name] as Untyped)(keyValue);
     const { log, discards, ask } = createDriver(protocol);
-    const acknowledged: number[] = [];
+    const acknowledgedAt: number[] = [];
     const large = "x".repeat(450_000);
     let seq = 0;
     const put = (value: string) => {
-      acknowledged.push(ask(++seq, { type: "put", key: `k${seq % 4}`, value }).after);
+      acknowledgedAt.push(ask(++seq, { type: "put", key: `k${seq % 4}`, value }).after);
     };
     // Most of the log is a value that is overwritten, so that the state stays small.
     const fill = { type: "run", calls: [["SET", "big", large]] };
     while (!log.some(({ type }) => type === "$checkpoint")) {
       if (seq < 4) put(large);
-      else acknowledged.push(ask(++seq, fill).after);
+      else acknowledgedAt.push(ask(++seq, fill).after);
     }
-    const begin = log.findIndex(({ type }) => type === "$checkpoint");
+    const checkpointStart = log.findIndex(({ type }) => type === "$checkpoint");
     while (discards.length === 0) put("small");
+    // The records up to `upTo` may be discarded once those up to `after` are on disk. Ordinary
+    // writes must be interleaved with the records of the checkpoint.
     const [{ upTo, after }] = discards;
-    expect(log.slice(begin, after).some(({ type }) => type !== "$checkpoint")).toBe(true);
+    expect(log.slice(checkpointStart, after).some(({ type }) => type !== "$checkpoint")).toBe(true);
 
     // Boots on a part of the log, and counts the surviving writes: each raised the version by 1.
     const versionAfterCrash = (from: number, to: number) =>
       createDriver(protocol, log.slice(from, to), to).ask(9_999, { type: "delete", key: "none" })
         .result.version - 1;
-    for (let end = begin; end <= log.length; end++) {
-      const promised = acknowledged.filter((lsn) => lsn <= end).length;
+    for (let end = checkpointStart; end <= log.length; end++) {
+      const acknowledgedCount = acknowledgedAt.filter((lsn) => lsn <= end).length;
       // One more write may be on disk without having been acknowledged.
-      expect([promised, promised + 1]).toContain(versionAfterCrash(0, end));
+      expect([acknowledgedCount, acknowledgedCount + 1]).toContain(versionAfterCrash(0, end));
     }
+    // A crash while old records are being discarded loses nothing either.
     for (const from of [1, upTo - 1, upTo]) expect(versionAfterCrash(from, log.length)).toBe(seq);
   },
 );

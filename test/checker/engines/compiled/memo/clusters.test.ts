@@ -51,13 +51,13 @@ const createTable = (
   const numbers = new Map(
     numbered.map(({ root, enabled }, i) => [root, new Map([[enabled, 10 + i]])]),
   );
-  const full: unknown[] = [];
+  const fullClusters: unknown[] = [];
   const cluster = createCluster(new Map(actions.map(({ root }, i) => [root, i])));
   const table = new ClusterTable(
     [cluster],
     1,
     numbers,
-    (fullCluster) => void full.push(fullCluster),
+    (fullCluster) => void fullClusters.push(fullCluster),
     {
       maxEntries,
     },
@@ -69,7 +69,7 @@ const createTable = (
     );
     return { leaves: leaves.join(" "), isCached: entry > SPARE_ENTRY };
   };
-  return { table, lookUp, full };
+  return { table, lookUp, fullClusters };
 };
 
 const setState = (...words: number[]) => CURRENT.set(words);
@@ -89,6 +89,7 @@ describe("an entry of a cluster table", () => {
     const { table } = createTable([createAction(0), createAction(1)]);
     setState(1, 0);
     const entry = table.find(CLUSTER, SPARE_ENTRY);
+    // The lowest bits of the first two words are as before.
     setState(0b101, 0b110, 7);
     expect(table.find(CLUSTER, SPARE_ENTRY)).toBe(entry);
     setState(0, 0);
@@ -128,18 +129,18 @@ describe("an entry of a cluster table", () => {
 test("a cluster table grows to hold an entry for every key", () => {
   const actions = Array.from({ length: 11 }, (_, word) => createAction(word));
   const { lookUp } = createTable(actions, { maxEntries: 5_000 });
-  const text = (value: number) =>
+  const expectedLeaves = (value: number) =>
     actions.map((_, i) => ((value >>> i) & 1 ? 10 + i : "-")).join(" ");
   const values = Array.from({ length: 2 ** 11 }, (_, value) => value);
   for (const value of [...values, ...values]) {
     setState(...actions.map((_, i) => (value >>> i) & 1));
-    expect(lookUp()).toEqual({ leaves: text(value), isCached: true });
+    expect(lookUp()).toEqual({ leaves: expectedLeaves(value), isCached: true });
   }
 });
 
 test("a full cluster table stops caching, stays correct, and reports that it is full", () => {
   const actions = Array.from({ length: 4 }, (_, word) => createAction(word));
-  const { lookUp, full } = createTable(actions, { maxEntries: 6 });
+  const { lookUp, fullClusters } = createTable(actions, { maxEntries: 6 });
   const cached = Array.from({ length: 16 }, (_, value) => {
     setState(...actions.map((_, i) => (value >>> i) & 1));
     const { leaves, isCached } = lookUp();
@@ -147,7 +148,7 @@ test("a full cluster table stops caching, stays correct, and reports that it is 
     return isCached;
   });
   expect(cached.filter(Boolean)).toHaveLength(5);
-  expect(full.length).toBeGreaterThan(0);
+  expect(fullClusters.length).toBeGreaterThan(0);
 });
 
 test("a cluster table distinguishes keys of many words", () => {

@@ -182,10 +182,11 @@ const ticks = ({ last }: { last: number }) => {
 };
 
 describe("a million possible messages", () => {
-  const endless = instance(ticks, { last: 500 });
+  // Sending the tick of round `last` is a violation, but there are only 40 rounds.
+  const neverViolated = instance(ticks, { last: 500 });
 
   test("the engines agree on step properties, a refinement and two received messages", () => {
-    expect(expectAgreement(endless)).toMatchObject({ status: "exhausted", findings: [] });
+    expect(expectAgreement(neverViolated)).toMatchObject({ status: "exhausted", findings: [] });
   });
 
   test("the engines agree on a late violation of a step property", () => {
@@ -195,7 +196,7 @@ describe("a million possible messages", () => {
   });
 
   test("WebAssembly goes on when the index outgrows its module", () => {
-    const search = createCompiledSearch(buildModel(endless, []), BATCHED.batched);
+    const search = createCompiledSearch(buildModel(neverViolated, []), BATCHED.batched);
     runToEnd(search, { ...UNLIMITED, states: 150 });
     const early = search.batched!();
     runToEnd(search);
@@ -206,7 +207,7 @@ describe("a million possible messages", () => {
     const options = { runs: 20, depth: 300, seed: 1 };
     const { violations } = await simulate(instance(ticks, { last: 33 }), options);
     expect(violations.map(({ property }) => property)).toEqual(["lastIsNeverSent"]);
-    expect(await simulate(endless, options)).toMatchObject({ runs: 20, violations: [] });
+    expect(await simulate(neverViolated, options)).toMatchObject({ runs: 20, violations: [] });
   });
 });
 
@@ -253,13 +254,14 @@ test.for([false, true])(
       UNCOMPARED,
     );
     expect(runToEnd(search)).toBe("exhausted");
+    // 2^7 sets of noise, times 4 sets of finished nodes (3 with symmetry). Calls are far fewer.
     expect(search.states).toBe(symmetry ? 384 : 512);
     expect(calls.guard).toBeLessThan(60);
     expect(calls.step).toBeLessThan(100);
   },
 );
 
-test("an action that is not memoized leaves the index of its state for the next one", () => {
+test("an action that is not memoized does not change the index that the next action reads", () => {
   const subject = instance(
     () => {
       const sent = sentMessages({ Note: { n: range(0, 599) } }, { atMost: 3 });

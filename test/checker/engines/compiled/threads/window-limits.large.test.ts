@@ -90,7 +90,7 @@ const expectAgreement = (constants: Grid, setup: Setup, limits = UNLIMITED) => {
 };
 
 describe("a window that outgrows the arena and reaches the state limit", () => {
-  const seven = { counters: 7, max: 4 };
+  const sevenCounters = { counters: 7, max: 4 };
   const setup: Setup = [
     "default",
     { statesPerChunk: 16, firstWindow: 4_096, maxCandidates: 100_000 },
@@ -98,8 +98,10 @@ describe("a window that outgrows the arena and reaches the state limit", () => {
   const limits = { ...UNLIMITED, states: 1_300 };
 
   test("stores the same states as one thread, and checks the last ones", () => {
-    const late = textsOf(expectAgreement(seven, setup, limits).stored())[1_100];
-    expect(expectAgreement({ ...seven, violatedAt: late }, setup, limits).findings).toHaveLength(1);
+    const lateState = textsOf(expectAgreement(sevenCounters, setup, limits).stored())[1_100];
+    expect(
+      expectAgreement({ ...sevenCounters, violatedAt: lateState }, setup, limits).findings,
+    ).toHaveLength(1);
   });
 });
 
@@ -209,16 +211,16 @@ describe("a hash table that several threads rebuild as it grows", () => {
       const search = createCompiledSearch(model, undefined, pool);
       expect(runToEnd(search, UNLIMITED, 0)).toBe("exhausted");
       // A slot has `slotWords` words, and is in use if the last is not zero.
-      const taken = pool.table.filter(
+      const usedSlots = pool.table.filter(
         (value, i) => i % slotWords === slotWords - 1 && value !== 0,
       ).length;
-      expect([search.states, taken]).toEqual([5 ** 7, 5 ** 7]);
+      expect([search.states, usedSlots]).toEqual([5 ** 7, 5 ** 7]);
     }
   });
 });
 
 describe("an error inside a window", () => {
-  const five = { counters: 5, max: 6 };
+  const fiveCounters = { counters: 5, max: 6 };
   const setups: readonly Setup[] = (
     [
       ["default", 40],
@@ -233,15 +235,20 @@ describe("an error inside a window", () => {
 
   test.each(setups)("has the same trace as with one thread: %s, %o", (...setup) => {
     for (const throwsAt of ["12333", "01234", "22222", "33311"])
-      expectAgreement({ ...five, throwsAt }, setup);
+      expectAgreement({ ...fiveCounters, throwsAt }, setup);
   });
 
   test("does not discard an earlier violation", () => {
     const all = textsOf(
-      runAndSummarize(buildModel(instance(grid, five)), 1, setups[1], UNLIMITED).search.stored(),
+      runAndSummarize(
+        buildModel(instance(grid, fiveCounters)),
+        1,
+        setups[1],
+        UNLIMITED,
+      ).search.stored(),
     );
     const search = expectAgreement(
-      { ...five, violatedAt: all[all.indexOf("12333") - 5], throwsAt: "12333" },
+      { ...fiveCounters, violatedAt: all[all.indexOf("12333") - 5], throwsAt: "12333" },
       setups[1],
     );
     expect(search.findings).toHaveLength(1);
@@ -288,6 +295,7 @@ describe("a worker that takes different steps in one of the last two states is d
         tuning,
       );
       const search = createCompiledSearch(
+        // The main thread's copy of the spec has no extra step.
         buildModel(instance(() => rows({ max, odd: -1 }), {})),
         tuning,
         pool,

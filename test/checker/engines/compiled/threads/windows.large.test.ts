@@ -56,7 +56,7 @@ const runParallel = (
   );
   return {
     ...summarizeSearch(model, search, runToEnd(search, limits, 0)),
-    used: search.threads?.threads,
+    threadsUsed: search.threads?.threads,
   };
 };
 
@@ -70,9 +70,9 @@ const expectAgreement = (
   const model = buildModel(instance, properties);
   const expected = runCompiled(model, undefined, limits);
   return setups.map((setup) => {
-    const { used, ...summary } = runParallel(model, setup, limits);
+    const { threadsUsed, ...summary } = runParallel(model, setup, limits);
     expect({ threads: setup[0], ...summary }).toEqual({ threads: setup[0], ...expected });
-    return used;
+    return threadsUsed;
   });
 };
 
@@ -91,9 +91,9 @@ describe("a parallel search matches one thread on the catalogue", () => {
       const states =
         buildModel(subject).initials.length +
         ((subject.options.expect?.depth ?? 0) > 3 ? 250 : 2_000);
-      const used = expectAgreement(subject, undefined, { ...UNLIMITED, states }, setups);
+      const threadsUsed = expectAgreement(subject, undefined, { ...UNLIMITED, states }, setups);
       if ((subject.options.expect?.states ?? 0) > 100)
-        expect(used).toEqual(setups.map(([threads]) => threads));
+        expect(threadsUsed).toEqual(setups.map(([threads]) => threads));
     },
   );
   test.for(
@@ -161,7 +161,7 @@ test("a parallel search matches one thread on random specs", { timeout: 3_600_00
         // An early violation hides later ones, so also search with fewer properties.
         for (const names of [undefined, [], instance.spec.properties.slice(1)]) {
           const model = buildModel(instance, names);
-          const { used: _, ...summary } = runParallel(model, setup, limits, tuningName);
+          const { threadsUsed: _, ...summary } = runParallel(model, setup, limits, tuningName);
           expect(summary).toEqual(runCompiled(model, TUNINGS[tuningName], limits));
         }
       },

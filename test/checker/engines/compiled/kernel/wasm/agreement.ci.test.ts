@@ -119,6 +119,7 @@ test.for(networks.map((subject) => [subject.target, subject] as const))(
 );
 
 test("a search notices when WebAssembly leaves out a step", () => {
+  // Seed a bug: steps are no longer added to the lists that WebAssembly reads.
   vi.spyOn(StepRecords.prototype, "prepend").mockImplementation((_placed, _leaf, rest) => rest);
   expect(runToEnd(createCompiledSearch(grid({}), BATCHED["batched and compared"]))).toMatch(
     /bug in the checker/,
@@ -175,8 +176,8 @@ describe("the cached rows of a step property", () => {
   test.for(["bits", "changeBits"])(
     "do not hide a violation when too few %s make them collide",
     (setting) => {
-      const usual = { ...ROWS };
-      onTestFinished(() => void Object.assign(ROWS, usual));
+      const defaults = { ...ROWS };
+      onTestFinished(() => void Object.assign(ROWS, defaults));
       Object.assign(ROWS, { [setting]: 1 });
       for (const x of [5, 6, 7]) {
         const not = (s: Point, t: Point) => s.x !== x || t.y === s.y || s.y !== 10;
@@ -187,7 +188,7 @@ describe("the cached rows of a step property", () => {
 
   test("answer most lookups without the table", () => {
     const countMisses = (tuning: Tuning) => {
-      // The table stays empty.
+      // With `keep` disabled the table stays empty, so each miss of the cache calls `keep` again.
       const keep = vi.spyOn(WasmMemo.prototype, "keep").mockClear();
       const model = grid({ steps: { grows: (s: Point, t: Point) => t.x >= s.x } }, {}, 40);
       keep.mockImplementation(() => {});
@@ -203,12 +204,13 @@ describe("the cached rows of a step property", () => {
 test("without WebAssembly the search is the same", () => {
   const { summary } = runAndSummarize(GRIDS["an invariant"], BATCHED.batched);
   vi.stubGlobal("WebAssembly", undefined);
-  const without = runAndSummarize(GRIDS["an invariant"], BATCHED.batched);
-  expect([without.search.batched!(), without.summary]).toEqual([0, summary]);
+  const withoutWasm = runAndSummarize(GRIDS["an invariant"], BATCHED.batched);
+  expect([withoutWasm.search.batched!(), withoutWasm.summary]).toEqual([0, summary]);
 });
 
 test("WebAssembly begins once enough states are stored, though fewer are expanded", () => {
   const model = grid({}, {}, 100);
+  // The search stops just after it has stored `wasmFrom` states, while many are still queued.
   const tuning = { ...UNCOMPARED, wasmFrom: 1_030 };
   const limits = { ...UNLIMITED, states: 1_065 };
   const search = createCompiledSearch(model, tuning);
@@ -244,6 +246,7 @@ test("memos that outgrow their share of the memory are dropped, and the search i
 test.for(["invariants", "steps"])(
   "a property under %s is still checked if it has too many cases for a decision tree",
   (kind) => {
+    // The property reads both coordinates, and fails only at (300, 301).
     const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 300_301 } }, {}, 400);
     const { summary } = runAndSummarize(model, BATCHED.batched);
     expect(summary.status).toBe("violated");

@@ -20,25 +20,27 @@ import { BATCHED, runToEnd, UNLIMITED } from "../../summary.ts";
 import { EAGER_POOL, InProcessPool } from "../../threads/in-process-pool.ts";
 
 /** Labels each step with its full text, so that different steps cannot compare equal. */
-const searchAndBuildGraph = (model: Model, search: Search, atPause = () => {}) => {
+const searchAndBuildGraph = (model: Model, search: Search, onPause = () => {}) => {
+  // Explore all states, even past violations.
   while (runToEnd(search, UNLIMITED, 0) === "violated" && search.queue > 0)
     search.continueAfterViolation();
-  const batched = search.batched?.() ?? 0;
-  const texts: string[] = [];
+  const batchedBefore = search.batched?.() ?? 0;
+  const stepTexts: string[] = [];
   const building = search.buildGraph(
-    (action, args) => texts.push(formatStep(model, model.actions[action], args)) - 1,
+    (action, args) => stepTexts.push(formatStep(model, model.actions[action], args)) - 1,
   );
-  let step = building.next();
-  for (; !step.done; step = building.next()) atPause();
-  const { initial, offsets, targets, labels } = step.value.build();
+  // `buildGraph` is a generator, which pauses regularly and finally returns the graph's builder.
+  let progress = building.next();
+  for (; !progress.done; progress = building.next()) onPause();
+  const { initial, offsets, targets, labels } = progress.value.build();
   return {
     graph: {
       initial,
       offsets: offsets.join(),
       targets: targets.join(),
-      labels: Array.from(labels, (label) => texts[label]).join(),
+      labels: Array.from(labels, (label) => stepTexts[label]).join(),
     },
-    shareBatched: ((search.batched?.() ?? 0) - batched) / search.states,
+    shareBatched: ((search.batched?.() ?? 0) - batchedBefore) / search.states,
   };
 };
 
@@ -52,7 +54,8 @@ const walk = (maxStride: number, properties: object = {}): Model =>
           state: { x: range(0, TOP), y: range(0, TOP) },
           init: { x: 0, y: 0 },
           actions: {
-            // Going by 0 changes nothing, and from 17 on two steps lead to one state.
+            // This covers two special edges. With `by` = 0, a state leads to itself. And x wraps
+            // around at 17, so `by` and `by` + 17 are different steps to the same state.
             right: {
               params: { by: range(0, maxStride) },
               effect: (s, { by }) => {
@@ -96,8 +99,9 @@ describe.for(Object.entries(WALKS))("the liveness graph of a spec with %s", ([, 
   });
 });
 
-// Memos (cached results) identify steps by numeric tags. `regroup` rebuilds them at every pause.
-test("steps keep their labels when the memos are rebuilt with other tags", () => {
+// WebAssembly reads steps from a cache, which gives each a number. A cleared cache numbers them
+// anew, so a number that stood for `low` may later stand for `high`.
+test("edges keep their labels if the cache of steps is cleared while the graph is built", () => {
   const model = buildModel(
     instance(
       () =>
@@ -115,12 +119,14 @@ test("steps keep their labels when the memos are rebuilt with other tags", () =>
       {},
     ),
   );
-  const expandAgain = vi.spyOn(WasmExpander.prototype, "expandAgain");
-  const regroup = () => (expandAgain.mock.contexts[0] as WasmExpander).regroup();
+  // The search does not expose its WasmExpander. This spy only serves to get it, as the `this` of a
+  // call. Its method `regroup` clears the cache.
+  const spy = vi.spyOn(WasmExpander.prototype, "expandAgain");
+  const clearCache = () => (spy.mock.contexts[0] as WasmExpander).regroup();
   const { graph } = searchAndBuildGraph(
     model,
     createCompiledSearch(model, BATCHED.batched),
-    regroup,
+    clearCache,
   );
   expect(graph).toEqual(searchAndBuildGraph(model, createReferenceSearch(model)).graph);
 });
