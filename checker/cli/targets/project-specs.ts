@@ -13,10 +13,14 @@ export interface ProjectSpec {
   readonly exports: ModuleExports;
 }
 
-/** Finds the files that export the spec which `target` names, as `spec` or as `spec/instance`. */
+/**
+ * Finds the files that export the spec which `target` names, as `spec` or as `spec/instance`. A file
+ * that cannot be loaded is an error if it mentions that name, and is otherwise passed to `onSkipped`.
+ */
 export const findProjectSpecs = async (
   target: string,
   sources: TargetSources,
+  onSkipped?: (file: string, error: unknown) => void,
 ): Promise<ProjectSpec[]> => {
   if (sources.findProjectFiles === undefined) return [];
   const [name] = target.split("/");
@@ -32,6 +36,7 @@ export const findProjectSpecs = async (
     } catch (error) {
       if (readFileSync(path, "utf8").includes(name)) throw error;
       sources.notify?.(`note: ${file} cannot be loaded, so it was not searched for ${target}.`);
+      onSkipped?.(file, error);
       continue;
     }
     const first = [...all.names.values()].find(isNamed);

@@ -109,7 +109,8 @@ export const CATALOGUE_PREFIX = "catalogue/";
 
 /** Looks for a spec of the project, then for a folder, and then in the catalogue. */
 const resolveName = async (text: string, sources: TargetSources): Promise<ResolvedTarget[]> => {
-  const specs = await findProjectSpecs(text, sources);
+  const skipped = new Map<string, unknown>();
+  const specs = await findProjectSpecs(text, sources, (file, error) => skipped.set(file, error));
   const own = specs.flatMap((spec) => selectInProject(spec, text, specs.length > 1));
   const folder = classifyTarget(text, sources.cwd, isSpecFile);
   if (own.length === 0 && folder.kind === "folder")
@@ -127,15 +128,21 @@ const resolveName = async (text: string, sources: TargetSources): Promise<Resolv
     const resolved = await resolveBuiltIn(text.slice(CATALOGUE_PREFIX.length), sources);
     return [{ ...resolved, hasCataloguePrefix: true }];
   }
+  // A verdict on the built-in spec would look like one on the user's, so there is no fallback.
+  const hint = `For the built-in spec, use ${CATALOGUE_PREFIX}${text}.`;
   if (specs.length > 0) {
     const known = specs.flatMap(({ exports }) =>
       [...exports.instances.values()].map(({ target }) => target),
     );
     const problem = `${specs.map(({ file }) => file).join(", ")} has no ${text}`;
-    if (!isBuiltIn) throw new SpecError(`${problem}; ${suggestion(text, known, "instances")}`);
-    sources.notify?.(`note: ${problem}, so the built-in ${protocol} is used.`);
+    const message = `${problem}; ${suggestion(text, known, "instances")}`;
+    throw new SpecError(isBuiltIn ? `${message}\n${hint}` : message);
   }
-  return [await resolveBuiltIn(text, sources)];
+  const builtIn = await resolveBuiltIn(text, sources);
+  if (skipped.size === 0) return [builtIn];
+  const [[file, cause]] = skipped;
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  throw new SpecError(`${reason}\nFix ${file}, which may define ${protocol}. ${hint}`, { cause });
 };
 
 /** Returns nothing if the target names an instance that this file does not have. */

@@ -48,6 +48,7 @@ test.for([
     /^violated outbox\/fixed .*selects specs\/mine.mjs, which hides the built-in outbox/ms,
   ],
   ["check catalogue/outbox/fixed", 0, /^verified outbox\/fixed /m],
+  ["check outbox/other", 2, /mine.mjs has no outbox\/other.*use catalogue\/outbox\/other/s],
   ["check shop", 0, /^verified shop\/small /m],
   ["check shop/smal", 2, /did you mean shop\/small/],
   ['check shop --constants {"limit":0}', 1, /^violated shop\//m],
@@ -62,13 +63,26 @@ test.for([
   expect(status).toBe(expected);
 });
 
-test("a project's spec that fails to load is an error for its name, but not for other names", async () => {
+test("a project's spec that fails to load is an error, unless the target names the catalogue", async () => {
   const cwd = createProject({ "specs/mine.mjs": `${SPECS}throw new Error("typo");` });
   expect(await runCliProcess(cwd, "check", "outbox/fixed")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("typo"),
   });
-  expect((await runCliProcess(cwd, "check", "two-phase-commit/2")).status).toBe(0);
+  expect((await runCliProcess(cwd, "check", "catalogue/two-phase-commit/2")).status).toBe(0);
+});
+
+test("a built-in spec does not replace a copy whose imported module is broken", async () => {
+  const cwd = createProject({
+    "specs/model.mjs": 'export const model = () => spec({ name: "two-phase-commit", ',
+    "specs/sizes.mjs":
+      'import { model } from "./model.mjs";\nexport const two = instance(model, {});',
+  });
+  expect(await runCliProcess(cwd, "check", "two-phase-commit/2")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("use catalogue/two-phase-commit/2"),
+  });
+  expect((await runCliProcess(cwd, "check", "shop")).status).toBe(0);
 });
 
 test("replay finds the project's spec after its file was renamed", async () => {
