@@ -1,10 +1,12 @@
 // `quorate history`: checks recorded client operations against consistency models.
+import { SpecError } from "../../specs/language/spec-error.ts";
 import {
   checkOperations,
   DEFAULT_SECONDS,
   type HistoryProgress,
 } from "../history/check-history.ts";
 import type { HistoryResult } from "../history/history-result.ts";
+import { splitKeyPairs } from "../history/input/key-pairs.ts";
 import { readHistory } from "../history/input/read-history.ts";
 import { printable } from "../history/printable.ts";
 import { chooseColors } from "../report/colors.ts";
@@ -13,6 +15,8 @@ import { formatError, reportError } from "./errors.ts";
 import type { HistoryFlags } from "./flags.ts";
 
 const EXIT_STATUS = { holds: 0, violated: 1, incomplete: 3 } as const;
+/** The time limit of a second check if the first one has used it all. */
+const MIN_SECONDS = 0.1;
 const PROGRESS_INTERVAL_SECONDS = 5;
 
 /** Checks each file. An error in one is reported, and the others are still checked. */
@@ -43,7 +47,11 @@ export const historyCommand = async (
 
 const checkFile = async (file: string, flags: HistoryFlags): Promise<HistoryResult<string>> => {
   const { model, consistency, initial, keys, time = DEFAULT_SECONDS } = flags;
-  const { operations, locate, notes } = await readHistory(file, process.cwd(), keys);
+  const { operations, locate, notes, mayHaveKeyPairs } = await readHistory(
+    file,
+    process.cwd(),
+    keys,
+  );
   const options = {
     ...(model === undefined ? {} : { model }),
     ...(consistency === undefined ? {} : { consistency }),
@@ -52,7 +60,32 @@ const checkFile = async (file: string, flags: HistoryFlags): Promise<HistoryResu
     onProgress: createProgressPrinter(file, time),
   };
   const result = checkOperations(operations, options, locate);
+  if (mayHaveKeyPairs && result.verdict !== "incomplete") {
+    const seconds = Math.max(MIN_SECONDS, time - result.seconds);
+    requireSameVerdict(result, () =>
+      checkOperations(splitKeyPairs(operations, locate), { ...options, seconds }, locate),
+    );
+  }
   return notes.length === 0 ? result : { ...result, notes: [...notes, ...(result.notes ?? [])] };
+};
+
+/** Rejects a history whose verdict depends on a guess about where its keys are. */
+const requireSameVerdict = (
+  plain: HistoryResult<string>,
+  checkAsPairs: () => HistoryResult<string>,
+): void => {
+  let paired: HistoryResult<string>;
+  try {
+    paired = checkAsPairs();
+  } catch (error) {
+    // The values cannot be pairs after all.
+    if (error instanceof SpecError) return;
+    throw error;
+  }
+  if (paired.verdict !== plain.verdict)
+    throw new SpecError(
+      `the verdict is "${paired.verdict}" if the values are [key, value] pairs, and "${plain.verdict}" if they are plain values. Pass --keys pairs or --keys field.`,
+    );
 };
 
 const createProgressPrinter = (

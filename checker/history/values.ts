@@ -66,12 +66,28 @@ export const normalizeValue = (value: unknown, location: string, depth = 0): Jso
 export const showValue = (value: Json): string =>
   JSON.stringify(value).replace(/\{"#bigint":"(-?\d+)"\}/g, "$1");
 
-/** Rewrites the integers in valid JSON text that `JSON.parse` would round. */
-export const protectBigIntegers = (json: string): string => {
+/** Rewrites the numbers in valid JSON text, but not the digits in its strings. */
+const replaceNumbers = (json: string, replace: (token: string) => string): string => {
   let isInString = false;
   return json.replace(/\\.|"|-?\d[\d.eE+-]*/g, (token) => {
     if (token === '"') isInString = !isInString;
-    const isBig = !isInString && /^-?\d{16,}$/.test(token);
-    return isBig ? JSON.stringify(fromBigInteger(BigInt(token))) : token;
+    return isInString || token === '"' ? token : replace(token);
   });
+};
+
+/** Rewrites the integers in valid JSON text that `JSON.parse` would round. */
+export const protectBigIntegers = (json: string): string =>
+  replaceNumbers(json, (token) =>
+    /^-?\d{16,}$/.test(token) ? JSON.stringify(fromBigInteger(BigInt(token))) : token,
+  );
+
+/** Whether valid JSON text has a decimal with more than the 17 digits that identify a double. */
+export const hasRoundedDecimal = (json: string): boolean => {
+  if (!/[\d.]{19}/.test(json)) return false;
+  let isRounded = false;
+  replaceNumbers(json, (token) => {
+    isRounded ||= token.includes(".") && /^-?0*[1-9]\d{16}0*[1-9]/.test(token.replace(".", ""));
+    return token;
+  });
+  return isRounded;
 };

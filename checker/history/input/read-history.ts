@@ -2,7 +2,7 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Operation } from "../operation.ts";
 import { abbreviate } from "../printable.ts";
-import { normalizeValue, protectBigIntegers } from "../values.ts";
+import { hasRoundedDecimal, normalizeValue, protectBigIntegers } from "../values.ts";
 import { OperationCollector, parseHistoryEvent } from "./events.ts";
 import {
   isBareLine,
@@ -86,6 +86,8 @@ export interface RecordedHistory {
   readonly locate: (line: number) => string;
   /** Assumptions that were made about the file. */
   readonly notes: readonly string[];
+  /** Set if the values were read as plain ones, but would be read as pairs in a file of Jepsen's. */
+  readonly mayHaveKeyPairs?: boolean;
 }
 
 /**
@@ -118,22 +120,29 @@ export const readHistory = async (
     }
   }
   (parser ?? startParser(head, events)).end();
-  const { locate } = events;
+  const { locate, roundedLine } = events;
+  const notes: string[] = [];
+  if (roundedLine !== undefined)
+    notes.push(
+      `Line ${roundedLine} has a decimal that is rounded to about 16 digits. Values that differ only beyond that count as equal, so log them as strings.`,
+    );
   const operations = events.collector.operations();
   if (operations.length === 0) throw new SpecError(`${name} contains no client operations`);
   const mayGuess =
     keys === undefined && operations.every(({ key }) => key === undefined || key === null);
   const isCertain = keys === "pairs" || (mayGuess && readsNameKeys(operations));
   if (!isCertain && !(mayGuess && looksLikeKeyPairs(operations)))
-    return { operations, locate, notes: [] };
+    return { operations, locate, notes };
   if (!isCertain && !events.isFromJepsen) {
-    const note =
-      "Values are read as plain values. If they are [key, value] pairs, pass --keys pairs.";
-    return { operations, locate, notes: [note] };
+    notes.push(
+      "Values are read as plain values. If they are [key, value] pairs, pass --keys pairs.",
+    );
+    return { operations, locate, notes, mayHaveKeyPairs: !events.hasStartTimes };
   }
-  const notes = isCertain
-    ? []
-    : ["Values are read as [key value] pairs. If they are plain values, pass --keys field."];
+  if (!isCertain)
+    notes.push(
+      "Values are read as [key value] pairs. If they are plain values, pass --keys field.",
+    );
   return { operations: splitKeyPairs(operations, locate), locate, notes };
 };
 
@@ -197,6 +206,10 @@ class EventReader {
   readonly locate = (line: number): string => `${this.file}:${line}`;
   readonly collector = new OperationCollector(this.locate);
   isFromJepsen = false;
+  /** Whether an event has the field `start`, which Jepsen does not write. */
+  hasStartTimes = false;
+  /** The first line with a decimal that lost digits. */
+  roundedLine: number | undefined;
   /** Whether the file is JSON from Jepsen. Its later events may then omit any field. */
   private isExported = false;
   private count = 0;
@@ -208,6 +221,8 @@ class EventReader {
   addJson(line: Line): void {
     let record = parseJsonLine(line, this.file);
     if (/\d{16}/.test(line.text)) record = JSON.parse(protectBigIntegers(line.text));
+    if (this.roundedLine === undefined && hasRoundedDecimal(line.text))
+      this.roundedLine = line.number;
     const location = this.locate(line.number);
     this.isExported ||= isExportedOperation(record);
     if (this.isExported && typeof record === "object" && record !== null && !("start" in record)) {
@@ -216,6 +231,7 @@ class EventReader {
     }
     this.countEvent();
     const event = parseHistoryEvent(record, location);
+    this.hasStartTimes ||= event.start !== undefined;
     const isFault =
       event.process === "nemesis" && event.type === "info" && event.start === undefined;
     this.isFromJepsen ||= isFault || (event.start === undefined && "index" in (record as object));

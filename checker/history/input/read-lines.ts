@@ -28,7 +28,11 @@ export async function* readLines(file: string, cwd: string): AsyncIterable<reado
     endedWithReturn = text.endsWith("\r");
     lines[0] = rest + lines[0];
     rest = lines.pop()!;
-    return lines.map((line) => ({ number: ++number, text: line, isUnterminated: false }));
+    return lines.map((line) => ({
+      number: ++number,
+      text: stripByteOrderMark(line),
+      isUnterminated: false,
+    }));
   };
   try {
     for await (const chunk of stream) {
@@ -46,8 +50,12 @@ export async function* readLines(file: string, cwd: string): AsyncIterable<reado
       { cause },
     );
   }
-  if (rest.trim() !== "") yield [{ number: number + 1, text: rest, isUnterminated: true }];
+  if (rest.trim() !== "")
+    yield [{ number: number + 1, text: stripByteOrderMark(rest), isUnterminated: true }];
 }
+
+/** Files that were concatenated have a mark at the start of each part. */
+const stripByteOrderMark = (line: string): string => (line[0] === "\uFEFF" ? line.slice(1) : line);
 
 const detectEncoding = ([first, second]: Buffer): string => {
   if (first === 0xff && second === 0xfe) return "utf-16le";

@@ -9,6 +9,7 @@ import { readLog } from "../../../checker/conform/logs/read-log.ts";
 import { readHistory } from "../../../checker/history/input/read-history.ts";
 import { readLines } from "../../../checker/history/input/read-lines.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCliProcess } from "../cli/spawn-cli.ts";
 
 const save = (content: string): [file: string, cwd: string] => {
   const folder = temporaryFolder();
@@ -86,4 +87,36 @@ test.for(
 test("JSON without a sign of Jepsen gets a note if its values look like pairs", async () => {
   const { notes } = await readHistory(...save(toJson(EVENTS)));
   expect(notes).toEqual([expect.stringContaining("--keys pairs")]);
+});
+
+test("history requires --keys only if the verdict depends on whether values are pairs", async () => {
+  const run = (events: object[], ...flags: string[]) => {
+    const [file, cwd] = save(toJson(events));
+    return runCliProcess(cwd, "history", file, ...flags);
+  };
+  const lateRead = [...EVENTS.slice(1, -1), EVENTS[0], EVENTS[5]];
+  expect(await run(lateRead)).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("--keys pairs or --keys field"),
+  });
+  expect((await run(lateRead, "--keys", "pairs")).status).toBe(0);
+  expect((await run(lateRead, "--keys", "field")).status).toBe(1);
+  expect((await run(EVENTS)).status).toBe(0);
+});
+
+const formatWrite = (value: string) =>
+  `{"process":1,"f":"write","value":${value},"start":0,"end":1}`;
+
+test.for([
+  ["1.000000000000000001", [expect.stringContaining("Line 1 has a decimal")]],
+  ['"1.000000000000000001"', []],
+  ["0.0030000000000000005", []],
+  ["1.500000000000000000", []],
+] as const)("readHistory says whether it rounds %s", async ([value, notes]) => {
+  expect((await readHistory(...save(formatWrite(value)))).notes).toEqual(notes);
+});
+
+test("readHistory accepts concatenated files that each have a byte order mark", async () => {
+  const files = [EVENTS.slice(0, 3), EVENTS.slice(3)].map((events) => `\uFEFF${toJson(events)}\n`);
+  expect((await readHistory(...save(files.join("")))).operations).toHaveLength(3);
 });
