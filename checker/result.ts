@@ -274,6 +274,8 @@ export interface CheckpointReport {
    * constants were edited since.
    */
   readonly uncheckedStates?: number;
+  /** How many of them come from an earlier release, and must be audited before a `verified`. */
+  readonly unauditedStates?: number;
   /** Why the search started from the beginning, although there was a checkpoint. */
   readonly restarted?: string;
   /**
@@ -405,6 +407,8 @@ export interface Progress {
   readonly growth?: number;
   /** With the symbolic engine: the number of nodes in its decision diagrams. */
   readonly nodes?: number;
+  /** The number of states from an earlier release's checkpoint that have yet to be audited. */
+  readonly unauditedStates?: number;
   /** The time since the search started. */
   readonly seconds: number;
 }

@@ -14,7 +14,7 @@ import type { Checkpointer } from "../search/checkpoint/checkpointer.ts";
 import { InitialListing } from "../search/initial-listing.ts";
 import { rejectConflicts } from "../search/option-conflicts.ts";
 import { LIVENESS_NOT_CHECKED, runLiveness, runSearch } from "../search/run-search.ts";
-import type { Search } from "../search/search.ts";
+import { OutdatedCheckpointError, type Search } from "../search/search.ts";
 import { validateOptions } from "../search/validate-options.ts";
 import { WATCHDOG_MS } from "../search/watchdog.ts";
 import {
@@ -69,7 +69,7 @@ export const check = async (instance: AnyInstance, options: CheckOptions = {}): 
 
 /** The instance has not been validated yet, and may be anything. */
 const withDefaultEngine = (instance: AnyInstance, options: CheckOptions): CheckOptions =>
-  options.engine === undefined && instance?.options.engine === "symbolic"
+  options.engine === undefined && instance?.options?.engine === "symbolic"
     ? { ...options, engine: "symbolic" }
     : options;
 
@@ -116,10 +116,27 @@ const skipSeconds = (options: CheckOptions, elapsed: number): CheckOptions => {
 const checkModel = async (model: Model, options: CheckOptions): Promise<Result> => {
   if (options.engine === "symbolic") return searchSymbolically(model, options);
   if (options.cluster !== undefined) return searchOnCluster(model, options.cluster, options);
+  const start = performance.now();
+  try {
+    return await checkLocally(model, options, { isOutdated: false });
+  } catch (error) {
+    if (!(error instanceof OutdatedCheckpointError)) throw error;
+    const seconds = (performance.now() - start) / 1_000;
+    const result = await checkLocally(model, skipSeconds(options, seconds), { isOutdated: true });
+    return addSeconds(result, seconds);
+  }
+};
+
+/** If the checkpoint `isOutdated`, the search does not resume from it. */
+const checkLocally = async (
+  model: Model,
+  options: CheckOptions,
+  { isOutdated }: { readonly isOutdated: boolean },
+): Promise<Result> => {
   const engine = await createEngine(model, options);
   const { search } = engine;
   try {
-    const checkpointer = await openCheckpoint(search, model, options);
+    const checkpointer = await openCheckpoint(search, model, options, isOutdated);
     // Spreading would drop the non-enumerable `stack` of an error result.
     return Object.assign(
       await searchLocally(model, engine, options, checkpointer),
@@ -133,7 +150,12 @@ const checkModel = async (model: Model, options: CheckOptions): Promise<Result> 
   }
 };
 
-const openCheckpoint = async (search: Search, model: Model, { checkpoint }: CheckOptions) => {
+const openCheckpoint = async (
+  search: Search,
+  model: Model,
+  { checkpoint }: CheckOptions,
+  isOutdated: boolean,
+) => {
   if (checkpoint === undefined) return undefined;
   const { mutant } = getMutantField(model.instance);
   return createCheckpointer(
@@ -141,6 +163,7 @@ const openCheckpoint = async (search: Search, model: Model, { checkpoint }: Chec
     model,
     checkpoint,
     mutant === undefined ? model.target : `${model.target} ${mutant}`,
+    isOutdated,
   );
 };
 
@@ -165,6 +188,8 @@ const searchLocally = async (
     throw thrown;
   });
   checkpointer?.close(safety.ending);
+  if (typeof safety.ending === "object" && safety.ending.thrown instanceof OutdatedCheckpointError)
+    throw safety.ending.thrown;
   const isExhausted = safety.ending === "exhausted";
   const liveness = isExhausted
     ? await runLiveness(model, search, safety.seconds, remainingLimits)

@@ -6,14 +6,18 @@ import type { Progress } from "../result.ts";
  * compares the number of states at this depth with that at the previous one.
  */
 export const formatProgress = (target: string, progress: Progress, columns: number): string => {
-  const { states, depth, queue, seconds, growth, nodes } = progress;
-  const rate = seconds > 0 ? states / seconds : 0;
-  const details =
-    nodes === undefined
-      ? `${abbreviateCount(rate)}/s, queue ${abbreviateCount(queue)}, depth ${depth}${formatGrowth(growth)}`
-      : `${abbreviateCount(nodes)} nodes`;
-  const line = `${abbreviateCount(states)} states, ${details}, ${Math.floor(seconds)} s  ${target}`;
+  const { states, seconds } = progress;
+  const line = `${abbreviateCount(states)} states, ${formatDetails(progress)}, ${Math.floor(seconds)} s  ${target}`;
   return line.slice(0, Math.max(0, columns - 1));
+};
+
+const formatDetails = (progress: Progress): string => {
+  const { states, depth, queue, seconds, growth, nodes, unauditedStates } = progress;
+  if (nodes !== undefined) return `${abbreviateCount(nodes)} nodes`;
+  if (queue === 0 && unauditedStates !== undefined)
+    return `${abbreviateCount(unauditedStates)} left to audit`;
+  const rate = seconds > 0 ? states / seconds : 0;
+  return `${abbreviateCount(rate)}/s, queue ${abbreviateCount(queue)}, depth ${depth}${formatGrowth(growth)}`;
 };
 
 const formatGrowth = (growth: number | undefined): string => {

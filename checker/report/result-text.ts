@@ -240,11 +240,14 @@ const formatStateSize = ({ width }: Result): string => {
 };
 
 const buildCheckpointRows = ({ checkpoint = {} }: Result): Row[] => {
-  const { from, uncheckedStates, restarted, staleStates, notResumable, failure } = checkpoint;
+  const { from, uncheckedStates, unauditedStates, restarted, staleStates, notResumable, failure } =
+    checkpoint;
   const lines = [
     from && `resumed from ${from} states`,
     uncheckedStates &&
       `${uncheckedStates} states come from format 1, which could not be checked for edits to helpers, constants, imported files, types, terminal, from, implies, when or refinements. If any were edited, delete the folder and check again`,
+    unauditedStates &&
+      `${unauditedStates} states come from an earlier release, and will be audited once the queue is empty`,
     restarted && `not used, so the search restarted: ${restarted}`,
     staleStates &&
       `the old checkpoint (${staleStates} states) is kept until a search gets as far. Delete the folder to discard it now`,

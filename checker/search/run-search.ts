@@ -69,7 +69,7 @@ export const runSearch = async (
 };
 
 export const buildProgress = (
-  { states, generated, depth, queue, growth, nodes }: SearchSummary,
+  { states, generated, depth, queue, growth, nodes, unauditedStates }: SearchSummary,
   seconds: number,
 ): Progress => ({
   states,
@@ -78,6 +78,7 @@ export const buildProgress = (
   queue,
   ...(growth === undefined ? {} : { growth }),
   ...(nodes === undefined ? {} : { nodes }),
+  ...(unauditedStates === undefined ? {} : { unauditedStates }),
   seconds,
 });
 

@@ -120,12 +120,16 @@ export interface Search {
   checkpoint?(): Checkpoint | undefined;
   /**
    * Names a part of the model that differs from the one that wrote the checkpoint. Finding no
-   * difference does not prove that the spec is unchanged. The first `statesToExpand` of the states
-   * that the checkpoint has expanded are searched again.
+   * difference does not prove that the spec is unchanged.
    */
-  findDifference?(checkpoint: Checkpoint, statesToExpand?: number): string | undefined;
-  /** Before the first slice: resumes from a checkpoint of the same search. */
-  restoreCheckpoint?(checkpoint: Checkpoint): void;
+  findDifference?(checkpoint: Checkpoint): string | undefined;
+  /**
+   * Before the first slice: resumes from a checkpoint of the same search. With `shouldAudit`, the
+   * search is not exhausted until it has expanded the stored states again.
+   */
+  restoreCheckpoint?(checkpoint: Checkpoint, shouldAudit?: boolean): void;
+  /** The number of stored states that still wait for that audit, if any do. */
+  readonly unauditedStates?: number | undefined;
   /** The profile of each action and property, measured in this thread only. */
   costs?(): readonly Cost[];
   /** The size in bytes of a packed state, and of each variable in it. */
@@ -163,7 +167,16 @@ export interface Witnessed {
 export interface SearchSummary
   extends Pick<
       Search,
-      "engine" | "states" | "generated" | "depth" | "queue" | "growth" | "bytes" | "cut" | "taken"
+      | "engine"
+      | "states"
+      | "generated"
+      | "depth"
+      | "queue"
+      | "growth"
+      | "unauditedStates"
+      | "bytes"
+      | "cut"
+      | "taken"
     >,
     Pick<Search, "findings" | "failure" | "perRepresentative" | "sampled">,
     Partial<Pick<Search, "stored" | "coverage">> {
@@ -196,3 +209,6 @@ export interface Checkpoint {
 
 /** The result of `findDifference` if the model has the same text but reaches other states. */
 export const ACTION_BEHAVIOR = "the behavior of its actions";
+
+/** Thrown by a resumed search whose stored states turn out to be wrong. It must start again. */
+export class OutdatedCheckpointError extends Error {}

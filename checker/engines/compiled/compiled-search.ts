@@ -18,6 +18,7 @@ import {
   ACTION_BEHAVIOR,
   type Checkpoint,
   type Finding,
+  OutdatedCheckpointError,
   type Search,
   type SearchCoverage,
   type StepLabeler,
@@ -48,6 +49,7 @@ import { createListener, Findings, type ViolationHandler } from "./search/findin
 import { InitialStates } from "./search/initial-states.ts";
 import { buildLivenessTables, buildStateGraph } from "./search/liveness-graph.ts";
 import { createStepper, type Stepper, type StepperFactory } from "./search/stepper.ts";
+import { StoredStateAudit } from "./search/stored-state-audit.ts";
 import { TraceReader } from "./search/trace-reader.ts";
 import { discardArrays } from "./state/accessors/array-accessors.ts";
 import { ParallelSearch } from "./threads/parallel-search.ts";
@@ -68,6 +70,7 @@ class CompiledSearch implements Search {
   /** The first state that satisfies each witness. */
   readonly #witnessed = new Map<string, number>();
   readonly #initialStates: InitialStates;
+  readonly #audit: StoredStateAudit;
   #pool: WorkerPool | undefined;
   #parallel: ParallelSearch | undefined;
   /** How many worker pools had to be abandoned because a thread got stuck. */
@@ -99,6 +102,7 @@ class CompiledSearch implements Search {
     this.#tuning = tuning;
     this.#pool = pool;
     this.#findings = new Findings((...found) => this.#traces.traceTo(...found));
+    this.#audit = new StoredStateAudit(this.#findings);
     this.#initialStates = new InitialStates(model, this.#onViolation);
     this.#initialize();
   }
@@ -148,6 +152,7 @@ class CompiledSearch implements Search {
     return createCheckpoint(this.#stepper, this.#savepoint!, {
       ...this.#discoveries,
       sampled: this.sampled,
+      unaudited: this.#audit.pending,
     });
   }
 
@@ -155,7 +160,7 @@ class CompiledSearch implements Search {
     return { findings: this.#findings, witnessed: this.#witnessed };
   }
 
-  findDifference(checkpoint: Checkpoint, statesToExpand?: number): string | undefined {
+  findDifference(checkpoint: Checkpoint): string | undefined {
     const part = findDifferingPart(
       checkpoint.of,
       hashModelParts(this.#model, this.#stepper.layout),
@@ -164,15 +169,19 @@ class CompiledSearch implements Search {
     return reproducesFirstStates(
       checkpoint,
       new CompiledSearch(this.#declared, this.#tuning, undefined),
-      statesToExpand,
     )
       ? undefined
       : ACTION_BEHAVIOR;
   }
 
-  restoreCheckpoint(checkpoint: Checkpoint): void {
-    const { mark, sampled } = loadCheckpoint(checkpoint, this.#stepper, this.#discoveries);
+  restoreCheckpoint(checkpoint: Checkpoint, shouldAudit = false): void {
+    const { mark, sampled, unaudited } = loadCheckpoint(
+      checkpoint,
+      this.#stepper,
+      this.#discoveries,
+    );
     this.#sampled = sampled;
+    this.#audit.pending = shouldAudit ? { from: 0, to: checkpoint.states } : unaudited;
     this.#restorePosition(mark);
     this.#updateSavepoint();
   }
@@ -194,7 +203,7 @@ class CompiledSearch implements Search {
         if (this.#kernel.isFull) return "states";
         if (this.#kernel.head === this.#levelEnd && !this.#startNextDepth()) {
           this.#updateSavepoint();
-          return this.#findings.hasNew ? "violated" : "exhausted";
+          return this.#finish(end);
         }
         if (this.#bytesAfterGrowth > limits.bytes) return "memory";
         this.#stepper.expand(this.#levelEnd);
@@ -209,8 +218,17 @@ class CompiledSearch implements Search {
     } catch (error) {
       if (error instanceof WorkerStuck) return "broken";
       discardArrays();
-      throw error instanceof WorkerLost ? error : this.#explainError(error);
+      if (error instanceof WorkerLost || error instanceof OutdatedCheckpointError) throw error;
+      throw this.#explainError(error);
     }
+  }
+
+  /** Ends the search once the inherited states that its verdict rests on have been audited. */
+  #finish(deadline: number): "more" | "exhausted" | "violated" {
+    if (!this.#findings.hasNew)
+      return this.#audit.advance(this.#stepper, deadline) ? "exhausted" : "more";
+    this.#audit.auditCounterexamples(this.#stepper);
+    return "violated";
   }
 
   /** Returns undefined once all initial states are added, and otherwise why it stopped. */
@@ -330,6 +348,10 @@ class CompiledSearch implements Search {
   }
   get queue(): number {
     return this.#kernel.count - this.#kernel.head;
+  }
+  get unauditedStates(): number | undefined {
+    const { pending } = this.#audit;
+    return pending && pending.to - pending.from;
   }
   get bytes(): number {
     const otherBytes = (this.#parallel?.bytes ?? 0) + this.#stepper.batching.bytes;

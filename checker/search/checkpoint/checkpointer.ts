@@ -7,11 +7,14 @@ import type { CheckpointReport } from "../../result.ts";
 import type { SearchOutcome } from "../run-search.ts";
 import { ACTION_BEHAVIOR, type Search } from "../search.ts";
 import { CheckpointFolder, type StoredCheckpoint } from "./checkpoint-folder.ts";
-import { countStatesToRecheck, findCorrection, SEMANTICS_VERSION } from "./corrections.ts";
+import { findCorrection, needsAudit, SEMANTICS_VERSION } from "./corrections.ts";
 
 /** The interval is at least 1 s and at least 20 times the last save's time, to limit overhead. */
 const MIN_INTERVAL_MS = 1_000;
 const INTERVAL_PER_SAVE_TIME = 20;
+
+const CHANGED_BEHAVIOR =
+  "it was written by an earlier release of Quorate, and the spec now behaves differently";
 
 export class Checkpointer {
   readonly #search: Search;
@@ -31,9 +34,13 @@ export class Checkpointer {
   /** Why the last checkpoint could not be written. */
   #failure: string | undefined;
 
-  /** Throws a SpecError when the checkpoint is damaged, or belongs to another search. */
-  constructor(search: Search, model: Model, folder: string, target: string) {
+  /**
+   * Throws a SpecError when the checkpoint is damaged, or belongs to another search. `isOutdated`
+   * says that its states have just failed their audit.
+   */
+  constructor(search: Search, model: Model, folder: string, target: string, isOutdated = false) {
     this.#search = search;
+    if (isOutdated) this.#restartReason = CHANGED_BEHAVIOR;
     this.#spec = digestSpec(model);
     this.#folder = new CheckpointFolder(folder, target);
     try {
@@ -46,12 +53,15 @@ export class Checkpointer {
   }
 
   #resume(checkpoint: StoredCheckpoint, model: Model): void {
-    this.#restartReason = this.#findRestartReason(checkpoint, model);
+    this.#restartReason ??= this.#findRestartReason(checkpoint, model);
     if (this.#restartReason !== undefined) {
       this.#staleStates = checkpoint.states;
       return;
     }
-    this.#search.restoreCheckpoint!(checkpoint);
+    this.#search.restoreCheckpoint!(
+      checkpoint,
+      needsAudit(model, checkpoint.origin.semantics ?? 0),
+    );
     this.#resumedStates = checkpoint.states;
     this.#uncheckedStates = checkpoint.origin.uncheckedStates;
     this.#folder.trim(checkpoint.width);
@@ -60,14 +70,10 @@ export class Checkpointer {
   /** Returns undefined if the search can resume. Throws if the checkpoint is of another search. */
   #findRestartReason(checkpoint: StoredCheckpoint, model: Model): string | undefined {
     const { spec, semantics = 0 } = checkpoint.origin;
-    const correction = findCorrection(model, semantics, checkpoint.states);
+    const correction = findCorrection(model, semantics);
     if (correction !== undefined) return correction;
-    const difference = this.#search.findDifference!(
-      checkpoint,
-      countStatesToRecheck(model, semantics),
-    );
-    if (difference === ACTION_BEHAVIOR && semantics < SEMANTICS_VERSION)
-      return "it was written by an earlier release of Quorate, and the spec now behaves differently";
+    const difference = this.#search.findDifference!(checkpoint);
+    if (difference === ACTION_BEHAVIOR && semantics < SEMANTICS_VERSION) return CHANGED_BEHAVIOR;
     if (difference !== undefined)
       throw new SpecError(
         `the checkpoint in ${this.#folder.path} belongs to a different search: ${difference} differs. Delete the folder to start again, or choose another folder.`,
@@ -109,9 +115,11 @@ export class Checkpointer {
   }
 
   report(): CheckpointReport {
+    const { unauditedStates } = this.#search;
     return {
       ...(this.#resumedStates !== undefined && { from: this.#resumedStates }),
       ...(this.#uncheckedStates > 0 && { uncheckedStates: this.#uncheckedStates }),
+      ...(unauditedStates !== undefined && { unauditedStates }),
       ...(this.#restartReason !== undefined && { restarted: this.#restartReason }),
       ...(this.#staleStates !== undefined && { staleStates: this.#staleStates }),
       ...("unknown" in this.#spec && { notResumable: this.#spec.unknown }),

@@ -13,7 +13,7 @@ interface Correction {
   /** Completes the sentence "It was written before Quorate corrected ...". */
   readonly subject: string;
   /** Must be true for every model whose states or verdict may have changed. */
-  affects(model: Model, states: number): boolean;
+  affects(model: Model): boolean;
 }
 
 const CATALOGUE_URL = new URL("../../../specs/", import.meta.url).href;
@@ -30,14 +30,12 @@ const hasRecordValue = (schema: Schema, isValue = false): boolean => {
   return listChildSchemas(schema).some((child) => hasRecordValue(child, holdsValues));
 };
 
-const MAX_RECHECKED_STATES = 2_000_000;
-
 /**
- * Only running a spec shows whether it tests the truth of an id, or loses a write. So this many
- * states of an earlier release are searched again before its checkpoint is trusted.
+ * Only running a spec shows whether it tests the truth of an id, or loses a write. So a checkpoint
+ * from before these corrections resumes, but its states must be audited.
  */
-export const countStatesToRecheck = (model: Model, writtenVersion: number): number =>
-  writtenVersion < 1 && !isFromCatalogue(model) ? MAX_RECHECKED_STATES : 0;
+export const needsAudit = (model: Model, writtenVersion: number): boolean =>
+  writtenVersion < 1 && !isFromCatalogue(model);
 
 const CORRECTIONS: readonly Correction[] = [
   {
@@ -51,22 +49,13 @@ const CORRECTIONS: readonly Correction[] = [
     affects: (model) =>
       !isFromCatalogue(model) && model.variables.some(({ schema }) => hasRecordValue(schema)),
   },
-  {
-    version: 1,
-    subject: "truth tests of ids and lost writes, and it is too large to be checked for them",
-    affects: (model, states) => !isFromCatalogue(model) && states > MAX_RECHECKED_STATES,
-  },
 ];
 
 /** Explains why a checkpoint of the given version cannot be trusted for this model, if so. */
-export const findCorrection = (
-  model: Model,
-  writtenVersion: number,
-  states = 0,
-): string | undefined => {
+export const findCorrection = (model: Model, writtenVersion: number): string | undefined => {
   if (writtenVersion > SEMANTICS_VERSION) return "it was written by a later release of Quorate";
   const correction = CORRECTIONS.find(
-    ({ version, affects }) => version > writtenVersion && affects(model, states),
+    ({ version, affects }) => version > writtenVersion && affects(model),
   );
   return correction && `it was written before Quorate corrected ${correction.subject}`;
 };

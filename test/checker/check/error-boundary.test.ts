@@ -27,3 +27,13 @@ test("check returns an error if the thrown value cannot be converted to a string
 test("check treats null options as no options", async () => {
   expect((await check(small, null as never)).verdict).toBe("verified");
 });
+
+test.for(
+  Object.entries({
+    "a spec": small.spec,
+    "a spec function": twoPhaseCommit,
+    "a target name": "raft",
+  }),
+)("check returns an error for %s in place of an instance", async ([, target]) => {
+  expect((await check(target as never)).message).toContain("expected an instance");
+});

@@ -212,6 +212,31 @@ export const kernelSource = (
       if (count + stagedCapacity > capacity || count + stagedCapacity > tableLimit) return;
     }
   }
+  function isCurrentStaged() {
+    for (let j = 0; j < staged; j++) {
+      let word = 0;
+      while (word < ${words} && stagedWords[j * ${words} + word] === CURRENT[word]) word++;
+      if (word === ${words}) return true;
+    }
+    return false;
+  }
+  /** After an error, head stays at the state that caused it. */
+  function revisit(index, firstChild, shouldRecord) {
+    const savedHead = head, countBefore = count;
+    head = index;
+    load(index); checkState(index, 0);
+    isRecording = shouldRecord; recorder = listener.record;
+    try { takeSteps(false); } finally { isRecording = false; }
+    let child = firstChild, hasAllChildren = true;
+    for (; child < count && parentOf(child) === index; child++) {
+      load(child);
+      if (!isCurrentStaged()) hasAllChildren = false;
+    }
+    prefetchStaged();
+    for (let j = 0; j < staged; j++) insert(j, index);
+    staged = 0; head = savedHead;
+    return hasAllChildren && count === countBefore && !isFull ? child : -1;
+  }
   ${window}
   return {
     addInitial(ordinal = 0) {
@@ -228,7 +253,7 @@ export const kernelSource = (
       }
       return { index, isNew };
     },
-    run,
+    run, revisit,
     runRecorded() {
       isRecording = true; recorder = listener.record;
       try { expand(); } finally { isRecording = false; }

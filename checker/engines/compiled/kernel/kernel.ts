@@ -38,6 +38,12 @@ export interface Kernel extends StepSink {
    * cuts off is `CUT`. The steps are counted again.
    */
   forEachStep(index: number, step: (target: number, action: number, args: object) => void): void;
+  /**
+   * Checks and expands an expanded state again. Its children, which are the states that have it as
+   * their parent, start at `firstChild`. Returns the index after them, or -1 if one of them is not
+   * a successor or if a successor is new. The steps are counted again.
+   */
+  revisit(index: number, firstChild: number, shouldRecord: boolean): number;
   /** Stores the first states of another kernel, as if those before `head` had been expanded. */
   copyStatesFrom(from: Pick<Kernel, "load" | "parentOf">, states: number, head: number): void;
   /** Drops all states and counts, but keeps the memos. Marked witnesses are not checked again. */

@@ -15,6 +15,7 @@ import { computeFingerprint } from "../state/fingerprint.ts";
 import { hashText } from "../symmetry/hash.ts";
 import type { Findings, SavedFindings } from "./findings.ts";
 import type { Stepper } from "./stepper.ts";
+import type { StateRange } from "./stored-state-audit.ts";
 
 const SAVED_COUNTERS = [
   "taken",
@@ -131,6 +132,8 @@ interface SavedProgress {
   readonly findings: SavedFindings;
   readonly witnessed: readonly (readonly [name: string, state: number])[];
   readonly sampled: readonly string[];
+  /** The states of an earlier release that have yet to be audited. */
+  readonly unaudited?: StateRange | undefined;
 }
 
 const ROWS_PER_READ = 1 << 16;
@@ -139,7 +142,12 @@ const ROWS_PER_READ = 1 << 16;
 export const createCheckpoint = (
   { kernel, layout, model }: Stepper,
   savepoint: Savepoint,
-  { findings, witnessed, sampled }: Discoveries & { readonly sampled: readonly string[] },
+  {
+    findings,
+    witnessed,
+    sampled,
+    unaudited,
+  }: Discoveries & Pick<SavedProgress, "sampled" | "unaudited">,
 ): Checkpoint | undefined => {
   if (savepoint.head === 0) return undefined;
   const width = layout.words + 1;
@@ -148,6 +156,7 @@ export const createCheckpoint = (
     findings: findings.save(savepoint.head),
     witnessed: [...witnessed].filter(([, state]) => state < savepoint.count),
     sampled,
+    unaudited,
   };
   return {
     states: savepoint.count,
@@ -172,7 +181,7 @@ export const loadCheckpoint = (
   checkpoint: Checkpoint,
   { kernel }: Stepper,
   { findings, witnessed }: Discoveries,
-): Pick<SavedProgress, "mark" | "sampled"> => {
+): Pick<SavedProgress, "mark" | "sampled" | "unaudited"> => {
   const progress = checkpoint.progress as SavedProgress;
   const { mark: savepoint } = progress;
   kernel.copyStatesFrom(createStateReader(checkpoint), savepoint.count, savepoint.head);
@@ -183,7 +192,7 @@ export const loadCheckpoint = (
   restoreCounters(kernel, savepoint);
   findings.restore(progress.findings);
   for (const [name, state] of progress.witnessed) witnessed.set(name, state);
-  return { mark: savepoint, sampled: progress.sampled };
+  return progress;
 };
 
 /** Presents a checkpoint's states as a kernel would, reading them from disk in blocks. */
@@ -216,14 +225,10 @@ const UNLIMITED = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INF
 export const reproducesFirstStates = (
   { states, rows, progress }: Checkpoint,
   search: Search,
-  statesToExpand = 0,
 ): boolean => {
   const { mark } = progress as SavedProgress;
   try {
-    while (
-      search.states - search.queue <
-      Math.max(STATES_TO_REPRODUCE, Math.min(statesToExpand, mark.head))
-    ) {
+    while (search.states - search.queue < STATES_TO_REPRODUCE) {
       const status = search.advance(0, UNLIMITED);
       // The stored search went on after this violation if it has expanded more states.
       if (status === "violated" && search.states - search.queue < mark.head)

@@ -91,6 +91,11 @@ export class Findings {
     this.#acknowledged = Math.min(told, this.#first.size);
   }
 
+  /** Lists the last stored state of each violation's trace, or -1 if it has none. */
+  listLastStates(): number[] {
+    return [...this.#first.values()].map(({ state }) => state);
+  }
+
   add(found: RecordedViolation): void {
     const known = this.#first.get(found.property);
     if (!known || precedes(found, known)) this.#first.set(found.property, found);

@@ -4,7 +4,7 @@
 //
 // The other files of this folder feed the kernel (initial-states.ts), record what it reports
 // (findings.ts, failure.ts), or read its states (trace-reader.ts, coverage.ts, checkpoint.ts,
-// liveness-graph.ts).
+// stored-state-audit.ts, liveness-graph.ts).
 
 import type { Model } from "../../../model/definition/model.ts";
 import { needsStateGraph } from "../../../model/definition/model.ts";
@@ -207,6 +207,19 @@ export class Stepper {
       });
     this.#expanded++;
     return digest;
+  }
+
+  /** Does `Kernel.revisit`, with the usual cross-checks. It never runs in WebAssembly. */
+  revisit(state: number, firstChild: number): number {
+    this.#compiler.compileIfDue(this.#expanded, false);
+    let nextChild = -1;
+    if (this.#uncheckedAllowance > 0) nextChild = this.kernel.revisit(state, firstChild, false);
+    else
+      this.#compare(state, () => {
+        nextChild = this.kernel.revisit(state, firstChild, true);
+      });
+    this.#expanded++;
+    return nextChild;
   }
 
   /** With symmetry: the actions and properties whose symmetry was only sampled, not proved. */

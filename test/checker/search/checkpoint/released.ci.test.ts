@@ -70,13 +70,13 @@ test.for([
 );
 
 // This spec uses an id as a boolean. The release accepted that, but it is now an error.
-test("a released checkpoint that verified a truth test of an id does not resume", async () => {
+test("a released checkpoint that verified a truth test of an id resumes to an error", async () => {
   const args = ["check", "./late-owner.mjs", "--checkpoint", "saved", "--json"];
   const { stdout } = await runCliProcess(createProject().cwd, ...args);
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: "error",
     message: expect.stringContaining("is used as a truth value"),
-    checkpoint: { restarted: expect.stringContaining("earlier release") },
+    checkpoint: { from: expect.any(Number) },
   });
 });
 

@@ -1,0 +1,123 @@
+// A checkpoint of an earlier release resumes, and its states are audited before any `verified`.
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import type { CheckOptions, Progress } from "../../../../checker/result.ts";
+import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import {
+  type AnySpec,
+  type Instance,
+  ids,
+  instance,
+  optional,
+  range,
+  spec,
+} from "../../../../specs/language/index.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+
+/** It has no digest, so that an edited helper can stand for a correction of the semantics. */
+const writeOldCheckpoint = async (target: Instance<AnySpec>, options: CheckOptions = {}) => {
+  const checkpoint = temporaryFolder();
+  await check(target, { ...options, checkpoint });
+  const folder = new CheckpointFolder(checkpoint, target.target);
+  folder.write(folder.read()!, { uncheckedStates: 0 });
+  folder.close();
+  return checkpoint;
+};
+
+const Node = ids("node", 1);
+type State = { readonly x: number; readonly y: number; readonly owner: unknown };
+const isRare = (s: State) => s.x === 41 && s.y === 37;
+
+const createGrid = ({
+  size = 80,
+  isSafe = (_: State): boolean => true,
+  canTake = (_: State): boolean => false,
+}) =>
+  instance(
+    () =>
+      spec({
+        name: "grid",
+        state: { x: range(0, size - 1), y: range(0, size - 1), owner: optional(Node) },
+        init: { x: 0, y: 0, owner: null },
+        actions: {
+          right: { guard: (s) => s.x < size - 1, effect: (s) => void s.x++ },
+          up: { guard: (s) => s.y < size - 1, effect: (s) => void s.y++ },
+          take: {
+            params: { n: Node },
+            guard: (s) => canTake(s),
+            effect: (s, { n }) => void (s.owner = n),
+          },
+        },
+        terminal: () => true,
+        invariants: { safe: (s) => isSafe(s) },
+      }),
+    {},
+  );
+
+test.for([{}, { compress: true }, { symmetry: true }])(
+  "an unchanged spec resumes to the counts of a fresh search with %j",
+  async (options) => {
+    const target = instance(twoPhaseCommit, { resourceManagers: 6 });
+    const { states, generated, depth, actions } = await check(target, options);
+    const checkpoint = await writeOldCheckpoint(target, { ...options, states: states >> 1 });
+    const result = await check(target, { ...options, checkpoint });
+    expect(result).toMatchObject({ verdict: "verified", states, generated, depth, actions });
+    expect(result.checkpoint).toEqual({ from: expect.any(Number) });
+  },
+);
+
+test("the audit of a large checkpoint obeys limits, reports progress and keeps its place", async () => {
+  const grid = createGrid({ size: 1_500 });
+  const checkpoint = await writeOldCheckpoint(grid);
+  const first = await check(grid, { checkpoint, seconds: 0.001 });
+  expect(first).toMatchObject({ verdict: "incomplete", checkpoint: { from: 2_250_000 } });
+
+  const controller = new AbortController();
+  const onProgress = ({ unauditedStates }: Progress) => unauditedStates && controller.abort();
+  const second = await check(grid, { checkpoint, onProgress, signal: controller.signal });
+  expect(second.stoppedBy).toBe("interrupted");
+  const third = await check(grid, { checkpoint, seconds: 0.001 });
+  expect(third.checkpoint!.unauditedStates).toBeLessThan(second.checkpoint!.unauditedStates!);
+
+  const last = await check(grid, { checkpoint });
+  expect(last.verdict).toBe("verified");
+  expect(last.checkpoint).toEqual({ from: 2_250_000 });
+}, 120_000);
+
+test("the audit finds a truth test in one stored state, also after an interruption", async () => {
+  const checkpoint = await writeOldCheckpoint(createGrid({ canTake: isRare }));
+  const grid = createGrid({ canTake: isRare, isSafe: (s) => !isRare(s) || !s.owner });
+  await check(grid, { checkpoint, signal: AbortSignal.abort() });
+  expect((await check(grid, { checkpoint })).message).toContain("is used as a truth value");
+});
+
+const isUnowned = (s: State) => s.owner === null;
+
+test.for([
+  ["has a new successor", {}, { canTake: isRare, isSafe: isUnowned }],
+  ["is no longer reachable", { canTake: isRare }, {}],
+  ["now violates an invariant", {}, { isSafe: (s: State) => !isRare(s) }],
+  [
+    "of a counterexample is no longer reachable",
+    { canTake: isRare, isSafe: isUnowned },
+    { isSafe: isUnowned },
+  ],
+] as const)("the search restarts if a stored state %s", async ([, before, after]) => {
+  const checkpoint = await writeOldCheckpoint(createGrid(before));
+  const { verdict, states, depth } = await check(createGrid(after));
+  expect(await check(createGrid(after), { checkpoint })).toMatchObject({
+    verdict,
+    states,
+    depth,
+    checkpoint: { restarted: expect.stringContaining("behaves differently") },
+  });
+});
+
+test("a violation beyond the checkpoint does not wait for the audit", async () => {
+  const grid = createGrid({ isSafe: (s) => !isRare(s) });
+  const checkpoint = await writeOldCheckpoint(grid, { states: 2_000 });
+  const result = await check(grid, { checkpoint });
+  expect(result.verdict).toBe("violated");
+  expect(result.checkpoint!.unauditedStates).toBeGreaterThan(1_000);
+});
