@@ -122,7 +122,8 @@ export const kernelSource = (
   return `"use strict";
   /**
    * State properties that are always dirty, because what they read in the parent is not known here.
-   * Another thread or a batch checked the parent, or, with symmetry, an equivalent state.
+   * Another thread, a batch or an earlier kernel checked the parent, or, with symmetry, an
+   * equivalent state.
    */
   let untrackedProperties = ${isSymmetric ? statePropertyBits : 0};
   /** The state being expanded, and the properties that are dirty after every step from it. */
@@ -288,6 +289,7 @@ export const kernelSource = (
         insert(0, other.parentOf(index));
       }
       staged = inserted = 0; head = newHead;
+      untrackedProperties = ${statePropertyBits};
     },
     clear(flags) {
       count = head = staged = inserted = 0; validSince = ++epoch;

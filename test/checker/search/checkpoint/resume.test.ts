@@ -4,7 +4,7 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import { instance, range, spec } from "../../../../specs/language/index.ts";
+import { boolean, instance, range, spec } from "../../../../specs/language/index.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const createCounter = (isSafe: (n: number) => boolean) =>
@@ -55,5 +55,33 @@ test.for(
   expect(await check(createCounter(createPredicate(390)), { checkpoint })).toMatchObject({
     verdict: "violated",
     checkpoint: { restarted: expect.stringContaining("has changed") },
+  });
+});
+
+test("a resumed search checks an invariant whose rare branch only a stored state has taken", async () => {
+  // The queue is long enough for steps to be compiled, and too short for WebAssembly.
+  const Order = range(0, 1_320);
+  const orders = instance(
+    () =>
+      spec({
+        name: "orders",
+        state: { order: Order, canceled: boolean, paid: boolean, shipped: boolean },
+        init: {
+          params: { order: Order },
+          state: ({ order }) => ({ order, canceled: order === 1_317, paid: false, shipped: false }),
+        },
+        actions: {
+          pay: { effect: (s) => void (s.paid = true) },
+          ship: { guard: (s) => s.paid, effect: (s) => void (s.shipped = true) },
+        },
+        invariants: { canceledIsNotShipped: (s) => !s.canceled || !s.shipped },
+      }),
+    {},
+  );
+  const checkpoint = temporaryFolder();
+  await check(orders, { checkpoint, states: 2_650 });
+  expect(await check(orders, { checkpoint })).toMatchObject({
+    verdict: "violated",
+    checkpoint: { from: expect.any(Number) },
   });
 });
