@@ -150,10 +150,14 @@ describe("a verdict", () => {
     expect(result).toMatchObject({ verdict: "violated", stoppedBy: "states" });
   });
 
-  test("of a search that is interrupted while it runs is incomplete", async () => {
+  test("is incomplete if the search is interrupted while it runs", async () => {
     const controller = new AbortController();
-    setTimeout(() => controller.abort(), 60);
-    const result = await checkWithReference(twoPhaseCommit.six, { signal: controller.signal });
+    const result = await checkWithReference(twoPhaseCommit.six, {
+      signal: controller.signal,
+      onProgress: ({ states }) => {
+        if (states > 10) controller.abort();
+      },
+    });
     expect(result).toMatchObject({ verdict: "incomplete", stoppedBy: "interrupted" });
     expect(result.states).toBeGreaterThan(10);
   });

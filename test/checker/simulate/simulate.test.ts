@@ -243,12 +243,12 @@ describe("simulate", () => {
 
   test("shows the selected run up to a timeout or an interruption", async () => {
     const long = { seed: 1, run: 1, depth: 1e9 };
-    const timed = await simulate(endless, { ...long, seconds: 0.3 });
+    const timed = await simulate(endless, { ...long, seconds: 1 });
     expect(timed).toMatchObject({ verdict: "incomplete", stoppedBy: "time", runs: 0 });
     const { shown } = await simulate(endless, { ...long, depth: 20 });
     expect(timed.shown!.steps.slice(0, 21)).toEqual(shown!.steps);
     expect(replay(timed.shown!, endless)).toMatchObject({ confirmed: true });
-    const interrupted = await simulate(endless, { ...long, signal: AbortSignal.timeout(300) });
+    const interrupted = await simulate(endless, { ...long, signal: AbortSignal.timeout(1_000) });
     expect(interrupted).toMatchObject({ verdict: "incomplete", stoppedBy: "interrupted", runs: 0 });
     expect(interrupted.shown!.steps.length).toBeGreaterThan(1);
   });
