@@ -27,6 +27,7 @@ import {
   getMutantField,
   toErrorResult,
 } from "./build-result.ts";
+import { completeAudit } from "./complete-audit.ts";
 import { createEngine, type Engine, type EngineOptions, SYMBOLIC_TUNING_OPTION } from "./engine.ts";
 import {
   createCheckpointer,
@@ -113,7 +114,10 @@ const skipSeconds = (options: CheckOptions, elapsed: number): CheckOptions => {
   };
 };
 
-const checkModel = async (model: Model, options: CheckOptions): Promise<Result> => {
+const checkModel = async (model: Model, options: CheckOptions): Promise<Result> =>
+  completeAudit(model, await searchModel(model, options));
+
+const searchModel = async (model: Model, options: CheckOptions): Promise<Result> => {
   if (options.engine === "symbolic") return searchSymbolically(model, options);
   if (options.cluster !== undefined) return searchOnCluster(model, options.cluster, options);
   const start = performance.now();

@@ -1,4 +1,5 @@
 // The statements of one client of a database.
+import { copyLiteral } from "./copy-literal.ts";
 import { clearRows, copyRow, type DatabaseConfig, isOptionalTable, type RowId } from "./database-state.ts";
 import { initialise } from "./fault.ts";
 import { suggestion } from "./nearest.ts";
@@ -70,7 +71,7 @@ export class Transaction {
       missed[this.#client.id()][table].remove(key);
       if (this.#holdsLock(table, key) && lock?.row === null && this.#db[table][key] !== null) replaced[table].add(key);
     }
-    this.#lock(table, key, row, true);
+    this.#lock(table, key, copyLiteral(row), true);
   }
 
   insert(table: string, key: any, row: unknown): boolean {

@@ -1,4 +1,5 @@
 // A ready-made part: a message queue that delivers at least once.
+import { copyLiteral } from "./copy-literal.ts";
 import { type Domain, optional } from "./domain.ts";
 import { equal } from "./equal.ts";
 import { type Part, readSharedOption, requireCount, requireDomain } from "./part.ts";
@@ -97,7 +98,7 @@ export const queue = <V, Id extends PropertyKey>(
         writes: {
           send: (message) => {
             if (size() >= atMost) throw new StepError("the queue is full. Guard the step with canSend(), or raise atMost.");
-            q.waiting.push(message);
+            q.waiting.push(copyLiteral(message));
           },
           receive: (message) => {
             const index = findIndex(message);

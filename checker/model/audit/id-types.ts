@@ -10,6 +10,11 @@ export const unwrapType = (schema: Schema): Schema =>
 export const isFirstId = (schema: Schema, value: unknown): boolean =>
   value === 0 && unwrapType(schema).kind === "ids";
 
+/** Whether the type has an id that may be absent: in an `optional`, a `union` or a list. */
+export const holdsOptionalId = (schema: Schema): boolean =>
+  ((extendsType(schema) || schema.kind === "list") && schema.of.kind === "ids") ||
+  listChildSchemas(schema).some(holdsOptionalId);
+
 /** Returns a text that two types share if their values have ids in the same places. */
 export const describeIdPlaces: (schema: Schema) => string = memoizeByObject((schema: Schema) => {
   const type = unwrapType(schema);

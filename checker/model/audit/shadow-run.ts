@@ -34,6 +34,8 @@ export class ShadowRun {
   readonly log: unknown[] = [];
   /** The variables, fields and parameters from which the function has read a first id. */
   readonly sources: Set<string> = new Set();
+  /** The objects that the function has stored. It may still edit them. */
+  readonly stored: unknown[] = [];
   result: unknown;
   /** An error that the function did not end with, due to a `catch` or to sloppy mode. */
   hiddenError: unknown;
@@ -57,6 +59,7 @@ export class ShadowRun {
       this.result = call(this);
       if (this.result instanceof Promise) this.result.catch(() => {});
       this.#logValue(this.restore(this.result));
+      for (const value of this.stored) this.#logValue(this.restore(value));
     } catch {
       // The engine reports the errors that reach it.
       this.hiddenError = undefined;
@@ -216,6 +219,7 @@ class ShadowPart implements ProxyHandler<object> {
     if (this.#access === "frozen") return this.#reject(createReadOnlyError(name));
     const restored = this.#run.restore(value);
     this.#run.logAccess(name, restored);
+    if (typeof restored === "object" && restored !== null) this.#run.stored.push(value);
     this.#getWritableContent()[name] = restored;
     if (name === "length") this.#children = undefined;
     else this.#children?.delete(name);

@@ -49,6 +49,7 @@ interface Subject {
 /** Each method throws a SpecError that names the function with the mistake. */
 export class SpecAudit {
   readonly #model: Model;
+  readonly #isExhaustive: boolean;
   readonly #stateType: RecordSchema;
   readonly #domains: readonly ScalarSchema[];
   /** The name in messages of each predicate of states, and of each predicate of steps. */
@@ -59,7 +60,8 @@ export class SpecAudit {
     ({ of }: Refinement) => new SpecAudit(buildModel(of, [])),
   );
 
-  constructor(model: Model) {
+  constructor(model: Model, { isExhaustive = false } = {}) {
+    this.#isExhaustive = isExhaustive;
     this.#model = model;
     this.#stateType = { kind: "record", fields: getVariableSchemas(model.variables) };
     this.#domains = listIdDomains(model);
@@ -207,6 +209,7 @@ export class SpecAudit {
       subject = { audit: new FunctionAudit(this.#domains), calls: 0, nextSample: 0 };
       this.#subjects.set(key, subject);
     }
+    if (this.#isExhaustive) return subject.audit;
     const isSampled = ++subject.calls >= subject.nextSample;
     if (!isSampled && subject.audit.work >= (isNew ? MAX_WORK : INITIAL_WORK)) return undefined;
     subject.nextSample = subject.calls * SAMPLE_GROWTH;

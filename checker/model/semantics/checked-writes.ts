@@ -1,7 +1,7 @@
 // Makes sure that no write of an effect is lost in silence. All engines call effects through this
 // file, and use it to copy the records that an effect stores.
 import { isInterned } from "../../../specs/language/intern.ts";
-import { REJECTED_WRITE } from "../../../specs/language/rejected-write.ts";
+import { REJECTED_WRITE, rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, ModelAction } from "../definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
@@ -11,8 +11,19 @@ import { normalize } from "../schema/values.ts";
 /** An effect edited an object of which it had already stored a copy. */
 export class LostEditError extends SpecError {}
 
-/** The object literals that the running effect has stored, with their fields at that time. */
-let storedLiterals: Map<object, readonly unknown[]> | undefined;
+/** An object literal that an effect has stored, with its fields at that time. */
+export interface Snapshot {
+  readonly literal: object;
+  readonly fields: readonly unknown[];
+  /** Whether stored-objects.ts takes care of later edits. */
+  isFollowed: boolean;
+}
+
+/** What the running effect has stored. It is undefined between effects. */
+let snapshots: Snapshot[] | undefined;
+
+/** The objects that earlier calls edited after storing them. One that comes again is a constant. */
+const editedLiterals = new WeakSet<object>();
 
 /**
  * Calls an effect. Throws if a write was rejected, even if the effect caught the error, and if the
@@ -26,28 +37,46 @@ export const callEffect = (
   REJECTED_WRITE.error = undefined;
   // The watchdog ends an effect without running `finally` blocks.
   REJECTED_WRITE.onIgnored = undefined;
-  storedLiterals = undefined;
+  const stored: Snapshot[] = [];
+  snapshots = stored;
+  let returned: unknown;
   try {
-    const returned = effect(draft, args);
-    // The caller rejects an asynchronous effect, and handles its promise.
-    if (returned instanceof Promise) return returned;
-    if (REJECTED_WRITE.error !== undefined) throw REJECTED_WRITE.error;
-    rejectEditsAfterStore();
-    return returned;
+    returned = effect(draft, args);
   } catch (error) {
-    throw REJECTED_WRITE.error ?? error;
-  } finally {
-    REJECTED_WRITE.error = undefined;
+    throw endEffect(stored) ?? error;
   }
+  const error = endEffect(stored);
+  // The caller rejects an asynchronous effect, and handles its promise.
+  if (error !== undefined && !(returned instanceof Promise)) throw error;
+  return returned;
 };
 
-const rejectEditsAfterStore = (): void => {
-  if (storedLiterals === undefined) return;
-  for (const [literal, fields] of storedLiterals)
-    if (!areSameItems(Object.values(literal), fields))
-      throw new LostEditError(
-        `the effect changes an object to ${formatUnknown(literal)} after it has stored it. The state holds a copy, so the change would be lost. Store the object after the last change.`,
-      );
+/** Returns the error for a write that was rejected or lost, if there is one. */
+const endEffect = (stored: readonly Snapshot[]): Error | undefined => {
+  let { error } = REJECTED_WRITE;
+  REJECTED_WRITE.error = undefined;
+  snapshots = undefined;
+  for (const snapshot of stored) {
+    if (!isEdited(snapshot)) continue;
+    editedLiterals.add(snapshot.literal);
+    if (!snapshot.isFollowed) error ??= createLostEditError(snapshot);
+  }
+  return error;
+};
+
+export const isEdited = ({ literal, fields }: Snapshot): boolean =>
+  !areSameItems(Object.values(literal), fields);
+
+export const createLostEditError = ({ literal }: Snapshot): LostEditError =>
+  new LostEditError(
+    `the effect changes an object to ${formatUnknown(literal)} after it has stored it. Here the state holds a copy, so the change would be lost. Store the object after the last change.`,
+  );
+
+/** Runs a write of the running effect, and returns the snapshots of what it has stored. */
+export const collectSnapshots = (write: () => void): readonly Snapshot[] => {
+  const start = snapshots?.length;
+  write();
+  return snapshots?.slice(start) ?? [];
 };
 
 const areSameItems = (a: readonly unknown[], b: readonly unknown[]): boolean =>
@@ -69,9 +98,15 @@ export const copyOnStore = (schema: Schema, value: unknown): unknown => {
 
 /** Notes that the state now holds a copy of this value. */
 export const noteStored = (value: unknown): void => {
-  if (!isLiteral(value) || isInterned(value)) return;
+  if (snapshots === undefined || !isLiteral(value) || isInterned(value)) return;
+  if (editedLiterals.has(value))
+    rejectWrite(
+      new LostEditError(
+        "the effect stores and changes an object that is shared between calls. Store a copy of it: { ...object }.",
+      ),
+    );
   const fields = Object.values(value);
-  (storedLiterals ??= new Map()).set(value, fields);
+  snapshots.push({ literal: value, fields, isFollowed: false });
   fields.forEach(noteStored);
 };
 
@@ -95,7 +130,8 @@ export const copyElements = (schema: Schema, container: Untyped): void => {
   }
 };
 
-const holdsStatePart = (value: unknown): boolean => {
+/** Whether the value is or contains something that effects edit in place. */
+export const holdsStatePart = (value: unknown): boolean => {
   if (typeof value !== "object" || value === null || isInterned(value)) return false;
   return !isLiteral(value) || Object.values(value).some(holdsStatePart);
 };

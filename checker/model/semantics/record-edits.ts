@@ -4,7 +4,7 @@
 // optional one is an immutable value, so that `===` can compare it. Both writes therefore reach a
 // setter that rejects them, and `callEffect` throws a TypeError. The engine then undoes the effect
 // and calls `retryWithRecordEdits`, which runs it again behind proxies that translate these writes
-// into the other kind.
+// into the other kind. The same happens if it edits an object that it has stored (stored-objects.ts).
 
 import {
   createPrintableProxy,
@@ -21,8 +21,16 @@ import type { ModelAction } from "../definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
 import type { ListSchema, RecordSchema, Schema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
-import { copyOnStore, DRAFT_ARRAYS, noteStored } from "./checked-writes.ts";
+import {
+  collectSnapshots,
+  copyOnStore,
+  DRAFT_ARRAYS,
+  holdsStatePart,
+  LostEditError,
+  noteStored,
+} from "./checked-writes.ts";
 import { createUnknownMemberError, type DraftPath, isImmutable, isRecord } from "./draft.ts";
+import { ANY_ELEMENT, StoredObjects } from "./stored-objects.ts";
 
 type Effect = ModelAction["effect"];
 
@@ -37,7 +45,7 @@ export const retryWithRecordEdits = <T>(
   root: DraftPath,
   attempt: (effect: Effect) => T,
 ): T => {
-  if (!(error instanceof TypeError)) throw error;
+  if (!(error instanceof TypeError || error instanceof LostEditError)) throw error;
   const run = (editable: ReadonlySet<DraftPath>, ignoredEdits?: number): Run<T> => {
     const editor = new RecordEditor(editable, ignoredEdits);
     try {
@@ -51,8 +59,11 @@ export const retryWithRecordEdits = <T>(
   let last = run(new Set());
   while ("thrown" in last) {
     const next = last.thrown instanceof TypeError ? runFurther(last.editor, run) : undefined;
-    if (next === undefined)
-      throw last.thrown instanceof TypeError && !last.editor.hasWritten ? error : last.thrown;
+    if (next === undefined) {
+      const isSameError =
+        error instanceof TypeError && last.thrown instanceof TypeError && !last.editor.hasWritten;
+      throw isSameError ? error : last.thrown;
+    }
     last = next;
   }
   const { editable, editCount } = last.editor;
@@ -100,6 +111,7 @@ interface Handle {
   readonly children: Map<string, Handle>;
   /** The editable copies of the optional records that this part holds. */
   readonly copies: Map<string, Untyped>;
+  readonly stored: StoredObjects;
   /** The record whose assignment made this handle invalid. */
   replacedWith?: DraftPath;
 }
@@ -189,7 +201,7 @@ class RecordEditor {
       set: (_, name, value) => {
         requireValid();
         try {
-          this.#write(handle, String(name), value);
+          this.#writeAndFollow(handle, String(name), value);
         } catch (error) {
           rejectWrite(error as Error);
         }
@@ -207,14 +219,24 @@ class RecordEditor {
       defineProperty: () => false,
       getPrototypeOf: () => Reflect.getPrototypeOf(draft),
     });
-    const handle: Handle = { part, draft, proxy, children: new Map(), copies: new Map() };
+    const handle: Handle = {
+      part,
+      draft,
+      proxy,
+      children: new Map(),
+      copies: new Map(),
+      stored: new StoredObjects(),
+    };
     this.#handles.set(proxy, handle);
     if (Array.isArray(draft)) DRAFT_ARRAYS.add(proxy);
     return handle;
   }
 
-  #read({ part, draft, children, copies }: Handle, name: string | symbol): unknown {
+  #read({ part, draft, children, copies, stored }: Handle, name: string | symbol): unknown {
     const inner = part.at(name);
+    if (inner !== undefined || isIndex(name)) stored.beforeRead(String(name));
+    // A method such as `includes` reads the draft directly.
+    else stored.storeEdited();
     if (inner === undefined || typeof name === "symbol") {
       const member = draft[name];
       if (typeof member !== "function" || name === INSPECT) return member;
@@ -284,6 +306,29 @@ class RecordEditor {
 
   #copy(schema: Schema, value: unknown): unknown {
     return this.#toValue(copyOnStore(schema, value));
+  }
+
+  /** Writes a value, and arranges for later edits of it to reach the state. */
+  #writeAndFollow(handle: Handle, name: string, value: Untyped): void {
+    if (handle.part.schema.kind === "list") handle.stored.beforeListWrite(name, value);
+    else handle.stored.beforeWrite(name, value);
+    // A second copy of a part of the state could differ from the first.
+    const canStoreAgain = !holdsStatePart(value);
+    const snapshots = collectSnapshots(() => this.#write(handle, name, value));
+    if (!canStoreAgain || snapshots.length === 0) return;
+    const schema = handle.part.at(name)?.schema;
+    if (schema?.kind !== "list" && schema?.kind !== "map") {
+      const storeAgain = () => this.#writeAndFollow(handle, name, value);
+      handle.stored.add(name, { value, snapshots, storeAgain });
+    } else if (!Object.isFrozen(value) && (schema.kind === "list" || isImmutable(schema.values))) {
+      // The engine keeps an assigned list or map itself, so it already sees edits of the elements.
+      const { stored } = this.#handles.get(this.#read(handle, name)) as Handle;
+      const storeAgain = () => {
+        const current = collectSnapshots(() => Object.values(value).forEach(noteStored));
+        stored.add(ANY_ELEMENT, { value, snapshots: current, storeAgain });
+      };
+      stored.add(ANY_ELEMENT, { value, snapshots, storeAgain });
+    }
   }
 
   #write(handle: Handle, name: string, value: unknown): void {
@@ -362,13 +407,16 @@ class RecordEditor {
     parent.children.set(name, fresh);
   }
 
-  #writeBack({ part, draft, children, copies }: Handle): void {
+  #writeBack({ part, draft, children, copies, stored }: Handle): void {
+    stored.storeEdited();
     for (const child of children.values()) this.#writeBack(child);
     for (const [name, copy] of copies)
       if (this.accessesBeforeEdit.has(part.at(name) as DraftPath))
         draft[name] = this.#toValue(copy);
   }
 }
+
+const isIndex = (name: string | symbol): boolean => typeof name === "string" && /^\d+$/.test(name);
 
 /** Returns the type of a record or of an optional record. */
 const findRecordSchema = (schema: Schema): RecordSchema | undefined => {

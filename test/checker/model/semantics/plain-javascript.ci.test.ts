@@ -181,20 +181,52 @@ const statement = fc.oneof(
 const effect = fc
   .tuple(place, fc.array(statement, { minLength: 1, maxLength: 5, size: "max" }))
   .map(([held, statements]) =>
-    [`const held = ${held}, own = { n: 2 }, wereSame = same(s.a, s.b)`, ...statements].join("; "),
+    [`const held = ${held}, own = { n: 2 }, wereSame = same(s.a, s.b)`, ...statements]
+      .join("; ")
+      .replaceAll("copy(own)", "{ ...own }"),
   );
 
-test("generated effects compute what JavaScript does, or are refused in every mode", async () => {
-  const numRuns = isLarge ? 1_000 : 150;
-  let runs = 0;
-  let accepted = 0;
-  const agrees = fc.asyncProperty(effect, async (body) => {
-    // Only every twentieth effect also runs in the slow engines.
-    if ((await compare(body, runs++ % 20 === 0)) === undefined) accepted++;
-  });
-  await fc.assert(agrees, { numRuns });
-  expect(accepted / numRuns).toBeGreaterThan(0.6);
-}, 900_000);
+/** These store an object and edit it afterwards. No copy is marked, so it is plain JavaScript. */
+const effectWithOwnObject = fc
+  .array(
+    fc.oneof(
+      place.map((p) => `${p} = own`),
+      place.map((p) => `${p} = { n: 3 }`),
+      place.map((p) => `s.seen.add(${p}.n)`),
+      fc.constant("own.n = Math.min(own.n + 1, 3)"),
+      fc.constantFrom(
+        "s.list.push(own)",
+        "s.list.unshift(own)",
+        "s.list.reverse()",
+        "s.list.length = 1",
+        "s.list = [own, ...s.list]",
+        "s.cache = [own, null]",
+        "s.nested = { row: own }",
+        "s.big = { row: { n: 1 }, maybe: own }",
+      ),
+    ),
+    { minLength: 2, maxLength: 5, size: "max" },
+  )
+  .map((statements) => ["const own = { n: 0 }", ...statements, "own.n = 3"].join("; "));
+
+test.each([
+  ["effects", effect, 150],
+  ["edits of a stored object", effectWithOwnObject, 80],
+])(
+  "generated %s compute what JavaScript does, or are refused in every mode",
+  async (_, effect, count) => {
+    const numRuns = isLarge ? 1_000 : count;
+    let runs = 0;
+    let accepted = 0;
+    const agrees = fc.asyncProperty(effect, async (body) => {
+      // Only every twentieth effect also runs in the slow engines.
+      if ((await compare(body, runs++ % 20 === 0)) === undefined) accepted++;
+    });
+    await fc.assert(agrees, { numRuns });
+    expect(accepted / numRuns).toBeGreaterThan(0.6);
+  },
+  900_000,
+);
 
 describe("in every engine and mode", () => {
   test.each([
@@ -205,7 +237,14 @@ describe("in every engine and mode", () => {
     "s.list.push(copy(s.row)); s.row = { n: 3 }",
     "s.list[0] = copy(s.row); s.cache[1] = copy(s.row); s.row.n++",
     "const { maybe } = s.big; s.big = { ...s.big }; maybe.n++",
-    "const own = { n: 0 }; s.list.push(copy(own)); own.n++; s.list.push(copy(own))",
+    "const own = { n: 0 }; s.list.push(own); own.n++; s.list.push(own)",
+    "const own = { n: 0 }; s.list = [own, ...s.list]; own.n++; s.count = s.list[0].n",
+    "const own = { n: 0 }; s.list.push(own); s.list.length = 1; own.n++",
+    "const own = { n: 0 }; s.a = own; own.n++; s.row = own; own.n++",
+    "const own = { n: 0 }; s.a = own; s.count = s.a.n; own.n++; s.a = own",
+    "const own = { n: 0 }; s.big.maybe = own; s.big = { row: own, maybe: null }; own.n++",
+    "s.cache[0] = null; for (const k of [0, 1, 0]) (s.cache[k] ??= { n: 0 }).n++",
+    "s.a = null; (s.a ??= { n: 0 }).n++",
   ])("%s is accepted", async (body) => {
     expect(await compare(body)).toBeUndefined();
   });
@@ -218,8 +257,9 @@ describe("in every engine and mode", () => {
     ["delete s.a.n", "immutable"],
     ["try { s.a.m = 1 } catch {}", "no such field"],
     ["try { s.seen.add(7) } catch {}", "outside range(0, 3)"],
-    ["const own = { n: 0 }; s.cache[0] = own; own.n++", "after it has stored it"],
-    ["s.a = null; (s.a ??= { n: 0 }).n++", "after it has stored it"],
+    ["const own = { n: 0 }; s.list.push(own); s.list.reverse(); own.n++", "after it has stored it"],
+    ["const own = { n: 0 }; s.a = own; s.a.n++; own.n++", "after it has stored it"],
+    ["(s.a = { n: 0 }).n = truth(s.owner) ? 1 : 2", "truth value"],
   ])("%s is refused", async (body, message) => {
     expect(await compare(body)).toContain(message);
   });

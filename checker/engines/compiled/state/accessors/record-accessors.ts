@@ -1,6 +1,8 @@
 // The view and draft of a record. Its getters and setters are generated, once for each shape of
 // record, and read and write the packed words directly.
 import { isDense, isScalar, type Schema } from "../../../../model/schema/schema.ts";
+import { noteStored } from "../../../../model/semantics/checked-writes.ts";
+import { hasObjectValues } from "../../../../model/semantics/draft.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import type { Codec } from "../encoding/codec.ts";
 import { SpecRuleError, throwUncatchable } from "../encoding/errors.ts";
@@ -67,6 +69,7 @@ const memberSource = (
         const sizes = this.#sizes${i}, codecs = this.#codecs${i};
         ${new RankSource().statements(schema, "value", "rank", `rejectValue(${name}, value);`)}
         write(${field}, rank);
+        ${hasObjectValues(schema) ? "noteStored(value);" : ""}
       }`
     : "";
   return {
@@ -101,6 +104,7 @@ const createWideAccessor = (store: WordStore) => (part: ValueLayout) => {
       part.fields.forEach((field, i) => {
         writeTo(store, field, ranks[i]);
       });
+      noteStored(value);
     },
   };
 };
@@ -169,6 +173,7 @@ export const createRecordAccessor = (
       write: store.write,
       Adopter,
       rejectValue,
+      noteStored,
       createWide: createWideAccessor(store),
       memoizeUnrank,
       getRankTables,

@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/index.ts";
+import { ids, instance, optional, range, spec } from "../../../../specs/language/index.ts";
+
+const Node = ids("node", 2);
+
+/** The invariant reads everything first, so no new read reveals its rare branch. */
+const createCounters = (max: number, isFree: (owner: unknown) => boolean) => {
+  const Count = range(0, max);
+  const counters = () =>
+    spec({
+      name: "counters",
+      state: { a: Count, b: Count, c: Count, owner: optional(Node) },
+      init: { a: 0, b: 0, c: 0, owner: Node.values[0] },
+      actions: {
+        count: {
+          params: { name: ["a", "b", "c"] as const },
+          effect: (s, { name }) => void (s[name] = Math.min(s[name] + 1, max)),
+        },
+      },
+      invariants: { free: ({ a, b, c, owner }) => a !== 4 || b !== 3 || c !== 4 || isFree(owner) },
+    });
+  return instance(counters, {});
+};
+
+test("a small instance rejects a truth test of an id that runs in one state", async () => {
+  const result = await check(createCounters(5, (owner) => !owner));
+  expect(result.message).toContain("an id from owner is used as a truth value");
+});
+
+test.each([
+  [4, undefined],
+  [9, [expect.stringContaining("no id in owner is used as a truth value")]],
+])("counting to %i states an assumption only if the audit was sampled", async (max, expected) => {
+  const { verdict, assumptions } = await check(createCounters(max, (owner) => owner !== null));
+  expect([verdict, assumptions]).toEqual(["verified", expected]);
+});
