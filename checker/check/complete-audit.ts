@@ -11,7 +11,7 @@ import { runWithWatchdog, Suspended, WatchdogTimeout } from "../search/watchdog.
 
 /** A full audit is slower than the reference engine, so only a small instance gets one. */
 const MAX_STATES = 300;
-const MAX_TRIED_STEPS = 3_000;
+const MAX_TRIED_STEPS = 1_000;
 
 /** Throws a SpecError if the full audit finds a mistake. */
 export const completeAudit = (model: Model, result: Result): Result => {

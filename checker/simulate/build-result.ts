@@ -107,6 +107,8 @@ const describeFailure = (
 ): Partial<SimulateResult> => {
   if (run === undefined) return describeUnreproducible(model, found);
   const { states, failure = found.failure } = simulator.statesOn(run, found.failure);
+  // The audit is sampled, so its error may not recur.
+  if (failure.kind !== found.failure.kind) return describeUnreproducible(model, found);
   const decoded = states.map((words) => decode(simulator.layout.root, words));
   const shown = {
     found: {

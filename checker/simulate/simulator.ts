@@ -189,7 +189,10 @@ export class Simulator {
   }
 
   #recordFailure(): void {
-    const { run, failure = this.space.failure! } = this.#repeatRun();
+    const first = this.space.failure!;
+    const { run, failure: repeated = first } = this.#repeatRun();
+    // A memoized step is not audited again, so the repeated run can get past an error.
+    const failure = first.kind === "error" && repeated.kind !== "error" ? first : repeated;
     this.failingRun = { number: this.statistics.runs + 1, failure, run };
   }
 

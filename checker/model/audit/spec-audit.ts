@@ -6,6 +6,7 @@
 // it is enough to cover the code: a function's first calls are audited, then those in which the
 // engine sees something new (novelty.ts), and a thinning sample of the others.
 import { equal } from "../../../specs/language/equal.ts";
+import { requireSync, synchronous } from "../../../specs/language/synchronous.ts";
 import { callSpec, tryPredicate } from "../call-spec.ts";
 import { buildModel } from "../definition/build-model.ts";
 import { unwrapIdentityCheck } from "../definition/identity-check.ts";
@@ -126,7 +127,10 @@ export class SpecAudit {
     const location = () => `${this.#model.spec.name}.${action.name}: parameter ${name}`;
     const values = runAudit(audit, location, "guard", (run) =>
       run.restore([
-        ...unwrap(from)(this.#show(run, state), run.show(getArgumentsType(action), args, "")),
+        ...synchronous(unwrap(from), "from")(
+          this.#show(run, state),
+          run.show(getArgumentsType(action), args, ""),
+        ),
       ]),
     );
     return (values ?? []) as unknown[];
@@ -183,10 +187,16 @@ export class SpecAudit {
     const abstract = this.#getAbstractAudit(refinement);
     const location = () => `${this.#model.spec.name}: refinement ${refinement.name}`;
     runAudit(audit, location, "mapping", (run) =>
-      expandMaps(abstract.#stateType, unwrap(refinement.mapping)(this.#show(run, state)), run),
+      expandMaps(
+        abstract.#stateType,
+        synchronous(unwrap(refinement.mapping), "the mapping")(this.#show(run, state)),
+        run,
+      ),
     );
     const { variables } = abstract.#model;
-    const image = tryPredicate(() => buildState(variables, refinement.mapping(state), ""));
+    const image = tryPredicate(() =>
+      buildState(variables, requireSync(refinement.mapping(state), "the mapping"), ""),
+    );
     if (image !== undefined) abstract.#checkAllActions(image as PlainState);
   }
 
