@@ -36,23 +36,26 @@ const auditAllCalls = (model: Model): boolean => {
   const { initial, successors, key } = createTransitionSystem(model);
   if (model.initials.length > MAX_TRIED_STEPS) return false;
   const states = new Map(Array.from(initial(), (state) => [key(state), state]));
+  // The audit waits until the instance is known to be small enough.
+  const calls: (() => void)[] = [];
   let triedSteps = 0;
   for (const state of states.values()) {
     const getState = () => state;
-    audit.checkState(getState);
+    calls.push(() => audit.checkState(getState));
     if (evaluator.findFailedWithin(state) !== undefined) continue;
     for (const action of model.actions) {
-      audit.checkParameters(action, getState);
+      calls.push(() => audit.checkParameters(action, getState));
       for (const args of listArguments(model, action, state)) {
         if (++triedSteps > MAX_TRIED_STEPS) return false;
-        audit.checkAction(action, getState, args);
+        calls.push(() => audit.checkAction(action, getState, args));
       }
     }
     for (const { action: name, args, state: after } of successors(state)) {
-      audit.checkStep(getState, () => after, { name, args });
+      calls.push(() => audit.checkStep(getState, () => after, { name, args }));
       if (evaluator.findFailedAllow(state, after, { name, args }) === undefined)
         states.set(key(after), after);
     }
   }
+  for (const call of calls) call();
   return true;
 };
