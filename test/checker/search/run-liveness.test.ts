@@ -93,9 +93,12 @@ const createCounter = (isDone: (s: { n: number }) => boolean) =>
 test("invariants stay verified if the liveness check is interrupted", async () => {
   const controller = new AbortController();
   const isDone = ({ n }: { n: number }) => {
-    if (!controller.signal.aborted)
+    // The search also calls this predicate, to audit it, before the liveness check starts.
+    const isInLivenessCheck = /search[/\\]liveness[/\\]/.test(new Error().stack ?? "");
+    if (isInLivenessCheck && !controller.signal.aborted) {
       for (const until = performance.now() + 2 * SLICE_MS; performance.now() < until; );
-    controller.abort();
+      controller.abort();
+    }
     return n === 2;
   };
   expect(
