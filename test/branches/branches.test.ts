@@ -1,11 +1,13 @@
+// Tests how `npm run conformance:coverage` merges and prints the branch coverage of several runs.
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { formatCoverageTable, listBranches, mergeRuns } from "./branches.ts";
 
-const run = (a: readonly number[], b: readonly number[]) =>
+/** A report in Istanbul's format, whose key `b` maps each branch point to the hits of its arms. */
+const run = (hitsInA: readonly number[], hitsInB: readonly number[]) =>
   listBranches({
-    "/src/core/b.ts": { b: { 0: b } },
-    "/src/core/a.ts": { b: { 10: [0], 9: a } },
+    "/src/core/b.ts": { b: { 0: hitsInB } },
+    "/src/core/a.ts": { b: { 10: [0], 9: hitsInA } },
     "/src/core/none.ts": { b: {} },
   });
 
@@ -16,7 +18,7 @@ test("listBranches marks each branch as taken or not, in source order", () => {
   ]);
 });
 
-test("mergeRuns unites the taken branches, and the table has the share of each run", () => {
+test("mergeRuns unites the taken branches, and the table has the coverage of each run", () => {
   const [tours, simulation] = [run([1, 0], [0]), run([0, 2], [0])];
   const any = mergeRuns([tours, simulation]);
   expect(any.get("core/a.ts")).toEqual([true, true, false]);

@@ -75,7 +75,7 @@ test.each([
   ).toContain(message);
 });
 
-test("tables that the instance already has are refused and kept", async () => {
+test("tables that the database already has are refused and kept", async () => {
   await pglite.exec("ROLLBACK; CREATE TABLE public.mine AS SELECT 1 AS n");
   expect(await findRefusal((world) => remotePGlite(world, pglite, { setup }))).toContain(
     "public.mine would keep its rows",
@@ -97,7 +97,7 @@ test("releasing a connection in a transaction is a violation, unless it is destr
   expect(await race(abandon(true), "error", { faults: {} })).toEqual([0]);
 });
 
-test("defaults use the virtual time and seeded ids, and waiting is a printed assumption", async () => {
+test("column defaults use the virtual time, and waiting is a printed assumption", async () => {
   const setup = "CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now())";
   const result = await explore(
     async (world) => {

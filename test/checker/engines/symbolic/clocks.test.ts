@@ -23,7 +23,7 @@ const plans = fc.record({
   jump: fc.nat(7),
 });
 
-test("the engines agree on random clocks, with bounds and ticks that leave the types", async () => {
+test("the engines agree on deadlocks of random clocks whose ticks can go out of range", async () => {
   const verdicts = new Set<string>();
   const property = fc.asyncProperty(plans, async ({ ticks, works, isTerminal, isBeyond, jump }) => {
     const timer = spec({
