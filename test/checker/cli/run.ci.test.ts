@@ -17,8 +17,8 @@ import {
   startCliCluster,
   waitUntilReady,
 } from "../../impl/processes/quorate-run.ts";
-import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { storeClient } from "../../impl/processes/store-client.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 describe("help and usage errors of run and its clients", () => {
   const cases: [string, string[]][] = [
