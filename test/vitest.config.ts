@@ -25,7 +25,7 @@ const isolated = [
   "test/checker/engines/compiled/threads/workers/**",
   "test/impl/cli/**",
   "test/impl/processes/**",
-  "test/impl/runtime/simulator-server-agreement.test.ts",
+  "test/impl/runtime/simulator-server-agreement.ci.test.ts",
   "test/impl/runtime/server/**",
   "test/impl/runtime/tcp/**",
   "test/impl/runtime/wal/**",
