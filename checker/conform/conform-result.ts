@@ -11,9 +11,15 @@ export type ConformVerdict = "conforms" | "diverges" | "inconclusive";
 
 /**
  * Why a result is inconclusive: the check hit its limit of `states`, `time` or `candidates`, was
- * `interrupted`, or never matched an action of the spec.
+ * `interrupted`, reached a `bound` of the instance, or never matched an action of the spec.
  */
-export type Inconclusive = "states" | "time" | "interrupted" | "candidates" | "nothing-matched";
+export type Inconclusive =
+  | "states"
+  | "time"
+  | "interrupted"
+  | "candidates"
+  | "bound"
+  | "nothing-matched";
 
 /** The result of `conforms`. */
 export interface ConformResult extends Coverage {

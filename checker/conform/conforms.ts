@@ -135,7 +135,7 @@ export class ProductSearch<State, T extends ImplementationStep> {
   }
 
   private recordDivergence(outcome: MatchOutcome, explain: () => Divergence): void {
-    if (outcome.kind === "capped") this.abandoned ??= explain();
+    if (outcome.kind === "capped" || outcome.kind === "bound") this.abandoned ??= explain();
     else this.divergence ??= explain();
   }
 
@@ -331,6 +331,7 @@ const findInconclusiveReason = <State, T extends ImplementationStep>(
 ): Inconclusive | undefined => {
   if (product.divergence) return undefined;
   if (stopReason !== "exhausted" && stopReason !== "diverged") return stopReason;
-  if (product.abandoned) return "candidates";
+  if (product.abandoned)
+    return product.abandoned.class === "bound-reached" ? "bound" : "candidates";
   return product.tally.isVacuous ? "nothing-matched" : undefined;
 };

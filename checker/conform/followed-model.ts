@@ -1,10 +1,13 @@
 // The model that runs are compared with. It is built once for each instance, because a test may
 // start thousands of short runs.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { suggestion } from "../../specs/language/nearest.ts";
+import { SpecError } from "../../specs/language/spec-error.ts";
 import { evaluatePredicate } from "../model/call-spec.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
+import type { Untyped } from "../model/schema/schema.ts";
 import { buildState } from "../model/state/build-state.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 
@@ -16,8 +19,28 @@ export const getFollowedModel = (instance: Instance<AnySpec>, invariants = true)
   const models = invariants ? withInvariants : withoutInvariants;
   const model =
     models.get(instance) ?? buildModel(instance, invariants ? listInvariantNames(instance) : []);
+  validateConditionNames(
+    model.spec,
+    model.spec.boundConditions,
+    `${model.spec.name}.boundConditions`,
+  );
   models.set(instance, model);
   return model;
+};
+
+export const validateConditionNames = (
+  spec: AnySpec,
+  names: readonly string[] | undefined,
+  location: string,
+): void => {
+  const conditions = Object.values<Untyped>(spec.actions).flatMap((action) =>
+    Object.keys(action.guard ?? {}),
+  );
+  const unknown = names?.find((name) => !conditions.includes(name));
+  if (unknown !== undefined)
+    throw new SpecError(
+      `${location}: no guard has a condition "${unknown}"; ${suggestion(unknown, [...new Set(conditions)], "conditions")}`,
+    );
 };
 
 const listInvariantNames = (instance: Instance<AnySpec>): string[] =>

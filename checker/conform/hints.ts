@@ -7,11 +7,13 @@ import { requireSync } from "../../specs/language/synchronous.ts";
 import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import { getParameterSchema } from "../model/definition/model.ts";
+import { fitsLargerBounds } from "../model/schema/bounds.ts";
 import { formatUnknown } from "../model/schema/format.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import { hasAllArguments, type NamedAction } from "./named-steps.ts";
 import { NOTHING_OBSERVED, type ObservedValues, parseView } from "./observation.ts";
 import { type StatePart, splitIntoParts } from "./state-parts.ts";
+import { rejectWrongTypes } from "./wrong-types.ts";
 
 /** An action and the known part of its arguments. Equal values are the same object. */
 export interface ExpectedAction {
@@ -106,7 +108,9 @@ export class HintParser {
     rejectUnknownMembers(`${location}: a hint`, hint, ["action", "args"]);
     const [action, parameters] = this.findAction(hint.action, location);
     if (hint.args === undefined) return this.intern(action, NOTHING_OBSERVED);
-    return this.intern(action, parseView(parameters, hint.args, `${location}: ${action.name}`));
+    const args = parseView(parameters, hint.args, `${location}: ${action.name}`);
+    rejectWrongTypes(args, `${location}: ${action.name}`);
+    return this.intern(action, args);
   }
 
   private findAction(name: string, location: string): readonly [ModelAction, StatePart] {
@@ -169,4 +173,13 @@ export const listNamedActions = ({ alternatives }: HintSet): NamedAction[] | und
     named.push({ action, args: allArgs });
   }
   return named;
+};
+
+/** Describes an argument that only a larger instance has, if the hints contain one. */
+export const findOversizedArgument = ({ alternatives }: HintSet): string | undefined => {
+  for (const { action, args } of alternatives.flat())
+    for (const { part, value, foreign } of args.leaves)
+      if (foreign !== undefined && fitsLargerBounds(part.schema, value))
+        return `the argument ${part.path} of ${action.name} is ${formatUnknown(value)}, ${foreign}.`;
+  return undefined;
 };

@@ -6,7 +6,6 @@ import type {
   IncrementalMapping,
   Mismatch,
 } from "../../specs/language/mapping.ts";
-import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
@@ -16,7 +15,7 @@ import type { Untyped } from "../model/schema/schema.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { type Coverage, MatchTally } from "./coverage.ts";
 import type { Difference } from "./divergence.ts";
-import { getFollowedModel, getInitialStates } from "./followed-model.ts";
+import { getFollowedModel, getInitialStates, validateConditionNames } from "./followed-model.ts";
 import { createUnknownActionError } from "./hints.ts";
 import { Lockstep } from "./lockstep.ts";
 import { mapStep } from "./mapping-adapter.ts";
@@ -152,14 +151,7 @@ const validateMapping = (
 ): void => {
   const location = `the mapping to ${target}`;
   rejectUnknownMembers(location, mapping, ["actions", "compare", "bounds"]);
-  const conditions = Object.values<Untyped>(spec.actions).flatMap(({ guard }) =>
-    Object.keys(guard ?? {}),
-  );
-  const unknown = mapping.bounds?.find((name) => !conditions.includes(name));
-  if (unknown !== undefined)
-    throw new SpecError(
-      `${location}: bounds: no guard has a condition "${unknown}"; ${suggestion(unknown, [...new Set(conditions)], "conditions")}`,
-    );
+  validateConditionNames(spec, mapping.bounds, `${location}: bounds`);
 };
 
 const toDifferences = (mismatches: Iterable<Mismatch>): readonly Difference[] => {

@@ -1,5 +1,6 @@
 // Follows steps that name all their actions and arguments. The spec is then in exactly one state,
 // which is changed in place, so a step costs only as much as it reads and writes.
+import { getAudit } from "../model/audit/spec-audit.ts";
 import { getParameterSchema, type Model } from "../model/definition/model.ts";
 import { formatUnknown, formatValue } from "../model/schema/format.ts";
 import { isValueOf } from "../model/schema/values.ts";
@@ -113,6 +114,8 @@ export class Lockstep {
       return { class: "post-mismatch", attempt: { outcome: { kind: "after", args, differences } } };
     }
     if (named.length === 0 || model.invariants.length === 0) return undefined;
+    // An incremental mapping is for states that are too large to audit as a whole.
+    if (!compare) getAudit(model).checkState(() => current.snapshot());
     const invariants = listViolatedInvariants(model, state);
     if (invariants.length === 0) return undefined;
     const broken = { invariants, state: stateToJson(model.variables, state) };

@@ -1,6 +1,7 @@
 // Takes actions whose arguments are all known. Nothing is searched or enumerated, so the size of a
 // parameter's domain does not matter.
 import { requireSync } from "../../specs/language/synchronous.ts";
+import { getAudit } from "../model/audit/spec-audit.ts";
 import { callSpec, evaluatePredicate } from "../model/call-spec.ts";
 import {
   type Arguments,
@@ -73,8 +74,8 @@ export type ActionFailure =
     };
 
 /**
- * Takes the actions in order, up to the first that fails. `bounds` names the guard conditions that
- * are bounds of the instance.
+ * Takes the actions in order, up to the first that fails. `bounds` names guard conditions that are
+ * bounds of the instance, besides the spec's `boundConditions`.
  */
 export const takeNamedActions = (
   model: Model,
@@ -88,12 +89,12 @@ export const takeNamedActions = (
     const args = resolveArguments(model, action, named[index].args, before);
     if (args === undefined)
       return findTooLargeArgument(named[index]) ?? { kind: "no-arguments", index };
+    getAudit(model).checkAction(action, () => current.snapshot(), args);
     const condition = findFailedCondition(model, action, before, args);
     if (condition !== undefined) {
-      if (!bounds.includes(condition.name as string))
+      if (!isBound(model, condition) && !bounds.includes(condition.name as string))
         return { kind: "refused", index, args, condition };
-      const reason = `${formatStep(model, action, args)} exceeds the bound ${condition.name}.`;
-      return { kind: "bound", reason };
+      return { kind: "bound", reason: describeBound(model, { action, args }, condition) };
     }
     try {
       current.apply(action, args);
@@ -107,6 +108,15 @@ export const takeNamedActions = (
   }
   return undefined;
 };
+
+export const isBound = ({ spec }: Model, { name }: GuardCondition): boolean =>
+  spec.boundConditions?.includes(name as string) ?? false;
+
+export const describeBound = (
+  model: Model,
+  { action, args }: NamedAction,
+  { name }: GuardCondition,
+): string => `${formatStep(model, action, args)} exceeds the bound ${name}.`;
 
 /** Returns the name of a condition of `within` or `allow` that rules the step out. */
 const findCut = (

@@ -40,6 +40,8 @@ export interface MatchingPaths {
   readonly hidden: number;
   /** Whether there were too many candidates, so that `ends` may be incomplete. */
   readonly capped: boolean;
+  /** Describes a bound of the instance that cut off some path. */
+  readonly bound?: string | undefined;
   /** The steps on the matching paths, earlier ones first. */
   readonly steps: readonly SpecStep[];
   /** The indices of the alternatives that matched. */
@@ -64,6 +66,7 @@ class PathSearch {
   private readonly accepted: PathNode[] = [];
   private count = 0;
   private capped = false;
+  private bound: string | undefined;
 
   constructor(states: SpecStateCache, observed: ObservedStep, settings: MatchSettings) {
     this.states = states;
@@ -86,7 +89,19 @@ class PathSearch {
     }
     const ends = [...new Set(this.accepted.map(({ at }) => at))];
     const capped = this.capped || ends.length > this.settings.maxCandidates;
-    return { ends, hidden: Math.max(fewestHidden, 0), capped, ...this.traceBack() };
+    return {
+      ends,
+      hidden: Math.max(fewestHidden, 0),
+      capped,
+      bound: this.bound,
+      ...this.traceBack(),
+    };
+  }
+
+  private listSteps(at: SpecState, expected: ExpectedAction): readonly SpecStep[] {
+    const steps = this.states.stepsFrom(at, expected);
+    this.bound ??= at.bounds?.get(expected);
+    return steps;
   }
 
   /** Follows the hinted actions. The nodes that this reaches join the same layer. */
@@ -101,7 +116,7 @@ class PathSearch {
         if (alternative.length === 0)
           this.addNode(at, node.alternative, 1, { from: node, step: undefined }, layer);
         else
-          for (const step of this.states.stepsFrom(at, alternative[done]))
+          for (const step of this.listSteps(at, alternative[done]))
             this.addNode(step.to, node.alternative, done + 1, { from: node, step }, layer);
       }
     }
@@ -112,7 +127,7 @@ class PathSearch {
     const next: PathNode[] = [];
     for (const node of layer) {
       for (const expected of this.settings.hidden) {
-        for (const step of this.states.stepsFrom(node.at, expected)) {
+        for (const step of this.listSteps(node.at, expected)) {
           this.addNode(step.to, node.alternative, node.done, { from: node, step }, next);
         }
       }

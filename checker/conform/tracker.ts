@@ -8,7 +8,7 @@ import { memoizeByObject } from "../model/schema/memoize.ts";
 import { getVariableSchemas } from "../model/schema/variables.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { getFollowedModel } from "./followed-model.ts";
-import { type ExpectedAction, HintParser, type HintSet } from "./hints.ts";
+import { type ExpectedAction, findOversizedArgument, HintParser, type HintSet } from "./hints.ts";
 import {
   isBlank,
   matchesObservation,
@@ -172,6 +172,13 @@ export class Tracker {
     return outcome;
   }
 
+  /** Like `advance`, for a recorded run, which knows nothing of the instance's size. */
+  advanceRun(from: Candidates, observed: ObservedStep): MatchOutcome {
+    const outcome = this.advance(from, observed);
+    const reason = outcome.kind === "none" ? findOversizedArgument(observed.does) : undefined;
+    return reason === undefined ? outcome : { kind: "bound", reason };
+  }
+
   advanceUncached(from: Candidates, observed: ObservedStep): MatchOutcome {
     return this.toOutcome(this.findPaths(from.states, observed), observed);
   }
@@ -201,11 +208,11 @@ export class Tracker {
   }
 
   private toOutcome(
-    { ends, capped, steps, alternatives }: MatchingPaths,
+    { ends, capped, bound, steps, alternatives }: MatchingPaths,
     observed?: ObservedStep,
   ): MatchOutcome {
     if (capped) return CAPPED;
-    if (ends.length === 0) return NO_MATCH;
+    if (ends.length === 0) return bound === undefined ? NO_MATCH : { kind: "bound", reason: bound };
     for (const at of ends) {
       const invariants = this.states.findViolatedInvariants(at);
       if (invariants.length > 0) return { kind: "broken", at, invariants };

@@ -29,6 +29,7 @@ const INCONCLUSIVE_REASONS: Readonly<Record<Inconclusive, string>> = {
   time: "the time limit was reached",
   interrupted: "the check was interrupted",
   candidates: "too many states of the spec fit the observations",
+  bound: "a run has outgrown the instance",
   "nothing-matched":
     "no action of the spec was ever matched to an observation, so nothing was checked",
 };
@@ -240,7 +241,7 @@ export const runText = (instance: AnyInstance, report: RunReport): string =>
 export const toursText = (instance: AnyInstance, result: ToursResult): string =>
   formatToursResult(result, createPlainContext(instance)).join("\n");
 
-const createPlainContext = (instance: AnyInstance): ConformanceContext => ({
+export const createPlainContext = (instance: AnyInstance): ConformanceContext => ({
   colors: NO_COLORS,
   spec: instance.spec,
   locateError: (stack) => findThrowLocation(stack, getWorkingDirectory()),

@@ -103,3 +103,5 @@ export const paxosCommit = (constants: PaxosCommit) => {
 
   return variantOf(plain, withCrashes);
 };
+
+paxosCommit.followDefaults = { ballots: 200, maxMessages: 5_000 };

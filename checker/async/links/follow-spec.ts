@@ -1,12 +1,19 @@
-// Checks every schedule of a scenario against a spec.
+// Checks every schedule of a scenario against a spec, for `followSpec` and for `follow`.
 
 import type { AnySpec, Instance, Observation } from "../../../specs/language/index.ts";
 import { Matcher, type MatcherOptions } from "../../conform/watch.ts";
+import {
+  type AttachedMatcher,
+  type ScenarioRun,
+  setScenarioFinder,
+} from "../../follow/scenario-run.ts";
+import { memoizeByObject } from "../../model/schema/memoize.ts";
 import { runText } from "../../report/conformance-text.ts";
+import { Actor } from "../run/actor.ts";
 import { getSimulation } from "../run/create-world.ts";
 import { describeValue } from "../run/describe-value.ts";
 import type { Simulation } from "../run/simulation.ts";
-import { runOutside } from "../sandbox/host.ts";
+import { contexts, runOutside } from "../sandbox/host.ts";
 import type { World } from "../world.ts";
 
 /** The options of `followSpec`. */
@@ -39,7 +46,7 @@ const getStateId = (state: object): number => {
 const acquireMatcher = <D extends AnySpec>(
   user: Simulation,
   instance: Instance<D>,
-  options: FollowSpecOptions<D>,
+  options: MatcherOptions<D>,
 ): Matcher<D> => {
   const pool = pools.get(instance) ?? [];
   pools.set(instance, pool);
@@ -51,10 +58,56 @@ const acquireMatcher = <D extends AnySpec>(
     return free.matcher as Matcher<D>;
   }
   // The candidates are all that the matcher knows only if it follows every hidden step.
-  const matcher = new Matcher(instance, { ...options, eager: true, engine: "reference" });
+  const matcher = new Matcher(instance, { ...options, eager: true });
   pool.push({ options: text, matcher: matcher as Matcher<AnySpec>, user });
   return matcher;
 };
+
+/** Makes a matcher part of a run: of its state, its trace and its coverage. */
+const attachMatcher = <D extends AnySpec>(
+  simulation: Simulation,
+  instance: Instance<D>,
+  options: MatcherOptions<D>,
+): AttachedMatcher<D> => {
+  const matcher = acquireMatcher(simulation, instance, options);
+  const { specActions } = simulation.coverage;
+  const taken =
+    specActions.get(instance.target) ?? new Map(matcher.neverMatched.map((name) => [name, false]));
+  specActions.set(instance.target, taken);
+  simulation.monitors.push(() => matcher.candidates.map(getStateId).sort());
+  return {
+    matcher,
+    recordStep: (describe) => {
+      simulation.markShared();
+      if (simulation.options.isTraced) simulation.addNote(`spec: ${describe()}`);
+      const { neverMatched } = matcher;
+      for (const name of taken.keys()) if (!neverMatched.includes(name)) taken.set(name, true);
+    },
+  };
+};
+
+const FAILURE_KINDS = {
+  diverges: "violated",
+  inconclusive: "inconclusive",
+  error: "invalid",
+} as const;
+
+const getScenarioRun = memoizeByObject(
+  (simulation: Simulation): ScenarioRun => ({
+    isOver: () => simulation.isAbandoned,
+    runOutside,
+    attach: (instance, options) => attachMatcher(simulation, instance, options),
+    assume: (assumption) => simulation.assume(assumption),
+    atEnd: (check) => void simulation.finalChecks.push(check),
+    fail: ({ verdict, message }) =>
+      simulation.fail({ kind: FAILURE_KINDS[verdict], message }, simulation.locate()),
+  }),
+);
+
+setScenarioFinder(() => {
+  const host = contexts.getStore()?.host;
+  return host instanceof Actor ? getScenarioRun(host.environment as Simulation) : undefined;
+});
 
 /**
  * Holds a run against a spec. Call the returned function whenever the code takes a step of the
@@ -73,7 +126,9 @@ export const followSpec = <D extends AnySpec>(
       return simulation.rejectUsage(`followSpec: ${(error as Error).message}`);
     }
   };
-  const matcher = guard(() => acquireMatcher(simulation, instance, options));
+  const { matcher, recordStep } = guard(() =>
+    attachMatcher(simulation, instance, { ...options, engine: "reference" }),
+  );
   const judge = ({ verdict }: { readonly verdict: string }): void => {
     if (verdict === "conforms" || simulation.failure !== undefined) return;
     const kind = verdict === "diverges" ? "violated" : "inconclusive";
@@ -83,10 +138,9 @@ export const followSpec = <D extends AnySpec>(
     simulation.fail({ kind, message: [headline, ...details].join("\n") }, simulation.locate());
   };
   judge(guard(() => matcher.start()));
-  const write = world.monitor(() => matcher.candidates.map(getStateId).sort());
   return (does, after) => {
-    write(simulation.options.isTraced ? `spec: ${describeHints(does)}` : "");
     judge(guard(() => matcher.step({ does, after } as Observation<D>)));
+    recordStep(() => describeHints(does));
   };
 };
 

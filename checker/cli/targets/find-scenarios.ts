@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isScenarioDefinition, type ScenarioDefinition } from "../../async/definition.ts";
+import { findExportedInstances } from "../../loader/exported-instances.ts";
 import { toPortablePath } from "../paths.ts";
 import { loadModule } from "./load-module.ts";
 import { parseTarget } from "./parse-target.ts";
@@ -13,7 +14,6 @@ import {
   findProjectSpecFiles,
   findSpecFiles,
   isScenarioFile,
-  isSpecFile,
   SCENARIO_FILE,
 } from "./spec-files.ts";
 import { createTargetSources } from "./target-sources.ts";
@@ -43,7 +43,7 @@ export const findScenarios = async (
     (await Promise.all(paths.map((path) => loadScenarios(path, cwd)))).flat();
   if (targets.length === 0) {
     const scenarios = discovers ? await loadAll(findProjectSpecFiles(cwd, isScenarioFile)) : [];
-    const hasSpecs = scenarios.length === 0 || findProjectSpecFiles(cwd).length > 0;
+    const hasSpecs = scenarios.length === 0 || (await hasInstances(findProjectSpecFiles(cwd), cwd));
     return { scenarios: makeNamesUnique(scenarios), specTargets: hasSpecs ? [] : undefined };
   }
   const scenarios = new Map<string, FoundScenario>();
@@ -54,12 +54,12 @@ export const findScenarios = async (
     let hasSpecs = false;
     if (target.kind === "file" && SCENARIO_FILE.test(target.path)) {
       found = await selectScenarios(target.path, target.name, cwd);
-      hasSpecs = target.name === undefined && isSpecFile(target.path);
+      hasSpecs = target.name === undefined && (await hasInstances([target.path], cwd));
     } else if (target.kind === "folder" && discovers && isFolder(target.path)) {
       found = await loadAll(findSpecFiles(target.path, isScenarioFile));
       hasSpecs =
         found.length > 0 &&
-        (findSpecFiles(target.path).length > 0 || (await isSpecName(text, cwd)));
+        ((await hasInstances(findSpecFiles(target.path), cwd)) || (await isSpecName(text, cwd)));
     }
     for (const scenario of found) scenarios.set(scenario.argument, scenario);
     if (hasSpecs || found.length === 0) specTargets.push(text);
@@ -68,6 +68,15 @@ export const findScenarios = async (
     scenarios: makeNamesUnique([...scenarios.values()]),
     specTargets: specTargets.length === 0 ? undefined : specTargets,
   };
+};
+
+/** A scenario file may build an instance only to follow it, so its exports decide, not its text. */
+const hasInstances = async (specFiles: readonly string[], cwd: string): Promise<boolean> => {
+  for (const path of specFiles) {
+    if (!SCENARIO_FILE.test(path)) return true;
+    if (findExportedInstances(await loadModule(path, cwd)).length > 0) return true;
+  }
+  return false;
 };
 
 /** Files in different folders can give the same name, which reports could not tell apart. */
@@ -93,7 +102,7 @@ const selectScenarios = async (
   const all = await loadScenarios(path, cwd);
   const getExportName = ({ argument }: FoundScenario) => argument.split("#").at(-1)!;
   const selected = all.filter((scenario) => name === undefined || getExportName(scenario) === name);
-  if (selected.length > 0 || isSpecFile(path)) return selected;
+  if (selected.length > 0 || (await hasInstances([path], cwd))) return selected;
   const file = toPortablePath(cwd, path);
   throw new SpecError(
     all.length === 0

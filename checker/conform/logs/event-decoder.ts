@@ -5,9 +5,11 @@ import { unobserved } from "../../../specs/language/mapping.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { getParameterSchema } from "../../model/definition/model.ts";
+import { indexInDomain } from "../../model/schema/domain-index.ts";
 import { formatScalar } from "../../model/schema/format.ts";
 import { memoizeByObject } from "../../model/schema/memoize.ts";
 import {
+  extendsType,
   getMessageSchema,
   isScalar,
   type MapSchema,
@@ -19,6 +21,7 @@ import { fromJson, indexValuesByJson } from "../../model/semantics/json.ts";
 import type { Json } from "../../result.ts";
 import type { LabeledStep } from "../explain-divergence.ts";
 import type { InternedView, Tracker } from "../tracker.ts";
+import { getMemberSchema } from "../wrong-types.ts";
 import type { LogEntry, LoggedHint } from "./read-log.ts";
 
 type JsonObject = { readonly [name: string]: Json };
@@ -90,15 +93,32 @@ const decodeValue = (schema: Schema, json: Json): unknown => {
     const text = JSON.stringify(json);
     const known = indexValuesByJson(schema);
     if (known.has(text)) return known.get(text);
+    if (schema.kind === "subsets" && Array.isArray(json)) {
+      const of = schema.of as ScalarSchema;
+      return json
+        .map((member) => decodeValue(of, member))
+        .sort((one, other) => indexInDomain(of, one) - indexInDomain(of, other));
+    }
+    if (extendsType(schema) && json !== null) return decodeValue(schema.of, json);
     // Ids are numbers internally. Return text, so that a logged number cannot match an id.
-    return typeof json === "number" && schema.kind !== "range" ? text : json;
+    return typeof json === "number" && schema.kind === "ids" ? text : json;
   }
   try {
     return fromJson(schema, json);
   } catch (error) {
     if (!(error instanceof SpecError)) throw error;
-    return `${JSON.stringify(json)}`;
+    return decodeMembers(schema, json);
   }
+};
+
+/** Keeps the shape of a value outside its schema, which may only be too large for the instance. */
+const decodeMembers = (schema: Schema, json: Json): unknown => {
+  if (typeof json !== "object" || json === null) return json;
+  const entries = Object.entries(json).map(([key, member]) => {
+    const of = getMemberSchema(schema, json, key);
+    return [key, of ? decodeValue(of, member) : member] as const;
+  });
+  return Array.isArray(json) ? entries.map(([, member]) => member) : Object.fromEntries(entries);
 };
 
 const isObject = (json: Json): json is JsonObject =>

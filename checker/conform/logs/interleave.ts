@@ -67,10 +67,13 @@ export const followInterleavedLogs = async (
     };
   }
   const { divergence, at, waiting, isCertain } = found;
+  const because = isCertain
+    ? search.bound && `some order of the events has outgrown the instance: ${search.bound}`
+    : "the events have too many possible orders to try them all";
   return {
     ...common,
-    verdict: isCertain ? "diverges" : "inconclusive",
-    ...(isCertain ? {} : { because: "the events have too many possible orders to try them all" }),
+    verdict: because === undefined ? "diverges" : "inconclusive",
+    ...(because === undefined ? {} : { because }),
     ...(at ? { at: toLogLine(at) } : {}),
     waiting: waiting.map(toLogLine),
     divergence,
@@ -91,6 +94,8 @@ type InterleavingResult =
 class InterleavingSearch {
   readonly tally: MatchTally;
   mostCandidates = 1;
+  /** Describes a bound of the instance that ruled out some order. */
+  bound: string | undefined;
   private readonly tracker: Tracker;
   private readonly decoder: EventDecoder;
   private readonly logSet: LogSet;
@@ -201,7 +206,8 @@ class InterleavingSearch {
     for (const [i, log] of next.entries()) {
       const entry = log.next as LogEntry;
       const step = this.decode(entry);
-      const outcome = this.tracker.advance(from, step.observed);
+      const outcome = this.tracker.advanceRun(from, step.observed);
+      if (outcome.kind === "bound") this.bound ??= outcome.reason;
       if (outcome.kind !== "matched") continue;
       log.take();
       this.path.push({ log, entry, step, from, others: next.slice(i + 1) });
@@ -282,7 +288,7 @@ class InterleavingSearch {
     for (const taken of path) this.count(taken);
     const failures = next.map((entry) => {
       const step = this.decode(entry);
-      const outcome = this.tracker.advance(at, step.observed);
+      const outcome = this.tracker.advanceRun(at, step.observed);
       return { logged: entry, found: this.buildFailure(path, step, outcome, entry, [], isCertain) };
     });
     const rank = new Map(
