@@ -14,7 +14,7 @@ import {
 } from "./module-loading.ts";
 import { intercept, type Patch, type VirtualFunction } from "./patch.ts";
 
-/** What writing to stdout needs, and what works on data in memory. */
+/** These resources write to stdout, or work on data in memory. */
 const HARMLESS_RESOURCES = [
   "WRITEWRAP",
   "TTYWRAP",

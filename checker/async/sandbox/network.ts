@@ -11,7 +11,7 @@ import { PassThrough } from "node:stream";
 import workerThreads from "node:worker_threads";
 import { isStandardStream, listSynchronousFunctions, refuse } from "./escapes.ts";
 import { contexts, runOutside } from "./host.ts";
-import { isCalledByLoader } from "./module-loading.ts";
+import { isCalledByLoader, listCallerFiles } from "./module-loading.ts";
 import { applyPatches, intercept, type Patch, type VirtualFunction } from "./patch.ts";
 import { listClientPatches } from "./queueing-clients.ts";
 
@@ -64,6 +64,12 @@ const startProgram =
   (call) =>
     isCalledByLoader() ? runOutside(call.callOriginal) : block(operation)(call);
 
+/** Loaders, test runners and the standard streams of a worker send messages of their own. */
+const postMessage: VirtualFunction = (call) =>
+  isCalledByLoader() || listCallerFiles()[0]?.startsWith("node:")
+    ? call.callOriginal()
+    : block("a message to another thread")(call);
+
 const WORKER_PATCH: Patch = {
   owner: workerThreads,
   name: "Worker",
@@ -95,6 +101,8 @@ export const listNetworkPatches = (): Patch[] => [
     intercept(childProcess, name, startProgram(`child_process.${name}`)),
   ),
   WORKER_PATCH,
+  intercept(workerThreads.Worker.prototype, "postMessage", postMessage),
+  intercept(workerThreads.MessagePort.prototype, "postMessage", postMessage),
 ];
 
 /** Applied only on import, so that a `fetch` which a test installs later is left alone. */

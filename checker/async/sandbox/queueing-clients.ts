@@ -1,14 +1,18 @@
 // A database client that is connecting or busy queues a command, and later writes it from its own
 // context, where the patches of sockets let it pass. So the common clients are stopped at the queue.
 
+import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { Socket } from "node:net";
-import { intercept, isPatched, type Patch, type VirtualFunction } from "./patch.ts";
+import { contexts } from "./host.ts";
+import { applyPatches, intercept, type Patch, type VirtualFunction } from "./patch.ts";
 
 interface QueueingClient {
   readonly name: string;
   /** The CommonJS module that exports the class. */
   readonly file: RegExp;
+  /** A method that identifies the class if it is an event emitter. */
+  readonly marker?: string;
   readonly methods: readonly string[];
   /** A scenario may run the real class on a transport in memory. */
   readonly usesNetwork: (client: ClientInternals) => boolean;
@@ -17,13 +21,14 @@ interface QueueingClient {
 interface ClientInternals {
   readonly options?: { readonly Connector?: unknown; readonly stream?: unknown };
   readonly connection?: { readonly stream?: unknown };
-  readonly Client?: { readonly prototype: { readonly query: () => unknown } };
+  readonly Client?: { readonly prototype: object };
 }
 
 const CLIENTS: readonly QueueingClient[] = [
   {
     name: "ioredis",
     file: /\/ioredis\/built\/(Redis|cluster\/index)\.js$/,
+    marker: "getBuiltinCommands",
     methods: ["sendCommand"],
     usesNetwork: ({ options }) => options?.Connector === undefined,
   },
@@ -36,39 +41,68 @@ const CLIENTS: readonly QueueingClient[] = [
   {
     name: "redis",
     file: /\/@redis\/client\/dist\/lib\/client\/index\.js$/,
-    methods: ["_executeMulti", "_executePipeline"],
+    marker: "_executePipeline",
+    methods: [
+      "sendCommand",
+      "_executeMulti",
+      "_executePipeline",
+      "SUBSCRIBE",
+      "PSUBSCRIBE",
+      "SSUBSCRIBE",
+    ],
     usesNetwork: () => true,
   },
   {
     name: "pg",
     file: /\/pg\/lib\/client\.js$/,
+    marker: "_pulseQueryQueue",
     methods: ["query"],
     usesNetwork: ({ connection }) => connection?.stream instanceof Socket,
   },
   {
     name: "pg",
     file: /\/pg-pool\/index\.js$/,
+    marker: "_pulseQueue",
     methods: ["connect"],
     usesNetwork: ({ Client, options }) =>
-      Client !== undefined && isPatched(Client.prototype.query) && options?.stream === undefined,
+      Client !== undefined &&
+      "_pulseQueryQueue" in Client.prototype &&
+      options?.stream === undefined,
   },
 ];
 
-/** Returns patches for the clients that are loaded already. */
-export const listClientPatches = (block: (operation: string) => VirtualFunction): Patch[] =>
-  Object.entries(createRequire(process.execPath).cache).flatMap(([path, loaded]) => {
+type Blocker = (operation: string) => VirtualFunction;
+
+const patchClass = (client: QueueingClient, prototype: object, block: Blocker): Patch[] => {
+  const refuse = block(`a real client of ${client.name}`);
+  return client.methods.map((method) =>
+    intercept(prototype, method, (call) =>
+      client.usesNetwork(Object(call.self)) ? refuse(call) : call.callOriginal(),
+    ),
+  );
+};
+
+/** A bundled copy, or one that Jest has loaded, is recognized when a client is created. */
+const watchNewClients = (block: Blocker): Patch => ({
+  owner: EventEmitter,
+  name: "init",
+  wrap: (original) =>
+    function init(this: object, ...args: unknown[]): unknown {
+      const client = CLIENTS.find(({ marker }) => marker !== undefined && marker in this);
+      if (client !== undefined && contexts.getStore()?.host === undefined)
+        applyPatches(patchClass(client, Object.getPrototypeOf(this), block));
+      return original.apply(this, args);
+    },
+});
+
+/** Returns patches for the clients that are loaded already, and for those created later. */
+export const listClientPatches = (block: Blocker): Patch[] => [
+  watchNewClients(block),
+  ...Object.entries(createRequire(process.execPath).cache).flatMap(([path, loaded]) => {
     const portablePath = path.replaceAll("\\", "/");
     const client = CLIENTS.find(({ file }) => file.test(portablePath));
     if (client === undefined) return [];
     const { prototype } = Object(loaded?.exports?.default ?? loaded?.exports);
-    const refuse = block(`a real client of ${client.name}`);
-    return client.methods.map((method) =>
-      intercept(Object(prototype), method, (call) =>
-        client.usesNetwork(Object(call.self)) ? refuse(call) : call.callOriginal(),
-      ),
-    );
-  });
-
-/** Whether some other client could be sending what a scenario gives it. */
-export const hasRealConnections = (): boolean =>
-  process.getActiveResourcesInfo().includes("TCPSocketWrap");
+    return patchClass(client, Object(prototype), block);
+  }),
+];

@@ -4,6 +4,7 @@
 import type { EventEmitter } from "node:events";
 import { runInThisContext } from "node:vm";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { watchConnections } from "./blind-spots.ts";
 import { listClockPatches } from "./clocks.ts";
 import { listComputationPatches } from "./computation.ts";
 import { listEscapePatches, resourceHook } from "./escapes.ts";
@@ -34,6 +35,7 @@ const listGlobalPatches = (): Patch[] => [
 
 /** Call this before the code under test is loaded, since it may keep a reference to a global. */
 export const installGlobals = (): void => {
+  watchConnections();
   applyPatches([...listGlobalPatches(), ...listNetworkPatches(), FETCH_PATCH]);
   // Keeps `date.constructor === Date` true.
   if (!isFake(Date)) Date.prototype.constructor = Date;

@@ -113,9 +113,13 @@ describe("the verdict verified", () => {
   test("mentions the seed and the clock only if the code uses them", async () => {
     const assumptions = async (main: () => unknown) =>
       (await explore((world) => world.process("a", main), { randomSchedules: 0 })).assumptions;
-    expect(await assumptions(() => {})).toEqual([]);
-    expect(await assumptions(Math.random)).toEqual(["random numbers are those of seed 1"]);
-    expect(await assumptions(Date.now)).toEqual([expect.stringContaining("the clock moves only")]);
+    const modules = expect.stringContaining("keeps state from one schedule to the next");
+    expect(await assumptions(() => {})).toEqual([modules]);
+    expect(await assumptions(Math.random)).toEqual([modules, "random numbers are those of seed 1"]);
+    expect(await assumptions(Date.now)).toEqual([
+      modules,
+      expect.stringContaining("the clock moves only"),
+    ]);
   });
 
   test("is not given by default to processes that race on a plain variable", async () => {

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createRequire } from "node:module";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { Worker } from "node:worker_threads";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { explore } from "../../../checker/async/index.ts";
 import { until } from "../../support/until.ts";
@@ -24,6 +25,17 @@ const expectRefusal = async (name: string, send: () => Promise<unknown>) => {
   const result = await explore(() => void (async () => send())().catch(ignore), { replay: "1" });
   expect(result.message).toContain(`real I/O (a real client of ${name})`);
 };
+
+test("a client that is between two attempts to connect is a printed assumption", async () => {
+  const socket = connect(address);
+  await once(server, "connection");
+  for (const end of [socket, ...sockets]) end.destroy();
+  await until(
+    "the sockets to close",
+    () => !process.getActiveResourcesInfo().includes("TCPSocketWrap"),
+  );
+  expect((await explore(ignore)).assumptions.join()).toContain("real connections");
+});
 
 test("ioredis queues no command of a scenario", async () => {
   const client = new Redis({ ...address, retryStrategy: null }).on("error", ignore);
@@ -59,4 +71,37 @@ test("an open connection of any other client is a printed assumption", async () 
   const socket = connect(address).on("error", ignore);
   await once(socket, "connect");
   expect((await explore(ignore)).assumptions.join()).toContain("real connections");
+});
+
+/** Loads a package without a trace in Node's cache of modules, as a bundler or Jest does. */
+const loadPrivateCopy = (name: string) => {
+  const clearCache = () => {
+    for (const path of Object.keys(require.cache))
+      if (/redis|[\\/]pg/.test(path)) delete require.cache[path];
+  };
+  clearCache();
+  const copy = require(name);
+  clearCache();
+  return copy;
+};
+
+test("bundled copies of the clients queue no command of a scenario", async () => {
+  const ioredis = new (loadPrivateCopy("ioredis"))({ ...address, lazyConnect: true });
+  await expectRefusal("ioredis", () => ioredis.set("key", "value"));
+  const nodeRedis = loadPrivateCopy("redis").createClient({ socket: address });
+  await expectRefusal("redis", () => nodeRedis.set("key", "value"));
+  const { Client, Pool } = loadPrivateCopy("pg");
+  for (const each of [new Pool(address), new Client(address)])
+    await expectRefusal("pg", () => each.query("SELECT 1"));
+});
+
+test("a worker that was started earlier gets no message from a scenario", async () => {
+  const echo =
+    'const { parentPort: port } = require("worker_threads"); port.on("message", (m) => port.postMessage(m))';
+  const worker = new Worker(echo, { eval: true });
+  onTestFinished(() => void worker.terminate());
+  const result = await explore(() => worker.postMessage("inside"));
+  expect(result.message).toContain("a message to another thread");
+  worker.postMessage("outside");
+  expect(await once(worker, "message")).toEqual(["outside"]);
 });
