@@ -46,8 +46,9 @@ export const retryWithRecordEdits = <T>(
   attempt: (effect: Effect) => T,
 ): T => {
   if (!(error instanceof TypeError || error instanceof LostEditError)) throw error;
+  let readsOwnObjects = false;
   const run = (editable: ReadonlySet<DraftPath>, ignoredEdits?: number): Run<T> => {
-    const editor = new RecordEditor(editable, ignoredEdits);
+    const editor = new RecordEditor(editable, readsOwnObjects, ignoredEdits);
     try {
       return { editor, result: attempt(editor.wrap(effect, root)) };
     } catch (thrown) {
@@ -58,6 +59,11 @@ export const retryWithRecordEdits = <T>(
   // that the effect turns out to edit, one at a time.
   let last = run(new Set());
   while ("thrown" in last) {
+    if (last.thrown instanceof LostEditError && !readsOwnObjects) {
+      readsOwnObjects = true;
+      last = run(new Set());
+      continue;
+    }
     const next = last.thrown instanceof TypeError ? runFurther(last.editor, run) : undefined;
     if (next === undefined) {
       const isSameError =
@@ -71,7 +77,7 @@ export const retryWithRecordEdits = <T>(
   // If edits are ignored, only `===` can tell the copies from the records that they stand for.
   if (run(new Set(), editCount).editor.accesses !== run(editable, editCount).editor.accesses)
     throw createIdentityError([...editable]);
-  return attempt(new RecordEditor(editable).wrap(effect, root));
+  return attempt(new RecordEditor(editable, readsOwnObjects).wrap(effect, root));
 };
 
 const createIdentityError = (records: readonly DraftPath[]): SpecError =>
@@ -133,11 +139,14 @@ class RecordEditor {
   editCount = 0;
   /** If defined, this many edits do nothing, and the next one ends the effect. */
   readonly #ignoredEdits: number | undefined;
+  /** Whether an object that the effect has stored reads back as itself, and not as a copy. */
+  readonly #readsOwnObjects: boolean;
   #hasAssigned = false;
   readonly #handles = new Map<unknown, Handle>();
   readonly #copies = new Set<unknown>();
 
-  constructor(editable: ReadonlySet<DraftPath>, ignoredEdits?: number) {
+  constructor(editable: ReadonlySet<DraftPath>, readsOwnObjects: boolean, ignoredEdits?: number) {
+    this.#readsOwnObjects = readsOwnObjects;
     this.editable = editable;
     this.#ignoredEdits = ignoredEdits;
   }
@@ -234,6 +243,8 @@ class RecordEditor {
 
   #read({ part, draft, children, copies, stored }: Handle, name: string | symbol): unknown {
     const inner = part.at(name);
+    const own = this.#readsOwnObjects ? stored.findOwn(String(name)) : undefined;
+    if (own !== undefined && (inner === undefined || isImmutable(inner.schema))) return own;
     if (inner !== undefined || isIndex(name)) stored.beforeRead(String(name));
     // A method such as `includes` reads the draft directly.
     else stored.storeEdited();
@@ -241,6 +252,8 @@ class RecordEditor {
       const member = draft[name];
       if (typeof member !== "function" || name === INSPECT) return member;
       this.#log(`${part.path}.${String(name)}`);
+      // An engine's own `shift` would move stored objects without this class seeing it.
+      if (part.schema.kind === "list" && name === "shift") return Array.prototype.shift;
       if (part.schema.kind !== "set" && part.schema.kind !== "network") return member;
       return (...args: unknown[]) => {
         this.#log(this.#describe(args));

@@ -2,7 +2,7 @@
 //
 // The state holds a copy, so an edited object is stored again when its place is read, and when the
 // effect ends. After a read, the effect may have kept, moved or edited the copy. A later edit of the
-// object could not reach it, and is an error.
+// object could not reach it, so the effect is run again, and then reads the object itself.
 import { rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { createLostEditError, isEdited, type Snapshot } from "./checked-writes.ts";
 
@@ -27,6 +27,11 @@ export class StoredObjects {
   add(place: Place, stored: StoredObject): void {
     setFollowed(stored, true);
     this.#unread.set(place, stored);
+  }
+
+  /** Returns the effect's own object at a place, if its edits are still followed. */
+  findOwn(name: string): unknown {
+    return this.#unread.get(name)?.value;
   }
 
   /** Call this before the effect reads a field, an entry or an element. */

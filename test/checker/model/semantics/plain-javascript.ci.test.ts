@@ -244,6 +244,9 @@ describe("in every engine and mode", () => {
     "const own = { n: 0 }; s.a = own; s.count = s.a.n; own.n++; s.a = own",
     "const own = { n: 0 }; s.big.maybe = own; s.big = { row: own, maybe: null }; own.n++",
     "s.cache[0] = null; for (const k of [0, 1, 0]) (s.cache[k] ??= { n: 0 }).n++",
+    "const own = { n: 0 }; s.list.push(own); s.list.sort((x, y) => x.n - y.n); own.n++",
+    "const own = { n: 0 }; s.list.push(own); s.list.shift(); own.n++; s.count = s.list.at(-1).n",
+    "const own = { n: 0 }; s.a = own; s.a.n++; own.n++",
     "s.a = null; (s.a ??= { n: 0 }).n++",
   ])("%s is accepted", async (body) => {
     expect(await compare(body)).toBeUndefined();
@@ -257,8 +260,7 @@ describe("in every engine and mode", () => {
     ["delete s.a.n", "immutable"],
     ["try { s.a.m = 1 } catch {}", "no such field"],
     ["try { s.seen.add(7) } catch {}", "outside range(0, 3)"],
-    ["const own = { n: 0 }; s.list.push(own); s.list.reverse(); own.n++", "after it has stored it"],
-    ["const own = { n: 0 }; s.a = own; s.a.n++; own.n++", "after it has stored it"],
+    ["const own = { n: 0 }; s.row = own; s.row.n++; own.n++", "after it has stored it"],
     ["(s.a = { n: 0 }).n = truth(s.owner) ? 1 : 2", "truth value"],
   ])("%s is refused", async (body, message) => {
     expect(await compare(body)).toContain(message);
