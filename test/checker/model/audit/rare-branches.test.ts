@@ -1,6 +1,14 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/index.ts";
-import { ids, instance, optional, range, spec } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  mapOf,
+  optional,
+  range,
+  spec,
+} from "../../../../specs/language/index.ts";
 
 const Node = ids("node", 2);
 
@@ -30,8 +38,40 @@ test("a small instance rejects a truth test of an id that runs in one state", as
 
 test.each([
   [4, undefined],
-  [9, [expect.stringContaining("no id in owner is used as a truth value")]],
+  [9, [expect.stringContaining("no id is used as a truth value")]],
 ])("counting to %i states an assumption only if the audit was sampled", async (max, expected) => {
   const { verdict, assumptions } = await check(createCounters(max, (owner) => owner !== null));
   expect([verdict, assumptions]).toEqual(["verified", expected]);
+});
+
+test("a large instance states the assumption even if no id is optional", async () => {
+  const counters = () =>
+    spec({
+      name: "counters",
+      state: { count: mapOf(Node, range(0, 19)) },
+      init: { count: 0 },
+      actions: {
+        add: {
+          params: { n: Node },
+          effect: (s, { n }) => void (s.count[n] = (s.count[n] + 1) % 20),
+        },
+      },
+    });
+  const { assumptions } = await check(instance(counters, {}));
+  expect(assumptions).toEqual([expect.stringContaining("no id is used as a truth value")]);
+});
+
+test("check rejects a truth test of an id in init", async () => {
+  const lock = () =>
+    spec({
+      name: "lock",
+      state: { owner: optional(Node), isHeld: boolean },
+      init: {
+        params: { owner: optional(Node) },
+        state: ({ owner }) => ({ owner, isHeld: !!owner }),
+      },
+      actions: { release: { effect: (s) => void (s.isHeld = false) } },
+    });
+  const { message } = await check(instance(lock, {}));
+  expect(message).toMatch(/init.*an id from owner is used as a truth value/);
 });
