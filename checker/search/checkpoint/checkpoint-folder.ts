@@ -27,7 +27,7 @@ const ROWS_PER_BLOCK = 1 << 16;
 export interface CheckpointOrigin {
   /** The spec that wrote the checkpoint. Format 1 has none. */
   readonly spec?: SpecDigest;
-  /** The number of states inherited from format 1, which does not fully identify its spec. */
+  /** The number of states inherited from a checkpoint that does not fully identify its spec. */
   readonly uncheckedStates: number;
   /** The `SEMANTICS_VERSION` of the release that wrote it. It is 0 if it is missing. */
   readonly semantics?: number;

@@ -7,7 +7,12 @@ import type { CheckpointReport } from "../../result.ts";
 import type { SearchOutcome } from "../run-search.ts";
 import { ACTION_BEHAVIOR, type Search } from "../search.ts";
 import { CheckpointFolder, type StoredCheckpoint } from "./checkpoint-folder.ts";
-import { findCorrection, needsAudit, SEMANTICS_VERSION } from "./corrections.ts";
+import {
+  isOlderProgram,
+  listGeneratedActions,
+  needsAudit,
+  SEMANTICS_VERSION,
+} from "./corrections.ts";
 
 /** The interval is at least 1 s and at least 20 times the last save's time, to limit overhead. */
 const MIN_INTERVAL_MS = 1_000;
@@ -58,20 +63,24 @@ export class Checkpointer {
       this.#staleStates = checkpoint.states;
       return;
     }
-    this.#search.restoreCheckpoint!(
-      checkpoint,
-      needsAudit(model, checkpoint.origin.semantics ?? 0),
-    );
+    const { semantics = 0, uncheckedStates } = checkpoint.origin;
+    this.#search.restoreCheckpoint!(checkpoint, needsAudit(model, semantics));
     this.#resumedStates = checkpoint.states;
-    this.#uncheckedStates = checkpoint.origin.uncheckedStates;
+    this.#uncheckedStates = isOlderProgram(model, semantics) ? checkpoint.states : uncheckedStates;
     this.#folder.trim(checkpoint.width);
   }
 
   /** Returns undefined if the search can resume. Throws if the checkpoint is of another search. */
   #findRestartReason(checkpoint: StoredCheckpoint, model: Model): string | undefined {
     const { spec, semantics = 0 } = checkpoint.origin;
-    const correction = findCorrection(model, semantics);
-    if (correction !== undefined) return correction;
+    if (semantics > SEMANTICS_VERSION) return "it was written by a later release of Quorate";
+    if (isOlderProgram(model, semantics)) {
+      const part = this.#search.findDifference!(checkpoint, listGeneratedActions(model));
+      return (
+        part &&
+        `it was written before Quorate corrected the behavior of processes and parts, and ${part} differs`
+      );
+    }
     const difference = this.#search.findDifference!(checkpoint);
     if (difference === ACTION_BEHAVIOR && semantics < SEMANTICS_VERSION) return CHANGED_BEHAVIOR;
     if (difference !== undefined)

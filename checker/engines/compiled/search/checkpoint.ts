@@ -77,6 +77,8 @@ const PART_NAMES: Readonly<Record<string, string>> = {
   deadlock: "the check for deadlocks",
 };
 
+const describeAction = (name: string): string => `the action ${name}`;
+
 type NamedPredicates = readonly { readonly name: string; readonly holds?: unknown }[];
 
 /** Hashes the model part by part, so that an error can name the part that has changed. */
@@ -98,7 +100,7 @@ export const hashModelParts = (model: Model, layout: Layout): Readonly<Record<st
       JSON.stringify(value),
     ]),
     ...actions.map(({ name, conditions, effect }) => [
-      `the action ${name}`,
+      describeAction(name),
       [...conditions.map(({ holds }) => holds), effect].map(String).join("\n"),
     ]),
     ...predicates.flatMap(([kind, all]) =>
@@ -115,9 +117,10 @@ export const hashModelParts = (model: Model, layout: Layout): Readonly<Record<st
 export const findDifferingPart = (
   one: Readonly<Record<string, string>>,
   other: Readonly<Record<string, string>>,
+  ignoredActions: readonly string[] = [],
 ): string | undefined =>
   [...new Set([...Object.keys(one), ...Object.keys(other)])].find(
-    (name) => one[name] !== other[name],
+    (name) => one[name] !== other[name] && !ignoredActions.map(describeAction).includes(name),
   );
 
 /** The violations and witnesses that a search has found. */

@@ -48,26 +48,36 @@ test.for([
   ["linear-hashing/eight-buckets", 300],
   ["./relay.mjs", 108],
   ["./shop.mjs#door", 30],
+  ["./shop.mjs#show", 10],
 ] as const)("a released checkpoint of %s resumes", async ([target, states]) => {
   const result = await createProject().check(target);
   expect(result.checkpoint).toEqual({ from: expect.any(Number) });
   expect(result.states).toBe(states);
 });
 
-test.for([
-  ["outbox/fixed", "the behavior of processes and parts"],
-  ["./shop.mjs#till", "the behavior of processes and parts"],
-  ["./shop.mjs#show", "how effects edit and copy stored records"],
-])(
-  "a released checkpoint of %s restarts once, and names the correction",
-  async ([target, subject]) => {
-    const { check } = createProject();
-    expect((await check(target)).checkpoint).toEqual({
-      restarted: `it was written before Quorate corrected ${subject}`,
+test.for(["outbox/fixed", "./shop.mjs#till"])(
+  "a released checkpoint of the program %s resumes, and counts as a fresh search does",
+  async (target) => {
+    const { cwd } = createProject();
+    const check = async (...flags: string[]) =>
+      JSON.parse((await runCliProcess(cwd, "check", target, "--json", ...flags)).stdout);
+    const { verdict, states, generated } = await check();
+    expect(await check("--checkpoint", "saved")).toMatchObject({
+      verdict,
+      states,
+      generated,
+      checkpoint: { from: expect.any(Number), uncheckedStates: expect.any(Number) },
     });
-    expect((await check(target)).checkpoint).toEqual({ from: expect.any(Number) });
   },
 );
+
+test("a released checkpoint of a corrected program restarts once, and says why", async () => {
+  const { check } = createProject();
+  const first = await check("idempotency-keys/fixed");
+  expect(first.checkpoint.restarted).toContain("corrected the behavior of processes and parts");
+  const second = await check("idempotency-keys/fixed");
+  expect(second.checkpoint).toEqual({ from: expect.any(Number) });
+});
 
 // This spec uses an id as a boolean. The release accepted that, but it is now an error.
 test("a released checkpoint that verified a truth test of an id resumes to an error", async () => {
@@ -87,20 +97,20 @@ test("a released checkpoint is rejected after an effect was edited", async () =>
   expect((await check("./shop.mjs#door")).message).toContain("the action leave differs");
 });
 
-// A changed line means that the instance's checkpoints are rejected. Undo the edit, or add a row to
+// A changed line means that the instance's checkpoints are rejected. Undo the edit, or handle it in
 // corrections.ts.
 test("the catalogue keeps the hashes that its checkpoints store", async () => {
   const { catalogue } = await import(built("specs/index.ts"));
   const { buildModel } = await import(built("checker/model/definition/build-model.ts"));
   const { hashModelParts } = await import(built("checker/engines/compiled/search/checkpoint.ts"));
   const { buildLayout } = await import(built("checker/engines/compiled/state/encoding/layout.ts"));
-  const { findCorrection } = await import(built("checker/search/checkpoint/corrections.ts"));
+  const { isOlderProgram } = await import(built("checker/search/checkpoint/corrections.ts"));
   let text = "";
   for (const { load } of catalogue) {
     for (const instance of Object.values(await load()).filter(isInstance)) {
       if (instance.mutant !== undefined || instance.options.default === false) continue;
       const model = buildModel(instance);
-      if (findCorrection(model, 0) !== undefined) continue;
+      if (isOlderProgram(model, 0)) continue;
       const parts = JSON.stringify(hashModelParts(model, buildLayout(model.variables)));
       text += `${instance.target} ${createHash("sha256").update(parts).digest("hex").slice(0, 12)}\n`;
     }

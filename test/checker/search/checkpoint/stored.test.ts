@@ -35,7 +35,7 @@ test("format 1 resumes, and every result that builds on it says what could not b
   const again = await check();
   expect(again).toContain("resumed from 108 states");
   expect(again).toContain(
-    "51 states come from format 1, which could not be checked for edits to helpers, constants",
+    "51 states come from an older checkpoint, which could not be checked for edits to helpers, constants",
   );
 });
 
