@@ -32,11 +32,16 @@ export const simulateConformance = async (
   const result = await runPlan(plan, {
     ...options,
     signal,
-    onProgress: ({ runs, steps, isShrinking }) =>
-      status.show(
-        () =>
-          `${plan.name}: run ${runs} of ${total}, ${formatCount(steps, "step")}${isShrinking ? "; shrinking a failed run" : ""}`,
-      ),
+    onProgress: ({ runs, steps, failed }) => {
+      if (failed === undefined)
+        return status.show(
+          () => `${plan.name}: run ${runs} of ${total}, ${formatCount(steps, "step")}`,
+        );
+      status.clear();
+      process.stderr.write(
+        `${plan.name}: run ${runs} diverges at step ${failed.size.steps}. Shrinking it; to see it as it is, use --replay ${failed.replay}\n`,
+      );
+    },
   }).finally(() => {
     release();
     status.clear();
@@ -46,7 +51,11 @@ export const simulateConformance = async (
   const colors = chooseColors(process.stdout, process.env);
   const instance = failed && buildSetup(plan, failed.setup, result.nodes).instance;
   const findOriginal = instance && createReportContext(instance, cwd, colors).findOriginal;
-  const context = { ...EMPTY_CONFORMANCE_CONTEXT, colors, ...(findOriginal && { findOriginal }) };
+  const context = {
+    ...EMPTY_CONFORMANCE_CONTEXT,
+    colors,
+    ...(findOriginal && { findOriginal, spec: instance.spec }),
+  };
   const command =
     failed && `quorate conform ${quoteForShell(target)} --simulate --replay ${failed.replay}`;
   const lines = json ? [JSON.stringify(result)] : formatPlanResult(result, context, command);

@@ -1,5 +1,5 @@
 // The description of a run that the spec cannot follow. `report/` turns it into text.
-import type { Json } from "../result.ts";
+import type { Json, StateRead } from "../result.ts";
 
 /** A step of the spec: an action with its arguments. */
 export interface NamedStep {
@@ -18,6 +18,11 @@ export interface MatchedStep {
   readonly seen: ObservedFields;
   /** The steps of the spec that it may stand for. Empty if the spec did nothing. */
   readonly as: readonly NamedStep[];
+  /**
+   * Set if the step stands for several steps of the spec in a row. Each sequence is one
+   * possibility, and at most 12 are listed.
+   */
+  readonly sequences?: readonly (readonly NamedStep[])[];
   /** Whether the step may also stand for no step of the spec. */
   readonly stutter: boolean;
   /** The number of states that the spec may be in after it. */
@@ -63,6 +68,8 @@ export interface FailedGuard {
   readonly condition?: string;
   /** The source of the condition. */
   readonly text: string;
+  /** In lockstep: the values that the condition read. */
+  readonly reads?: readonly StateRead[];
 }
 
 /** A state that the spec may have been in, and why it does not lead to what was observed. */

@@ -14,7 +14,7 @@ import { formatUnknown } from "../model/schema/format.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { type Coverage, MatchTally } from "./coverage.ts";
-import type { Difference } from "./divergence.ts";
+import type { Difference, Divergence } from "./divergence.ts";
 import { getFollowedModel, getInitialStates, validateConditionNames } from "./followed-model.ts";
 import { createUnknownActionError } from "./hints.ts";
 import { Lockstep } from "./lockstep.ts";
@@ -22,6 +22,7 @@ import { mapStep } from "./mapping-adapter.ts";
 import { hasAllArguments, type NamedAction } from "./named-steps.ts";
 import { NOTHING_OBSERVED } from "./observation.ts";
 import { toJsonOrText } from "./observation-json.ts";
+import { renameIds } from "./rename-ids.ts";
 import {
   CONFORMS,
   createEmptyOutcome,
@@ -97,7 +98,7 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
       { action, args, named, before: NOTHING_OBSERVED, after: NOTHING_OBSERVED },
       (spec: PlainState) => toDifferences(this.mapping.compare(spec as never, after, step, before)),
     );
-    if (divergence) return (this.outcome = toOutcome(divergence));
+    if (divergence) return this.end(divergence);
     this.tally.addCertain(named);
     if (named.length > 0) this.specStates++;
     return CONFORMS;
@@ -119,6 +120,19 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
       specStates,
     };
   };
+
+  /** Evaluates the invariants of the instance that `select` returns for the spec's present state. */
+  checkInvariants(select: (state: PlainState) => Instance<AnySpec>): Outcome {
+    if (this.outcome !== CONFORMS) return this.outcome;
+    const divergence = this.lockstep.checkInvariants((state) => getFollowedModel(select(state)));
+    return divergence ? this.end(divergence) : CONFORMS;
+  }
+
+  private end(divergence: Divergence): Outcome {
+    const names = this.mapping.names?.();
+    this.outcome = toOutcome(names ? renameIds(divergence, names) : divergence);
+    return this.outcome;
+  }
 
   private parseHint(hint: Untyped, stepName: string): readonly NamedAction[] {
     if (hint === "stutter") return NONE;
@@ -150,7 +164,7 @@ const validateMapping = (
   mapping: { readonly bounds?: readonly string[] },
 ): void => {
   const location = `the mapping to ${target}`;
-  rejectUnknownMembers(location, mapping, ["actions", "compare", "bounds"]);
+  rejectUnknownMembers(location, mapping, ["actions", "compare", "bounds", "names"]);
   validateConditionNames(spec, mapping.bounds, `${location}: bounds`);
 };
 

@@ -7,6 +7,7 @@ import { isValueOf } from "../model/schema/values.ts";
 import { InPlaceState } from "../model/semantics/in-place-state.ts";
 import { argumentsToJson, stateToJson } from "../model/semantics/json.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
+import { recordStateReads } from "../trace/explain/state-reads.ts";
 import type { Attempt, Difference, Divergence, MatchedStep } from "./divergence.ts";
 import { describeCondition } from "./explain-divergence.ts";
 import { listViolatedInvariants } from "./followed-model.ts";
@@ -95,6 +96,14 @@ export class Lockstep {
     return undefined;
   }
 
+  /** Evaluates the invariants of the model that `select` returns, after the latest step. */
+  checkInvariants(select: (state: PlainState) => Model): Divergence | undefined {
+    const { state } = this.current;
+    const diagnosis = diagnoseInvariants(select(state), state);
+    const step = diagnosis && this.recent.pop();
+    return diagnosis && step && this.explain(step, diagnosis, false);
+  }
+
   private take(
     { named, before, after }: LockstepStep,
     compare?: (state: PlainState) => readonly Difference[],
@@ -105,7 +114,7 @@ export class Lockstep {
       return { class: "pre-mismatch", attempt: { outcome: { kind: "before", differences } } };
     }
     const failure = takeNamedActions(model, current, named, this.options.bounds);
-    if (failure) return diagnoseFailure(failure, named);
+    if (failure) return diagnoseFailure(model, current, failure, named);
     const { state } = current;
     const differences = compare ? compare(state) : listDifferences(after, state);
     if (differences.length > 0) {
@@ -116,10 +125,7 @@ export class Lockstep {
     if (named.length === 0 || model.invariants.length === 0) return undefined;
     // An incremental mapping is for states that are too large to audit as a whole.
     if (!compare) getAudit(model).checkState(() => current.snapshot());
-    const invariants = listViolatedInvariants(model, state);
-    if (invariants.length === 0) return undefined;
-    const broken = { invariants, state: stateToJson(model.variables, state) };
-    return { class: "invariant-violated", broken };
+    return diagnoseInvariants(model, state);
   }
 
   private explain(
@@ -154,24 +160,47 @@ export class Lockstep {
   }
 }
 
-const diagnoseFailure = (failure: ActionFailure, named: readonly NamedAction[]): Diagnosis => {
+const diagnoseInvariants = (model: Model, state: PlainState): Diagnosis | undefined => {
+  const invariants = listViolatedInvariants(model, state);
+  if (invariants.length === 0) return undefined;
+  const broken = { invariants, state: stateToJson(model.variables, state) };
+  return { class: "invariant-violated", broken };
+};
+
+const MAX_READS = 20;
+
+const diagnoseFailure = (
+  model: Model,
+  current: CurrentState,
+  failure: ActionFailure,
+  named: readonly NamedAction[],
+): Diagnosis => {
   if (failure.kind === "bound") return { class: "bound-reached", bound: failure.reason };
   const stuck = failure.index;
   if (failure.kind === "no-arguments")
     return { class: "no-action-enabled", attempt: { stuck, outcome: { kind: "no-arguments" } } };
-  const args = argumentsToJson(named[stuck].action, failure.args);
-  const refusals = [{ args, ...describeCondition(failure.condition) }];
+  const { action } = named[stuck];
+  const args = argumentsToJson(action, failure.args);
+  const reads = recordStateReads(model, (watch) => {
+    const state = watch(current.snapshot());
+    failure.condition.holds(action.upon === undefined ? state : state[action.upon], failure.args);
+  }).slice(-MAX_READS);
+  const refusals = [{ args, ...describeCondition(failure.condition), reads }];
   return { class: "guard-false", attempt: { stuck, outcome: { kind: "refused", refusals } } };
 };
 
-const describeStep = ({ action, args, named, after }: LockstepStep): MatchedStep => ({
-  action,
-  args: toJsonOrText(args),
-  seen: toObservedFields(after),
-  as: named.map((step) => toNamedStep(step.action, step.args)),
-  stutter: named.length === 0,
-  candidates: 1,
-});
+const describeStep = ({ action, args, named, after }: LockstepStep): MatchedStep => {
+  const steps = named.map((step) => toNamedStep(step.action, step.args));
+  return {
+    action,
+    args: toJsonOrText(args),
+    seen: toObservedFields(after),
+    as: steps,
+    ...(steps.length > 1 && { sequences: [steps] }),
+    stutter: steps.length === 0,
+    candidates: 1,
+  };
+};
 
 const formatNamedAction = ({ action: { name, parameters }, args }: NamedAction): string => {
   const texts = parameters.map((parameter) => {

@@ -29,6 +29,8 @@ interface PathNode {
   readonly alternative: number;
   /** The number of the alternative's actions that were taken. A stutter counts as one. */
   readonly done: number;
+  /** The number of nodes that were found before this one. */
+  readonly order: number;
   /** Every edge by which the search reached this node. */
   readonly incoming: { readonly from: PathNode; readonly step: SpecStep | undefined }[];
 }
@@ -44,6 +46,8 @@ export interface MatchingPaths {
   readonly bound?: string | undefined;
   /** The steps on the matching paths, earlier ones first. */
   readonly steps: readonly SpecStep[];
+  /** Lists the steps of each matching path in order, for at most `maxCount` paths. */
+  readonly listSequences: (maxCount: number) => SpecStep[][];
   /** The indices of the alternatives that matched. */
   readonly alternatives: readonly number[];
 }
@@ -56,6 +60,19 @@ export const findMatchingPaths = (
   observed: ObservedStep,
   settings: MatchSettings,
 ): MatchingPaths => new PathSearch(states, observed, settings).run(from);
+
+/** Follows only edges from nodes that were found earlier, because hidden steps can form cycles. */
+const listPathsTo = (ends: readonly PathNode[], maxCount: number): SpecStep[][] => {
+  const paths: SpecStep[][] = [];
+  const walkBack = (node: PathNode, later: SpecStep[]): void => {
+    if (paths.length === maxCount) return;
+    const edges = node.incoming.filter(({ from }) => from.order < node.order);
+    if (edges.length === 0) paths.push(later);
+    for (const { from, step } of edges) walkBack(from, step ? [step, ...later] : later);
+  };
+  for (const end of ends) walkBack(end, []);
+  return paths;
+};
 
 /** Searches in layers. The nodes of layer n were reached with n hidden steps. */
 class PathSearch {
@@ -94,6 +111,7 @@ class PathSearch {
       hidden: Math.max(fewestHidden, 0),
       capped,
       bound: this.bound,
+      listSequences: (maxCount) => listPathsTo(this.accepted, maxCount),
       ...this.traceBack(),
     };
   }
@@ -149,7 +167,13 @@ class PathSearch {
       if (edge) known.incoming.push(edge);
       return;
     }
-    const node: PathNode = { at, alternative, done, incoming: edge ? [edge] : [] };
+    const node: PathNode = {
+      at,
+      alternative,
+      done,
+      order: this.count,
+      incoming: edge ? [edge] : [],
+    };
     nodes.push(node);
     layer.push(node);
     if (

@@ -154,6 +154,7 @@ export class Tracker {
       hidden: 0,
       capped: matching.length > this.settings.maxCandidates,
       steps: [],
+      listSequences: () => [],
       alternatives: [],
     });
   }

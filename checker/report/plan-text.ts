@@ -3,10 +3,10 @@ import type { Divergence } from "../conform/divergence.ts";
 import type { FailedRun, PlanResult, RunSize } from "../conform/plan-result.ts";
 import { colorVerdict } from "./conformance-text.ts";
 import { type ConformanceContext, EMPTY_CONFORMANCE_CONTEXT } from "./context.ts";
-import { formatDivergence } from "./divergence-text.ts";
+import { explainDivergence, formatDivergence } from "./divergence-text.ts";
 import { escapeControlCharacters, formatCount, formatRows, type Row } from "./text-layout.ts";
 
-const MAX_STEPS_SHOWN = 20;
+const MAX_STEPS_SHOWN = 60;
 const MAX_LINE_LENGTH = 240;
 
 /**
@@ -35,7 +35,7 @@ export const formatPlanResult = (
   const kind = divergence ? ` class=${divergence.class}` : "";
   return [
     target,
-    ...(divergence ? formatDivergence(keepLastSteps(divergence), context).map(shorten) : []),
+    ...(divergence ? formatShortDivergence(divergence, context) : []),
     ...formatRows(rows, context.colors),
     ...(replay === undefined ? [] : [`  replay: ${replay}`]),
     `${colorVerdict(verdict, context.colors)} ${target} ${counts} seconds=${seconds.toFixed(1)}${kind}`,
@@ -49,6 +49,13 @@ export const planText = (result: PlanResult): string =>
     EMPTY_CONFORMANCE_CONTEXT,
     result.failed && `runPlan(plan, { replay: "${result.failed.replay}" })`,
   ).join("\n");
+
+/** Cuts long steps short, but never the explanation, which has the values that differ. */
+const formatShortDivergence = (divergence: Divergence, context: ConformanceContext): string[] => {
+  const lines = formatDivergence(keepLastSteps(divergence), context);
+  const explanationStart = lines.length - explainDivergence(divergence, context).length;
+  return lines.map((line, i) => (i < explanationStart ? shorten(line) : line));
+};
 
 const keepLastSteps = (divergence: Divergence): Divergence => {
   const { run, omitted } = divergence;

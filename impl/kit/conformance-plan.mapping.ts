@@ -1,6 +1,12 @@
 // Describes how an implementation is compared with its spec in long random runs. `quorate conform
 // --simulate` and `runPlan` carry such a plan out.
-import type { AnySpec, IncrementalMapping, Instance, Mapping } from "../../specs/language/index.ts";
+import type {
+  AnySpec,
+  IncrementalMapping,
+  Instance,
+  Mapping,
+  Read,
+} from "../../specs/language/index.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import type { NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
 import type { Faults } from "../runtime/simulator/faults.ts";
@@ -17,6 +23,13 @@ export interface ConformancePlan {
   readonly name: string;
   /** Builds each kind of run for a number of nodes. Successive runs take them in turn. */
   readonly setups: Readonly<Record<string, (nodes: number) => ConformanceSetup>>;
+  /** The smallest cluster that the protocol accepts (default: 1). */
+  readonly minNodes?: number;
+  /**
+   * Makes every second round of the setups a round of swarm runs. Each has its own mix of faults,
+   * some of which strike the busiest node. A fault whose rate is 0 stays disabled (default: false).
+   */
+  readonly swarm?: boolean;
   /** Says what these runs do not check. Reports repeat it. */
   readonly notChecked?: string;
 }
@@ -28,8 +41,8 @@ export interface ConformanceSetup<
 > {
   /** The spec, with constants that are large enough for a whole run. */
   readonly instance: Instance<D>;
-  /** Creates the simulation for one run. */
-  readonly simulation: () => Omit<Simulation<P>, "observe">;
+  /** Creates the simulation for one run. A swarm run passes `draw`, to vary the settings. */
+  readonly simulation: (draw?: Chooser) => Omit<Simulation<P>, "observe">;
   /** Creates the mapping for one run and one subject. Without `subjects`, the subject is "". */
   readonly mapping: (
     subject: string,
@@ -45,8 +58,21 @@ export interface ConformanceSetup<
     before: Cluster<NoInfer<P>>,
     after: Cluster<NoInfer<P>>,
   ) => Iterable<string>;
-  /** Checks the spec's invariants after every step, if they are cheap enough (default: false). */
-  readonly invariants?: boolean;
+  /**
+   * Checks the spec's invariants after every step (default: false). If that is too slow, an
+   * incremental mapping can have them checked at intervals and at the end of the run.
+   */
+  readonly invariants?:
+    | boolean
+    | {
+        /** The number of steps between two checks. */
+        readonly every: number;
+        /**
+         * Returns an instance whose constants just cover this state. Its invariants are evaluated
+         * instead, so that they do not range over terms or slots that the run has not reached.
+         */
+        fit?(state: Read<NoInfer<D>["state"]>): Instance<NoInfer<D>>;
+      };
 }
 
 /** The state of a simulated cluster of a kit protocol: `ClusterOf<typeof vote>`. */
@@ -66,6 +92,10 @@ export const nameNodes = (count: number): NodeId[] => {
     throw new RangeError(`A simulated cluster has 1 to ${MAX_NODES} nodes, not ${count}.`);
   return Array.from({ length: count }, (_, i) => String.fromCharCode("a".charCodeAt(0) + i));
 };
+
+/** Returns the `names` of a mapping in which the spec's ids stand for the nodes in order. */
+export const nameIds = (prefix: string, nodes: readonly NodeId[]): Record<string, NodeId> =>
+  Object.fromEntries(nodes.map((node, i) => [`${prefix}${i + 1}`, node]));
 
 /** The options of `kitSimulation`. */
 export interface KitSimulationOptions<W extends Schema> {

@@ -4,7 +4,7 @@ import { createHash, randomBytes } from "node:crypto";
 /**
  * Distinguishes current ids from the UUIDs of earlier releases, whose logs must replay as before.
  */
-const SESSION_PREFIX = "~";
+export const SESSION_PREFIX = "~";
 
 /** The id is short, because every entry of a replicated log contains it. */
 export const createSessionId = (): string => SESSION_PREFIX + randomBytes(15).toString("base64url");

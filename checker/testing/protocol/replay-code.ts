@@ -1,19 +1,57 @@
 // Writes a simulated run as one word, so that a command can replay it.
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import type { TapeSource } from "../../../impl/runtime/simulator/tape.ts";
+import { z } from "zod";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { RunSource } from "./plan-run.ts";
 
 export interface RecordedRun {
   readonly setup: string;
   readonly nodes: number;
-  readonly source: TapeSource;
+  readonly source: RunSource;
 }
 
-const FORMAT = "1";
+const natural = z.int().min(0);
+const stepFields = z.discriminatedUnion("action", [
+  z.object({
+    action: z.literal("request"),
+    session: z.string(),
+    seq: natural,
+    command: z.looseObject({ type: z.string() }),
+  }),
+  z.object({
+    action: z.enum(["deliver", "duplicate"]),
+    from: z.string(),
+    type: z.string(),
+    sentIn: natural,
+    position: natural,
+  }),
+  z.object({ action: z.literal("timer"), timer: z.string() }),
+  z.object({ action: z.literal("choice"), index: natural }),
+  z.object({ action: z.enum(["sync", "crash"]), unsynced: natural }),
+  z.object({ action: z.literal("restart"), kept: natural }),
+]);
+const swarm = natural.optional();
+const recordedRun = z.object({
+  setup: z.string(),
+  nodes: natural,
+  source: z.union([
+    z.object({ swarm, seed: natural }),
+    z.object({ swarm, tape: z.array(natural) }),
+    z.object({
+      swarm,
+      steps: z.array(z.object({ id: natural, node: z.string() }).and(stepFields)),
+    }),
+  ]),
+});
+
+/** Format 2 adds swarm runs and lists of steps. */
+const chooseFormat = ({ source }: RecordedRun): string =>
+  "steps" in source || source.swarm !== undefined ? "2" : "1";
+
 const MAX_DECODED_BYTES = 2 ** 26;
 
 export const encodeRun = (run: RecordedRun): string =>
-  `${FORMAT}.${deflateRawSync(JSON.stringify(run), { level: 9 }).toString("base64url")}`;
+  `${chooseFormat(run)}.${deflateRawSync(JSON.stringify(run), { level: 9 }).toString("base64url")}`;
 
 export const decodeRun = (code: string): RecordedRun => {
   const run = parseCode(code);
@@ -25,15 +63,13 @@ export const decodeRun = (code: string): RecordedRun => {
 
 const parseCode = (code: string): RecordedRun | undefined => {
   const [format, data = ""] = code.split(".");
-  if (format !== FORMAT) return undefined;
+  if (format !== "1" && format !== "2") return undefined;
   try {
     const bytes = Buffer.from(data, "base64url");
     const run = JSON.parse(
       inflateRawSync(bytes, { maxOutputLength: MAX_DECODED_BYTES }).toString(),
     );
-    const numbers = [run.nodes, ...("tape" in run.source ? run.source.tape : [run.source.seed])];
-    const isValid = numbers.every((number) => Number.isSafeInteger(number) && number >= 0);
-    return isValid && typeof run.setup === "string" ? run : undefined;
+    return recordedRun.parse(run);
   } catch {
     return undefined;
   }

@@ -8,8 +8,9 @@ import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import type { FailedRun, PlanResult, RunSize } from "../../conform/plan-result.ts";
-import { runSetup, type SetupRun, shrinkRun } from "./plan-run.ts";
+import { runSetup, type SetupRun } from "./plan-run.ts";
 import { decodeRun, encodeRun, type RecordedRun } from "./replay-code.ts";
+import { shrinkRun } from "./shrink-run.ts";
 
 /** The options of `runPlan`. */
 export interface PlanOptions {
@@ -39,6 +40,8 @@ export interface PlanProgress {
   readonly steps: number;
   /** Whether a run has failed and is being shrunk. */
   readonly isShrinking: boolean;
+  /** That run, as it was found. */
+  readonly failed?: FailedRun;
 }
 
 const PLAN_OPTIONS = listMembers<PlanOptions>({
@@ -80,12 +83,18 @@ export const runPlan = async (
     const run = runSetup(setup, recorded.source, { window });
     totals.add(run);
     const isShrinking = isViolation(run) && options.replay === undefined;
-    onProgress?.({ runs: totals.runs, steps: totals.steps, isShrinking });
+    const failed = isShrinking ? describeFailure(run, recorded).failed : undefined;
+    onProgress?.({
+      runs: totals.runs,
+      steps: totals.steps,
+      isShrinking,
+      ...(failed && { failed }),
+    });
     // Lets the progress line and a Ctrl-C through.
     await setImmediate();
     if (run.failure === undefined) continue;
     if (isShrinking) {
-      const source = { tape: shrinkRun(setup, run) };
+      const source = shrinkRun(setup, recorded.source, run);
       const shrunk = runSetup(setup, source, { window });
       if (!isViolation(shrunk))
         throw new SpecError(
@@ -124,8 +133,11 @@ function* listRuns(plan: ConformancePlan, options: PlanOptions): Iterable<Record
   if (names.length === 0) throw new SpecError(`${plan.name} has no setups. Add one.`);
   if (!Number.isInteger(runs) || runs < 1)
     throw new SpecError(`runs: expected a whole number of at least 1, got ${runs}.`);
-  for (let next = seed; next < seed + runs; next++)
-    yield { setup: names[next % names.length], nodes, source: { seed: next } };
+  for (let next = seed; next < seed + runs; next++) {
+    const isSwarm = plan.swarm && Math.floor(next / names.length) % 2 === 1;
+    const source = isSwarm ? { seed: next, swarm: next } : { seed: next };
+    yield { setup: names[next % names.length], nodes, source };
+  }
 }
 
 export const buildSetup = (
@@ -137,6 +149,8 @@ export const buildSetup = (
     throw new SpecError(
       `${plan.name} has no setup "${name}"; ${suggestion(name, Object.keys(plan.setups), "setups")}`,
     );
+  if (plan.minNodes !== undefined && nodes < plan.minNodes)
+    throw new SpecError(`${plan.name} needs at least ${plan.minNodes} nodes, not ${nodes}.`);
   try {
     return plan.setups[name](nodes);
   } catch (error) {

@@ -27,6 +27,9 @@ export const createComparison = (
     value: names.entries.numberOf(entry),
   });
 
+  const describeVote = (vote: typeof NO_VOTE) =>
+    vote.ballot === 0 ? null : names.entries.describe(vote);
+
   const areProposed = (s: State, b: number, firstSlot: number, entries: readonly Entry[]) => {
     const { quorum, start, proposals } = s.ballot[b];
     const proposalAt = (slot: number) =>
@@ -45,7 +48,11 @@ export const createComparison = (
       const own = slot in state.votes ? translateVote(state.votes[slot]) : NO_VOTE;
       const expected = votes[slot - 1] ?? NO_VOTE;
       if (own.ballot !== expected.ballot || own.value !== expected.value)
-        yield { field: `${owner}.votes[${slot}]`, implementation: own, spec: expected };
+        yield {
+          field: `${owner}.votes[${slot}]`,
+          implementation: describeVote(own),
+          spec: describeVote(expected),
+        };
     }
   }
 
@@ -58,10 +65,14 @@ export const createComparison = (
       next: [state.next, start + proposals.length + 1],
       chosen: [state.chosen, chosen],
     });
+    const { entries } = names.entries;
     for (const [key, proposal] of Object.entries(state.proposals)) {
       const slot = Number(key);
       yield* listMismatches(`${owner}.proposals[${slot}]`, {
-        value: [names.entries.numberOf(proposal.entry), proposals[slot - start - 1]],
+        entry: [
+          entries[names.entries.numberOf(proposal.entry)],
+          entries[proposals[slot - start - 1]],
+        ],
       });
       const acceptors = proposal.accepted.filter((other) => accepted[names.idOf(other)].has(slot));
       if (acceptors.length < proposal.accepted.length || hasDuplicates(acceptors))
@@ -125,6 +136,7 @@ export const createComparison = (
   return function* compare(s, after, event, before): Iterable<Mismatch> {
     const node = getActingNode(event);
     if (node === undefined) return;
+    if (event.action === "request") names.entries.recordRequest(event.args);
     const host = after.nodes[node];
     const { executed, saved } = s.node[names.idOf(node)];
     const reference = references.get(node) as typeof sharedLog;
@@ -135,13 +147,13 @@ export const createComparison = (
       const [owner, disk] = [`disk[${node}]`, readDisk(after, node)];
       yield* compareAcceptor(owner, s, node, disk);
       yield* listMismatches(owner, { executed: [disk.executed, saved] });
-      yield* reference.compareState(`${owner}.machine`, disk.machine, saved);
+      yield* reference.compareReplica(owner, disk, saved);
     }
     if (!host.up) return;
 
     const [owner, { state }] = [`node[${node}]`, host.core];
     yield* listMismatches(owner, { executed: [state.executed, executed.length] });
-    yield* reference.compareState(`${owner}.machine`, state.machine, executed.length);
+    yield* reference.compareReplica(owner, state, executed.length);
     // While writes are pending, the acceptor's memory is ahead of the spec.
     if (host.disk.pending.length === 0) yield* compareAcceptor(owner, s, node, state);
     if (state.role === "leader") yield* compareLeader(owner, s, node, state);
@@ -154,8 +166,8 @@ export const createComparison = (
       const { to, message } = effect;
       const field = `message ${node} -> ${to}`;
       if (message.type === "CatchUp") {
-        const { machine, executed: length } = message.snapshot;
-        yield* sharedLog.compareState(`${field}: snapshot`, machine, length);
+        const { snapshot } = message;
+        yield* sharedLog.compareReplica(`${field}: snapshot`, snapshot, snapshot.executed);
       } else if (!isAllowed(s, node, message)) {
         yield { field, implementation: message, spec: "not sent" };
       }

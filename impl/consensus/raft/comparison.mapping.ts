@@ -4,12 +4,12 @@ import { termAt } from "../../../specs/consensus/raft/log.ts";
 import type { Mismatch } from "../../../specs/language/index.ts";
 import { latestConfiguration, listVoters } from "../../kit/log/configuration.ts";
 import { type Entry, lastIndex } from "../../kit/log/log.ts";
+import { compareAsJson } from "../../kit/log/reference-machine.mapping.ts";
 import { listMismatches } from "../../kit/write-queue.mapping.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Host, SendEffect, UpHost } from "../../runtime/host.ts";
+import { getAnswer, type RaftClients } from "./clients.mapping.ts";
 import {
-  type Answer,
-  getAnswer,
   getCommitIndex,
   type RaftStep,
   type RaftTypes,
@@ -58,6 +58,9 @@ function* comparePersistentState(
   if (voters === undefined) return;
   const actual = listVoters(latestConfiguration(log)).toSorted();
   yield* listMismatches(owner, { voters: [actual.join(), view.toNodes(voters).toSorted().join()] });
+  const members = view.getMembers(expected.log, expected.log.length);
+  if (latestConfiguration(log).members !== members)
+    yield* compareAsJson(`${owner}.members`, latestConfiguration(log).members, members);
 }
 
 /** Reports the first entry that differs. Compaction bounds the number of entries. */
@@ -76,8 +79,8 @@ function* compareEntries(
   const expected = log[prevLogIndex + at];
   yield {
     field: `${field}[${prevLogIndex + at + 1}]`,
-    implementation: { term: entries[at].term, value: view.toValue(entries[at]) },
-    spec: expected ? { term: expected.term, value: expected.value } : null,
+    implementation: entries[at],
+    spec: expected ? { term: expected.term, ...view.numbers.entries[expected.value] } : null,
   };
 }
 
@@ -105,6 +108,7 @@ function* compareBeliefs(
 /** Checks the messages and replies that leave in this step, including ones held back earlier. */
 export function* compareOutgoing(
   view: RaftView,
+  clients: RaftClients,
   spec: SpecState,
   node: NodeId,
   before: Host<RaftTypes>,
@@ -115,7 +119,7 @@ export function* compareOutgoing(
   for (const effect of [...before.held, ...step.effects]) {
     if (held.has(effect)) continue;
     const answer = getAnswer(effect);
-    if (answer) yield* compareAnswer(view, node, answer);
+    if (answer) yield* clients.compareAnswer(node, answer);
     else if (effect.kind === "send") yield* compareMessage(view, spec, node, effect);
   }
 }
@@ -167,18 +171,6 @@ function* compareMessage(
       return yield* requireAtMost(`${owner}.matchIndex`, message.matchIndex, acknowledged);
     }
   }
-}
-
-/** A write is answered only once it is committed, and a read only with the spec's value. */
-function* compareAnswer(view: RaftView, node: NodeId, answer: Answer): Iterable<Mismatch> {
-  const { request, value } = answer;
-  const owner = `answer(${node} -> ${request.session} ${request.seq})`;
-  const read = view.findRead(request);
-  if (read === undefined)
-    return yield* listMismatches(owner, { isCommitted: [true, view.isCommitted(request)] });
-  const results = view.getReadResults(read);
-  if (!results.includes(value))
-    yield { field: `${owner}.value`, implementation: value, spec: results.at(-1) };
 }
 
 const findTerm = (log: SpecServer["log"], index: number): number | null =>

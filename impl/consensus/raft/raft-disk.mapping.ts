@@ -4,15 +4,17 @@
 import type { raftDisk } from "../../../specs/consensus/raft-disk.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint, IncrementalMapping } from "../../../specs/language/mapping.ts";
+import { nameIds } from "../../kit/conformance-plan.mapping.ts";
 import { latestConfiguration, listVoters } from "../../kit/log/configuration.ts";
 import type { Protocol } from "../../kit/protocol.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { DiskReplay, getActingNode, WriteQueue } from "../../kit/write-queue.mapping.ts";
 import { actionsByNode } from "../../runtime/cluster.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import { lastLsn, type UpHost } from "../../runtime/host.ts";
+import { RaftClients } from "./clients.mapping.ts";
 import { compareNode, compareOutgoing } from "./comparison.mapping.ts";
 import {
-  getAnswer,
   getCommitIndex,
   type RaftCluster,
   type RaftSchema,
@@ -26,13 +28,15 @@ type Spec = ReturnType<typeof raftDisk>;
 type Action = ActionHint<ActionsOf<Spec>>;
 type Host = UpHost<RaftTypes>;
 
-/** Creates the mapping for one run, in which clients put and get one key. */
+/** Creates the mapping for one run of a cluster that replicates `machine`. */
 export const createRaftDiskMapping = (
   protocol: Protocol<RaftSchema, RaftState>,
+  machine: AnyStateMachine,
   nodes: readonly NodeId[],
   settings: object,
 ): IncrementalMapping<Spec, RaftCluster, RaftStep> => {
   const view = new RaftView(nodes);
+  const clients = new RaftClients(view, machine);
   const disks = new DiskReplay(protocol, settings);
   const writes = new WriteQueue();
 
@@ -107,7 +111,8 @@ export const createRaftDiskMapping = (
       ? Math.min(newIndex, findMajorityIndex(after.core.state, listVoters(configuration)))
       : newIndex;
     if (index > oldIndex) yield { action: "advanceCommitIndex", args: { i, index } };
-    for (const read of listAnsweredReads(step)) yield { action: "answerRead", args: { i, read } };
+    for (const read of clients.listAnsweredReads(step))
+      yield { action: "answerRead", args: { i, read } };
     let previous = view.toVoters(configuration.members);
     for (const { entry, lsn } of proposals) {
       const value = view.toValue(entry);
@@ -123,18 +128,8 @@ export const createRaftDiskMapping = (
       yield { action: "advanceCommitIndex", args: { i, index: newIndex } };
   }
 
-  /** A node that only passes on the leader's answer has not answered the read itself. */
-  function* listAnsweredReads(step: RaftStep): Iterable<number> {
-    if (step.action === "deliver" && step.args.message.type === "Answer") return;
-    for (const effect of step.effects) {
-      const answer = getAnswer(effect);
-      const read = answer && view.findRead(answer.request);
-      if (read !== undefined) yield read;
-    }
-  }
-
   function* mapHandler(node: NodeId, before: Host, after: Host, step: RaftStep): Iterable<Action> {
-    if (step.action === "request" && view.beginRead(step.args)) yield "beginRead";
+    if (step.action === "request" && clients.recordRequest(step.args)) yield "beginRead";
     yield* mapVotes(node, before, step);
     const message = getLeaderMessage(step);
     if (message === undefined) yield* mapLeadership(node, before, after, step);
@@ -163,6 +158,7 @@ export const createRaftDiskMapping = (
 
   return {
     bounds: ["room"],
+    names: () => nameIds("server", nodes),
     actions: actionsByNode((node, before: RaftCluster, after, step) => {
       const inOrder = [...mapStep(node, before, after, step)];
       return inOrder.length === 0 ? "stutter" : { inOrder };
@@ -172,12 +168,15 @@ export const createRaftDiskMapping = (
       const node = getActingNode(step);
       if (node === undefined) return;
       const host = after.nodes[node];
-      const server = spec.server[view.toServer(node)];
-      view.recordCommitted(server);
-      for (const read of listAnsweredReads(step))
-        view.recordAnswer(read, before.nodes[node].core?.state.commitIndex ?? 0, server);
-      yield* compareNode(view, spec, node, host, disks.read(after, node));
-      if (host.up) yield* compareOutgoing(view, spec, node, before.nodes[node], host, step);
+      const disk = disks.read(after, node);
+      clients.recordStep(spec, node, step, before.nodes[node].core?.state.commitIndex ?? 0);
+      yield* compareNode(view, spec, node, host, disk);
+      if (host.disk.lsn !== before.nodes[node].disk.lsn)
+        yield* clients.reference.compareReplica(`server[${node}].disk`, disk, disk.commitIndex);
+      if (!host.up) return;
+      const { state } = host.core;
+      yield* clients.reference.compareReplica(`server[${node}]`, state, state.commitIndex);
+      yield* compareOutgoing(view, clients, spec, node, before.nodes[node], host, step);
     },
   };
 };

@@ -43,8 +43,8 @@ export const createComparison = (
     if (i >= 0)
       yield {
         field: `${field}[${base.at + i + 1}]`,
-        implementation: translate(transactions[i]),
-        spec: expected[base.at + i] ?? null,
+        implementation: names.entries.describe(translate(transactions[i])),
+        spec: names.entries.describe(expected[base.at + i]),
       };
   }
 
@@ -123,6 +123,7 @@ export const createComparison = (
   return function* compare(s, after, event, before): Iterable<Mismatch> {
     const node = getActingNode(event);
     if (node === undefined) return;
+    if (event.action === "request") names.entries.recordRequest(event.args);
     const host = after.nodes[node];
     const { delivered, saved } = s.server[names.idOf(node)];
     const reference = references.get(node) ?? names.createReference();
@@ -132,13 +133,13 @@ export const createComparison = (
       const [owner, disk] = [`disk[${node}]`, readDisk(after, node)];
       yield* compareDurable(owner, s, node, disk);
       yield* listMismatches(owner, { delivered: [disk.delivered, saved] });
-      yield* reference.compareState(`${owner}.machine`, disk.machine, saved);
+      yield* reference.compareReplica(owner, disk, saved);
     }
     if (!host.up) return;
 
     const [owner, { state }] = [`server[${node}]`, host.core];
     yield* listMismatches(owner, { delivered: [state.delivered, delivered.length] });
-    yield* reference.compareState(`${owner}.machine`, state.machine, delivered.length);
+    yield* reference.compareReplica(owner, state, delivered.length);
     // The delivered transactions that the node still has. The state machine stands for the others.
     const { base, transactions } = state.history;
     const retained = transactions.slice(0, Math.max(0, state.delivered - base.at));
@@ -156,8 +157,8 @@ export const createComparison = (
       const field = `message ${node} -> ${to}`;
       if (!isAllowed(s, node, message)) yield { field, implementation: message, spec: "not sent" };
       if (message.type === "Snapshot") {
-        const { machine, last } = message.snapshot;
-        yield* reference.compareState(`${field}: snapshot`, machine, last.at);
+        const { snapshot } = message;
+        yield* reference.compareReplica(`${field}: snapshot`, snapshot, snapshot.last.at);
       }
     }
   };

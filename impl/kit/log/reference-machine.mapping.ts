@@ -6,12 +6,17 @@ import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
 import { type AnyStateMachine, applyCommand } from "../state-machine.ts";
 import { deepCopy } from "../values.ts";
-import { requestKey } from "./sessions.ts";
+import type { Member } from "./configuration.ts";
+import { findResult, requestKey, type SessionTable } from "./sessions.ts";
 
-/** An entry of a replicated log. A no-op has neither field. */
+/** An entry of a replicated log. A no-op has none of the fields. */
 interface Entry {
   readonly request?: RequestId | undefined;
   readonly command?: Tagged | undefined;
+  /** Several requests, encoded as in bundle.ts. */
+  readonly bundle?: string | undefined;
+  /** The members of the cluster from this entry on. */
+  readonly members?: readonly Member[] | undefined;
 }
 
 /** Numbers the entries of one run from 0. Equal entries get the same number. */
@@ -19,13 +24,31 @@ export class EntryNumbers {
   readonly entries: Entry[] = [];
   readonly #byText = new Map<string, number>();
   readonly #byIdentity = new WeakMap<Entry, number>();
+  readonly #commands = new Map<string, Tagged>();
+
+  /** Notes what a client asked for, so that a command that was changed on its way is noticed. */
+  recordRequest(request: RequestId & { readonly command: Tagged }): void {
+    this.#commands.set(requestKey(request), request.command);
+  }
+
+  findCommand(request: RequestId): Tagged | undefined {
+    return this.#commands.get(requestKey(request));
+  }
+
+  /** Replaces the number in an entry of the spec with what it stands for, for a report. */
+  describe(entry: { readonly value: number } | undefined): object | null {
+    if (entry === undefined) return null;
+    const { value, ...rest } = entry;
+    return { ...rest, ...this.entries[value] };
+  }
 
   numberOf(entry: Entry): number {
     const cached = this.#byIdentity.get(entry);
     if (cached !== undefined) return cached;
-    const { request, command } = entry;
-    const text = JSON.stringify([request?.session, request?.seq, command]);
-    const number = this.#byText.get(text) ?? this.entries.push({ request, command }) - 1;
+    const { request, command, bundle, members } = entry;
+    const text = JSON.stringify([request?.session, request?.seq, command, bundle, members]);
+    const number =
+      this.#byText.get(text) ?? this.entries.push({ request, command, bundle, members }) - 1;
     this.#byText.set(text, number);
     this.#byIdentity.set(entry, number);
     return number;
@@ -43,7 +66,13 @@ export class ReferenceMachine {
   readonly #numbers: EntryNumbers;
   /** The state after each prefix of the log, starting with the empty one. */
   readonly #states: unknown[];
-  readonly #results = new Map<string, { readonly index: number; readonly result: Tagged }>();
+  /** The result of each request and the index of its entry, in the order of execution. */
+  readonly #results = new Map<
+    string,
+    { readonly request: RequestId; readonly index: number; readonly result: Tagged }
+  >();
+  /** Frozen session tables that matched, each with the length of the log. Most steps change none. */
+  #matchingSessions = new WeakMap<SessionTable, number>();
 
   constructor(machine: AnyStateMachine, numbers: EntryNumbers) {
     this.#machine = machine;
@@ -65,13 +94,52 @@ export class ReferenceMachine {
   }
 
   #truncate(length: number): void {
-    for (let index = this.#executed.length - 1; index >= length; index--) {
-      const { request } = this.#numbers.entries[this.#executed[index]];
-      const key = request === undefined ? "" : requestKey(request);
-      if (this.#results.get(key)?.index === index) this.#results.delete(key);
-      this.#executed.pop();
-      this.#states.pop();
+    if (length >= this.#executed.length) return;
+    for (const [key, { index }] of this.#results) if (index >= length) this.#results.delete(key);
+    this.#executed.length = length;
+    this.#states.length = length + 1;
+    this.#matchingSessions = new WeakMap();
+  }
+
+  /** Returns the result of a read after the first `length` entries. */
+  read(command: Tagged, length: number): Tagged {
+    return applyCommand(this.#machine, deepCopy(this.#states[length]), deepCopy(command));
+  }
+
+  /** Compares the state machine and the client sessions of a node or a snapshot. */
+  compareReplica(
+    owner: string,
+    { machine, answered }: { readonly machine?: unknown; readonly answered?: unknown },
+    length: number,
+  ): Mismatch[] {
+    return [
+      ...this.compareState(`${owner}.machine`, machine, length),
+      ...this.#compareSessions(`${owner}.sessions`, (answered ?? {}) as SessionTable, length),
+    ];
+  }
+
+  /** No run is long enough for a session to expire, so the table must have exactly these results. */
+  #compareSessions(field: string, sessions: SessionTable, length: number): Mismatch[] {
+    if (this.#matchingSessions.get(sessions) === length) return [];
+    const compare = (request: RequestId, expected: Tagged | undefined) =>
+      compareAsJson(
+        `${field}[${request.session}][${request.seq}]`,
+        findResult(sessions, request),
+        expected,
+      );
+    let count = 0;
+    for (const { request, index, result } of this.#results.values()) {
+      if (index >= length) break;
+      if (findDifference(findResult(sessions, request), result)) return compare(request, result);
+      count++;
     }
+    const stored = listStoredRequests(sessions);
+    const isExtra = (request: RequestId) =>
+      (this.#results.get(requestKey(request))?.index ?? length) >= length;
+    const extra = stored.length > count && stored.find(isExtra);
+    if (extra) return compare(extra, undefined);
+    if (Object.isFrozen(sessions)) this.#matchingSessions.set(sessions, length);
+    return [];
   }
 
   /** Compares a state machine that claims to have executed the first `length` entries. */
@@ -85,20 +153,64 @@ export class ReferenceMachine {
   }
 
   #execute(number: number): void {
-    const { request, command } = this.#numbers.entries[number];
+    const entry = this.#numbers.entries[number];
     const index = this.#executed.push(number) - 1;
-    let state = this.#states[index];
-    if (request !== undefined && command !== undefined && !this.#results.has(requestKey(request))) {
-      state = deepCopy(state);
+    const state = deepCopy(this.#states[index]);
+    for (const [request, logged] of listRequests(entry)) {
+      if (this.#results.has(requestKey(request))) continue;
+      const command = this.#numbers.findCommand(request) ?? logged;
       const result = deepCopy(applyCommand(this.#machine, state, deepCopy(command)));
-      this.#results.set(requestKey(request), { index, result });
+      this.#results.set(requestKey(request), { request, index, result });
     }
+    // A session also remembers that a membership change has begun, so that a retry starts no other.
+    const { request, members } = entry;
+    if (members && request && !this.#results.has(requestKey(request)))
+      this.#results.set(requestKey(request), { request, index, result: { type: "begun" } });
     this.#states.push(state);
   }
 }
 
-/** Reports a mismatch unless two values have the same JSON text. */
-export const compareAsJson = (field: string, implementation: unknown, spec: unknown): Mismatch[] =>
-  JSON.stringify(implementation) === JSON.stringify(spec)
-    ? []
-    : [{ field, implementation, spec: spec ?? null }];
+function* listRequests({ request, command, bundle }: Entry): Iterable<[RequestId, Tagged]> {
+  if (request !== undefined && command !== undefined) yield [request, command];
+  if (bundle === undefined) return;
+  for (const [session, requests] of JSON.parse(bundle))
+    for (const [seq, bundled] of requests) yield [{ session, seq }, bundled];
+}
+
+/** The fields of a session whose names are not numbers are its bookkeeping. */
+const listStoredRequests = (sessions: SessionTable): RequestId[] => {
+  const requests: RequestId[] = [];
+  for (const session in sessions)
+    for (const name in sessions[session])
+      if (Number.isInteger(Number(name))) requests.push({ session, seq: Number(name) });
+  return requests;
+};
+
+/** Reports the first part in which two JSON values differ. The order of keys does not matter. */
+export const compareAsJson = (
+  field: string,
+  implementation: unknown,
+  spec: unknown,
+): Mismatch[] => {
+  const difference = findDifference(implementation, spec);
+  return difference ? [{ ...difference, field: field + difference.field }] : [];
+};
+
+const findDifference = (implementation: unknown, spec: unknown): Mismatch | undefined => {
+  if (implementation === spec) return undefined;
+  if (!isObject(implementation) || !isObject(spec))
+    return JSON.stringify(implementation) === JSON.stringify(spec)
+      ? undefined
+      : { field: "", implementation, spec: spec ?? null };
+  for (const key in spec) {
+    const difference = findDifference(implementation[key], spec[key]);
+    if (difference) return { ...difference, field: `.${key}${difference.field}` };
+  }
+  for (const key in implementation)
+    if (implementation[key] !== undefined && !Object.hasOwn(spec, key))
+      return { field: `.${key}`, implementation: implementation[key], spec: null };
+  return undefined;
+};
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);

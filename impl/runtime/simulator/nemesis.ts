@@ -3,6 +3,7 @@
 import type { NodeId, Protocol } from "../core.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
+import type { TargetedFaults } from "./simulation.ts";
 import type { World } from "./world.ts";
 
 /** The mean virtual time between two opportunities for a fault. */
@@ -36,6 +37,34 @@ export class Nemesis<P extends Protocol> {
       machine.pausedUntil = 0;
       machine.restart();
       machine.spaceIsBack();
+    }
+  }
+
+  /** Keeps striking the busiest node. Random faults alone seldom depose a leader. */
+  targetBusiestNode(faults: TargetedFaults): void {
+    const { tape, agenda } = this.world;
+    const { kinds, intervalMs } = faults;
+    if (kinds.length === 0) return;
+    agenda.after(intervalMs / 2 + tape.choose(intervalMs), () => {
+      if (this.isHealed) return;
+      // The decision 0 injects nothing, so that shrinking can remove a strike.
+      if (tape.chance(0.9)) this.strikeBusiestNode(kinds[tape.choose(kinds.length)]);
+      this.targetBusiestNode(faults);
+    });
+  }
+
+  private strikeBusiestNode(kind: TargetedFaults["kinds"][number]): void {
+    const node = this.network.findBusiestNode();
+    const machine = this.machines[this.world.driver.nodes.indexOf(node)];
+    switch (kind) {
+      case "partitions":
+        return this.cutOff([node]);
+      case "crashes":
+        return this.crash([machine]);
+      case "pauses":
+        return this.pause(machine);
+      case "fullDisks":
+        return this.fillDisk(machine);
     }
   }
 
@@ -89,7 +118,7 @@ export class Nemesis<P extends Protocol> {
 
   private pause(machine: SimulatedNode<P>): void {
     this.world.statistics.faults.pause++;
-    machine.pausedUntil = this.world.agenda.now + 1 + this.world.tape.choose(1_000);
+    machine.pausedUntil = this.world.agenda.now + this.world.drawOutageMs(1_000);
   }
 
   private fillDisk(machine: SimulatedNode<P>): void {
@@ -98,12 +127,16 @@ export class Nemesis<P extends Protocol> {
     this.scheduleRepair(() => machine.spaceIsBack());
   }
 
-  /** Blocks the links between a random group of nodes and the rest, in one direction or both. */
   private partition(): void {
     const { tape, driver } = this.world;
     if (driver.nodes.length < 2) return;
     const one = driver.nodes[tape.choose(driver.nodes.length)];
-    const side = driver.nodes.filter((node) => node === one || tape.chance(0.3));
+    this.cutOff(driver.nodes.filter((node) => node === one || tape.chance(0.3)));
+  }
+
+  /** Blocks the links between a group of nodes and the rest, in one direction or both. */
+  private cutOff(side: readonly NodeId[]): void {
+    const { tape, driver } = this.world;
     const others = driver.nodes.filter((node) => !side.includes(node));
     const direction = tape.choose(3);
     const cut: (readonly [NodeId, NodeId])[] = side.flatMap((a) =>
@@ -119,7 +152,7 @@ export class Nemesis<P extends Protocol> {
   }
 
   private scheduleRepair(run: () => void): void {
-    this.world.agenda.after(1 + this.world.tape.choose(2_000), () => {
+    this.world.agenda.after(this.world.drawOutageMs(2_000), () => {
       if (!this.isHealed) run();
     });
   }

@@ -4,6 +4,8 @@ import type { NodeId, Protocol } from "../core.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { InFlightMessage, World } from "./world.ts";
 
+const RECENT_MESSAGES = 24;
+
 export class SimulatedNetwork<P extends Protocol> {
   private readonly world: World<P>;
   private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
@@ -11,6 +13,7 @@ export class SimulatedNetwork<P extends Protocol> {
   private readonly blocked = new Map<NodeId, Map<NodeId, number>>();
   /** For each sender and receiver, the highest `order` delivered. It detects reordering. */
   private readonly arrived = new Map<NodeId, Map<NodeId, number>>();
+  private readonly recentSenders: NodeId[] = [];
 
   constructor(world: World<P>, machines: Readonly<Record<NodeId, SimulatedNode<P>>>) {
     this.world = world;
@@ -36,8 +39,15 @@ export class SimulatedNetwork<P extends Protocol> {
     for (const links of this.blocked.values()) links.clear();
   }
 
+  /** Returns the node that has sent the most of the latest messages. */
+  findBusiestNode(): NodeId {
+    const countSent = (node: NodeId) => this.recentSenders.filter((from) => from === node).length;
+    return this.world.driver.nodes.toSorted((a, b) => countSent(b) - countSent(a))[0];
+  }
+
   private send(flight: InFlightMessage<P>): void {
     const { world } = this;
+    this.recentSenders[flight.order % RECENT_MESSAGES] = flight.envelope.from;
     world.agenda.after(1 + world.tape.choose(world.rates.latency), () => this.arrive(flight));
   }
 

@@ -63,14 +63,31 @@ export const simulate = <P extends Protocol>(
   const tape = new Tape(source);
   const statistics = createStatistics();
   const run = new Run(simulation, tape, statistics);
-  const failure = run.failure();
+  const failure = catchFailure(run.world, () => run.run());
   statistics.milliseconds = run.now;
   return { failure, tape: tape.entries, statistics };
 };
 
+/** Takes a run, and returns why it failed, if it did. */
+export const catchFailure = <P extends Protocol>(
+  world: World<P>,
+  run: () => void,
+): SimulationFailure | undefined => {
+  try {
+    run();
+    return undefined;
+  } catch (error) {
+    const at = { event: world.statistics.events, at: world.agenda.now };
+    if (error instanceof ContractError) return { kind: "contract", what: error.message, ...at };
+    if (!(error instanceof RunFailure)) throw error;
+    const { kind, message: what, stuck } = error;
+    return stuck === undefined ? { kind, what, ...at } : { kind, what, ...at, stuck };
+  }
+};
+
 class Run<P extends Protocol> {
   private readonly simulation: Simulation<P>;
-  private readonly world: World<P>;
+  readonly world: World<P>;
   private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
   private readonly network: SimulatedNetwork<P>;
 
@@ -81,6 +98,7 @@ class Run<P extends Protocol> {
       throw new RangeError("A simulation needs at least one node: `nodes` is empty.");
     const rates = drawRates(tape, resolveFaults(simulation.faults));
     const world = new World(driver, tape, rates, statistics, events, observe?.());
+    world.maxOutageMs = simulation.maxOutageMs ?? world.maxOutageMs;
     this.simulation = simulation;
     this.world = world;
     this.machines = Object.fromEntries(
@@ -93,27 +111,15 @@ class Run<P extends Protocol> {
     return this.world.agenda.now;
   }
 
-  failure(): SimulationFailure | undefined {
-    try {
-      this.run();
-      return undefined;
-    } catch (error) {
-      const at = { event: this.world.statistics.events, at: this.now };
-      if (error instanceof ContractError) return { kind: "contract", what: error.message, ...at };
-      if (!(error instanceof RunFailure)) throw error;
-      const { kind, message: what, stuck } = error;
-      return stuck === undefined ? { kind, what, ...at } : { kind, what, ...at, stuck };
-    }
-  }
-
-  private run(): void {
+  run(): void {
     const { world } = this;
-    const { workload, faulty = 10_000 } = this.simulation;
+    const { workload, faulty = 10_000, targetedFaults } = this.simulation;
     const continuations = Object.values(this.machines).map((machine) => machine.boot());
     world.begin();
     for (const proceed of continuations) proceed();
     const clients = new Clients(world, workload, this.machines);
     const nemesis = new Nemesis(world, this.network, Object.values(this.machines));
+    if (targetedFaults) nemesis.targetBusiestNode(targetedFaults);
     while (!clients.areDone && world.agenda.advance(faulty)) {}
     world.rates = noFaults;
     nemesis.heal();

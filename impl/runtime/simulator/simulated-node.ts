@@ -76,7 +76,7 @@ export class SimulatedNode<P extends Protocol> {
     this.timers = new Map();
     this.syncing = undefined;
     world.happened({ action: "crash", args: { node, lsn } });
-    world.agenda.after(1 + world.tape.choose(1_000), () => this.restart());
+    world.agenda.after(world.drawOutageMs(1_000), () => this.restart());
   }
 
   restart(): void {

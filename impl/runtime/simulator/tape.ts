@@ -40,6 +40,10 @@ export interface Chooser {
   between(min: number, max: number): number;
 }
 
+/** Returns one of the options, uniformly. List the simplest one first. */
+export const drawOneOf = <const T>(draw: Chooser, options: readonly T[]): T =>
+  options[draw.choose(options.length)];
+
 /** A seed for a new run, or a recorded tape to replay. */
 export type TapeSource = { readonly seed: number } | { readonly tape: readonly number[] };
 

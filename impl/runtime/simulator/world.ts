@@ -103,6 +103,7 @@ export class World<P extends Protocol> {
   readonly tape: Tape;
   readonly statistics: Statistics;
   rates: Faults;
+  maxOutageMs = Number.POSITIVE_INFINITY;
   private readonly observer: Observer<P> | undefined;
   private readonly maxEvents: number;
   private lastSnapshot: Cluster<P> = this.cluster;
@@ -121,6 +122,11 @@ export class World<P extends Protocol> {
     this.statistics = statistics;
     this.maxEvents = maxEvents;
     this.observer = observer;
+  }
+
+  /** Draws how long a fault lasts. */
+  drawOutageMs(maxMs: number): number {
+    return 1 + this.tape.choose(Math.min(maxMs, this.maxOutageMs));
   }
 
   /** Records the first boot of a node. */

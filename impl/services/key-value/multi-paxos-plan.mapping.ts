@@ -6,18 +6,24 @@ import { createComparison } from "../../consensus/multi-paxos/compare.mapping.ts
 import { multiPaxos } from "../../consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../consensus/multi-paxos/schema.ts";
 import { Translator } from "../../consensus/translator.mapping.ts";
-import { type ConformancePlan, defineSetup } from "../../kit/conformance-plan.mapping.ts";
+import { type ConformancePlan, defineSetup, nameIds } from "../../kit/conformance-plan.mapping.ts";
 import type { Protocol } from "../../kit/protocol.ts";
 import { DiskReplay } from "../../kit/write-queue.mapping.ts";
+import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { keyValue } from "./key-value.ts";
 import {
+  cacheInstances,
   createSetups,
+  INVARIANT_INTERVAL,
   MAX_ENTRIES,
   MAX_ROUNDS,
+  NEVER_CHECKED,
+  roundBound,
   type Scenario,
   SHORT_TIMEOUTS,
   STORMY,
   simulateScenario,
+  varyScenario,
 } from "./plan-scenarios.mapping.ts";
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
@@ -29,31 +35,52 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 /** Creates the plan for Multi-Paxos with the key-value store, or for a mutant of it. */
 export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): ConformancePlan => ({
   name: "multi-paxos",
+  swarm: true,
   setups: createSetups(SCENARIOS, (scenario, nodes) => {
     const protocol = subject as unknown as Protocol<ProtocolSchema, MultiPaxosState>;
-    const target = instance(
-      multiPaxosOnDisk,
-      {
-        nodes: nodes.length,
-        ballots: MAX_ROUNDS * nodes.length,
-        slots: MAX_ENTRIES,
-        values: MAX_ENTRIES,
-        restarts: true,
-        snapshots: true,
-      },
-      { name: `${nodes.length}` },
+    const maxBallots = MAX_ROUNDS * nodes.length;
+    const getInstance = cacheInstances((ballots, slots) =>
+      instance(
+        multiPaxosOnDisk,
+        {
+          nodes: nodes.length,
+          ballots,
+          slots,
+          values: MAX_ENTRIES,
+          restarts: true,
+          snapshots: true,
+        },
+        { name: `${nodes.length}` },
+      ),
     );
+    const target = getInstance(maxBallots, MAX_ENTRIES);
+    const ids = target.spec.state.node.keys.values;
     return defineSetup({
       instance: target,
-      simulation: () => simulateScenario(protocol, scenario, nodes),
+      invariants: {
+        every: INVARIANT_INTERVAL,
+        fit: ({ node, ballot }) => {
+          const ballots = Math.max(...ids.map((n) => node[n].promised));
+          let slots = 0;
+          for (let b = 1; b <= ballots; b++)
+            slots = Math.max(slots, ballot[b].start + ballot[b].proposals.length);
+          return getInstance(roundBound(ballots, maxBallots), roundBound(slots, MAX_ENTRIES));
+        },
+      },
+      simulation: (draw?: Chooser) =>
+        simulateScenario(protocol, varyScenario(scenario, draw), nodes),
       mapping: () => {
-        const names = new Translator(nodes, target.spec.state.node.keys.values, keyValue);
+        const names = new Translator(nodes, ids, keyValue);
         const disks = new DiskReplay(protocol, scenario.config);
         const compare = createComparison(names, (cluster, node) => disks.read(cluster, node));
-        return { actions: mapActions(names), compare, bounds: ["room"] };
+        return {
+          actions: mapActions(names),
+          compare,
+          bounds: ["room"],
+          names: () => nameIds("node", nodes),
+        };
       },
     });
   }),
-  notChecked:
-    "liveness; snapshots large enough to be sent in parts; rejoining after a lost disk; the rules of pre-vote; promises and votes in memory while their writes are pending",
+  notChecked: `${NEVER_CHECKED}; snapshots large enough to be sent in parts; rejoining after a lost disk; the rules of pre-vote; promises and votes in memory while their writes are pending`,
 });

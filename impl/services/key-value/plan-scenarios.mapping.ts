@@ -1,4 +1,6 @@
 // The workload and the kinds of run that the conformance plans of the replicated stores share.
+
+import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
@@ -6,10 +8,12 @@ import {
   nameNodes,
 } from "../../kit/conformance-plan.mapping.ts";
 import type { Protocol } from "../../kit/protocol.ts";
-import type { Schema } from "../../kit/schema.ts";
+import type { Schema, Tagged } from "../../kit/schema.ts";
 import type { NodeId } from "../../runtime/core.ts";
+import { SESSION_PREFIX } from "../../runtime/session.ts";
 import type { Faults } from "../../runtime/simulator/faults.ts";
-import type { Chooser } from "../../runtime/simulator/tape.ts";
+import { type Chooser, drawOneOf } from "../../runtime/simulator/tape.ts";
+import { drawCommand } from "./workload.mapping.ts";
 
 /** One kind of run. */
 export interface Scenario {
@@ -20,6 +24,18 @@ export interface Scenario {
   readonly gathers?: boolean;
   /** A client that gets no reply repeats its request at another node. */
   readonly retries?: boolean;
+  /** The number of clients (default: 4). */
+  readonly clients?: number;
+  /** How long a client waits for a reply (default: 600). */
+  readonly timeoutMs?: number;
+  /** This many requests in a row go to the same node (default: 1). */
+  readonly burst?: number;
+  /** The number of surplus records that causes a checkpoint (default: 20). */
+  readonly slack?: number;
+  /** Virtual seconds with faults (default: 10). */
+  readonly seconds?: number;
+  /** Draws the next command (default: any command of the store). */
+  readonly next?: (draw: Chooser, count: number) => Tagged;
 }
 
 /** More log entries than a run can have. */
@@ -30,32 +46,87 @@ export const MAX_ROUNDS = 200;
 export const STORMY: Partial<Faults> = { latency: 40, crashes: 5, partitions: 5 };
 export const SHORT_TIMEOUTS = { election: [60, 90], heartbeat: [30, 30] } as const;
 
-/** Every result depends on all earlier writes, because it includes the key's version. */
-const drawCommand = (draw: Chooser, count: number) => {
-  const [key, value] = ["k", `v${count}`];
-  const commands = [
-    { type: "get", key },
-    { type: "put", key, value },
-    { type: "cas", key, expected: `v${count - 1}`, value },
-  ];
-  return commands[draw.choose(commands.length)];
+/** Draws the settings of a swarm run of Raft, Zab or Multi-Paxos. Other runs have no `draw`. */
+export const varyScenario = (scenario: Scenario, draw: Chooser | undefined): Scenario => {
+  if (draw === undefined) return scenario;
+  return {
+    ...scenario,
+    config: {
+      ...scenario.config,
+      ...drawOneOf(draw, [{}, SHORT_TIMEOUTS, SHORT_TIMEOUTS]),
+      keep: drawOneOf(draw, [0, 1, 1, 3]),
+      batch: drawOneOf(draw, [1, 2, 100]),
+    },
+    gathers: draw.chance(0.5),
+    retries: draw.chance(0.5),
+    clients: drawOneOf(draw, [2, 4, 8]),
+    timeoutMs: drawOneOf(draw, [40, 150, 600]),
+    burst: drawOneOf(draw, [1, 10, 30]),
+    slack: drawOneOf(draw, [5, 20, 200]),
+    seconds: 4,
+  };
 };
 
 /** Creates one run of a protocol that replicates the key-value store. */
 export const simulateScenario = <W extends Schema, S>(
   protocol: Protocol<W, S>,
-  { config, faults = {}, gathers = false, retries = false }: Scenario,
+  scenario: Scenario,
   nodes: readonly NodeId[],
 ): ReturnType<typeof kitSimulation<W, S>> => {
-  const next = drawCommand as never;
-  const simulation = kitSimulation(protocol, { nodes, config, next, faults, core: { gathers } });
-  if (!retries) return simulation;
-  const elsewhere = (draw: Chooser) => nodes[draw.choose(nodes.length)];
+  const {
+    gathers = false,
+    slack = 20,
+    retries,
+    timeoutMs = 600,
+    burst = 1,
+    next = drawCommand,
+    ...options
+  } = scenario;
+  const drawNode = (draw: Chooser) => drawOneOf(draw, nodes);
+  let [requests, receiver] = [0, nodes[0]];
+  const to = (_: unknown, draw: Chooser) => {
+    if (requests++ % burst === 0) receiver = drawNode(draw);
+    return receiver;
+  };
+  const simulation = kitSimulation(protocol, {
+    ...options,
+    nodes,
+    next: next as never,
+    to,
+    core: { gathers, slack },
+  });
   return {
     ...simulation,
-    workload: { ...simulation.workload, impatient: "asks again", elsewhere },
+    workload: {
+      ...simulation.workload,
+      patience: timeoutMs,
+      sessionPrefix: SESSION_PREFIX,
+      ...(retries && { impatient: "asks again", elsewhere: drawNode }),
+    },
   };
 };
+
+/** The invariants of these specs read the whole history, so they are not checked in every step. */
+export const INVARIANT_INTERVAL = 250;
+
+/** What no plan of a replicated log checks. */
+export const NEVER_CHECKED = `liveness; the expiry of sessions; a watch from an earlier cursor; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`;
+
+/** Builds each instance only once. */
+export const cacheInstances = <D extends AnySpec>(
+  create: (...bounds: number[]) => Instance<D>,
+): ((...bounds: number[]) => Instance<D>) => {
+  const instances = new Map<string, Instance<D>>();
+  return (...bounds) => {
+    const target = instances.get(bounds.join()) ?? create(...bounds);
+    instances.set(bounds.join(), target);
+    return target;
+  };
+};
+
+/** Rounds a bound up to a power of two, so that the runs of a setup need only a few instances. */
+export const roundBound = (needed: number, max: number): number =>
+  Math.min(max, 2 ** Math.ceil(Math.log2(Math.max(4, needed))));
 
 /** Builds the `setups` of a plan. */
 export const createSetups = (

@@ -6,18 +6,24 @@ import { mapActions, type ProtocolSchema } from "../../consensus/zab/actions.map
 import { createComparison } from "../../consensus/zab/compare.mapping.ts";
 import type { ZabState } from "../../consensus/zab/schema.ts";
 import { zab } from "../../consensus/zab/zab.ts";
-import { type ConformancePlan, defineSetup } from "../../kit/conformance-plan.mapping.ts";
+import { type ConformancePlan, defineSetup, nameIds } from "../../kit/conformance-plan.mapping.ts";
 import type { Protocol } from "../../kit/protocol.ts";
 import { DiskReplay } from "../../kit/write-queue.mapping.ts";
+import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { keyValue } from "./key-value.ts";
 import {
+  cacheInstances,
   createSetups,
+  INVARIANT_INTERVAL,
   MAX_ENTRIES,
   MAX_ROUNDS,
+  NEVER_CHECKED,
+  roundBound,
   type Scenario,
   SHORT_TIMEOUTS,
   STORMY,
   simulateScenario,
+  varyScenario,
 } from "./plan-scenarios.mapping.ts";
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
@@ -32,30 +38,48 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 /** Creates the plan for Zab with the key-value store, or for a mutant of it. */
 export const createZabPlan = (subject = zab(keyValue)): ConformancePlan => ({
   name: "zab",
+  swarm: true,
   setups: createSetups(SCENARIOS, (scenario, nodes) => {
     const protocol = subject as unknown as Protocol<ProtocolSchema, ZabState>;
-    const target = instance(
-      zabOnDisk,
-      {
-        servers: nodes.length,
-        epochs: MAX_ROUNDS * nodes.length,
-        transactions: MAX_ENTRIES,
-        values: MAX_ENTRIES,
-        restarts: true,
-      },
-      { name: `${nodes.length}` },
+    const maxEpochs = MAX_ROUNDS * nodes.length;
+    const getInstance = cacheInstances((epochs) =>
+      instance(
+        zabOnDisk,
+        {
+          servers: nodes.length,
+          epochs,
+          transactions: MAX_ENTRIES,
+          values: MAX_ENTRIES,
+          restarts: true,
+        },
+        { name: `${nodes.length}` },
+      ),
     );
+    const target = getInstance(maxEpochs);
+    const servers = target.spec.state.server.keys.values;
     return defineSetup({
       instance: target,
-      simulation: () => simulateScenario(protocol, scenario, nodes),
+      invariants: {
+        every: INVARIANT_INTERVAL,
+        fit: ({ server }) =>
+          getInstance(
+            roundBound(Math.max(...servers.map((p) => server[p].acceptedEpoch)), maxEpochs),
+          ),
+      },
+      simulation: (draw?: Chooser) =>
+        simulateScenario(protocol, varyScenario(scenario, draw), nodes),
       mapping: () => {
-        const names = new Translator(nodes, target.spec.state.server.keys.values, keyValue);
+        const names = new Translator(nodes, servers, keyValue);
         const disks = new DiskReplay(protocol, scenario.config);
         const compare = createComparison(names, (cluster, node) => disks.read(cluster, node));
-        return { actions: mapActions(names), compare, bounds: ["room"] };
+        return {
+          actions: mapActions(names),
+          compare,
+          bounds: ["room"],
+          names: () => nameIds("server", nodes),
+        };
       },
     });
   }),
-  notChecked:
-    "liveness; snapshots large enough to be sent in parts; the rules of the election that precedes discovery; epochs and a follower's history in memory while their writes are pending",
+  notChecked: `${NEVER_CHECKED}; snapshots large enough to be sent in parts; the rules of the election that precedes discovery; epochs and a follower's history in memory while their writes are pending`,
 });

@@ -26,7 +26,7 @@ import {
   listRealFields,
 } from "./fields.ts";
 import { lockstepCases } from "./protocols/cases.ts";
-import { CLUSTER_SIZES, listRuns } from "./runs.ts";
+import { listAllSizes, listRuns } from "./runs.ts";
 
 /** The conformance table states this number. */
 const MIN_STEPS = seedCount(50_000);
@@ -37,19 +37,20 @@ const MAX_STEPS_PER_OPTIONAL_FIELD = 1_000;
 const MAX_REFERENCE_STEPS = 600;
 
 describe.each(lockstepCases)("%s in lockstep", (name, { plan, spec, bugs, neverTaken = [] }) => {
-  const row: Record<string, unknown> = { name, spec, nodes: CLUSTER_SIZES };
+  const row: Record<string, unknown> = { name, spec, nodes: listAllSizes(plan) };
 
   test(`conforms to its spec for at least ${MIN_STEPS} steps`, async ({ annotate }) => {
     const actions = new Map<string, number>();
     const faults = new Set<string>();
     const listMissedActions = () =>
       [...actions.keys()].filter((action) => actions.get(action) === 0);
-    const runs = Object.keys(plan.setups).length;
+    // Each setup gets a plain run and a swarm run.
+    const runs = 2 * Object.keys(plan.setups).length;
     let steps = 0;
     const needsMoreRuns = () =>
       steps < MIN_STEPS || (steps < MAX_STEPS && listMissedActions().length > neverTaken.length);
     for (let seed = 0; needsMoreRuns(); seed += runs) {
-      for (const nodes of CLUSTER_SIZES) {
+      for (const nodes of listAllSizes(plan)) {
         const result = await runPlan(plan, { nodes, runs, seed });
         if (result.verdict !== "conforms") expect.fail(planText(result));
         steps += result.steps;

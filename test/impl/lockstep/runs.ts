@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
-import type { SetupRun } from "../../../checker/testing/protocol/plan-run.ts";
+import type { RunSource, SetupRun } from "../../../checker/testing/protocol/plan-run.ts";
 import { buildSetup } from "../../../checker/testing/protocol/run-plan.ts";
 import type {
   ConformancePlan,
@@ -21,11 +21,18 @@ export interface LockstepCase {
   readonly shortRunSteps?: number;
 }
 
+/** The sizes that get the most runs. */
 export const CLUSTER_SIZES = [3, 5];
 
-/** Yields runs without end. A round has one run for each setup at each cluster size. */
-export function* listRuns(plan: ConformancePlan) {
-  const round = CLUSTER_SIZES.flatMap((nodes) =>
+export const listAllSizes = ({ minNodes = 1 }: ConformancePlan): number[] =>
+  [1, 2, 3, 4, 5].filter((nodes) => nodes >= minNodes);
+
+/**
+ * Yields runs without end. A round has one run for each setup at each cluster size, and every
+ * second round consists of swarm runs.
+ */
+export function* listRuns(plan: ConformancePlan, sizes = CLUSTER_SIZES) {
+  const round = sizes.flatMap((nodes) =>
     Object.keys(plan.setups).map((setupName) => ({ setupName, nodes })),
   );
   const setups: ConformanceSetup[] = [];
@@ -33,8 +40,10 @@ export function* listRuns(plan: ConformancePlan) {
     const index = seed % round.length;
     const { setupName, nodes } = round[index];
     setups[index] ??= buildSetup(plan, setupName, nodes);
+    const isSwarm = plan.swarm && Math.floor(seed / round.length) % 2 === 1;
     yield {
       seed,
+      source: (isSwarm ? { seed, swarm: seed } : { seed }) satisfies RunSource,
       setupName,
       nodes,
       setup: setups[index],

@@ -1,10 +1,10 @@
 // Replays, for each seeded bug, a recorded run in which the implementation diverges from its spec.
 // A change to a protocol or to the simulator changes what a seed does. Run this file with
-// UPDATE_GOLDEN=1 to search for new runs, and add `-t NAME` to search for one protocol only.
+// UPDATE_GOLDEN=1 to replace the runs that no longer diverge, and add `-t NAME` for one protocol.
 //
 // Lockstep means simulating a cluster with faults, and comparing each step with the spec. A
 // protocol's plan lists its setups, which are the kinds of run to simulate.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
 import { buildSetup } from "../../../checker/testing/protocol/run-plan.ts";
@@ -21,6 +21,8 @@ interface RecordedRun {
   readonly setupName: string;
   readonly nodes: number;
   readonly seed: number;
+  /** The seed of a swarm run's settings. */
+  readonly swarm?: number | undefined;
   /** The class of the divergence. "post-mismatch" means that the comparison of states found it. */
   readonly divergence: string;
 }
@@ -28,21 +30,31 @@ interface RecordedRun {
 const MAX_RUNS_PER_BUG = 300;
 const UPDATE_HINT = "If the protocol has changed, search for a new run with UPDATE_GOLDEN=1";
 
-const findDivergingRun = (bug: string, plan: ConformancePlan): RecordedRun => {
-  for (const { seed, setupName, nodes, setup } of listRuns(plan)) {
+const findDivergingRun = (
+  bug: string,
+  plan: ConformancePlan,
+  earlier?: RecordedRun,
+): RecordedRun => {
+  if (earlier && earlier.setupName in plan.setups) {
+    const { outcome } = replay(plan, earlier);
+    if (outcome.verdict === "diverges") return { ...earlier, divergence: outcome.divergence.class };
+  }
+  for (const { seed, source, setupName, nodes, setup } of listRuns(plan)) {
     if (seed === MAX_RUNS_PER_BUG) break;
-    const { outcome } = runSetup(setup, { seed });
+    const { outcome } = runSetup(setup, source);
     if (outcome.verdict === "diverges")
-      return { setupName, nodes, seed, divergence: outcome.divergence.class };
+      return { setupName, nodes, ...source, divergence: outcome.divergence.class };
   }
   throw new Error(`None of ${MAX_RUNS_PER_BUG} runs detects the bug "${bug}".`);
 };
 
-const replay = (plan: ConformancePlan, { setupName, nodes, seed }: RecordedRun) =>
-  runSetup(buildSetup(plan, setupName, nodes), { seed });
+const replay = (plan: ConformancePlan, { setupName, nodes, seed, swarm }: RecordedRun) =>
+  runSetup(buildSetup(plan, setupName, nodes), { seed, swarm });
 
-const readGolden = (name: string) =>
-  JSON.parse(readFileSync(new URL(`../../golden/${name}.txt`, import.meta.url), "utf8"));
+const readGolden = (name: string) => {
+  const file = new URL(`../../golden/${name}.txt`, import.meta.url);
+  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
+};
 
 describe.each(lockstepCases)("%s in lockstep", (name, { plan, bugs }) => {
   let recordedRuns: Record<string, RecordedRun>;
@@ -51,7 +63,7 @@ describe.each(lockstepCases)("%s in lockstep", (name, { plan, bugs }) => {
     if (process.env.UPDATE_GOLDEN) {
       const runs = Object.entries(bugs).map(([bug, buggyPlan]) => [
         bug,
-        findDivergingRun(bug, buggyPlan),
+        findDivergingRun(bug, buggyPlan, readGolden(`lockstep-runs/${name}`)[bug]),
       ]);
       expectGolden(
         `lockstep-runs/${name}`,
