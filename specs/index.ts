@@ -36,6 +36,12 @@ export const catalogue: readonly Protocol[] = [
   { protocol: "paxos-commit", family: "commit", load: () => import("./commit/paxos-commit.instances.ts") },
 
   { protocol: "consensus", family: "consensus", load: () => import("./consensus/consensus.instances.ts") },
+  { protocol: "replicated-log", family: "consensus", load: () => import("./consensus/replicated-log.instances.ts") },
+  {
+    protocol: "linearizable-register",
+    family: "consensus",
+    load: () => import("./consensus/linearizable-register.instances.ts"),
+  },
   { protocol: "voting", family: "consensus", load: () => import("./consensus/voting.instances.ts") },
   { protocol: "paxos", family: "consensus", load: () => import("./consensus/paxos.instances.ts") },
   { protocol: "paxos-roles", family: "consensus", load: () => import("./consensus/paxos-roles.instances.ts") },

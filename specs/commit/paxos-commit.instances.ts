@@ -24,6 +24,13 @@ export const oneBallot = instance(
   { expect: { states: 545, generated: 4_109, depth: 12 } },
 );
 
+/** With three ballots, a leader can be told of conflicting votes, and must take the latest. */
+export const threeBallots = instance(
+  paxosCommit,
+  { resourceManagers: 1, acceptors: 3, ballots: 3 },
+  { name: "three-ballots", default: false, symmetry: true, expect: { states: 12_946, generated: 95_296, depth: 23 } },
+);
+
 /** F = 0. As in two-phase commit, the TM accepts no more votes once it has decided. */
 export const twoPhase = instance(
   paxosCommit,
@@ -161,3 +168,19 @@ export const withFiveManagers = instance(
   { resourceManagers: 5, acceptors: 3, ballots: 2 },
   { default: false, engine: "symbolic", expect: { states: 1_642_935_918_270_801, generated: Number(47_335_386_633_269_775n) } },
 );
+
+export const anyVoteDecides = mutant(threeBallots, "a leader may propose any reported vote", {
+  actions: {
+    phase2a: {
+      guard: {
+        valueSafe: (s, { bal, rm, val }) => {
+          const promises = s.messages.where({ type: "phase1b", ins: rm, mbal: bal });
+          const votes = promises.filter((m) => m.bal >= 0);
+          return promises.length >= 2 && (votes.length === 0 ? val === "aborted" : votes.some((m) => m.val === val));
+        },
+      },
+    },
+  },
+  breaks: "transactionCommit",
+  after: 18,
+});

@@ -31,6 +31,20 @@ export const threeOperations = instance(
   },
 );
 
+// Instances that refine the linearizable register.
+
+export const refined = instance(
+  casPaxosOpen,
+  { nodes: 3, operations: ["put", "cas"], ballots: 2, refines: true },
+  { name: "refined", symmetry: true, deadlockAllowed, expect: { states: 6_521, generated: 16_376, depth: 19 } },
+);
+/** An operation can retry after another has seen or overwritten its value. One node is enough for that. */
+export const retries = instance(
+  casPaxosOpen,
+  { nodes: 1, operations: ["put", "cas"], ballots: 3, refines: true },
+  { name: "retries", deadlockAllowed, expect: { states: 2_091, generated: 3_139, depth: 15 } },
+);
+
 export const reusesBallot = mutant(twoNodes, "a ballot is used for two operations", {
   actions: { prepare: { guard: { isUnused: () => true } } },
   breaks: "linearizable",
@@ -74,4 +88,13 @@ export const oneAtATime = mutant(twoNodes, "an operation starts only when no oth
     },
   },
   breaks: "rescued",
+});
+
+export const retriesChange = mutant(retries, "an operation retries after it has proposed a change", {
+  actions: {
+    retry: { guard: { unchanged: (s, { op }) => s.proposal[op].phase === "prepare" || s.proposal[op].phase === "accept" } },
+  },
+  breaks: "linearizableRegister",
+  after: 9,
+  also: ["linearizable"],
 });

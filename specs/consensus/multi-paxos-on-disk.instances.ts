@@ -1,5 +1,5 @@
 // Small instances of the spec in which long runs of Multi-Paxos are followed, and mutants that its properties catch.
-import { instancesOf, mutant } from "../language/index.ts";
+import { type Id, type InstanceOptions, ids, instancesOf, mutant } from "../language/index.ts";
 import { multiPaxosOnDisk } from "./multi-paxos-on-disk.ts";
 
 export { multiPaxosOnDisk };
@@ -51,6 +51,88 @@ export const twoSlots = instance(
   },
 );
 
+// Instances that refine the replicated log. Those with three nodes start from a prepared state, to stay small.
+
+export const refined = instance(
+  multiPaxosOnDisk,
+  { nodes: 2, ballots: 2, slots: 1, values: 2, restarts: true, refines: true },
+  { name: "refined", symmetry: true, bounds, expect: { states: 2_259, generated: 16_382, depth: 20 } },
+);
+
+const [n1, n2, n3] = ids("node", 3).values;
+
+/** A ballot whose first phase has ended. */
+interface PastBallot {
+  readonly leader: Id<"node">;
+  readonly quorum: readonly Id<"node">[];
+  readonly proposals: readonly number[];
+}
+
+/** Builds the state after the given ballots, before any node has voted. */
+const stateAfter = (...past: readonly PastBallot[]) => ({
+  node: (n: Id<"node">) => ({
+    promised: past.findLastIndex(({ quorum }) => quorum.includes(n)) + 1,
+    votes: [],
+    snapshot: 0,
+    saved: 0,
+    leading: past.findLastIndex(({ leader }) => leader === n) + 1,
+    executed: [],
+  }),
+  ballot: (b: number) => {
+    const { quorum = [], proposals = [] } = past[b - 1] ?? {};
+    return { preparedAfter: 0, promisers: quorum, reports: [], quorum, start: 0, proposals, accepted: [], chosen: 0 };
+  },
+  log: [],
+});
+
+/** Two ballots have proposed different values, so the leader of the third can be told of conflicting votes. */
+export const threeBallots = instance(
+  multiPaxosOnDisk,
+  { nodes: 3, ballots: 3, slots: 1, values: 2, refines: true },
+  {
+    name: "three-ballots",
+    init: stateAfter({ leader: n1, quorum: [n1, n2], proposals: [0] }, { leader: n2, quorum: [n1, n2], proposals: [1] }),
+    allow: {
+      candidate: (_before, _after, { name, args }) => name !== "prepare" || args.n === n1,
+      noLatePromises: (_before, _after, { name, args }) => name !== "promise" || args.b === 3,
+    },
+    bounds,
+    expect: { states: 13_128, generated: 69_336, depth: 18 },
+  },
+);
+
+const thirdTakesOver: NonNullable<InstanceOptions<ReturnType<typeof multiPaxosOnDisk>>["allow"]> = {
+  candidate: (_before, _after, { name, args }) => name !== "prepare" || args.n === n3,
+  quorums: (_before, _after, { args }) => !("b" in args) || args.n !== (args.b === 1 ? n3 : n1),
+};
+
+/** The first two nodes vote on two slots in any order. The third takes over with the second, and may find a gap. */
+export const gaps = instance(
+  multiPaxosOnDisk,
+  { nodes: 3, ballots: 2, slots: 2, values: 2, refines: true },
+  {
+    name: "gaps",
+    default: false,
+    init: stateAfter({ leader: n1, quorum: [n1, n2], proposals: [1, 0] }),
+    allow: thirdTakesOver,
+    bounds,
+    expect: { states: 2_909, generated: 31_276, depth: 24 },
+  },
+);
+
+/** The third node takes over with the second, while both may catch up from snapshots. */
+export const compaction = instance(
+  multiPaxosOnDisk,
+  { nodes: 3, ballots: 2, slots: 1, values: 2, snapshots: true, refines: true },
+  {
+    name: "compaction",
+    allow: thirdTakesOver,
+    bounds,
+    init: stateAfter({ leader: n1, quorum: [n1, n2], proposals: [1] }),
+    expect: { states: 895, generated: 9_876, depth: 17 },
+  },
+);
+
 const always = () => true;
 
 export const ignoresVotes = mutant(twoNodes, "a new leader ignores the reported votes", {
@@ -86,4 +168,43 @@ export const neverExecutes = mutant(twoNodes, "no node executes anything", {
 export const neverSaves = mutant(steady, "no node saves a snapshot", {
   actions: { saveSnapshot: { when: false } },
   breaks: "caughtUp",
+});
+
+export const earliestDecides = mutant(threeBallots, "the earliest reported vote decides", {
+  actions: {
+    propose: {
+      guard: {
+        safe: (s, { n, value }) => {
+          const { quorum, reports } = s.ballot[s.node[n].leading];
+          const [earliest] = quorum.flatMap((other) => [...reports[other]]).toSorted((one, other) => one.ballot - other.ballot);
+          return earliest === undefined || earliest.value === value;
+        },
+      },
+    },
+  },
+  breaks: "replicatedLog",
+  after: 13,
+  also: ["logAgreement"],
+});
+
+export const votesWithoutPromising = mutant(threeBallots, "a vote does not raise the promise", {
+  actions: {
+    accept: {
+      effect: (s, args) => {
+        const { promised } = s.node[args.n];
+        threeBallots.spec.actions.accept.effect(s, args);
+        s.node[args.n].promised = promised;
+      },
+    },
+  },
+  breaks: "replicatedLog",
+  after: 13,
+  also: ["logAgreement"],
+});
+
+export const acknowledgesWithoutVote = mutant(compaction, "a node acknowledges any proposal without storing its vote", {
+  actions: { acceptCompacted: { guard: { compacted: always } } },
+  breaks: "replicatedLog",
+  after: 12,
+  also: ["logAgreement"],
 });

@@ -29,6 +29,31 @@ export const threeViews = instance(
   { name: "three-views", default: false, symmetry: true, expect: { states: 444_968, generated: 2_975_617, depth: 23 } },
 );
 
+// Instances that refine the replicated log.
+
+export const refined = instance(
+  primaryBackupOnDisk,
+  { servers: 2, views: 2, operations: 1, values: 2, refines: true },
+  { name: "refined", symmetry: true, expect: { states: 2_134, generated: 9_150, depth: 16 } },
+);
+/** Three views and two operations. To stay small, nobody restarts, and the two servers take turns as the primary. */
+export const failback = instance(
+  primaryBackupOnDisk,
+  { servers: 2, views: 3, operations: 2, values: 2, refines: true },
+  {
+    name: "failback",
+    default: false,
+    symmetry: true,
+    deadlockAllowed: "the views have run out",
+    allow: {
+      noRestarts: (_before, _after, { name }) => name !== "restart",
+      turns: ({ view, viewServer: { latest } }, _after, { name, args }) =>
+        name !== "changeView" || latest === 0 || args.primary !== view[latest].primary,
+    },
+    expect: { states: 45_957, generated: 219_886, depth: 24 },
+  },
+);
+
 const always = () => true;
 
 export const promotesSpare = mutant(twoServers, "a server without the state becomes the primary", {
@@ -69,4 +94,18 @@ export const keepsView = mutant(twoServers, "a restarted primary continues in it
 export const neverReplaced = mutant(twoServers, "the primary is never replaced", {
   actions: { changeView: { guard: { hasState: (s, { primary }) => (s.view[1].primary ?? primary) === primary } } },
   breaks: "takenOver",
+});
+
+export const answersAlone = mutant(refined, "a replaced primary answers without its backup", {
+  actions: { execute: { guard: { accepted: always } } },
+  breaks: "replicatedLog",
+  after: 13,
+  also: ["singleCopy", "answeredSurvives"],
+});
+
+export const acknowledgesOldView = mutant(refined, "a view is acknowledged after it was replaced", {
+  actions: { acknowledgeView: { guard: { latest: (s, { v }) => v <= s.viewServer.latest } } },
+  breaks: "replicatedLog",
+  after: 12,
+  also: ["singleCopy", "answeredSurvives"],
 });

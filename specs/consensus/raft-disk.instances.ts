@@ -264,6 +264,73 @@ export const changesOnApply = instance(
   },
 );
 
+// Instances that refine the replicated log. The prepared ones are small, and each makes a few rules matter.
+
+/** These servers never hear of a later term. */
+const isolated =
+  (...cutOff: ServerId[]): Allowed =>
+  (_before, _after, { name, args }) =>
+    name !== "updateTerm" || !cutOff.includes(args.i);
+const onlyAppendsIn =
+  (term: number): Allowed =>
+  (before, _after, { name, args }) =>
+    name !== "appendEntry" || before.server[args.i].currentTerm === term;
+
+export const refined = instance(
+  "refined",
+  { servers: 2, terms: 2, entries: 1, lag: 1, refines: true },
+  { symmetry: true, expect: { states: 1_489, generated: 7_120, depth: 27 } },
+);
+
+/** The first server leads, and the second may replace it at any time. */
+export const takeover = instance(
+  "takeover",
+  { servers: 3, terms: 2, entries: 1, lag: 0, refines: true },
+  { init: elected, allow: { candidate: onlyCandidate(s2) }, expect: { states: 1_251, generated: 15_220, depth: 15 } },
+);
+
+/** The first server has the longest log, but the others have committed an entry of a later term. */
+export const longerLog = instance(
+  "longer-log",
+  { servers: 3, terms: 3, entries: 2, lag: 0, refines: true },
+  {
+    init: stateAfter(
+      { leader: s1, votes: [s1, s2], log: logOf(three, 1, 1), commitIndex: 0 },
+      { leader: s3, votes: [s2, s3], log: logOf(three, 2), commitIndex: 1 },
+    ),
+    allow: { candidate: onlyCandidate(s1), partition: isolated(s3) },
+    expect: { states: 4_478, generated: 82_399, depth: 15 },
+  },
+);
+
+/** The first server still acts as the leader during a read, while the second replaces it. */
+export const staleLeader = instance(
+  "stale-leader",
+  { servers: 3, terms: 2, entries: 2, lag: 0, reads: 1, refines: true },
+  {
+    default: false,
+    init: oneCommitted,
+    allow: { noCrashes, candidate: onlyCandidate(s2), partition: isolated(s1) },
+    expect: { states: 1_685, generated: 43_956, depth: 16 },
+  },
+);
+
+/** The last two steps of Figure 8: the first server leads term 3 with its entry of term 1, and the third may still win. */
+export const oldEntry = instance(
+  "old-entry",
+  { servers: 3, terms: 4, entries: 2, lag: 0, refines: true },
+  {
+    default: false,
+    init: stateAfter(
+      { leader: s1, votes: [s1, s2], log: logOf(three, 1), commitIndex: 0 },
+      { leader: s3, votes: [s2, s3], log: logOf(three, 2), commitIndex: 0 },
+      { leader: s1, votes: [s1, s2], log: logOf(three, 1), commitIndex: 0 },
+    ),
+    allow: { noCrashes, candidate: onlyCandidate(s3), partition: isolated(s1), lastTerm: onlyAppendsIn(4) },
+    expect: { states: 74, generated: 1_116, depth: 13 },
+  },
+);
+
 // Mutants.
 
 const always = () => true;
@@ -379,4 +446,36 @@ export const neverConfirms = mutant(twoReading, "followers never confirm their l
 export const neverApplies = mutant(changesOnApply, "a committed change is never applied", {
   actions: { applyChange: { when: false } },
   breaks: "twoChangesCommitted",
+});
+
+export const losesCommitted = mutant(takeover, "a server without a committed entry is elected", {
+  actions: { grantVote: { guard: { upToDate: always } } },
+  breaks: "replicatedLog",
+  after: 9,
+  also: ["leaderCompleteness", "stateMachineSafety"],
+});
+
+export const prefersLongerLog = mutant(longerLog, "a server votes for the longer log, whatever its last term", {
+  actions: {
+    grantVote: {
+      guard: { upToDate: (s, { i, j }) => s.sent[s.server[i].currentTerm].candidate[j].lastLogIndex >= s.server[i].log.length },
+    },
+  },
+  breaks: "leaderCompleteness",
+  after: 5,
+  also: ["stateMachineSafety", "replicatedLog"],
+});
+
+export const readsStale = mutant(staleLeader, "a replaced leader answers a read", {
+  actions: { answerRead: { guard: { confirmed: always } } },
+  breaks: "replicatedLog",
+  after: 9,
+  also: ["readsLinearizable"],
+});
+
+export const commitsOldEntry = mutant(oldEntry, "a leader commits an old entry that its successor overwrites", {
+  actions: { advanceCommitIndex: { guard: { ownTerm: always } } },
+  breaks: "replicatedLog",
+  after: 9,
+  also: ["leaderCompleteness", "stateMachineSafety"],
 });

@@ -1,5 +1,6 @@
 // Small instances of the spec in which long runs of Zab are followed, and mutants that its properties catch.
-import { instancesOf, mutant } from "../language/index.ts";
+import { type Id, ids, instancesOf, mutant, type Read } from "../language/index.ts";
+import { isAtLeast } from "../prefixes.ts";
 import { zabOnDisk } from "./zab-on-disk.ts";
 
 export { zabOnDisk };
@@ -40,6 +41,84 @@ export const twoSuccessions = instance(
     symmetry: true,
     bounds,
     expect: { states: 431_144, generated: 1_959_787, depth: 37 },
+  },
+);
+
+// Instances that refine the replicated log. Those with three servers start from a prepared state, to stay small.
+
+export const refined = instance(
+  zabOnDisk,
+  { servers: 2, epochs: 2, transactions: 1, restarts: true, refines: true },
+  { name: "refined", symmetry: true, bounds, expect: { states: 496, generated: 2_988, depth: 21 } },
+);
+
+const [s1, s2, s3] = ids("server", 3).values;
+
+/**
+ * Builds the state in which each of the given servers has led one epoch, with the second server as its follower. Each leader has
+ * stored one transaction that nobody else has.
+ */
+const stateAfter = (...leaders: readonly Id<"server">[]) => ({
+  server: (p: Id<"server">) => {
+    const isLeader = leaders.includes(p);
+    const epoch = p === s2 ? leaders.length : leaders.indexOf(p) + 1;
+    const history = isLeader ? [{ epoch, value: 0 }] : [];
+    return {
+      acceptedEpoch: epoch,
+      currentEpoch: epoch,
+      history,
+      acknowledged: history.length,
+      saved: 0,
+      isLeader,
+      delivered: [],
+    };
+  },
+  epoch: (epoch: number) => {
+    const leader = leaders.at(epoch - 1);
+    const quorum = leader === undefined ? [] : [leader, s2];
+    // The next leader joined this epoch too, or the second server would have been more recent than it.
+    const synchronized = [...quorum, ...leaders.slice(epoch, epoch + 1)];
+    return {
+      promisers: synchronized,
+      recency: (p: Id<"server">) => ({ currentEpoch: quorum.includes(p) ? epoch - 1 : 0, lastEpoch: 0, length: 0 }),
+      start: leader === undefined ? null : 0,
+      history: leader === undefined ? [] : [{ epoch, value: 0 }],
+      stored: (p: Id<"server">) => (p === leader ? 1 : synchronized.includes(p) ? 0 : null),
+      committed: 0,
+    };
+  },
+});
+
+/**
+ * The first and third servers each have a transaction that nobody else has, and try to lead epochs 3 and 4. Only `currentEpoch`
+ * keeps the first from committing a transaction that the third would overwrite.
+ */
+export const fourEpochs = instance(
+  zabOnDisk,
+  { servers: 3, epochs: 4, transactions: 1, refines: true },
+  {
+    name: "four-epochs",
+    init: stateAfter(s1, s3),
+    allow: { candidates: (_before, _after, { name, args }) => name !== "newEpoch" || args.p === (args.e === 3 ? s1 : s3) },
+    bounds,
+    expect: { states: 33_102, generated: 162_442, depth: 30 },
+  },
+);
+
+/** The third server takes over from the first, and its history may be shorter than its follower's. */
+export const shorterHistory = instance(
+  zabOnDisk,
+  { servers: 3, epochs: 2, transactions: 2, refines: true },
+  {
+    name: "shorter-history",
+    default: false,
+    init: stateAfter(s1),
+    allow: {
+      candidate: (_before, _after, { name, args }) => name !== "newEpoch" || args.p === s3,
+      partition: (_before, _after, { name, args }) => name !== "ackEpoch" || args.p !== s1,
+    },
+    bounds,
+    expect: { states: 4_026, generated: 23_022, depth: 20 },
   },
 );
 
@@ -85,4 +164,26 @@ export const deliversBackwards = mutant(twoParts, "a server delivers a batch of 
 export const neverDelivers = mutant(twoParts, "no server delivers anything", {
   actions: { deliver: { when: false } },
   breaks: "everyoneDelivers",
+});
+
+/** Compares histories by only some parts of their recency. */
+const comparingOnly =
+  (...parts: readonly ("currentEpoch" | "lastEpoch" | "length")[]) =>
+  (s: Read<typeof refined.spec.state>, { p, quorum }: { p: Id<"server">; quorum: readonly Id<"server">[] }) => {
+    const rank = (q: Id<"server">) => parts.map((part) => s.epoch[s.server[p].acceptedEpoch].recency[q][part]);
+    return quorum.every((q) => isAtLeast(rank(p), rank(q)));
+  };
+
+export const ignoresCurrentEpoch = mutant(fourEpochs, "recency ignores the current epoch", {
+  actions: { newLeader: { guard: { mostRecent: comparingOnly("lastEpoch", "length") } } },
+  breaks: "replicatedLog",
+  after: 13,
+  also: ["totalOrder", "leaderHasCommitted"],
+});
+
+export const ignoresLength = mutant(shorterHistory, "recency ignores the length of a history", {
+  actions: { newLeader: { guard: { mostRecent: comparingOnly("currentEpoch", "lastEpoch") } } },
+  breaks: "replicatedLog",
+  after: 16,
+  also: ["totalOrder", "leaderHasCommitted"],
 });

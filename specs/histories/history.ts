@@ -123,3 +123,13 @@ export const historyOf = <Id extends PropertyKey, Client, const C extends Shapes
     },
   };
 };
+
+/** Removes a pending operation from a history, because its client has learned that it had no effect. */
+export const withdraw = <Id extends PropertyKey>(
+  history: Readonly<Record<Id, { client: unknown; call: unknown; readonly after: { clear(): void } }>>,
+  id: NoInfer<Id>,
+): void => {
+  history[id].client = null;
+  history[id].call = { type: "None" };
+  history[id].after.clear();
+};

@@ -42,6 +42,47 @@ export const threeOperations = instance(
   { ...options, name: "three-operations", default: false, expect: { states: 1_061_072, generated: 5_517_032, depth: 26 } },
 );
 
+// Instances that check what clients are promised.
+
+/** Strict quorums refine the linearizable register. */
+export const refined = instance(
+  hintedHandoff,
+  { ...quorums, centres: [3], fallbacks: 0, sloppy: false, operations: 2, versions: 1, refines: true },
+  { ...options, name: "refined", expect: { states: 4_619, generated: 15_587, depth: 19 } },
+);
+/** Two writes overlap a read. */
+export const competingWrites = instance(
+  hintedHandoff,
+  { ...quorums, centres: [2], fallbacks: 0, sloppy: false, operations: 3, versions: 2, refines: true },
+  {
+    ...options,
+    name: "competing-writes",
+    default: false,
+    allow: { readLast: (_before, _after, { name, args }) => name !== "clientAsks" || args.writes === args.op < 3 },
+    expect: { states: 9_549, generated: 31_561, depth: 26 },
+  },
+);
+/** A read overlaps a sloppy write. */
+export const sloppyReplies = instance(
+  hintedHandoff,
+  { ...quorums, centres: [2], fallbacks: 1, sloppy: true, operations: 2, versions: 1, refines: true },
+  { ...options, name: "sloppy-replies", expect: { states: 3_856, generated: 16_333, depth: 17 } },
+);
+export const everyLevel = instance(
+  hintedHandoff,
+  {
+    ...quorums,
+    centres: [2, 1],
+    fallbacks: 1,
+    sloppy: true,
+    levels: ["one", "quorum", "all", "local-quorum"],
+    operations: 1,
+    versions: 1,
+    refines: true,
+  },
+  { ...options, name: "every-level", expect: { states: 4_985, generated: 24_091, depth: 13 } },
+);
+
 const always = () => true;
 
 export const dropsEarly = mutant(oneWrite, "a hint is dropped before its replica has the copy", {
@@ -72,4 +113,23 @@ export const neverReplies = mutant(oneWrite, "no level is ever met", {
   actions: { coordinatorReplies: { guard: { quorum: () => false } } },
   breaks: "allComplete",
   also: ["completedByStandIns"],
+});
+
+export const readsAnyCopy = mutant(refined, "a read returns any copy", {
+  actions: { coordinatorSelects: { guard: { newestOfQuorum: always } } },
+  breaks: "linearizableRegister",
+  after: 14,
+  also: ["realTimeOrder"],
+});
+
+export const standsInTwice = mutant(sloppyReplies, "one fallback stands in for two replicas", {
+  actions: { coordinatorCounts: { guard: { distinct: always } } },
+  breaks: "repliesAreDurable",
+  after: 7,
+});
+
+export const reusesVersion = mutant(sloppyReplies, "two writes take the same version", {
+  actions: { coordinatorWrites: { guard: { unused: (_, { version }) => version > 0 } } },
+  breaks: "readsReturnWrites",
+  after: 9,
 });

@@ -1,5 +1,5 @@
 // Instances of each replication mode with competing leaders, and their mutants.
-import { instancesOf, mutant } from "../language/index.ts";
+import { ids, instancesOf, mutant } from "../language/index.ts";
 import { leaderFollowerEpochs } from "./leader-follower-epochs.ts";
 
 export { leaderFollowerEpochs };
@@ -38,6 +38,61 @@ export const fourEpochs = instance(
   leaderFollowerEpochs,
   { mode: "majority", replicas: 3, epochs: 4, entries: 1 },
   { name: "four-epochs", default: false, symmetry: true, expect: { states: 965_759, generated: 9_874_751, depth: 32 } },
+);
+
+// Instances that check what clients are promised.
+
+export const refined = instance(
+  leaderFollowerEpochs,
+  { mode: "majority", replicas: 3, epochs: 2, entries: 1, refines: true },
+  { name: "refined", symmetry: true, expect: { states: 1_237, generated: 11_962, depth: 18 } },
+);
+export const asyncReplies = instance(
+  leaderFollowerEpochs,
+  { mode: "async", replicas: 2, epochs: 2, entries: 2, refines: true },
+  { name: "async-replies", symmetry: true, expect: { states: 2_654, generated: 20_783, depth: 16 } },
+);
+
+const [r1, r2, r3] = ids("replica", 3).values;
+const leaders = [r1, r3, r1, r3];
+const entryOf = (epoch: number) => ({ epoch, value: 0 });
+
+/**
+ * Figure 8 of the Raft paper. The first and third replicas have led epochs 1 and 2, each with an entry that nobody else has.
+ * They may lead epochs 3 and 4, and cannot reach each other.
+ */
+export const figure8 = instance(
+  leaderFollowerEpochs,
+  { mode: "majority", replicas: 3, epochs: 4, entries: 2, refines: true },
+  {
+    name: "figure-8",
+    default: false,
+    init: {
+      replica: (r) => {
+        const epoch = r === r1 ? 1 : 2;
+        return { epoch, log: r === r2 ? [] : [entryOf(epoch)], leads: r !== r2, commitIndex: 0 };
+      },
+      epoch: (epoch) => {
+        const leader = epoch <= 2 ? leaders[epoch - 1] : null;
+        const log = leader === null ? [] : [entryOf(epoch)];
+        return {
+          entered: [],
+          last: { epoch: 0, index: 0 },
+          leader,
+          log,
+          commitIndex: 0,
+          stored: (r) => (r === leader ? 1 : 0),
+        };
+      },
+    },
+    allow: {
+      partition: (_before, _after, { name, args }) =>
+        name !== "enterEpoch" || args.r === r2 || args.r === leaders[args.epoch - 1],
+      candidates: (_before, _after, { name, args }) => name !== "becomeLeader" || args.r !== r2,
+    },
+    deadlockAllowed: "the epochs have run out",
+    expect: { states: 5_492, generated: 64_125, depth: 15 },
+  },
 );
 
 const always = () => true;
@@ -81,4 +136,24 @@ export const neverFailsOver = mutant(async, "only the first epoch has a leader",
   actions: { becomeLeader: { guard: { upToDate: (s, { r }) => s.replica[r].epoch === 1 } } },
   breaks: "committedIsLost",
   also: ["deadlock"],
+});
+
+export const commitsAlone = mutant(refined, "a leader commits without enough copies", {
+  actions: { commit: { guard: { stored: always } } },
+  breaks: "replicatedLog",
+  after: 10,
+  also: ["committedSurvives", "appliedAgree"],
+});
+
+export const commitsOldEntry = mutant(figure8, "a leader commits an old entry that its successor overwrites", {
+  actions: { commit: { guard: { ownEpoch: always } } },
+  breaks: "replicatedLog",
+  after: 10,
+  also: ["committedSurvives", "appliedAgree"],
+});
+
+export const overwritesApplied = mutant(asyncReplies, "a follower overwrites entries that it has applied", {
+  actions: { acceptEntries: { guard: { keepsApplied: always } } },
+  breaks: "appliedWasCommitted",
+  after: 9,
 });

@@ -1,6 +1,6 @@
 // Instances that mix reads, writes and compare-and-set, and their mutants.
-import { instancesOf, mutant } from "../language/index.ts";
-import { quorumCas } from "./quorum-cas.ts";
+import { type InstanceOptions, instancesOf, mutant, when } from "../language/index.ts";
+import { type QuorumCas, quorumCas } from "./quorum-cas.ts";
 
 export { quorumCas };
 
@@ -23,8 +23,13 @@ export const noWriteBack = instance(
   { ...majorities, writeBack: false, operations: ["put", "put", "get"], versions: 2 },
   { ...options, name: "no-write-back", default: false, expect: { states: 6_793, generated: 41_862, depth: 21 } },
 );
+/** A checkpoint resumes only with the properties that it was written with. `swaps` checks the values of `casCas`. */
+const withoutValueCheck = (constants: QuorumCas): ReturnType<typeof quorumCas> => {
+  const spec = quorumCas(constants);
+  return { ...spec, steps: { ...spec.steps, valuesFollowRequests: when(false, spec.steps!.valuesFollowRequests) } };
+};
 export const casCas = instance(
-  quorumCas,
+  withoutValueCheck,
   { ...majorities, operations: ["cas", "cas"], versions: 2, values: 1 },
   { ...options, name: "cas-cas", default: false, expect: { states: 39_104, generated: 149_701, depth: 19 } },
 );
@@ -42,6 +47,72 @@ export const casPutGet = instance(
   quorumCas,
   { ...majorities, operations: ["cas", "put", "get"], versions: 2 },
   { ...options, name: "cas-put-get", default: false, expect: { states: 83_146, generated: 539_889, depth: 22 } },
+);
+
+// Instances that refine the linearizable register.
+
+const observed = { ...majorities, values: 1, refines: true };
+
+type Allow = Extract<InstanceOptions<ReturnType<typeof quorumCas>>["allow"], (...args: never) => unknown>;
+
+/** Each write has a value of its own, and each compare-and-set expects the initial one. */
+const distinctValues: Allow = (_before, _after, { name, args }) => {
+  if (name === "clientSwaps") return args.expected === 0 && args.value === args.op;
+  return name !== "clientPuts" || args.value === args.op;
+};
+
+/** Every combination of values, on one replica. */
+export const refined = instance(
+  quorumCas,
+  { ...observed, replicas: 1, read: 1, write: 1, operations: ["put", "cas"], versions: 2 },
+  { ...options, name: "refined", expect: { states: 934, generated: 2_243, depth: 11 } },
+);
+/** Two reads overlap a write. */
+export const reads = instance(
+  quorumCas,
+  { ...observed, operations: ["put", "get", "get"], versions: 1 },
+  { ...options, name: "reads", allow: { distinctValues }, expect: { states: 2_144, generated: 12_619, depth: 17 } },
+);
+/** Without write-back, the second of those reads can return the older value. */
+export const readGoesBack = instance(
+  quorumCas,
+  { ...observed, writeBack: false, operations: ["put", "get", "get"], versions: 1 },
+  {
+    ...options,
+    name: "read-goes-back",
+    allow: { distinctValues },
+    expect: { verdict: "violated", breaks: "linearizableRegister", states: 1_157, generated: 5_434, depth: 13 },
+  },
+);
+/** Two compare-and-sets compete, and at most one may succeed. */
+export const swaps = instance(
+  quorumCas,
+  { ...observed, operations: ["cas", "cas"], versions: 2, values: 2 },
+  { ...options, name: "swaps", allow: { distinctValues }, expect: { states: 3_286, generated: 11_733, depth: 19 } },
+);
+/** A compare-and-set may pass over a write, and a read shows which of them came last. */
+export const overtaking = instance(
+  quorumCas,
+  { ...observed, operations: ["put", "cas", "get"], versions: 2, values: 2 },
+  {
+    ...options,
+    name: "overtaking",
+    default: false,
+    allow: { distinctValues },
+    expect: { states: 85_254, generated: 537_977, depth: 22 },
+  },
+);
+/** A read may claim a version, and start over. */
+export const claimingRead = instance(
+  quorumCas,
+  { ...observed, replicas: 2, read: 1, readsClaim: true, operations: ["put", "get"], versions: 2 },
+  {
+    ...options,
+    name: "claiming-read",
+    default: false,
+    allow: { distinctValues },
+    expect: { states: 2_922, generated: 13_436, depth: 17 },
+  },
 );
 
 const always = () => true;
@@ -95,4 +166,48 @@ export const claimsFirst = mutant(putCas, "a replica promises only the lowest ve
 export const storesNothing = mutant(putGetGet, "replicas store nothing", {
   actions: { replicaStores: { guard: { sent: () => false } } },
   breaks: "completes",
+});
+
+export const neverCompares = mutant(refined, "a compare-and-set never compares", {
+  actions: {
+    coordinatorProposes: {
+      effect: (s, args) => {
+        s.operation[args.op].expected = s.copies.find(({ version }) => version === args.base)?.value ?? 0;
+        refined.spec.actions.coordinatorProposes.effect(s, args);
+      },
+    },
+  },
+  breaks: "linearizableRegister",
+  after: 6,
+  also: ["valuesFollowRequests"],
+});
+
+export const storesAnotherValue = mutant(refined, "a put stores another value", {
+  actions: {
+    coordinatorWrites: {
+      effect: (s, args) => {
+        s.operation[args.op].value = 0;
+        refined.spec.actions.coordinatorWrites.effect(s, args);
+      },
+    },
+  },
+  breaks: "valuesFollowRequests",
+  after: 3,
+  also: ["linearizableRegister"],
+});
+
+export const acknowledgesPassedOver = mutant(swaps, "a write is acknowledged although a claim has passed over it", {
+  actions: {
+    coordinatorReplies: {
+      guard: { accepted: (s, { version }) => swaps.spec.state.replica.keys.count((r) => s.replica[r].version >= version) >= 2 },
+    },
+  },
+  breaks: "linearizableRegister",
+  after: 12,
+});
+
+export const givesUpAfterWriting = mutant(refined, "a client is told that nothing was written after its copy was sent", {
+  actions: { coordinatorGivesUp: { guard: { notWritten: always } } },
+  breaks: "linearizableRegister",
+  after: 10,
 });

@@ -13,6 +13,33 @@ export const three = instance(
   { default: false, expect: { states: 2_679_872, generated: 17_758_553, depth: 36 } },
 );
 
+// Instances that refine Transaction Commit.
+
+export const refined = instance(
+  threePhaseCommitRecovery,
+  { sites: 2, refines: true },
+  { name: "refined", expect: { states: 1_879, generated: 6_239, depth: 19 } },
+);
+
+const FIRST_PHASE: readonly string[] = ["voteYes", "askToConfirm", "confirm"];
+
+/** The termination protocol with a follower. Nothing fails until all three sites have confirmed, and nobody restarts. */
+export const termination = instance(
+  threePhaseCommitRecovery,
+  { sites: 3, refines: true },
+  {
+    name: "termination",
+    default: false,
+    allow: {
+      confirmedFirst: ({ messages }, _after, { name }) =>
+        FIRST_PHASE.includes(name) || messages.where({ type: "State" }).length >= 2,
+      noRestarts: (_before, _after, { name }) => name !== "restart",
+    },
+    outOfReach: ["commitsAfterTotalFailure"],
+    expect: { states: 1_060, generated: 5_600, depth: 25 },
+  },
+);
+
 const { keys: Site } = two.spec.state.site;
 
 /** The first site restarts without a record, and counts a vote whose sender has taken over in the meantime. */
@@ -73,4 +100,18 @@ export const neverConfirms = mutant(two, "nobody confirms a vote", {
 export const neverRecovers = mutant(two, "restarted sites only wait for the decision", {
   actions: { recover: { when: false } },
   breaks: "commitsAfterTotalFailure",
+});
+
+export const recoversFreely = mutant(refined, "restarted sites each choose a decision", {
+  actions: { recover: { guard: { followsRule: () => true } } },
+  breaks: "transactionCommit",
+  after: 8,
+  also: ["consistent"],
+});
+
+export const obeysOldCoordinator = mutant(termination, "a site obeys the pre-commit of a coordinator that it suspects", {
+  actions: { receivePreCommit: { guard: { trusted: (_, { site, m }) => site !== m.by } } },
+  breaks: "transactionCommit",
+  after: 18,
+  also: ["consistent"],
 });

@@ -15,9 +15,28 @@
  *            pauses. Only safety is checked.
  */
 import type { Id, Read, Write } from "../../language/index.ts";
-import { implies, mapOf, oneOf, orderedIds, record, sentMessages, setOf, spec } from "../../language/index.ts";
+import {
+  implies,
+  instance,
+  mapOf,
+  oneOf,
+  orderedIds,
+  record,
+  refinement,
+  sentMessages,
+  setOf,
+  spec,
+  when,
+} from "../../language/index.ts";
+import { transactionCommit } from "../transaction-commit.ts";
 
-export const threePhaseCommitRecovery = ({ sites }: { readonly sites: number }) => {
+export interface ThreePhaseCommitRecovery {
+  readonly sites: number;
+  /** Also checks that the protocol refines transaction-commit.ts. */
+  readonly refines?: boolean;
+}
+
+export const threePhaseCommitRecovery = ({ sites, refines = false }: ThreePhaseCommitRecovery) => {
   const Site = orderedIds("site", sites);
   const [first, ...Participants] = Site.values;
   const State = oneOf("working", "uncertain", "preCommitted", "committed", "aborted");
@@ -269,5 +288,18 @@ export const threePhaseCommitRecovery = ({ sites }: { readonly sites: number }) 
 
     /** Only a site that has crashed may have to wait. */
     terminal: (s) => Site.every((site) => !isActive(s, { site }) || !isUndecided(s, { site })),
+
+    refines: {
+      /** Every site is a resource manager, including the first. */
+      transactionCommit: when(
+        refines,
+        refinement(instance(transactionCommit, { resourceManagers: sites }), (s: S) => ({
+          rm: (rm) => {
+            const { state } = s.site[rm as symbol as Site];
+            return { state: state === "uncertain" || state === "preCommitted" ? "prepared" : state };
+          },
+        })),
+      ),
+    },
   });
 };

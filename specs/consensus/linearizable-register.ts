@@ -1,0 +1,79 @@
+/**
+ * A linearizable register: what CAS Paxos and quorum stores promise to clients, stated without an algorithm.
+ *
+ * Clients call get, put and compare-and-set. An operation may return any result that a single register could have given, with
+ * each operation taking effect at one point between its call and its return. The state is only what clients have seen. It has
+ * no current value, because in a quorum protocol the point at which a write took effect can depend on later steps.
+ *
+ * Source:     Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", ACM TOPLAS 12(3), 1990.
+ * Simplified: Each operation has a client of its own. One whose outcome is unknown stays pending. Only safety is stated.
+ */
+import { casRegister } from "../histories/cas-register.ts";
+import { linearizable } from "../histories/consistency.ts";
+import { withdraw } from "../histories/history.ts";
+import { callOf, casHistory } from "../histories/register-history.ts";
+import { oneOf, type Read, range, spec } from "../language/index.ts";
+
+export interface LinearizableRegister {
+  readonly operations: number;
+  /** The number of values besides 0, which is the initial one. */
+  readonly values: number;
+}
+
+/** The history of the register's clients. A protocol records its calls and replies in it. */
+export const clientHistory = ({ operations, values }: LinearizableRegister) =>
+  casHistory({ of: range(1, operations), by: range(1, operations), value: range(0, values) });
+
+export const linearizableRegister = (constants: LinearizableRegister) => {
+  const Operation = range(1, constants.operations);
+  const Value = range(0, constants.values);
+  const history = clientHistory(constants);
+  const register = casRegister(0);
+
+  const state = { clients: history.type };
+  const invoked = (s: Read<typeof state>) => history.operations(s.clients);
+  const pending = (s: Read<typeof state>, { op }: { op: number }) =>
+    s.clients[op].call.type !== "None" && s.clients[op].result.type === "None";
+
+  return spec({
+    name: "linearizable-register",
+    state,
+    init: { clients: history.empty },
+
+    actions: {
+      invoke: {
+        params: { op: Operation, kind: oneOf("get", "put", "cas"), expected: Value, value: Value },
+        guard: { unused: (s, { op }) => s.clients[op].call.type === "None" },
+        effect: (s, { op, kind, expected, value }) => history.invoke(s.clients, op, op, callOf(kind, expected, value)),
+      },
+      /** A result has the value that the register holds afterward. Its type is `different` if a comparison failed. */
+      respond: {
+        params: { op: Operation, type: oneOf("value", "different"), value: Value },
+        guard: {
+          pending,
+          possible: (s, { op, type, value }) => {
+            const withResult = invoked(s).map((one) => (one.id === op ? { ...one, result: { type, value } } : one));
+            return linearizable(withResult, register);
+          },
+        },
+        effect: (s, { op, type, value }) => history.respond(s.clients, op, { type, value }),
+      },
+      /** The client learns that its operation has had no effect and never will, as if it had not been called. */
+      fail: {
+        params: { op: Operation },
+        guard: {
+          pending,
+          unobserved: (s, { op }) => {
+            const others = invoked(s).filter(({ id }) => id !== op);
+            return linearizable(others, register);
+          },
+        },
+        effect: (s, { op }) => withdraw(s.clients, op),
+      },
+    },
+
+    invariants: { linearizable: (s) => linearizable(invoked(s), register) },
+    witnesses: { comparisonFails: (s) => Operation.some((op) => s.clients[op].result.type === "different") },
+    terminal: (s) => Operation.every((op) => s.clients[op].result.type !== "None"),
+  });
+};

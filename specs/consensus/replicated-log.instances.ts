@@ -1,0 +1,54 @@
+// Small instances of the replicated log, and mutants that its properties catch.
+import { instancesOf, mutant } from "../language/index.ts";
+import { replicatedLog } from "./replicated-log.ts";
+
+export { replicatedLog };
+
+const instance = instancesOf(import.meta.url);
+
+export const two = instance(
+  replicatedLog,
+  { replicas: 2, entries: 2, commands: 2, reads: 1 },
+  { name: "two", expect: { states: 411, generated: 4_873, depth: 6 } },
+);
+export const three = instance(
+  replicatedLog,
+  { replicas: 3, entries: 3, commands: 2, reads: 1 },
+  { name: "three", default: false, expect: { states: 8_859, generated: 176_264, depth: 8 } },
+);
+
+export const overwrites = mutant(two, "a batch replaces the log", {
+  actions: {
+    commit: {
+      effect: (s, { batch }) => {
+        s.log = [...batch];
+      },
+    },
+  },
+  breaks: "appendOnly",
+  after: 2,
+  also: ["appliedIsCommitted"],
+});
+
+export const skipsCommands = mutant(two, "a replica skips the first commands", {
+  actions: {
+    apply: {
+      effect: (s, { r, length }) => {
+        s.applied[r] = s.log.slice(length);
+      },
+    },
+  },
+  breaks: "appliedIsCommitted",
+  after: 2,
+});
+
+export const readsAnyPrefix = mutant(two, "a read returns any prefix", {
+  actions: { answerRead: { guard: { current: (s, { saw }) => saw <= s.log.length } } },
+  breaks: "readsAreFresh",
+  after: 3,
+});
+
+export const neverCommits = mutant(two, "nothing is committed", {
+  actions: { commit: { when: false } },
+  breaks: "everyoneApplies",
+});

@@ -1,0 +1,34 @@
+// The catalogue checks refinements on small instances. This test turns them on for the other
+// instances of the log protocols too, which include lagging disks and membership changes.
+import { expect, test } from "vitest";
+import { check } from "../../checker/check/check.ts";
+import * as multiPaxos from "../../specs/consensus/multi-paxos-on-disk.instances.ts";
+import * as primaryBackup from "../../specs/consensus/primary-backup-on-disk.instances.ts";
+import * as raft from "../../specs/consensus/raft-disk.instances.ts";
+import * as zab from "../../specs/consensus/zab-on-disk.instances.ts";
+import { instance } from "../../specs/language/index.ts";
+import * as leaderFollower from "../../specs/replication/leader-follower-epochs.instances.ts";
+import { protocolOf } from "./protocol-of.ts";
+
+const MAX_TRANSITIONS = 11_000_000;
+
+/** Returns a protocol's instances that do not check the refinement, rebuilt so that they do. */
+const enableRefinement = (exported: object) => {
+  const { functions, instances } = protocolOf(exported);
+  return instances.flatMap((one) => {
+    const constants = one.constants as { refines?: boolean; mode?: string };
+    const { expect: recorded, ...options } = one.options;
+    const isTooLarge = recorded!.generated! > MAX_TRANSITIONS;
+    if (constants.refines || constants.mode === "async" || isTooLarge) return [];
+    return instance(functions[0], { ...constants, refines: true }, options);
+  });
+};
+
+test.each([raft, zab, multiPaxos, primaryBackup, leaderFollower].flatMap(enableRefinement))(
+  "$target refines the replicated log",
+  async (refining) => {
+    const result = await check(refining, { properties: ["replicatedLog"] });
+
+    expect(result).toMatchObject({ verdict: "verified", strength: { mappingsNeverChanged: [] } });
+  },
+);

@@ -1,0 +1,8 @@
+// The linearizable register: what CAS Paxos and quorum stores promise to their clients.
+import * as linearizableRegister from "../../../specs/consensus/linearizable-register.instances.ts";
+import { testProtocol } from "../test-protocol.ts";
+
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
+testProtocol(linearizableRegister);

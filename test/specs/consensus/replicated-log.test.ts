@@ -1,0 +1,8 @@
+// The replicated log: what Raft, Zab and Multi-Paxos promise to their clients.
+import * as replicatedLog from "../../../specs/consensus/replicated-log.instances.ts";
+import { testProtocol } from "../test-protocol.ts";
+
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Outside the long suite, only the smallest of each are checked.
+testProtocol(replicatedLog);
