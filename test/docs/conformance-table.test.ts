@@ -180,7 +180,7 @@ The comparisons differ widely in strength. The column "runs" says which kind eac
 
 | runs | meaning |
 | --- | --- |
-| lockstep | Random runs are [followed in lockstep](../../how-to/conformance.md#random-runs-with-faults) for at least 50,000 steps by \`npm run conformance -- lockstep -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. No run or step is left out. Every variable that a safety property reads is compared, or is a ghost. A variable is listed if a run diverges when its changes are hidden from the comparison. |
+| lockstep | Random runs are [followed in lockstep](../../reference/conformance.md#random-runs-with-faults) for at least 50,000 steps by \`npm run conformance -- lockstep -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. No run or step is left out. Every variable that a safety property reads is compared, or is a ghost. A variable is listed if a run diverges when its changes are hidden from the comparison. |
 | all, random | The test explores every interleaving, or some random ones, of a few requests and faults. A variable is listed if the mapping gives its value in some states; the others are inferred. In the tests of libraries, some values come from the test's own bookkeeping. An action counts as taken if a step may have been that action. |
 | filtered | The test leaves out some steps. |
 | every step of the spec | The implementation is driven along the edges of the spec's state graph. Steps that it would take on its own are not explored. |

@@ -110,3 +110,19 @@ test.each([
   const { status, stderr } = await runCli(cwd, "check", ...args.split(" "));
   expect([status, stderr]).toEqual([2, expect.stringMatching(message)]);
 });
+
+test.each([[file], ["."], []])(
+  "an instance that a scenario file does not export is not checked (target: %s)",
+  async (...target) => {
+    const project = temporaryFolder();
+    writeFileSync(join(project, "package.json"), '{"name":"project","type":"module"}');
+    writeFileSync(
+      join(project, file),
+      `import { instance } from "${new URL("../index.js", entry)}";
+import { scenario } from "${entry}"; // "quorate/async"
+const followed = instance(() => ({ name: "private" }), {});
+export const idle = scenario(() => {}, { randomSchedules: 0 });`,
+    );
+    expect(await runCli(project, "check", ...target)).toMatchObject({ status: 0, stderr: "" });
+  },
+);

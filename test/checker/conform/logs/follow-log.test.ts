@@ -8,6 +8,7 @@ import { followInterleavedLogs } from "../../../../checker/conform/logs/interlea
 import { combineFiles, splitByNode } from "../../../../checker/conform/logs/node-logs.ts";
 import type { LogEvent } from "../../../../checker/conform/logs/read-log.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import { twoTerms } from "../../../../specs/consensus/raft-disk.instances.ts";
 import {
   boolean,
   ids,
@@ -210,4 +211,24 @@ test("logs of 10,000 events conform, and a missing event near their end is found
   const result = await followInterleavedLogs(writers, files(events.toSpliced(at, 1)), {});
   expect(result.verdict).toBe("diverges");
   expect([result.at, ...(result.waiting ?? [])].map((line) => line?.file)).toContain(node);
+});
+
+test.each<[string, LogEvent[]]>([
+  ["three elections by one server", Array(3).fill({ does: "timeout", args: { i: "server1" } })],
+  ["seven elections by any servers", Array(7).fill({ does: "timeout" })],
+  ["a third term", [{ does: "updateTerm", args: { term: 3 } }]],
+])("a log with %s is inconclusive if the instance has two terms", async (_, events) => {
+  const readLog = () => inBatches(toLogEntries(events));
+  const expected = { verdict: "inconclusive", divergence: { class: "bound-reached" } };
+  expect(await followLog(twoTerms, readLog(), {})).toMatchObject(expected);
+  expect(await followInterleavedLogs(twoTerms, combineFiles([readLog()]), {})).toMatchObject(
+    expected,
+  );
+});
+
+test("an argument of the wrong type is an error, not a divergence", async () => {
+  const log = inBatches(toLogEntries([{ does: "timeout", args: { i: 1 } }]));
+  await expect(followLog(twoTerms, log, {})).rejects.toThrow(
+    "expected server (server1 to server3)",
+  );
 });
