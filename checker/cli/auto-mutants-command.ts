@@ -1,10 +1,15 @@
 // `quorate mutants --auto`: generates the mutants of each spec, and lists those that survive.
 import { fileURLToPath } from "node:url";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Site } from "../check/mutation/instrument.ts";
-import { formatSourcePath, InstrumentingLoader } from "../check/mutation/instrumenting-loader.ts";
-import type { AutoMutantResult, AutoMutantSummary } from "../check/mutation/results.ts";
-import { DEFAULT_MAX_STATES, planMutants, runMutant } from "../check/mutation/run-mutants.ts";
+import type { Site } from "../mutation/instrument.ts";
+import { formatSourcePath, InstrumentingLoader } from "../mutation/instrumenting-loader.ts";
+import type { AutoMutantResult, AutoMutantSummary } from "../mutation/results.ts";
+import {
+  DEFAULT_MAX_STATES,
+  DEFAULT_RANDOM_SECONDS,
+  planMutants,
+  runMutant,
+} from "../mutation/run-mutants.ts";
 import { chooseColors } from "../report/colors.ts";
 import { formatAutoMutant, formatAutoSummary } from "../report/mutant-text.ts";
 import type { MutantsFlags, SourceRange } from "./flags.ts";
@@ -13,10 +18,13 @@ import { listenForInterrupt } from "./interrupt.ts";
 import { createStatusLine, type StatusLine } from "./status-line.ts";
 import { findTargets } from "./targets/find-targets.ts";
 import { type AnyInstance, classifyExports } from "./targets/module-exports.ts";
+import { resolveTargets } from "./targets/resolve-targets.ts";
 import { createTargetSources, type TargetSources } from "./targets/target-sources.ts";
 
 interface MutationContext {
   readonly flags: MutantsFlags;
+  /** The instances with `default: false` of the specs that were named as a whole. */
+  readonly unselected: readonly AnyInstance[];
   readonly loader: InstrumentingLoader;
   readonly signal: AbortSignal;
   readonly status: StatusLine;
@@ -31,10 +39,11 @@ export const autoMutantsCommand = async (
       "--auto checks mutants in one thread. Remove --workers, or run one command for each spec.",
     );
   const loader = new InstrumentingLoader();
-  const instances = await findTargets(
-    { targets },
-    createInstrumentedSources(process.cwd(), loader),
-  );
+  const sources = createInstrumentedSources(process.cwd(), loader);
+  const instances = await findTargets({ targets }, sources);
+  const unselected = (await resolveTargets(targets, sources))
+    .flatMap(({ name, exports }) => (name === undefined ? [...exports.instances.values()] : []))
+    .filter(({ target }) => !instances.some((selected) => selected.target === target));
   const status = createStatusLine(process.stderr);
   const { signal, release } = listenForInterrupt((line) => {
     status.clear();
@@ -45,7 +54,9 @@ export const autoMutantsCommand = async (
     for (const spec of new Set(instances.map((instance) => instance.spec.name))) {
       if (signal.aborted) break;
       const specInstances = instances.filter((instance) => instance.spec.name === spec);
-      summaries.push(await mutateSpec(spec, specInstances, { flags, loader, signal, status }));
+      summaries.push(
+        await mutateSpec(spec, specInstances, { flags, unselected, loader, signal, status }),
+      );
     }
   } finally {
     release();
@@ -98,7 +109,7 @@ const mutateSpec = async (
   instances: readonly AnyInstance[],
   context: MutationContext,
 ): Promise<AutoMutantSummary> => {
-  const { flags, loader, signal, status } = context;
+  const { flags, unselected, loader, signal, status } = context;
   const colors = chooseColors(process.stdout, process.env);
   const print = (json: object, lines: readonly string[]) => {
     status.clear();
@@ -107,11 +118,15 @@ const mutateSpec = async (
   };
 
   const options = { states: DEFAULT_MAX_STATES, ...toSearchOptions(flags), signal };
-  const plan = await planMutants(instances, loader, options);
+  const plan = await planMutants(instances, loader, options, {
+    larger: unselected.filter((instance) => instance.spec.name === spec),
+    randomSeconds: flags.randomTime ?? DEFAULT_RANDOM_SECONDS,
+  });
   const mutants = plan.mutants.filter(
     ({ site }) => flags.at?.some((range) => isWithin(site, range)) ?? true,
   );
   const counts = { killed: 0, survived: 0, undecided: 0 };
+  const killedBy = { property: 0, deadlock: 0, witness: 0, error: 0 };
   for (const [index, mutant] of mutants.entries()) {
     status.show((width) =>
       `${spec}: mutant ${index + 1} of ${mutants.length}, ${counts.survived} survived`.slice(
@@ -124,6 +139,7 @@ const mutateSpec = async (
     await new Promise(setImmediate);
     if (signal.aborted) break;
     counts[outcome.outcome]++;
+    if (outcome.outcome === "killed") killedBy[outcome.killedBy]++;
     const { site, operator, replacement } = mutant;
     const result: AutoMutantResult = {
       schema: 1,
@@ -146,9 +162,11 @@ const mutateSpec = async (
     spec,
     mutants: mutants.length,
     ...counts,
+    killedBy,
     maxStates: options.states,
     instances: plan.baselines.map(({ instance }) => instance.target),
     leftOut: plan.leftOut,
+    simulated: plan.simulated.map(({ instance }) => instance.target),
   };
   print(summary, formatAutoSummary(summary));
   return summary;

@@ -28,6 +28,8 @@ export const mutantsCommand = async (
     return (await import("./auto-mutants-command.ts")).autoMutantsCommand(targets, flags);
   if (flags.at !== undefined)
     throw new SpecError("--at selects among generated mutants. Add --auto.");
+  if (flags.randomTime !== undefined)
+    throw new SpecError("--random-time applies to generated mutants. Add --auto.");
   const mutants = await findMutants(targets, createTargetSources(process.cwd()));
   if (mutants.length === 0)
     throw new SpecError(

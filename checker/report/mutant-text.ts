@@ -1,11 +1,7 @@
 // Formats the output of `quorate mutants`, for handwritten mutants and for those of `--auto`.
 import { match } from "ts-pattern";
 import type { MutantResult } from "../check/mutants.ts";
-import type {
-  AutoMutantResult,
-  AutoMutantSummary,
-  SurvivorKind,
-} from "../check/mutation/results.ts";
+import type { AutoMutantResult, AutoMutantSummary, SurvivorKind } from "../mutation/results.ts";
 import type { Colors } from "./colors.ts";
 import { escapeControlCharacters, formatCount } from "./text-layout.ts";
 
@@ -121,7 +117,9 @@ export const formatAutoMutant = (result: AutoMutantResult, colors: Colors): stri
 
 /** Ends with the kill rate: `paxos: killed 38 of 40 mutants (95%), 2 survived, 0 undecided`. */
 export const formatAutoSummary = (summary: AutoMutantSummary): string[] => {
-  const { spec, mutants, killed, survived, undecided, instances, leftOut, maxStates } = summary;
+  const { spec, mutants, killed, survived, undecided, instances, simulated, maxStates } = summary;
+  const { property, deadlock, witness, error } = summary.killedBy;
+  const leftOut = summary.leftOut.filter((target) => !simulated.includes(target));
   if (instances.length === 0)
     return [
       escapeControlCharacters(
@@ -132,9 +130,11 @@ export const formatAutoSummary = (summary: AutoMutantSummary): string[] => {
   const notRun = mutants - killed - survived - undecided;
   return [
     `checked on ${instances.join(", ")}`,
+    ...(simulated.length > 0 ? [`random runs for survivors on ${simulated.join(", ")}`] : []),
     ...(leftOut.length > 0
       ? [`left out, too large for the limits (${maxStates} states): ${leftOut.join(", ")}`]
       : []),
+    `killed by a property ${property}, by a deadlock ${deadlock}, by a lost witness ${witness}, by an error ${error}`,
     `${spec}: killed ${killed} of ${formatCount(mutants, "mutant")}${rate}, ${survived} survived, ${undecided} undecided${notRun > 0 ? `, ${notRun} not run` : ""}`,
   ].map(escapeControlCharacters);
 };

@@ -99,7 +99,7 @@ const toVerdict = ({ kind }: RunFailure): "violated" | "deadlocked" | "error" =>
 };
 
 /** Turns the shrunk run into a trace, which the reference engine replays to confirm it. */
-const describeFailure = (
+export const describeFailure = (
   model: Model,
   simulator: Simulator,
   found: FailingRun,

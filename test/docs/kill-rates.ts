@@ -2,9 +2,12 @@
 // them and the catalogue page reads them.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { AutoMutantSummary } from "../../checker/check/mutation/results.ts";
+import type { AutoMutantSummary } from "../../checker/mutation/results.ts";
 
-export type KillRate = Omit<AutoMutantSummary, "schema" | "type" | "spec">;
+export type KillRate = Omit<
+  AutoMutantSummary,
+  "schema" | "type" | "spec" | "killedBy" | "simulated"
+>;
 
 export const KILL_RATES_FILE: string = join(import.meta.dirname, "kill-rates.json");
 

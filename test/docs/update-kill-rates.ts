@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { AutoMutantResult, AutoMutantSummary } from "../../checker/check/mutation/results.ts";
+import type { AutoMutantResult, AutoMutantSummary } from "../../checker/mutation/results.ts";
 import { chooseColors } from "../../checker/report/colors.ts";
 import { formatAutoMutant, formatAutoSummary } from "../../checker/report/mutant-text.ts";
 import { catalogue } from "../../specs/index.ts";
@@ -29,7 +29,17 @@ const store = ({ schema: _schema, type: _type, spec, ...rate }: AutoMutantSummar
 };
 
 const measure = async (targets: readonly string[], maxStates: number): Promise<void> => {
-  const args = [COMMAND, "mutants", "--auto", "--json", "--states", String(maxStates), ...targets];
+  const args = [
+    COMMAND,
+    "mutants",
+    "--auto",
+    "--json",
+    "--states",
+    String(maxStates),
+    "--random-time",
+    "0",
+    ...targets,
+  ];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   const closed = once(child, "close");
   for await (const line of createInterface({ input: child.stdout })) {

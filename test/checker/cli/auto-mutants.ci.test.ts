@@ -183,7 +183,13 @@ test("--states makes a larger mutant undecided, and leaves out a larger instance
     counterSource(action, { instances, members: "witnesses: { moved: (s) => s.n > 0 }" }),
   );
   // The instances have 4 and 41 states. With the guard replaced by `true`, there are 50.
-  const { status, mutants, summary } = await runAutoMutants("./limit.ts", "--states", "10");
+  const { status, mutants, summary } = await runAutoMutants(
+    "./limit.ts",
+    "--states",
+    "10",
+    "--random-time",
+    "0",
+  );
   expect(mutants[0]).toMatchObject({
     replacement: "true",
     outcome: "undecided",
@@ -200,6 +206,47 @@ test("--states makes a larger mutant undecided, and leaves out a larger instance
   expect(await runAutoMutants("./limit.ts", "--states", "2")).toMatchObject({
     status: 3,
     summary: { mutants: 0, instances: [] },
+  });
+});
+
+describe("random search on an instance above the limit", () => {
+  const runWithLimit = (limit: number) => {
+    const action = "{ guard: (s) => s.n !== constants.max && s.n < 20, effect: (s) => { s.n++; } }";
+    const instances =
+      "export const a = instance(counter, { max: 3 }), b = instance(counter, { max: 40 });";
+    const members = `invariants: { low: (s) => s.n <= ${limit} }, witnesses: { moved: (s) => s.n > 0 }`;
+    write(`larger-${limit}.ts`, counterSource(action, { instances, members }));
+    return runCli(
+      cwd,
+      "mutants",
+      "--auto",
+      "--json",
+      `./larger-${limit}.ts`,
+      "--states",
+      "10",
+      "--random-time",
+      "0.1",
+    );
+  };
+
+  test("kills survivors, and the summary counts kills by a property apart", async () => {
+    const lines = jsonLines((await runWithLimit(20)).stdout);
+    expect(lines.find(({ replacement }) => replacement === "s.n <= 20")).toMatchObject({
+      killedBy: "property",
+      property: "low",
+      target: "counter/40",
+    });
+    expect(lines.at(-1)).toMatchObject({
+      simulated: ["counter/40"],
+      killedBy: { property: 2, deadlock: 0, witness: 3, error: 0 },
+    });
+  });
+
+  test("is an error if the instance fails without any mutant", async () => {
+    expect(await runWithLimit(19)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('counter/40 has the verdict "violated" without any mutant'),
+    });
   });
 });
 
@@ -240,7 +287,7 @@ test("a mutant that removes an expected violation is killed", async () => {
 });
 
 test("mutants --auto also works on a built-in spec", async () => {
-  const { mutants, summary } = await runAutoMutants("consensus");
+  const { mutants, summary } = await runAutoMutants("consensus", "--random-time", "0");
   expect(summary.killed).toBeGreaterThan(0);
   expect(mutants[0].file).toMatch(
     /^specs\/consensus\/consensus\.[jt]s$|dist\/specs\/consensus\/consensus\.js$/,

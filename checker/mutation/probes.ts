@@ -89,9 +89,9 @@ export class Probes {
   #evaluations = 0;
 
   /** Runs the original code from now on, and records what it does in the returned map. */
-  observe(): Observations {
+  observe(observations: Observations = new Map()): Observations {
     this.#site = -1;
-    this.#observations = new Map();
+    this.#observations = observations;
     return this.#observations;
   }
 

@@ -1,5 +1,5 @@
 // The results of `quorate mutants --auto`. These are also the fields of --json.
-import type { Verdict } from "../../result.ts";
+import type { Verdict } from "../result.ts";
 import type { MutationOperator } from "./generate.ts";
 
 /**
@@ -11,15 +11,24 @@ import type { MutationOperator } from "./generate.ts";
  */
 export type SurvivorKind = "never-run" | "same-counts" | "fewer" | "more";
 
+/**
+ * What noticed a mutant. Only `property` shows that the spec forbids the mutant's behavior. A
+ * `witness` is lost if it, or a failure that the instance expects, is no longer reached.
+ */
+export type KillCause = "property" | "deadlock" | "witness" | "error";
+
+export interface Kill {
+  readonly outcome: "killed";
+  readonly killedBy: KillCause;
+  /** The instance whose verdict changed, and its new verdict. */
+  readonly target: string;
+  readonly verdict: Verdict;
+  readonly property?: string;
+  readonly message?: string;
+}
+
 export type MutantOutcome =
-  | {
-      readonly outcome: "killed";
-      /** The instance whose verdict changed, and its new verdict. */
-      readonly target: string;
-      readonly verdict: Verdict;
-      readonly property?: string;
-      readonly message?: string;
-    }
+  | Kill
   | { readonly outcome: "survived"; readonly kind: SurvivorKind }
   | { readonly outcome: "undecided"; readonly target: string; readonly message: string };
 
@@ -44,10 +53,14 @@ export interface AutoMutantSummary {
   readonly killed: number;
   readonly survived: number;
   readonly undecided: number;
+  /** Splits `killed` by its cause. */
+  readonly killedBy: Readonly<Record<KillCause, number>>;
   /** The limit on the states of each search. */
   readonly maxStates: number;
   /** The instances that mutants were checked on, smallest first. */
   readonly instances: readonly string[];
-  /** The instances that exceed a limit even without a mutant, and were not used. */
+  /** The instances that exceed a limit even without a mutant, and were not checked in full. */
   readonly leftOut: readonly string[];
+  /** The larger instances on which the mutants that were not killed got random runs. */
+  readonly simulated: readonly string[];
 }

@@ -1,22 +1,25 @@
 // Mutation testing for `quorate mutants --auto`. instrumenting-loader.ts loads a spec whose
 // expressions go through probes (instrument.ts, probes.ts). `planMutants` checks the unchanged
 // instances while the probes observe, and derives mutants from that (generate.ts). `runMutant` then
-// activates one mutant at a time, and checks whether any verdict changes.
-import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
-import type { CheckOptions, Result } from "../../result.ts";
-import { check } from "../check.ts";
-import { type EngineOptions, TUNING_OPTION } from "../engine.ts";
+// activates one mutant at a time, and checks whether any verdict changes. If none does, it tries
+// the larger instances by random search (random-search.ts).
+import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { SpecError } from "../../specs/language/spec-error.ts";
+import { check } from "../check/check.ts";
+import { type EngineOptions, TUNING_OPTION } from "../check/engine.ts";
+import type { Untyped } from "../model/schema/schema.ts";
+import type { CheckOptions, Result, Verdict } from "../result.ts";
 import { type GeneratedMutant, generateMutants } from "./generate.ts";
 import { findSiteIds, type Site } from "./instrument.ts";
 import { MAX_EVALUATIONS, OBSERVED, type Observations, type Probes } from "./probes.ts";
-import type { MutantOutcome, SurvivorKind } from "./results.ts";
+import { searchRandomly } from "./random-search.ts";
+import type { KillCause, MutantOutcome, SurvivorKind } from "./results.ts";
 
 type AnyInstance = Instance<AnySpec>;
 type Callback = (...args: unknown[]) => unknown;
 
 export const DEFAULT_MAX_STATES = 200_000;
+export const DEFAULT_RANDOM_SECONDS = 2;
 
 /**
  * A search first cross-checks its steps against the reference engine, which is half the cost of a
@@ -38,6 +41,16 @@ export interface MutationPlan {
   readonly baselines: readonly Baseline[];
   /** The targets whose own check hits a limit. */
   readonly leftOut: readonly string[];
+  /** The instances that only get random runs, smallest first. */
+  readonly simulated: readonly Omit<Baseline, "result">[];
+  readonly randomSeconds: number;
+}
+
+export interface RandomSearchOptions {
+  /** Instances that get random runs, besides those that exceed a limit. */
+  readonly larger?: readonly AnyInstance[];
+  /** The time for the random runs of one mutant (default: 0). */
+  readonly randomSeconds?: number;
 }
 
 export interface Instrumented {
@@ -50,36 +63,80 @@ export const planMutants = async (
   instances: readonly AnyInstance[],
   { probes, sites }: Instrumented,
   options: CheckOptions & { readonly states: number },
+  { larger = [], randomSeconds = 0 }: RandomSearchOptions = {},
 ): Promise<MutationPlan> => {
   const baselines: Baseline[] = [];
-  const leftOut: string[] = [];
+  const leftOut: AnyInstance[] = [];
   const declared = new Set<number>();
-  for (const original of instances) {
-    const instance = mapActionCallbacks(original, (callback) => {
+  const addProbes = (original: AnyInstance) =>
+    mapActionCallbacks(original, (callback) => {
       for (const id of findSiteIds(String(callback))) declared.add(id);
       return probes.wrap(callback);
     });
+  for (const instance of instances.map(addProbes)) {
     const observations = probes.observe();
     const isKnownTooLarge =
       (instance.options.expect?.states ?? 0) > options.states && !options.symmetry;
     const result = isKnownTooLarge ? undefined : await check(instance, options);
-    if (result === undefined || result.verdict === "incomplete") leftOut.push(instance.target);
+    if (result === undefined || result.verdict === "incomplete") leftOut.push(instance);
     else if (result.verdict === result.expected && result.verdict !== "error")
       baselines.push({ instance, result, observations });
     else throw createBaselineError(result);
   }
   baselines.sort((one, other) => one.result.generated - other.result.generated);
+  const simulated =
+    baselines.length === 0 || randomSeconds === 0
+      ? []
+      : await observeRandomRuns(
+          [...leftOut, ...larger.map(addProbes)],
+          probes,
+          randomSeconds,
+          options.signal,
+        );
   const mutants =
-    baselines.length === 0 ? [] : generateMutants(sites, mergeObservations(baselines), declared);
-  return { mutants, baselines, leftOut };
+    baselines.length === 0
+      ? []
+      : generateMutants(sites, mergeObservations([...baselines, ...simulated]), declared);
+  return {
+    mutants,
+    baselines,
+    leftOut: leftOut.map(({ target }) => target),
+    simulated,
+    randomSeconds,
+  };
 };
 
-const createBaselineError = ({ target, verdict, expected, message }: Result): SpecError =>
+/** Random runs can only find failures, so an instance that expects one is of no use. */
+const observeRandomRuns = async (
+  instances: readonly AnyInstance[],
+  probes: Probes,
+  seconds: number,
+  signal: AbortSignal | undefined,
+): Promise<MutationPlan["simulated"]> => {
+  const getSize = ({ options }: AnyInstance) => options.expect?.states ?? Number.MAX_VALUE;
+  const observed: Omit<Baseline, "result">[] = [];
+  for (const instance of instances.toSorted((one, other) => getSize(one) - getSize(other))) {
+    const { verdict = "verified", breaks } = instance.options.expect ?? {};
+    if (verdict !== "verified" || breaks !== undefined || signal?.aborted) continue;
+    const observations = probes.observe();
+    const failure = await searchRandomly(instance, seconds, signal);
+    if (failure) throw createBaselineError({ ...failure.describe(), expected: "verified" });
+    observed.push({ instance, observations });
+  }
+  return observed;
+};
+
+const createBaselineError = ({
+  target,
+  verdict,
+  expected,
+  message,
+}: Pick<Result, "target" | "verdict" | "expected" | "message">): SpecError =>
   new SpecError(
     `${target} has the verdict "${verdict}" without any mutant${verdict === "error" ? `: ${message}` : `, but expects "${expected}".`}\nMake "quorate check" pass first.`,
   );
 
-const mergeObservations = (baselines: readonly Baseline[]): Observations => {
+const mergeObservations = (baselines: readonly Pick<Baseline, "observations">[]): Observations => {
   const merged: Observations = new Map();
   for (const { observations } of baselines) {
     for (const [site, bits] of observations) merged.set(site, (merged.get(site) ?? 0) | bits);
@@ -119,15 +176,61 @@ const mapActionCallbacks = (
   return { ...local, spec: { ...instance.spec, actions } as AnySpec };
 };
 
-/** Checks one mutant on each instance, smallest first, until a verdict changes. */
+/** Checks a mutant on the small instances. If that does not kill it, tries the larger ones. */
 export const runMutant = async (
+  mutant: GeneratedMutant,
+  plan: MutationPlan,
+  probes: Probes,
+  options: CheckOptions,
+): Promise<MutantOutcome> => {
+  const outcome = await checkMutant(mutant, plan, probes, options);
+  if (outcome.outcome === "killed") return outcome;
+  return (await simulateMutant(mutant, plan, probes, options.signal)) ?? outcome;
+};
+
+const simulateMutant = async (
   { site, change }: GeneratedMutant,
-  { baselines }: MutationPlan,
+  { simulated, randomSeconds }: MutationPlan,
+  probes: Probes,
+  signal: AbortSignal | undefined,
+): Promise<MutantOutcome | undefined> => {
+  // The seed is fixed, so a mutant that would have altered no value repeats the original's runs.
+  const affected = simulated.filter(
+    ({ observations }) => (observations.get(site.id) ?? 0) & OBSERVED[change],
+  );
+  const deadlineMs = performance.now() + randomSeconds * 1_000;
+  for (const [index, { instance }] of affected.entries()) {
+    const seconds = (deadlineMs - performance.now()) / 1_000 / (affected.length - index);
+    if (seconds <= 0 || signal?.aborted) break;
+    probes.activate(site.id, change);
+    const failure = await searchRandomly(instance, seconds, signal);
+    if (failure === undefined || probes.looped) continue;
+    const kill = failure.describe();
+    // The original was not checked in full on this instance, so the failure may be its own.
+    probes.observe();
+    if (failure.recurs()) throw createBaselineError({ ...kill, expected: "verified" });
+    return { outcome: "killed", killedBy: getKillCause(kill.verdict), ...kill };
+  }
+  return undefined;
+};
+
+const getKillCause = (verdict: Verdict): KillCause => {
+  if (verdict === "violated") return "property";
+  if (verdict === "deadlocked") return "deadlock";
+  return verdict === "error" ? "error" : "witness";
+};
+
+/** Checks one mutant on each instance, smallest first, until a verdict changes. */
+const checkMutant = async (
+  { site, change }: GeneratedMutant,
+  { baselines, simulated }: MutationPlan,
   probes: Probes,
   options: CheckOptions,
 ): Promise<MutantOutcome> => {
   const mutantOptions: EngineOptions = { ...options, [TUNING_OPTION]: MUTANT_TUNING };
-  let kind: SurvivorKind = baselines.some(({ observations }) => observations.has(site.id))
+  let kind: SurvivorKind = [...baselines, ...simulated].some(({ observations }) =>
+    observations.has(site.id),
+  )
     ? "same-counts"
     : "never-run";
   let undecided: MutantOutcome | undefined;
@@ -178,6 +281,7 @@ const describeKill = (
   const property = violations[0]?.property ?? failed;
   return {
     outcome: "killed",
+    killedBy: getKillCause(verdict),
     target,
     verdict,
     ...(property !== undefined && { property }),

@@ -7,13 +7,13 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
-import type { Module } from "../../loader/import-module.ts";
+import type { Module } from "../loader/import-module.ts";
 import { instrument, PROBES, type Site } from "./instrument.ts";
 import { Probes } from "./probes.ts";
 
 const IS_BUILT = !import.meta.url.endsWith(".ts");
 /** The folder with the running `checker/` and `specs/`. */
-const CODE_ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const CODE_ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** The folder with the TypeScript of `specs/`, which the package ships beside `dist/`. */
 const SOURCE_ROOT = IS_BUILT ? dirname(CODE_ROOT) : CODE_ROOT;
 

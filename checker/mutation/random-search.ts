@@ -1,0 +1,49 @@
+// Random runs on an instance that is too large to check once for every mutant. Unlike `simulate`,
+// this does not shrink a failing run, which would take longer than finding it.
+import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { DEFAULT_TUNING } from "../engines/compiled/kernel/tuning.ts";
+import { buildModel } from "../model/definition/build-model.ts";
+import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
+import { runWithWatchdog } from "../search/watchdog.ts";
+import { describeFailure } from "../simulate/build-result.ts";
+import { DEFAULTS } from "../simulate/simulate.ts";
+import { Simulator } from "../simulate/simulator.ts";
+import type { Kill } from "./results.ts";
+
+export interface RandomFailure {
+  /** Confirms the failure with the reference engine. The mutant must still be active. */
+  readonly describe: () => Omit<Kill, "outcome" | "killedBy">;
+  /** Whether the same steps also fail with the code that is active now. */
+  readonly recurs: () => boolean;
+}
+
+const TUNING = { ...DEFAULT_TUNING, comparedSteps: 100 };
+
+export const searchRandomly = async (
+  instance: Instance<AnySpec>,
+  seconds: number,
+  signal?: AbortSignal,
+): Promise<RandomFailure | undefined> => {
+  const model = { ...buildModel(instance, undefined, false), witnesses: [] };
+  const plan = { ...DEFAULTS, seed: 1, runs: Infinity, bytes: DEFAULTS.memory * MEBIBYTE };
+  const simulator = new Simulator(model, plan, TUNING);
+  const deadlineMs = performance.now() + seconds * 1_000;
+  while (runWithWatchdog(() => simulator.advance(SLICE_MS)) === "more") {
+    await new Promise(setImmediate);
+    if (signal?.aborted || performance.now() >= deadlineMs) break;
+  }
+  const { failingRun } = simulator;
+  if (failingRun === undefined) return undefined;
+  const { run, failure } = failingRun;
+  return {
+    describe: () => {
+      const { verdict = "error", message } = describeFailure(model, simulator, failingRun, {
+        ...run,
+        isShortest: false,
+      });
+      const cause = message === undefined ? { property: failure.property } : { message };
+      return { target: instance.target, verdict, ...cause };
+    },
+    recurs: () => new Simulator(model, plan, TUNING).statesOn(run).failure !== undefined,
+  };
+};
