@@ -42,10 +42,11 @@ Exit status:
 };
 
 export const createRestoreRow = (loadModule: LoadModule): CommandRow<RestoreFlags> => ({
-  usage: "restore <file>",
+  usage: "restore <file...>",
   description: "create the folder of one node of a new cluster from a backup",
-  helpText: `Run it for each new node, with the same file and the same --peers. Then start each node with
+  helpText: `Run it for each new node, with the same files and the same --peers. Then start each node with
 \`quorate run\`, without --initialise. The nodes of the old cluster cannot join the new one.
+Given the backups of several surviving nodes, it restores the most recent data that they hold.
 
 Examples:
   P=x=127.0.0.1:7011,y=127.0.0.1:7012,z=127.0.0.1:7013

@@ -45,7 +45,7 @@ export const runBackup = async ([file]: readonly string[], flags: BackupFlags): 
 };
 
 export const runRestore = async (
-  [file]: readonly string[],
+  files: readonly string[],
   flags: RestoreFlags,
   loadModule: LoadModule,
 ): Promise<number> => {
@@ -53,6 +53,7 @@ export const runRestore = async (
   const { self: id, peers } = parseMembers(flags);
   const data = requireFlag(flags.data, `--data data/${id}`);
   return withPlainErrors(async () => {
+    const [file] = files;
     const header = await readBackupHeader(file);
     const machine = await loadStateMachine(flags.machine, loadModule);
     const { command, protocol } = await findProtocol(header.protocol, machine);
@@ -61,9 +62,10 @@ export const runRestore = async (
         `${file} holds ${header.protocol}, not ${protocol.name}; pass --machine with the module that exports its state machine`,
       );
     const cluster = flags.cluster ?? DEFAULT_CLUSTER;
-    const result = await restore(protocol, { file, id, peers, data, cluster });
+    const result = await restore(protocol, { file: files, id, peers, data, cluster });
+    if (result.warning !== undefined) process.stderr.write(`quorate: WARNING: ${result.warning}\n`);
     const text =
-      `restored ${result.entries} entries of ${result.protocol} into ${data}, from the backup of ${result.time}\n` +
+      `restored ${result.entries} entries of ${result.protocol} into ${data}, from the backup of ${result.time} (${result.files.join(", ")}; term ${result.term})\n` +
       `start the node with \`quorate run ${command}\` and the same options, without --initialise`;
     return printResult(EXIT_DONE, text, result, flags);
   });

@@ -35,10 +35,20 @@ export const combineBackupHandlers = (
     initial: (config, self, records) => {
       const states: GroupStates = Object.fromEntries(Object.keys(kinds).map((kind) => [kind, []]));
       for (const { type, of } of records as Iterable<Tagged & { readonly of: number }>)
-        while (states[type].length <= of)
+        while (type in states && states[type].length <= of)
           states[type].push(kinds[type].initial(config as never, self));
       return states;
     },
+    rank: (states, source) =>
+      Object.fromEntries(
+        listGroups(states).flatMap(({ type, of, state, handlers }) =>
+          Object.values(handlers.rank?.(state, source) ?? {}).map((rank) => [
+            `${type} ${of}`,
+            rank,
+          ]),
+        ),
+      ),
+    logOf: ({ type, of }: Tagged & { readonly of: number }) => `${type} ${of}`,
     restore: (node, source) =>
       listGroups(node.state as GroupStates)
         .map(({ type, of, handlers }, i) =>

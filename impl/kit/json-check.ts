@@ -77,5 +77,5 @@ const findProblem = (value: unknown, depth: number): Problem | undefined => {
 };
 
 /** Node 20 has this method, but the language version that we compile for does not declare it. */
-const isWellFormed = (text: string): boolean =>
+export const isWellFormed = (text: string): boolean =>
   (text as unknown as { isWellFormed(): boolean }).isWellFormed();

@@ -1,8 +1,10 @@
 // The kit's bookkeeping for a node, around the protocol's own state. It is plain data, because it
 // is part of the state that the checker compares.
+
 import type { Lsn, NodeId } from "../runtime/core.ts";
 import { dictionary } from "./fields.ts";
 import type { RequestId } from "./protocol.ts";
+import { ResultBudget } from "./retention.ts";
 import type { Tagged } from "./schema.ts";
 import type { StreamedCheckpoint } from "./streamed-checkpoint.ts";
 
@@ -78,4 +80,27 @@ export const cacheResult = (requests: RequestCache, request: RequestId, result: 
     Object.assign(requests, { old: requests.young, young: dictionary(), count: 0 });
   requests.young[name] = result;
   requests.count++;
+};
+
+const budgets = new WeakMap<RequestCache, ResultBudget<string>>();
+
+/** Servers only: counts a result that was just cached, and may drop older ones. */
+export const limitCachedResults = (
+  requests: RequestCache,
+  request: RequestId,
+  result: Tagged,
+): void => {
+  let budget = budgets.get(requests);
+  if (budget === undefined) {
+    const findGeneration = (name: string) =>
+      name in requests.young ? requests.young : requests.old;
+    budget = new ResultBudget({
+      has: (name) => name in findGeneration(name),
+      replace: (name, placeholder) => {
+        findGeneration(name)[name] = placeholder;
+      },
+    });
+    budgets.set(requests, budget);
+  }
+  budget.add(cacheKey(request), result);
 };

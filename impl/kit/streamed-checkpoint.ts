@@ -5,7 +5,7 @@
 // records since its beginning. So protocols need not know that the two were interleaved.
 import type { Lsn } from "../runtime/core.ts";
 import type { Tagged } from "./schema.ts";
-import { estimateSize } from "./values.ts";
+import { estimateSize, reiterable } from "./values.ts";
 
 const TYPE = "$checkpoint";
 
@@ -31,7 +31,7 @@ export class StreamedCheckpoint {
 
   constructor(upTo: Lsn, sources: readonly Iterable<Tagged>[]) {
     this.upTo = upTo;
-    this.#records = wrapRecords(sources);
+    this.#records = wrapCheckpoint(sources);
   }
 
   /**
@@ -55,7 +55,7 @@ export class StreamedCheckpoint {
   }
 }
 
-function* wrapRecords(sources: readonly Iterable<Tagged>[]): Iterator<CheckpointRecord> {
+export function* wrapCheckpoint(sources: readonly Iterable<Tagged>[]): Generator<CheckpointRecord> {
   yield { type: TYPE, step: "begin" };
   for (const source of sources)
     for (const record of source) yield { type: TYPE, step: "record", record };
@@ -82,3 +82,28 @@ export const separateCheckpoint = <R extends Tagged>(
   }
   return { checkpoint, later };
 };
+
+/** Like `separateCheckpoint`, but it reads the log several times instead of holding it in memory. */
+export const orderForReplay = (records: Iterable<Tagged>): Iterable<Tagged> => {
+  let [begin, end, open] = [-1, -1, -1];
+  for (const [at, record] of numberRecords(records)) {
+    if (!isWrapper(record)) continue;
+    if (record.step === "begin") open = at;
+    else if (record.step === "end" && open > end) [begin, end] = [open, at];
+  }
+  return reiterable(function* () {
+    for (const [at, record] of numberRecords(records)) {
+      if (at >= end) break;
+      if (at > begin && isWrapper(record) && record.step === "record") yield record.record;
+    }
+    for (const [at, record] of numberRecords(records))
+      if (at > begin && !isWrapper(record)) yield record;
+  });
+};
+
+const isWrapper = (record: Tagged): record is CheckpointRecord => record.type === TYPE;
+
+function* numberRecords(records: Iterable<Tagged>): Iterable<[at: number, record: Tagged]> {
+  let at = 0;
+  for (const record of records) yield [at++, record];
+}

@@ -15,6 +15,25 @@ export const deepCopy = <T>(value: T): T => {
   return copy;
 };
 
+/** Like `deepCopy`, but a dictionary stays one, and an object in two places stays one object. */
+export const copyGraph = <T>(value: T, copies = new Map<unknown, unknown>()): T => {
+  if (typeof value !== "object" || value === null) return value;
+  if (copies.has(value)) return copies.get(value) as T;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  const isArray = Array.isArray(value);
+  const isInstance = !isArray && prototype !== null && Object.getPrototypeOf(prototype) !== null;
+  const copy = (isInstance ? structuredClone(value) : isArray ? value.slice() : { ...value }) as T;
+  copies.set(value, copy);
+  if (prototype === null) Object.setPrototypeOf(copy, null);
+  if (!isInstance) for (const name in copy) copy[name] = copyGraph(copy[name], copies);
+  return copy;
+};
+
+/** Returns an iterable that calls `open` anew for each iteration. */
+export const reiterable = <T>(open: () => Iterable<T>): Iterable<T> => ({
+  [Symbol.iterator]: () => open()[Symbol.iterator](),
+});
+
 /** Whether a value survives a round trip through JSON unchanged. */
 export const isJson = (value: unknown): boolean => {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);

@@ -117,14 +117,21 @@ export const broadcastChosen = (node: MultiPaxosNode): void => {
   for (const id of node.config.nodes) node.send(id, { type: "Chosen", ballot, upTo }, early);
 };
 
+/** Returns the slots after `after` and up to `last`, or fewer if their entries are large. */
+const limitSlots = (
+  slots: Record<number, { readonly entry: Entry }>,
+  after: number,
+  last: number,
+): number[] => {
+  const entries = Array.from({ length: last - after }, (_, i) => slots[after + 1 + i].entry);
+  return limitToMessageSize(entries).map((_, i) => after + 1 + i);
+};
+
 /** Resends overdue proposals to the nodes that have not accepted them. */
 export const resendProposals = (node: MultiPaxosNode): void => {
   const { state, config } = node;
-  for (
-    let slot = state.chosen + 1;
-    slot < state.late && slot <= state.chosen + config.batch;
-    slot++
-  ) {
+  const last = Math.min(state.late - 1, state.chosen + config.batch);
+  for (const slot of limitSlots(state.proposals, state.chosen, last)) {
     const { entry, accepted } = state.proposals[slot];
     const others = config.nodes.filter((id) => !accepted.includes(id));
     for (const id of others)
@@ -143,7 +150,7 @@ export const sendCatchUp = (node: MultiPaxosNode, executed: number, to: string):
   };
   if (executed < state.base) return sendState(node, to);
   const last = Math.min(state.executed, executed + config.batch);
-  for (let slot = executed + 1; slot <= last; slot++)
+  for (const slot of limitSlots(state.votes, executed, last))
     node.send(to, { type: "Accept", ballot: state.promised, slot, entry: state.votes[slot].entry });
 };
 

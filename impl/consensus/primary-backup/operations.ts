@@ -2,6 +2,7 @@
 // primary executes nothing, not even a read, before its backup has.
 
 import { expireIfOverdue, type PendingRequest, replyForgotten } from "../../kit/log/forwarding.ts";
+import { limitToMessageSize } from "../../kit/log/log.ts";
 import { isForgotten, requestKey } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
@@ -93,8 +94,10 @@ const forwardToBackup = (node: ServerNode, at: number): void => {
 };
 
 export const resendToBackup = (node: ServerNode): void => {
-  for (const at of Object.keys(node.state.forwarded).slice(0, MAX_RESENT_OPERATIONS))
-    forwardToBackup(node, Number(at));
+  const operations = Object.entries(node.state.forwarded)
+    .slice(0, MAX_RESENT_OPERATIONS)
+    .map(([at, { command }]) => ({ at: Number(at), command }));
+  for (const { at } of limitToMessageSize(operations)) forwardToBackup(node, at);
 };
 
 /** Executes and answers the operations up to `upTo`, which the backup has executed. */

@@ -164,15 +164,26 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           const { state } = node;
           const { view, isReady, isRestarted } = state;
           if (number === view.number && !isReady && !isRestarted)
-            sendSnapshot(node, from, state.done, (saved) => ({
-              type: "State" as const,
-              view,
-              snapshot: createSnapshot(state, saved),
-            }));
+            sendSnapshot(
+              node,
+              from,
+              { index: state.done, logBase: state.done, leadership: { view } },
+              (saved) => ({
+                type: "State" as const,
+                view,
+                snapshot: createSnapshot(state, saved),
+              }),
+            );
         },
         State: (node, transfer, from) => installState(node, transfer, from),
         SnapshotPart: (node, part, from) =>
-          handleSnapshotPart(node, part, from, (transfer) => installState(node, transfer, from)),
+          handleSnapshotPart(
+            node,
+            part,
+            from,
+            getViewServerState(node.state).view.primary,
+            (transfer) => installState(node, transfer, from),
+          ),
         SnapshotPartAck: handleSnapshotPartAck,
         HasState: (node, { number }) => {
           const { state } = node;

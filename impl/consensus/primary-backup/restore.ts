@@ -10,12 +10,16 @@ export const backupHandlers: BackupHandlers<ServerNode, ServerState> = {
     isServingPrimary(state)
       ? [{ term: state.view.number, last: state.done, committed: state.done }]
       : undefined,
-  folderWarning: "only the folders of the primary and of its backup can be restored, not a spare's",
-  restore: ({ state, config, self }, { node }) => {
-    if (state.view.primary !== node && state.view.backup !== node)
+  requireData: (records, node) => {
+    let view: ServerState["view"] | undefined;
+    for (const record of records) if ("view" in record) view = record.view as ServerState["view"];
+    if (view?.primary !== node && view?.backup !== node)
       throw new BackupError(
         `node ${node} was a spare, which does not hold the data. Back up the primary or its backup`,
       );
+  },
+  rank: ({ view, done }) => ({ "": { term: view.number, order: [view.number, done] } }),
+  restore: ({ state, config, self }) => {
     // All new nodes have the same data, so the first view may name any of them.
     state.views = viewGroup.initial(config, self);
     state.view = { number: 0, primary: null, backup: null };

@@ -14,6 +14,11 @@ export const createBackupHandlers = (
     phase === "broadcast" && leader === self
       ? [{ term: acceptedEpoch.round, last: lastZxid(history).at, committed: delivered }]
       : undefined,
+  // This is the order of `isMoreRecent`.
+  rank: ({ currentEpoch: { round, leader }, history }) => {
+    const { epoch, at } = lastZxid(history);
+    return { "": { term: round, order: [round, leader, epoch.round, epoch.leader, at] } };
+  },
   restore: (node) => {
     const { state } = node;
     // Any transaction of a stopped node may have been acknowledged, so all of them count.

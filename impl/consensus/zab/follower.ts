@@ -3,8 +3,8 @@
 
 import { answerIfKnown, logForwarder } from "../../kit/log/forwarding.ts";
 import { applyOnce, requestKey } from "../../kit/log/sessions.ts";
-import { getRetainedIndex } from "../../kit/log/snapshot-transfer.ts";
-import { limitKeep, loadReplica, type SavedReplica, saveReplica } from "../../kit/log/snapshots.ts";
+import { chooseLogBase } from "../../kit/log/snapshot-transfer.ts";
+import { loadReplica, type SavedReplica, saveReplica } from "../../kit/log/snapshots.ts";
 import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { type Ballot, isBefore, isSame } from "../ballot.ts";
 import {
@@ -117,11 +117,9 @@ export const deliver = (node: ZabNode, machine: AnyStateMachine, upTo: number): 
     delete state.proposed[requestKey(request)];
     answerIfKnown(node, requestKey(request));
   }
-  const keep = limitKeep(state, config.keep);
-  if (state.delivered - history.base.at > 2 * keep) {
-    const last = Math.min(state.delivered - keep, getRetainedIndex(state));
-    if (last > history.base.at) dropUpTo(history, last);
-  }
+  const isLong = state.delivered - history.base.at > 2 * config.keep;
+  const last = chooseLogBase(state, isLong ? state.delivered - config.keep : 0);
+  if (last > history.base.at) dropUpTo(history, last);
   return committed.length > 0;
 };
 

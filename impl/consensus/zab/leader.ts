@@ -122,7 +122,12 @@ const sendMissing = (node: ZabNode, id: string): void => {
   const after = follower.sent;
   if (after < history.base.at) {
     follower.sent = state.delivered;
-    return sendSnapshot(node, id, state.delivered, (saved) => ({
+    const offer = {
+      index: state.delivered,
+      logBase: history.base.at,
+      leadership: { epoch, start },
+    };
+    return void sendSnapshot(node, id, offer, (saved) => ({
       type: "Snapshot" as const,
       epoch,
       start,

@@ -156,7 +156,7 @@ const createZab = (machine: AnyStateMachine) =>
           if (acceptEpoch(node, message.epoch, from)) onSnapshot(node, message, from);
         },
         SnapshotPart: (node, part, from) =>
-          handleSnapshotPart(node, part, from, (message) => {
+          handleSnapshotPart(node, part, from, node.state.acceptedEpoch.leader, (message) => {
             if (acceptEpoch(node, message.epoch, from)) onSnapshot(node, message, from);
           }),
         SnapshotPartAck: handleSnapshotPartAck,

@@ -1,4 +1,5 @@
-// A snapshot loses the prototypes of its objects when it is serialized. This restores them.
+// A snapshot loses the prototypes of its objects when it is serialized. This restores them, as far
+// as possible, for a snapshot that lists no repairs (machine/repairs.ts).
 
 /**
  * Removes the prototype of each object in `value` whose counterpart in the initial state has none.

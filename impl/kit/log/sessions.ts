@@ -3,12 +3,15 @@
 //
 // The table is bounded in two ways. A session keeps only its latest results, and a session that is
 // idle for a whole period loses them all. Both depend on the log alone, so all nodes forget the
-// same results at the same entry.
+// same results at the same entry. A running node also replaces large results with a placeholder
+// when they take too much memory (retention.ts).
 
 import { mayDropLateRequests } from "../../runtime/session.ts";
 import { dictionary } from "../fields.ts";
+import { getObserver } from "../machine/replica.ts";
 import { runLoggedCommand } from "../machine/versions.ts";
 import type { RequestId } from "../protocol.ts";
+import { ResultBudget } from "../retention.ts";
 import type { Tagged } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { deepCopy } from "../values.ts";
@@ -174,6 +177,25 @@ const endPeriod = (answered: SessionTable, periods: Periods): void => {
   });
 };
 
+/** Returns a budget that has counted the results which the table holds already. */
+export const createResultBudget = (
+  answered: SessionTable,
+  share: number,
+): ResultBudget<RequestId> => {
+  const budget = new ResultBudget<RequestId>(
+    {
+      has: (request) => findResult(answered, request) !== undefined,
+      replace: (request, result) => storeResult(answered, request, result),
+    },
+    share,
+  );
+  for (const session in answered)
+    for (const [key, result] of Object.entries(withoutRing(answered[session])))
+      if (Number.isInteger(Number(key)))
+        budget.add({ session, seq: Number(key) }, result as Tagged);
+  return budget;
+};
+
 /** The key of a request in a table. */
 export const requestKey = ({ session, seq }: RequestId): string => `${seq} ${session}`;
 
@@ -187,6 +209,8 @@ export const applyOnce = (
   command: Tagged,
   copy: (command: Tagged) => Tagged = deepCopy,
 ): Tagged | undefined => {
+  const observer = getObserver(state);
+  observer?.retainCommand(command);
   if (isForgotten(state, request)) return undefined;
   const { answered } = state;
   answered[request.session] ??= dictionary();
@@ -194,7 +218,9 @@ export const applyOnce = (
   // Copy both ways: the machine may keep and edit the command, or return a part of its state.
   const result = earlier ?? deepCopy(runLoggedCommand(state, machine, copy(command)));
   evictOldResults(answered, request, earlier === undefined);
-  if (earlier === undefined) storeResult(answered, request, result);
+  if (earlier !== undefined) return earlier;
+  storeResult(answered, request, result);
+  observer?.retainResult(request, result);
   return result;
 };
 

@@ -1,18 +1,20 @@
 // Sends a replica to a peer, for any protocol with a message that holds a whole snapshot.
 //
-// A large replica goes in parts, each logged by the receiver before the next is sent. The last part
-// carries the protocol's own message, which was created when the replica was captured. So to the
-// protocol, a transfer is one message that took a long time to arrive.
-import { randomUUID } from "node:crypto";
+// A large replica goes in parts, which the receiver logs. part-sender.ts paces them. The last part
+// carries the protocol's own message, so to the protocol, a transfer is one message that took a long
+// time to arrive.
+
 import { z } from "zod";
 import type { NodeId } from "../../runtime/core.ts";
+import { isDeepEqual } from "../../runtime/plain-data.ts";
 import { natural } from "../fields.ts";
 import { UnsavableStateError } from "../machine/capture.ts";
 import { getObserver, type Replica } from "../machine/replica.ts";
 import type { FieldTypes, Tagged } from "../schema.ts";
 import { deepCopy } from "../values.ts";
+import { MAX_RESENT_SIZE, MAX_UNSTREAMED_SIZE } from "./limits.ts";
+import { type PartAck, type PartMessage, PartSender } from "./part-sender.ts";
 import {
-  type CapturedReplica,
   captureReplica,
   countReceivedParts,
   discardParts,
@@ -36,17 +38,6 @@ export const transferMessages = <T extends string, F extends FieldTypes>(type: T
   SnapshotPartAck: { id: z.string(), next: natural.nullable() },
 });
 
-interface PartMessage<M> extends SnapshotPart {
-  readonly id: string;
-  readonly message?: M | undefined;
-}
-
-interface PartAck {
-  readonly type: "SnapshotPartAck";
-  readonly id: string;
-  readonly next: number | null;
-}
-
 /** The members that a node needs for transfers. */
 interface TransferNode {
   readonly state: Replica;
@@ -58,151 +49,127 @@ type Saved = { readonly machine: unknown; readonly answered: unknown };
 
 // The sender.
 
-interface Transfer {
-  readonly id: string;
-  /** The log index of the snapshot. */
+/** Describes the sender at the moment when a peer needs its replica. */
+export interface SnapshotOffer {
+  /** The log index of the replica. */
   readonly index: number;
-  /** Undefined once the transfer has ended. */
-  progress:
-    | {
-        readonly parts: Iterator<string>;
-        readonly message: Tagged;
-        /** The part in flight, and the one after it. */
-        at: number;
-        text: string;
-        next: IteratorResult<string>;
-      }
-    | undefined;
-  sentAt: number;
-  acknowledgedAt: number;
+  /** The index of the oldest snapshot that the sender's log can continue. */
+  readonly logBase: number;
+  /**
+   * The fields of the message that name the sender's term. A transfer may outlast several elections,
+   * so it ends with those of the latest offer.
+   */
+  readonly leadership: object;
 }
 
-const transfers = new WeakMap<Replica, Map<NodeId, Transfer>>();
+interface Transfer {
+  readonly offer: SnapshotOffer;
+  readonly message: Tagged;
+  readonly sender: PartSender;
+}
+
+/** Keyed by the replica's results, so that its transfers end when a snapshot replaces it. */
+const transfers = new WeakMap<Replica["answered"], Map<NodeId, Transfer>>();
 /** When a replica last turned out to be unsavable. */
 const failures = new WeakMap<Replica, number>();
 
-/** The wait before a part is sent again, or an unsavable state is inspected again. */
+/** The wait before an unsavable state is inspected again. */
 const RETRY_MS = 1_000;
+/** The time that a peer has after a transfer to fetch the entries that follow the snapshot. */
+const CATCH_UP_MS = 10_000;
 
 /** Returns the transfers that are under way or have just ended, and forgets the others. */
-const getTransfers = (replica: Replica): Map<NodeId, Transfer> | undefined => {
-  const all = transfers.get(replica);
-  for (const [to, { acknowledgedAt }] of all ?? [])
-    if (performance.now() - acknowledgedAt > MAX_PART_INTERVAL_MS) all?.delete(to);
+const getTransfers = ({ answered }: Replica): Map<NodeId, Transfer> | undefined => {
+  const all = transfers.get(answered);
+  for (const [to, { sender }] of all ?? []) {
+    const timeoutMs = sender.isDone ? CATCH_UP_MS : MAX_PART_INTERVAL_MS;
+    if (sender.isRejected || performance.now() - sender.acknowledgedAt > timeoutMs) all?.delete(to);
+  }
   return all;
 };
 
 /**
- * Returns the index after which the log must be retained, or Infinity. Otherwise a peer would need
- * the next snapshot by the time it has received one.
+ * Returns the index up to which to drop the log, if the protocol would drop it up to `wanted`. The
+ * entries after a snapshot that is being sent stay for its receiver, as long as they fit in memory.
  */
-export const getRetainedIndex = (replica: Replica): number => {
-  let retained = Number.POSITIVE_INFINITY;
-  for (const { index } of getTransfers(replica)?.values() ?? [])
-    retained = Math.min(retained, index);
-  return retained;
+export const chooseLogBase = (replica: Replica, wanted: number): number => {
+  const observer = getObserver(replica);
+  if (observer === undefined) return wanted;
+  let base = wanted;
+  for (const { offer } of getTransfers(replica)?.values() ?? [])
+    if (offer.index >= observer.minLogBase) base = Math.min(base, offer.index);
+  return Math.max(base, observer.minLogBase);
 };
 
 /**
- * Call this whenever a peer needs the replica, which is at log index `index`. It returns a small
- * replica for the caller to send. For a large one it starts or retries a transfer, which ends with
- * the result of `createMessage`. It also returns undefined if the state cannot be saved.
+ * Call this repeatedly while a peer needs the replica. It returns a small replica for the caller to
+ * send. For a large one it starts or continues a transfer, which ends with the result of
+ * `createMessage`. It also returns undefined if the state cannot be saved.
  */
 export const offerSnapshot = (
   node: TransferNode,
   to: NodeId,
-  index: number,
+  offer: SnapshotOffer,
   createMessage: (saved: Saved) => Tagged,
 ): Saved | undefined => {
   const { state } = node;
-  const machine = getObserver(state)?.machine;
-  if (machine === undefined) return saveReplica(state);
-  const current = getTransfers(state)?.get(to);
-  if (current?.progress !== undefined) {
-    if (performance.now() - current.sentAt >= RETRY_MS) sendPart(node, to, current);
-    return undefined;
-  }
+  const observer = getObserver(state);
+  if (observer === undefined) return saveReplica(state);
   if (performance.now() - (failures.get(state) ?? -RETRY_MS) < RETRY_MS) return undefined;
-  let captured: CapturedReplica | undefined;
-  catchUnsavable(state, () => {
-    captured = captureReplica(state, machine, true);
-    if ("parts" in captured)
-      startTransfer(node, to, index, captured.parts, deepCopy(createMessage(STREAMED)));
+  return catchUnsavable(state, () => {
+    const all = getTransfers(state) ?? new Map<NodeId, Transfer>();
+    let transfer = all.get(to);
+    if (transfer === undefined || !canContinue(transfer, offer)) {
+      const maxSize = observer.streamingPeers.has(to) ? MAX_RESENT_SIZE : MAX_UNSTREAMED_SIZE;
+      const captured = captureReplica(state, observer.machine, maxSize);
+      if ("saved" in captured) return captured.saved;
+      const message = deepCopy(createMessage(STREAMED));
+      transfer = { offer: deepCopy(offer), message, sender: new PartSender(captured.parts) };
+      transfers.set(state.answered, all.set(to, transfer));
+    }
+    const message = { ...transfer.message, ...deepCopy(offer.leadership) };
+    transfer.sender.advance((part) => node.send(to, part as never), message);
+    return undefined;
   });
-  return captured !== undefined && "saved" in captured ? captured.saved : undefined;
 };
 
-/** Like `offerSnapshot`, but sends a small replica itself. */
+/**
+ * In a later term, the peer may hold committed entries up to the base of the sender's log, which an
+ * older snapshot would erase.
+ */
+const canContinue = ({ sender, offer: first }: Transfer, latest: SnapshotOffer): boolean =>
+  !sender.isDone &&
+  (first.index >= latest.logBase || isDeepEqual(first.leadership, latest.leadership));
+
+/** Like `offerSnapshot`, but sends a small replica itself. Returns whether it did. */
 export const sendSnapshot = <N extends TransferNode>(
   node: N,
   to: NodeId,
-  index: number,
+  offer: SnapshotOffer,
   createMessage: (saved: Saved) => NoInfer<Parameters<N["send"]>[1]>,
-): void => {
-  const saved = offerSnapshot(node, to, index, createMessage as (saved: Saved) => Tagged);
+): boolean => {
+  const saved = offerSnapshot(node, to, offer, createMessage as (saved: Saved) => Tagged);
   if (saved !== undefined) node.send(to, createMessage(saved) as never);
+  return saved !== undefined;
 };
 
 /** The supervisor has raised an alarm, and the node goes on. */
-const catchUnsavable = (replica: Replica, run: () => void): void => {
+const catchUnsavable = <T>(replica: Replica, run: () => T): T | undefined => {
   try {
-    run();
+    return run();
   } catch (error) {
     if (!(error instanceof UnsavableStateError)) throw error;
     failures.set(replica, performance.now());
-    transfers.delete(replica);
+    transfers.delete(replica.answered);
+    return undefined;
   }
 };
 
-const startTransfer = (
-  node: TransferNode,
-  to: NodeId,
-  index: number,
-  source: Iterable<string>,
-  message: Tagged,
-): void => {
-  const parts = source[Symbol.iterator]();
-  const progress = { parts, message, at: 0, text: parts.next().value, next: parts.next() };
-  const transfer = {
-    id: randomUUID(),
-    index,
-    progress,
-    sentAt: 0,
-    acknowledgedAt: performance.now(),
-  };
-  transfers.set(node.state, (transfers.get(node.state) ?? new Map()).set(to, transfer));
-  sendPart(node, to, transfer);
-};
-
-const sendPart = (node: TransferNode, to: NodeId, transfer: Transfer): void => {
-  if (transfer.progress === undefined) return;
-  const { at, text, next, message } = transfer.progress;
-  const part: PartMessage<Tagged> = { type: "SnapshotPart", id: transfer.id, at, text };
-  node.send(to, (next.done === true ? { ...part, message } : part) as never);
-  transfer.sentAt = performance.now();
-};
-
-export const handleSnapshotPartAck = (
-  node: TransferNode,
-  { id, next }: PartAck,
-  from: NodeId,
-): void => {
-  const transfer = transfers.get(node.state)?.get(from);
-  const progress = transfer?.progress;
-  if (transfer?.id !== id || progress === undefined) return;
-  if (next === null) return void transfers.get(node.state)?.delete(from);
-  if (next !== progress.at + 1) return;
-  transfer.acknowledgedAt = performance.now();
-  if (progress.next.done === true) {
-    transfer.progress = undefined;
-    return;
-  }
-  progress.at = next;
-  progress.text = progress.next.value;
-  catchUnsavable(node.state, () => {
-    progress.next = progress.parts.next();
-    sendPart(node, from, transfer);
-  });
+export const handleSnapshotPartAck = (node: TransferNode, ack: PartAck, from: NodeId): void => {
+  const sender = transfers.get(node.state.answered)?.get(from)?.sender;
+  catchUnsavable(node.state, () =>
+    sender?.handleAck((part) => node.send(from, part as never), ack),
+  );
 };
 
 // The receiver.
@@ -213,11 +180,15 @@ const incoming = new WeakMap<
   { readonly id: string; readonly from: NodeId; isComplete: boolean }
 >();
 
-/** Logs a part. After the last one, it passes the protocol's own message to `deliver`. */
+/**
+ * Logs a part. After the last one, it passes the protocol's own message to `deliver`. `leader` is
+ * the node that this one follows, if any.
+ */
 export const handleSnapshotPart = <M>(
   node: TransferNode,
   { id, at, text, message }: PartMessage<M>,
   from: NodeId,
+  leader: NodeId | null,
   deliver: (message: M) => void,
 ): void => {
   const { state } = node;
@@ -225,14 +196,19 @@ export const handleSnapshotPart = <M>(
     node.send(from, { type: "SnapshotPartAck", id, next } as never);
   let current = incoming.get(state);
   if (current?.id !== id) {
-    // Several nodes may offer a snapshot at once. The first one is received to its end.
-    const isBusy = current !== undefined && current.from !== from && isReceivingSnapshot(state);
+    // Several nodes may offer a snapshot at once. Only the leader may interrupt another.
+    const isBusy =
+      current !== undefined &&
+      current.from !== from &&
+      from !== leader &&
+      isReceivingSnapshot(state);
     if (at > 0 || isBusy) return acknowledge(null);
     discardParts(state);
     incoming.set(state, (current = { id, from, isComplete: false }));
   }
   if (current.isComplete || at < countReceivedParts(state)) return acknowledge(at + 1);
-  if (at > countReceivedParts(state)) return acknowledge(null);
+  // Either a part was lost, which the sender will notice, or this node has given up.
+  if (at > countReceivedParts(state)) return acknowledge(countReceivedParts(state) || null);
   node.append({ type: "SnapshotPart", at, text });
   if (message !== undefined) {
     current.isComplete = true;

@@ -4,6 +4,7 @@
 // larger one as parts of JSON text, from a capture that later commands do not affect. The parts are
 // logged as `SnapshotPart` records, and the protocol's own snapshot record then holds `STREAMED` in
 // place of the two values.
+
 import { z } from "zod";
 import { undraft } from "../../runtime/plain-data.ts";
 import { dictionary, natural } from "../fields.ts";
@@ -12,10 +13,12 @@ import {
   type Alias,
   describeAlias,
   inspectJson,
-  restoreAliases,
+  type SeenObjects,
+  SharedChunksError,
   startIterating,
   UnsavableStateError,
 } from "../machine/capture.ts";
+import { applyRepairs, type Repair } from "../machine/repairs.ts";
 import { getObserver, markRestored, type Replica, ReplicaError } from "../machine/replica.ts";
 import {
   getActiveMachine,
@@ -26,6 +29,7 @@ import {
 } from "../machine/versions.ts";
 import { type AnyStateMachine, toPlainState } from "../state-machine.ts";
 import { deepCopy, estimateSize } from "../values.ts";
+import { MAX_UNSTREAMED_SIZE, PART_SIZE } from "./limits.ts";
 import { restorePrototypes } from "./prototypes.ts";
 import { type SessionTable, withoutRing, withoutRings } from "./sessions.ts";
 
@@ -47,10 +51,7 @@ export interface SnapshotPart {
   readonly text: string;
 }
 
-/** A replica of more characters than this is streamed. */
-const MAX_UNSTREAMED_SIZE = 2 ** 21;
-/** A part is closed once it has this many characters or items, so that it is quick to handle. */
-const PART_SIZE = 2 ** 18;
+/** Many small items take longer to handle than their size suggests. */
 const MAX_ITEMS_PER_PART = 2_000;
 
 /** Describes a saved state. It is stored under the empty session id, where all releases keep it. */
@@ -59,13 +60,18 @@ interface Manifest {
   /** The fields of the machine's initial state. */
   readonly fields: readonly string[];
   readonly aliases: readonly Alias[];
+  /** Earlier releases wrote none. In a streamed snapshot, later parts add to them. */
+  readonly repairs?: Repair[];
 }
 
-/** The first part has `header`, and each later one has one of the other fields. */
+/** The first part has `header`, and each later one has at most one of the next three fields. */
 interface PartContents {
   readonly header?: { readonly manifest: Manifest; readonly isChunked: boolean };
   readonly results?: readonly (readonly [session: string, key: string, value: unknown])[];
+  readonly repairs?: readonly Repair[];
   readonly items?: readonly unknown[];
+  /** If the items are chunks, their repairs. */
+  readonly itemRepairs?: readonly Repair[];
 }
 
 // Saving.
@@ -74,37 +80,50 @@ export type CapturedReplica =
   | { readonly saved: { readonly machine: unknown; readonly answered: SessionTable } }
   | { readonly parts: Iterable<string> };
 
+/** The replicas whose chunks turned out to share an object. */
+const withSharedChunks = new WeakSet<Replica>();
+
 /**
- * Captures a replica, as parts if `mayStream` is set and it is large.
+ * Captures a replica. It returns parts if `maxUnstreamedSize` is set and the replica exceeds it.
  * @throws UnsavableStateError now, or while the parts are read.
  */
 export const captureReplica = (
   replica: Replica,
   machine: AnyStateMachine,
-  mayStream: boolean,
+  maxUnstreamedSize: number | undefined,
 ): CapturedReplica => {
   const observer = getObserver(replica);
   try {
     const active = getActiveMachine(replica, machine);
-    const canStream = mayStream && observer !== undefined;
-    const hasLargeResults = canStream && isLarge(listResults(replica.answered));
-    if (canStream && active.chunks !== undefined) {
-      if (hasLargeResults || isLarge(active.chunks.save(replica.machine))) {
+    const canStream = maxUnstreamedSize !== undefined && observer !== undefined;
+    if (canStream && active.chunks !== undefined && !withSharedChunks.has(replica)) {
+      if (isLarger(active.chunks.save(replica.machine), MAX_UNSTREAMED_SIZE)) {
         const chunks = startIterating(active.chunks.save(replica.machine));
-        return streamReplica(replica, active, createManifest(active, []), chunks);
+        const header = { manifest: createManifest(active, []), isChunked: true };
+        return streamReplica(replica, header, groupChunks(replica, active, chunks));
       }
     }
     const state = toPlainState(undraft(replica.machine));
-    const { size, aliases } = inspectJson(active, state, { findsAliases: observer !== undefined });
+    const isExact = observer !== undefined;
+    const { size, aliases, repairs, needsText } = inspectJson(active, state, { isExact });
     if (aliases.length > 0) observer?.warnOnce("alias", describeAlias(active, aliases[0]));
     observer?.reportUnsavable(undefined);
     const manifest = createManifest(active, aliases);
-    if (canStream && !active.chunks && (hasLargeResults || size > MAX_UNSTREAMED_SIZE))
-      return streamReplica(replica, active, manifest, splitValue(deepCopy(state), PART_SIZE));
+    if (
+      canStream &&
+      (needsText ||
+        size > maxUnstreamedSize ||
+        isLarger(listResults(replica.answered), maxUnstreamedSize))
+    ) {
+      const header = { manifest: { ...manifest, repairs: [] }, isChunked: false };
+      return streamReplica(replica, header, splitState(deepCopy(state), repairs));
+    }
     const answered = withoutRings(replica.answered);
     // The checker's states stay smaller without a manifest, and it has no use for one.
     if (observer !== undefined || versionOf(machine) > 1)
-      answered[""] = Object.assign({}, answered[""], { manifest });
+      answered[""] = Object.assign({}, answered[""], {
+        manifest: isExact ? { ...manifest, repairs } : manifest,
+      });
     return { saved: { machine: state, answered } };
   } catch (error) {
     if (error instanceof UnsavableStateError) observer?.reportUnsavable(error.message);
@@ -126,7 +145,7 @@ export const saveReplica = (
 ): { readonly machine: unknown; readonly answered: unknown } => {
   if (machine === undefined)
     return { machine: replica.machine, answered: withoutRings(replica.answered) };
-  const captured = captureReplica(replica, machine, stream !== undefined);
+  const captured = captureReplica(replica, machine, stream && MAX_UNSTREAMED_SIZE);
   if ("saved" in captured) return captured.saved;
   stream?.(toRecords(captured.parts));
   return STREAMED;
@@ -146,11 +165,11 @@ const createManifest = (active: AnyStateMachine, aliases: readonly Alias[]): Man
 const listFields = (state: unknown): string[] =>
   typeof state === "object" && state !== null && !Array.isArray(state) ? Object.keys(state) : [];
 
-const isLarge = (items: Iterable<unknown>): boolean => {
+const isLarger = (items: Iterable<unknown>, maxSize: number): boolean => {
   let size = 0;
   for (const item of items) {
     size += estimateSize(item);
-    if (size > MAX_UNSTREAMED_SIZE) return true;
+    if (size > maxSize) return true;
   }
   return false;
 };
@@ -174,27 +193,64 @@ const copySessions = (answered: SessionTable): SessionTable => {
 
 const streamReplica = (
   replica: Replica,
-  active: AnyStateMachine,
-  manifest: Manifest,
-  items: Iterable<unknown>,
+  header: PartContents["header"],
+  contents: Iterable<PartContents>,
 ): CapturedReplica => {
   const answered = copySessions(replica.answered);
-  const isChunked = active.chunks !== undefined;
   function* generateParts(): Iterable<string> {
     try {
-      yield JSON.stringify({ header: { manifest, isChunked } });
+      yield JSON.stringify({ header });
       for (const results of groupBySize(listResults(answered))) yield JSON.stringify({ results });
-      for (const group of groupBySize(items)) {
-        if (isChunked) for (const chunk of group) inspectJson(active, chunk, { root: "chunk" });
-        yield JSON.stringify({ items: group });
-      }
+      for (const part of contents) yield JSON.stringify(part);
     } catch (error) {
-      if (error instanceof UnsavableStateError)
+      if (error instanceof UnsavableStateError && !(error instanceof SharedChunksError))
         getObserver(replica)?.reportUnsavable(error.message);
       throw error;
     }
   }
   return { parts: generateParts() };
+};
+
+function* splitState(state: unknown, allRepairs: readonly Repair[]): Iterable<PartContents> {
+  for (const items of groupBySize(splitValue(state, PART_SIZE))) yield { items };
+  for (const repairs of groupBySize(allRepairs)) yield { repairs };
+}
+
+/** Remembering every object of a large state would cause the pauses that chunks exist to avoid. */
+const MAX_TRACKED_OBJECTS = 50_000;
+
+function* groupChunks(
+  replica: Replica,
+  active: AnyStateMachine,
+  chunks: Iterable<unknown>,
+): Iterable<PartContents> {
+  const seen: SeenObjects = new Map();
+  for (const items of groupBySize(chunks)) {
+    const itemRepairs: Repair[] = [];
+    for (const [i, chunk] of items.entries()) {
+      const { aliases, repairs } = inspectJson(active, chunk, {
+        root: "chunk",
+        isExact: true,
+        seen,
+        maxSeen: MAX_TRACKED_OBJECTS,
+      });
+      if (aliases.length > 0) abandonChunks(replica, active);
+      // `load` may edit a chunk, so it gets its own copy of a frozen object.
+      for (const [path, ...repair] of repairs)
+        if (repair[0] !== "frozen" && repair[0] !== "alias")
+          itemRepairs.push([[i, ...path], ...repair]);
+    }
+    yield itemRepairs.length === 0 ? { items } : { items, itemRepairs };
+  }
+}
+
+const abandonChunks = (replica: Replica, active: AnyStateMachine): never => {
+  withSharedChunks.add(replica);
+  getObserver(replica)?.warnOnce(
+    "shared chunks",
+    `${active.name}: its chunks hold the same object twice. To keep it one object, snapshots copy the whole state instead, which pauses this node. Store an id in one of the places.`,
+  );
+  throw new SharedChunksError(active, "its chunks hold the same object twice");
 };
 
 function* groupBySize<T>(items: Iterable<T>): Iterable<T[]> {
@@ -218,13 +274,17 @@ interface PartialReplica {
   readonly state: { root: unknown };
   readonly answered: SessionTable;
   parts: number;
+  /** The time of the last part, and the serving replica's index then. */
   updatedAt: number;
+  index?: number | undefined;
 }
 
 const partialReplicas = new WeakMap<Replica, PartialReplica>();
 
-/** A snapshot is given up if its next part takes longer than this. */
-export const MAX_PART_INTERVAL_MS = 10_000;
+/** A snapshot is given up if its next part takes longer than this. It allows for a slow link. */
+export const MAX_PART_INTERVAL_MS = 120_000;
+/** The same, once the replica applies commands again, and so probably needs no snapshot. */
+const MAX_UNNEEDED_PART_INTERVAL_MS = 1_000;
 
 /** Applies a `SnapshotPart` record. A part whose predecessors were compacted is ignored. */
 export const applySnapshotPart = (
@@ -234,18 +294,26 @@ export const applySnapshotPart = (
 ): void => {
   if (at !== countReceivedParts(replica)) discardParts(replica);
   if (at !== countReceivedParts(replica)) return;
-  const { header, results = [], items = [] } = JSON.parse(text) as PartContents;
+  const {
+    header,
+    results = [],
+    repairs = [],
+    items = [],
+    itemRepairs = [],
+  } = JSON.parse(text) as PartContents;
   if (header !== undefined) partialReplicas.set(replica, beginReplica(replica, machine, header));
   const partial = partialReplicas.get(replica) as PartialReplica;
   for (const [session, key, value] of results) {
     partial.answered[session] ??= dictionary();
     Reflect.set(partial.answered[session], key, value);
   }
-  for (const item of items)
+  partial.manifest.repairs?.push(...repairs);
+  for (const item of applyRepairs(items, itemRepairs))
     if (partial.isChunked) partial.active.chunks?.load(partial.state.root, item);
     else addFragment(partial.state, item as Fragment);
   partial.parts++;
   partial.updatedAt = performance.now();
+  partial.index = getObserver(replica)?.index();
 };
 
 const beginReplica = (
@@ -271,8 +339,10 @@ export const discardParts = (replica: Replica): void => void partialReplicas.del
 /** Whether parts are still arriving. Those of a snapshot that was given up are discarded. */
 export const isReceivingSnapshot = (replica: Replica): boolean => {
   const partial = partialReplicas.get(replica);
-  if (partial !== undefined && performance.now() - partial.updatedAt > MAX_PART_INTERVAL_MS)
-    discardParts(replica);
+  if (partial === undefined) return false;
+  const isNeeded = partial.index === getObserver(replica)?.index();
+  const timeoutMs = isNeeded ? MAX_PART_INTERVAL_MS : MAX_UNNEEDED_PART_INTERVAL_MS;
+  if (performance.now() - partial.updatedAt > timeoutMs) discardParts(replica);
   return partialReplicas.has(replica);
 };
 
@@ -296,9 +366,10 @@ export const loadReplica = (
   if (manifest !== undefined && manifest.version !== versionOf(active)) loaded.machine = initial;
   else if (manifest !== undefined) {
     requireSameFields(replica, active, manifest, loaded.machine);
-    restoreAliases(loaded.machine, manifest.aliases);
+    const aliases = manifest.aliases.map(([path, original]): Repair => [path, "alias", original]);
+    loaded.machine = applyRepairs(loaded.machine, aliases.concat(manifest.repairs ?? []));
   }
-  restorePrototypes(initial, loaded.machine);
+  if (manifest?.repairs === undefined) restorePrototypes(initial, loaded.machine);
   markRestored(replica);
   return loaded;
 };
@@ -337,10 +408,3 @@ const requireSameFields = (
       `${active.name}: \`initial\` has the new field ${missing}, which the stored state lacks. Raise \`version\` to ${versionOf(active) + 1}, pass the old machine as \`previous\`, and add the field in \`migrate\`. Nothing is lost.`,
     );
 };
-
-/** The most characters of commands that `keep` retains in memory. */
-const MAX_RETAINED_SIZE = 2 ** 27;
-
-/** Returns how many applied commands to retain: `keep`, or fewer if the recent ones are large. */
-export const limitKeep = (replica: Replica, keep: number): number =>
-  Math.min(keep, Math.ceil(MAX_RETAINED_SIZE / (getObserver(replica)?.commandSize || 1)));

@@ -1,6 +1,13 @@
 // Reads a machine's state for a snapshot or a digest, and finds whatever JSON would change in it.
-import { describeNonJson, formatPath, MAX_JSON_DEPTH, type Path } from "../json-check.ts";
+import {
+  describeNonJson,
+  formatPath,
+  isWellFormed,
+  MAX_JSON_DEPTH,
+  type Path,
+} from "../json-check.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
+import type { Repair } from "./repairs.ts";
 
 /** A snapshot of this state would differ from the state itself. */
 export class UnsavableStateError extends TypeError {
@@ -13,6 +20,9 @@ export class UnsavableStateError extends TypeError {
   }
 }
 
+/** Chunks cannot keep an object in two places as one, so the next snapshot does not use them. */
+export class SharedChunksError extends UnsavableStateError {}
+
 /** An object that is in two places. JSON would turn it into two objects. */
 export type Alias = readonly [path: Path, original: Path];
 
@@ -20,6 +30,10 @@ export interface Inspection {
   /** The approximate size in characters. */
   readonly size: number;
   readonly aliases: readonly Alias[];
+  /** Everything else that must be undone when the JSON is loaded. */
+  readonly repairs: readonly Repair[];
+  /** Whether only JSON text can carry the value, and not a field of a message or record. */
+  readonly needsText: boolean;
   /** False if the inspection stopped at `maxValues`. */
   readonly isComplete: boolean;
 }
@@ -27,12 +41,21 @@ export interface Inspection {
 interface InspectOptions {
   /** What an error calls the value. Default: "state". */
   readonly root?: string;
-  readonly findsAliases?: boolean;
+  /** Also finds aliases, repairs and hidden fields. Without it, only the values are checked. */
+  readonly isExact?: boolean;
+  /** The objects of earlier inspections, to which this one adds its own up to `maxSeen`. */
+  readonly seen?: SeenObjects;
+  readonly maxSeen?: number;
   readonly maxValues?: number;
 }
 
 /** A path as a linked list, which is cheap to keep for every object. */
 type Place = { readonly parent: Place; readonly step: string | number } | null;
+
+export type SeenObjects = Map<object, Place>;
+
+/** Messages may be nested 48 levels deep, and need some of those themselves. */
+const MAX_UNENCODED_DEPTH = 40;
 
 const toPath = (place: Place): Path => {
   const path: (string | number)[] = [];
@@ -44,10 +67,13 @@ const toPath = (place: Place): Path => {
 export const inspectJson = (
   machine: AnyStateMachine,
   value: unknown,
-  { root = "state", findsAliases = false, maxValues = Number.POSITIVE_INFINITY }: InspectOptions,
+  options: InspectOptions,
 ): Inspection => {
-  const seen = findsAliases ? new Map<object, Place>() : undefined;
+  const { root = "state", isExact = false, maxValues = Number.POSITIVE_INFINITY } = options;
+  const seen: SeenObjects | undefined = isExact ? (options.seen ?? new Map()) : undefined;
   const aliases: Alias[] = [];
+  const repairs: Repair[] = [];
+  let needsText = false;
   let [size, count] = [0, 0];
 
   const fail = (place: Place, what: string): never => {
@@ -62,42 +88,78 @@ export const inspectJson = (
     size += typeof part === "string" ? part.length + 2 : 8;
     const what = describeNonJson(part);
     if (what !== undefined) fail(place, what);
+    if (isExact && Object.is(part, -0)) repairs.push([toPath(place), "negative zero"]);
+    if (isExact && typeof part === "string") needsText ||= !isWellFormed(part);
     if (typeof part !== "object" || part === null) return;
     if (depth > MAX_JSON_DEPTH) fail(place, "part of a cycle, or nested too deeply");
+    needsText ||= depth > MAX_UNENCODED_DEPTH;
     const isAlias = isInAlias || recordPlace(part, place);
+    if (isExact && !isAlias) inspectObject(part, place);
     const isArray = Array.isArray(part);
+    let hasUndefined = false;
     for (const step of isArray ? part.keys() : Object.keys(part)) {
       if (count > maxValues) return;
       const child = (part as Record<string | number, unknown>)[step];
-      if (typeof step === "string") size += step.length;
-      if (child !== undefined || isArray) visit(child, { parent: place, step }, depth + 1, isAlias);
+      if (typeof step === "string") {
+        size += step.length;
+        needsText ||= isExact && (step === "__proto__" || !isWellFormed(step));
+      }
+      if (child === undefined && !isArray) hasUndefined = true;
+      else visit(child, { parent: place, step }, depth + 1, isAlias);
+    }
+    if (isExact && hasUndefined) repairs.push([toPath(place), "fields", Object.keys(part)]);
+  };
+
+  /** Returns whether the object is an alias. A frozen one cannot be edited, so it needs no warning. */
+  const recordPlace = (object: object, place: Place): boolean => {
+    if (seen === undefined) return false;
+    const original = seen.get(object);
+    if (original === undefined) {
+      if (seen.size !== options.maxSeen) seen.set(object, place);
+      return false;
+    }
+    const isFrozen = Object.isFrozen(object);
+    if (isFrozen) repairs.push([toPath(place), "alias", toPath(original)]);
+    else aliases.push([toPath(place), toPath(original)]);
+    return !isFrozen;
+  };
+
+  const inspectObject = (object: object, place: Place): void => {
+    if (Object.getPrototypeOf(object) === null) repairs.push([toPath(place), "no prototype"]);
+    if (Object.isFrozen(object)) repairs.push([toPath(place), "frozen"]);
+    // A machine with chunks keeps its own structures behind getters, and rebuilds them itself.
+    if (machine.chunks !== undefined) return;
+    if (hasCustomPrototype(object)) fail(place, "an object with a prototype of its own");
+    const keys = Reflect.ownKeys(object);
+    // The keys of an array are its indexes, then `length`, and then any others.
+    for (const key of Array.isArray(object) ? keys.slice(object.length + 1) : keys) {
+      const what = describeHiddenField(object, key);
+      if (what !== undefined) fail({ parent: place, step: String(key) }, what);
     }
   };
 
-  /** Returns whether the object was seen before. A frozen one cannot be edited, so a copy is as good. */
-  const recordPlace = (object: object, place: Place): boolean => {
-    if (seen === undefined || Object.isFrozen(object)) return false;
-    const original = seen.get(object);
-    if (original === undefined) seen.set(object, place);
-    else aliases.push([toPath(place), toPath(original)]);
-    return original !== undefined;
-  };
-
   visit(value, null, 0, false);
-  return { size, aliases, isComplete: count <= maxValues };
+  return { size, aliases, repairs, needsText, isComplete: count <= maxValues };
+};
+
+/** Finds what `describeNonJson` accepts. It compares names, to allow objects of another realm. */
+const hasCustomPrototype = (object: object): boolean => {
+  const prototype: object | null = Object.getPrototypeOf(object);
+  const expected = Array.isArray(object) ? "Array" : "Object";
+  return prototype !== null && prototype.constructor?.name !== expected;
+};
+
+/** Says what a field is if JSON would omit it, or store only its present value. */
+const describeHiddenField = (object: object, key: string | symbol): string | undefined => {
+  if (typeof key === "symbol") return "a field whose name is a symbol";
+  if (Array.isArray(object)) return "a named field of an array";
+  const field = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
+  if (!("value" in field)) return "a getter or setter";
+  return field.enumerable ? undefined : "a field that is not enumerable";
 };
 
 export const describeAlias = ({ name }: AnyStateMachine, [path, original]: Alias): string =>
   `${name}: ${formatPath("state", path)} and ${formatPath("state", original)} are the same object. Snapshots keep them one, but the checker and the simulator do not; store an id in one of the places.`;
-
-/** Makes the copies that JSON made of an object one object again. */
-export const restoreAliases = (state: unknown, aliases: readonly Alias[]): void => {
-  type Container = Record<string | number, unknown>;
-  const follow = (path: Path): Container =>
-    path.reduce((part, step) => part[step] as Container, state as Container);
-  for (const [path, original] of aliases)
-    follow(path.slice(0, -1))[path[path.length - 1]] = follow(original);
-};
 
 /** Reads the first item now, so that a generator captures the state before it changes. */
 export const startIterating = <T>(items: Iterable<T>): Iterable<T> => {

@@ -32,7 +32,7 @@ export const startDigest = (
   }
   const plain = toPlainState(state);
   const { isComplete, aliases } = inspectJson(machine, plain, {
-    findsAliases: true,
+    isExact: true,
     maxValues: MAX_UNCHUNKED_VALUES,
   });
   return isComplete ? { work: hashTokens([tokenize(plain, [])]), aliases } : undefined;

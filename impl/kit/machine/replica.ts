@@ -1,7 +1,7 @@
 // A replica is one node's copy of a state machine, with the results that it keeps for retries.
 //
 // In this folder, versions.ts runs each command under the right version of the machine, capture.ts
-// reads a state for snapshots, and digest.ts hashes it.
+// reads a state for snapshots, repairs.ts completes a loaded one, and digest.ts hashes it.
 import type { Tagged } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 
@@ -24,8 +24,16 @@ export interface ReplicaObserver {
   reportUnsavable(why: string | undefined): void;
   /** Writes a warning to the log, once for each topic. */
   warnOnce(topic: string, text: string): void;
-  /** The average size of the latest commands, in characters. */
-  readonly commandSize: number;
+  /** Returns the index of the entry that is being applied, or was applied last. */
+  index(): number;
+  /** Counts a command that stays in the log, whether or not the machine runs it. */
+  retainCommand(command: Tagged): void;
+  /** Counts a result that was just stored for retries, and may drop older ones. */
+  retainResult(request: { readonly session: string; readonly seq: number }, result: Tagged): void;
+  /** The entries up to this index take too much memory to be retained. */
+  readonly minLogBase: number;
+  /** The peers whose release is known to receive streamed snapshots. */
+  readonly streamingPeers: ReadonlySet<string>;
 }
 
 const observers = new WeakMap<Replica, ReplicaObserver>();

@@ -1,11 +1,14 @@
 // Follows one replica of a running node: feeds its comparison, collects applied commands for the
-// `onApplied` hook, and describes its alarms.
+// `onApplied` hook, bounds what it retains, and describes its alarms.
+
 import type { NodeId } from "../../runtime/core.ts";
+import { createResultBudget } from "../log/sessions.ts";
 import { observeReplica, type ReplicaObserver } from "../machine/replica.ts";
-import type { ReplicaView } from "../protocol.ts";
+import type { ReplicaView, RequestId } from "../protocol.ts";
+import { CommandBudget, type ResultBudget } from "../retention.ts";
 import type { Tagged } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
-import { deepCopy, estimateSize } from "../values.ts";
+import { deepCopy } from "../values.ts";
 import { Comparison } from "./comparison.ts";
 
 /** A command that has changed this node's state machine. */
@@ -22,9 +25,6 @@ export interface AppliedCommand<Command = Tagged, Result = Tagged> {
 /** More than fit into a bundle, which holds 2^16 characters. */
 const INDEXES_PER_ENTRY = 10_000;
 
-/** The weight of the latest command in the average size. */
-const SIZE_SMOOTHING = 0.01;
-
 export class ReplicaMonitor implements ReplicaObserver {
   readonly view: ReplicaView;
   readonly machine: AnyStateMachine;
@@ -38,14 +38,22 @@ export class ReplicaMonitor implements ReplicaObserver {
   #offset = 0;
   #isReplaying = true;
   #unsavable: string | undefined;
-  commandSize = 0;
+  /** This replica's share of the node's `retentionLimits`. */
+  readonly #share: number;
+  #commandBudget: CommandBudget;
+  /** It is created on first use, once a snapshot's results are in place. */
+  #resultBudget: ResultBudget<RequestId> | undefined;
+  readonly streamingPeers = new Set<NodeId>();
 
   constructor(
     view: ReplicaView,
     self: NodeId,
     collectsCommands: boolean,
     warn: (text: string) => void,
+    replicaCount: number,
   ) {
+    this.#share = 1 / replicaCount;
+    this.#commandBudget = new CommandBudget(this.#share);
     this.view = view;
     this.machine = view.machine;
     this.comparison = new Comparison(view, self, this);
@@ -59,9 +67,6 @@ export class ReplicaMonitor implements ReplicaObserver {
     this.comparison.beforeChange(entry);
     this.#offset = entry === this.#entry ? this.#offset + 1 : 0;
     this.#entry = entry;
-    // Only small commands share an entry, so the first one is a good enough sample.
-    if (this.#offset === 0)
-      this.commandSize += SIZE_SMOOTHING * (estimateSize(command) - this.commandSize);
     if (this.#applied !== undefined) this.#command = deepCopy(command);
   }
 
@@ -74,7 +79,26 @@ export class ReplicaMonitor implements ReplicaObserver {
     });
   }
 
+  index(): number {
+    return this.view.index();
+  }
+
+  retainCommand(command: Tagged): void {
+    this.#commandBudget.add(this.view.index(), command);
+    this.#resultBudget ??= createResultBudget(this.view.state.answered, this.#share);
+  }
+
+  retainResult(request: RequestId, result: Tagged): void {
+    this.#resultBudget?.add(request, result);
+  }
+
+  get minLogBase(): number {
+    return this.#commandBudget.minLogBase;
+  }
+
   restored(): void {
+    this.#commandBudget = new CommandBudget(this.#share);
+    this.#resultBudget = undefined;
     this.comparison.restored();
     this.#entry = -1;
     // A log may begin with obsolete records, which were replayed on an incomplete state.

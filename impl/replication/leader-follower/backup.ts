@@ -1,5 +1,5 @@
 // Backups of leader-follower replication, and the first state of a cluster restored from one.
-import { dropUpTo, lastIndex } from "../../kit/log/log.ts";
+import { dropUpTo, lastIndex, rankLog } from "../../kit/log/log.ts";
 import type { BackupHandlers } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { applyCommitted } from "./replication.ts";
@@ -11,6 +11,7 @@ export const createBackupHandlers = (
   leader: ({ leader }) => leader,
   progress: ({ role, epoch, log, committed }) =>
     role === "leader" ? [{ term: epoch, last: lastIndex(log), committed }] : undefined,
+  rank: ({ log }) => ({ "": rankLog(log) }),
   restore: (node) => {
     const { state, config, self } = node;
     // Any entry of a stopped node may have been acknowledged, so all of them count.

@@ -39,9 +39,11 @@ export const downloadBackup = async <T>(
         else if (first instanceof Uint8Array) failures.set(address, `${address}: invalid answer`);
         else if (first.type === "unsupported") throw new BackupError(first.why);
         else if (first.type === "start") {
-          const { owner, committed, settings, lsn } = first;
-          const header = { ...owner, committed, settings };
-          return await use({ header, batches: readBatches(items, address, lsn) });
+          const { owner, committed, settings, lsn, origin, alarms = [] } = first;
+          const header = { ...owner, committed, settings, origin };
+          const warning =
+            alarms.length > 0 ? `node ${owner.node} has an alarm: ${alarms.join(" ")}` : undefined;
+          return await use({ header, warning, batches: readBatches(items, address, lsn) });
         } else if (first.type === "unavailable") {
           failures.set(address, `${address}: ${first.why}`);
           isWorthRetrying = true;

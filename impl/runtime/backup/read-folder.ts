@@ -33,11 +33,11 @@ export const readFolder = async <T>(
   });
   try {
     // This throws for the folder of an unfinished restore.
-    readOrigin(data);
+    const origin = readOrigin(data) ?? null;
     const { cluster, node, protocol, version } = identity;
     const settings = readSavedSettings(data);
     return await use({
-      header: { cluster, node, protocol, version, committed: null, settings },
+      header: { cluster, node, protocol, version, committed: null, settings, origin },
       batches: readBatches(data, identity),
     });
   } finally {

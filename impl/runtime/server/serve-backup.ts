@@ -5,11 +5,13 @@
 // the copy is sent once all of that log is known to be committed. A node with several Raft groups
 // first takes the lead in all of them: only then are their logs a consistent cut, in which no
 // entry depends on one that is missing from another group.
+
 import { createReadStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BackupSupport, Core, Lsn, NodeId, Protocol } from "../core.ts";
 import type { Log } from "../wal/log.ts";
 import type { LogOwner } from "../wal/metadata.ts";
+import { readOrigin } from "./origin.ts";
 import { readSavedSettings } from "./settings.ts";
 
 /** What a node sends, in this order. The bytes of each segment come before its `segment` message. */
@@ -21,6 +23,9 @@ export type BackupMessage =
       readonly lsn: Lsn;
       readonly committed: readonly number[];
       readonly settings: Readonly<Record<string, string>>;
+      /** Earlier releases send neither of these. */
+      readonly origin?: string | null;
+      readonly alarms?: readonly string[];
     }
   | { readonly type: "segment" }
   | { readonly type: "end" }
@@ -30,7 +35,7 @@ export type BackupMessage =
   | { readonly type: "unsupported"; readonly why: string };
 
 export interface BackupSource<P extends Protocol> {
-  readonly core: Pick<Core<P>, "name" | "backup">;
+  readonly core: Pick<Core<P>, "name" | "backup" | "standing">;
   readonly data: string;
   readonly log: Log<P>;
   /** Returns undefined until the core has booted. */
@@ -101,6 +106,8 @@ async function* streamLog<P extends Protocol>(
       lsn,
       committed: start.map(({ last }) => last),
       settings: readSavedSettings(data),
+      origin: readOrigin(data) ?? null,
+      alarms: source.core.standing?.(source.state()).alarms ?? [],
     };
     for (const { path, firstLsn, size = Number.POSITIVE_INFINITY } of segments) {
       if (firstLsn > lsn) break;

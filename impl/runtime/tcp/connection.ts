@@ -42,6 +42,9 @@ const FLUSH_BUFFERED_BYTES = 2 ** 14;
 /** A single frame of this size is flushed at once too, ahead of this node's own disk write. */
 const FLUSH_FRAME_BYTES = 2 ** 12;
 
+/** This many bytes restart the timeout of a frame, so that a large one can cross a slow link. */
+const MIN_PROGRESS_BYTES = 2 ** 15;
+
 /** The timeout for the hello starts now. */
 export const createConnection = (
   socket: Socket,
@@ -58,6 +61,7 @@ export const createConnection = (
   let bufferedBytes = 0;
   // Counted in beats: the connection's age, the silence, and the age of an incomplete frame.
   let [ageBeats, silentBeats, partialBeats] = [0, 0, 0];
+  let progressBytes = 0;
   let heardAt = performance.now();
 
   const write = (frame: Buffer): boolean => {
@@ -99,6 +103,8 @@ export const createConnection = (
   const receive = (chunk: Buffer): void => {
     if (phase === "closing") return;
     silentBeats = 0;
+    progressBytes += chunk.length;
+    if (progressBytes >= MIN_PROGRESS_BYTES) [progressBytes, partialBeats] = [0, 0];
     heardAt = performance.now();
     try {
       decoder.push(chunk);

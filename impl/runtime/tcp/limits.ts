@@ -20,7 +20,7 @@ export interface Limits {
   readonly helloBeats: number;
   /** The beats of silence after which the other side is presumed dead. */
   readonly silentBeats: number;
-  /** The beats allowed between the first and the last byte of a frame. */
+  /** The beats allowed for a frame, or for each 32 KiB of a larger one. */
   readonly frameBeats: number;
   /** The maximum number of frames queued for one peer. The oldest are dropped first. */
   readonly queueFrames: number;

@@ -3,7 +3,7 @@ import {
   type BackupOptions,
   type BackupResult,
   backup,
-  type RestoreOptions,
+  type RestoreChoiceOptions,
   type RestoreResult,
   restore,
 } from "../../kit/backup.ts";
@@ -20,5 +20,5 @@ export const backupDatabase = (options: BackupOptions): Promise<BackupResult> =>
  * Creates the folder of one node of a new database from a backup. Start the node with the same
  * `shards` and `isolation` as the old ones. It rejects as `restore` does.
  */
-export const restoreDatabase = (options: RestoreOptions): Promise<RestoreResult> =>
+export const restoreDatabase = (options: RestoreChoiceOptions): Promise<RestoreResult> =>
   restore(database, options);

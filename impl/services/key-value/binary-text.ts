@@ -6,7 +6,7 @@ import { isUtf8 } from "node:buffer";
 export const BASE64_MARK = "\uffff";
 
 /** The log cannot hold this string as a key, so it is encoded like binary data. */
-const RESERVED = "__proto__";
+export const RESERVED = "__proto__";
 
 const encodeBase64 = (bytes: Buffer): string => BASE64_MARK + bytes.toString("base64");
 
@@ -40,3 +40,8 @@ export const countBytes = (text: string): number =>
 /** Returns the name under which a key that was given as text is stored. */
 export const toStoredKey = (key: string): string =>
   key === RESERVED ? encodeBase64(Buffer.from(key)) : key;
+
+const STORED_RESERVED = toStoredKey(RESERVED);
+
+/** The inverse of `toStoredKey`. */
+export const fromStoredKey = (name: string): string => (name === STORED_RESERVED ? RESERVED : name);

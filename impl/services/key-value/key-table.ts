@@ -36,8 +36,11 @@ const toSigned = (hash: number): number => hash - 2 ** 31;
 /** The approximate memory of a key, apart from its name and value. */
 const KEY_OVERHEAD_BYTES = 200;
 
+/** One character beyond Latin-1 makes V8 use two bytes for every character of a string. */
+const measureText = (text: string): number => (/[\u0100-\uffff]/.test(text) ? 2 : 1) * text.length;
+
 const measureKey = (name: string, entry: StoredValue | undefined): number =>
-  entry === undefined ? 0 : name.length + entry.value.length + KEY_OVERHEAD_BYTES;
+  entry === undefined ? 0 : measureText(name) + measureText(entry.value) + KEY_OVERHEAD_BYTES;
 
 /** A time beyond 2^53 ms is a string, and is never reached. */
 const toExpiryKey = (name: string, entry: StoredValue | undefined): string | undefined =>

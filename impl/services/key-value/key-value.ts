@@ -5,16 +5,18 @@
 // `read`) through `execute.ts` and the `*-commands.ts` tables. `store.ts` holds the data for both.
 // `store-chunks.ts` streams it, `admission.ts` checks writes before they are logged, and `watch.ts`
 // follows its changes. `redis/` is the server that speaks the Redis protocol.
+
 import { clock, clockRewind } from "../../kit/clock.ts";
 import { feedCursor } from "../../kit/feed.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { admitWrite } from "./admission.ts";
-import { toStoredKey } from "./binary-text.ts";
+import { fromStoredKey, RESERVED, toStoredKey } from "./binary-text.ts";
 import { type Change, type Cursor, isBefore } from "./change-history.ts";
 import { collectKeys, executeCommands } from "./execute.ts";
 import { parseNarrowTime, parseWideTime } from "./integers.ts";
 import { reply } from "./reply.ts";
+import { isFromOtherRestore, skipVersions } from "./restored-versions.ts";
 import {
   advanceTime,
   capExpiry,
@@ -100,7 +102,7 @@ const writeKey = (store: Store, key: string, value: string | null, ttl?: number)
 
 const readChanges = (store: Store, prefix: string, after: Cursor) => {
   const history = getHistory(store);
-  if (isBefore(after, history.start)) {
+  if (isBefore(after, history.start) || isFromOtherRestore(store, after)) {
     const [version, expiries] = history.start;
     return { type: "compacted", oldest: version + (expiries === 0 ? 1 : 2) } as const;
   }
@@ -171,6 +173,7 @@ export const keyValue = replicated({
   reads: ["get", "list", "read", "watch"],
   initial: emptyStore,
   chunks: storeChunks,
+  afterRestore: skipVersions,
   admit: (store, command, context) =>
     command.type === "put" ||
     command.type === "delete" ||
@@ -201,12 +204,18 @@ export const keyValue = replicated({
         : { ...before, type: "different" };
     },
     list: (store, { prefix, after, most, now }) => {
+      const isListed = (key: string) =>
+        key > after && key.startsWith(prefix) && readKey(store, key, now).value !== null;
       const keys: string[] = [];
       for (const [name] of getKeys(store).byName(after > prefix ? after : prefix)) {
         if (keys.length === most || !name.startsWith(prefix)) break;
-        if (name !== after && readKey(store, name, now).value !== null) keys.push(name);
+        if (fromStoredKey(name) !== RESERVED && isListed(name)) keys.push(name);
       }
-      return { type: "keys", keys };
+      // The reserved key is stored under another name, and so is out of order.
+      return {
+        type: "keys",
+        keys: isListed(RESERVED) ? [...keys, RESERVED].sort().slice(0, most) : keys,
+      };
     },
     run: (store, { calls, whole, watched, watching = [], wideTimes, now, rewind }) => {
       advanceTime(store, now, rewind);

@@ -4,9 +4,11 @@
 // The state is plain data, but commands work on a `KeyTable` beside it. A small store keeps `held`
 // up to date as well. A large one turns `held` into a getter, because V8 pauses for a long time
 // whenever an object with that many fields grows.
+
 import { isDraft } from "immer";
 import { dictionary } from "../../kit/fields.ts";
 import { undraft } from "../../runtime/plain-data.ts";
+import { fromStoredKey } from "./binary-text.ts";
 import { type Change, ChangeHistory, type Cursor } from "./change-history.ts";
 import type { ExpiryTime } from "./integers.ts";
 import { KeyTable, type StoredValue } from "./key-table.ts";
@@ -139,7 +141,7 @@ export const setKey = (store: Store, key: string, value: string, expires?: Expir
     delete store.absent.newer[key];
     delete store.absent.older[key];
   }
-  const change: Change = { type: "put", version, key, value };
+  const change: Change = { type: "put", version, key: fromStoredKey(key), value };
   history.add(expires === undefined ? change : { ...change, expires: capExpiry(expires) }, 0);
 };
 
@@ -147,7 +149,7 @@ export const setKey = (store: Store, key: string, value: string, expires?: Expir
 export const removeKey = (store: Store, key: string): boolean => {
   if (findKey(store, key) === undefined) return false;
   loadKey(store, key, undefined);
-  getHistory(store).add({ type: "delete", version: ++store.version, key }, 0);
+  getHistory(store).add({ type: "delete", version: ++store.version, key: fromStoredKey(key) }, 0);
   return true;
 };
 
@@ -169,7 +171,7 @@ export const advanceTime = (store: Store, timestamp: number | undefined, rewind 
     loadKey(store, key, undefined);
     const [version, expiries] = getCursor(store);
     store.expired = [version, expiries + 1];
-    getHistory(store).add({ type: "expire", version, key }, expiries + 1);
+    getHistory(store).add({ type: "expire", version, key: fromStoredKey(key) }, expiries + 1);
   }
 };
 

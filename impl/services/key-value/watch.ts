@@ -1,7 +1,7 @@
 // The client's side of `watch`: an async iterator that long-polls the store for changes.
 import type { OpenFeed } from "../../kit/feed.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import type { Change, Cursor } from "./change-history.ts";
+import { type Change, type Cursor, isBefore } from "./change-history.ts";
 
 /** The options of the key-value store's `watch`. */
 export interface WatchOptions {
@@ -16,7 +16,7 @@ export interface WatchOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A watch has fallen so far behind that the store no longer has the changes it needs. */
+/** The store lacks the changes that a watch needs, because they are too old or it was restored. */
 export class WatchCompacted extends Error {
   override readonly name = "WatchCompacted";
   /** The lowest `from` that the store could serve. */
@@ -24,7 +24,7 @@ export class WatchCompacted extends Error {
 
   constructor(from: number, oldest: number) {
     super(
-      `The store no longer has the changes from version ${from}; its history begins at ${oldest}. Start a new watch, and then read the keys again.`,
+      `The store no longer has the changes from version ${from}, because they are too old or it was restored from a backup; its history begins at ${oldest}. Start a new watch, and then read the keys again.`,
     );
     this.oldest = oldest;
   }
@@ -44,7 +44,15 @@ export const openWatch: OpenFeed<WatchOptions, Change> = (request, options = {})
   if (from !== undefined && !(Number.isSafeInteger(from) && from >= 0))
     throw new RangeError(`from must be a version, which is a whole number, but is ${from}.`);
   let cursor: Cursor | undefined = from === undefined ? undefined : [Math.max(0, from - 1), 0];
-  const poll = () => request({ type: "watch", prefix, cursor } as Tagged) as Promise<WatchResult>;
+  const read = (fields?: { readonly stale: true }) =>
+    request({ type: "watch", prefix, cursor, ...fields } as Tagged) as Promise<WatchResult>;
+  const poll = async (): Promise<WatchResult> => {
+    const result = await read();
+    if (result.type !== "compacted" || cursor === undefined) return result;
+    // In Raft the leader has answered, and the node that was called may have a longer history.
+    const local = await read({ stale: true }).catch(() => result);
+    return local.type === "changes" && isBefore(cursor, local.cursor) ? local : result;
+  };
   // Ask at once, so that the watch begins now and not when the iteration does.
   const first = poll();
   first.catch(() => undefined);

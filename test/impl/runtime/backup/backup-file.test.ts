@@ -53,7 +53,7 @@ test("a truncation, a changed byte or an addition is refused wherever it is", as
   }
   for (const bytes of damaged) {
     writeFileSync(file, bytes);
-    await expect(readBackupFile(file, () => undefined)).rejects.toThrow(BackupError);
+    await expect(readBackupFile(file)).rejects.toThrow(BackupError);
   }
 });
 
@@ -63,8 +63,7 @@ test("records span blocks, and a missing block is noticed", async () => {
   await writeBackupFile(file, { header, batches: batchesOf(records) });
   // Only the owner may access the file.
   expect(statSync(file).mode & 0o077).toBe(0);
-  const read: unknown[] = [];
-  await readBackupFile(file, (record) => read.push(record));
+  const read = [...(await readBackupFile(file)).records];
   expect(read).toEqual(records);
   const whole = readFileSync(file);
   // Cut out the second block. The first starts at byte 20, and each has an 8-byte header that
@@ -72,7 +71,7 @@ test("records span blocks, and a missing block is noticed", async () => {
   const second = 28 + whole.readUInt32BE(20);
   const third = second + 8 + whole.readUInt32BE(second);
   writeFileSync(file, Buffer.concat([whole.subarray(0, second), whole.subarray(third)]));
-  await expect(readBackupFile(file, () => undefined)).rejects.toThrow("wrong checksum");
+  await expect(readBackupFile(file)).rejects.toThrow("wrong checksum");
 });
 
 test("a backup that fails leaves no file, and overwrites none that appears meanwhile", async () => {

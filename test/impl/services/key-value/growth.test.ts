@@ -115,3 +115,12 @@ test("a full store refuses what would add data, and accepts what frees it", () =
   run(store, "DEL k0 k1");
   expect(admitWrite(store, { value }, context)).toEqual({ value });
 });
+
+test("a value with one character beyond Latin-1 counts two bytes for each character", () => {
+  const measure = (letter: string) => {
+    const table = new KeyTable();
+    table.set("k", { value: letter.padEnd(1_000, "x"), version: 1 });
+    return table.bytes;
+  };
+  expect(measure("€") - measure("é")).toBe(1_000);
+});

@@ -87,3 +87,42 @@ test("a watch on a store loaded from a snapshot fails instead of missing an expi
     WatchCompacted,
   );
 });
+
+const putAll = (store: Store, ...keys: string[]): Store => {
+  for (const key of keys) keyValue.apply.put(store, { type: "put", key, value: "" });
+  return store;
+};
+
+const reload = (store: Store): Store => JSON.parse(JSON.stringify(store));
+
+test("a watch cannot continue on a store that was restored from an earlier or a sibling state", async () => {
+  const original = putAll(keyValue.initial(), "backed-up");
+  const restored = ["0123456789abcdef", "fedcba9876543210"].map((origin) => {
+    const store = reload(original);
+    keyValue.afterRestore?.(store, origin);
+    return putAll(store, "a", "b", "c");
+  });
+  putAll(original, "undone");
+  for (const [before, after] of [[original, restored[0]], restored, restored.toReversed()])
+    await expect(watchStore(after, before.version + 1).next()).rejects.toThrow(WatchCompacted);
+  expect(await take(watchStore(restored[0], restored[0].version), 1)).toMatchObject([{ key: "c" }]);
+});
+
+test("a watch uses the history of the node that it calls if the leader lacks it", async () => {
+  const follower = putAll(keyValue.initial(), "a", "b");
+  const leader = putAll(reload(follower), "c");
+  const changes = openWatch(
+    async (command: Untyped) => keyValue.apply.watch(command.stale ? follower : leader, command),
+    { from: 1 },
+  );
+  expect(await take(changes, 3)).toMatchObject([{ key: "a" }, { key: "b" }, { key: "c" }]);
+});
+
+test("watch and list report the key __proto__ under its own name, in order", async () => {
+  const store = putAll(keyValue.initial(), "__proto__", "__a", "__z");
+  const list = (prefix: string, after: string, most: number) =>
+    (keyValue.apply.list(store, { type: "list", prefix, after, most }) as Untyped).keys;
+  expect(list("__", "", 2)).toEqual(["__a", "__proto__"]);
+  expect(list("", "__proto__", 9)).toEqual(["__z"]);
+  expect(await take(watchStore(store, 1), 1)).toMatchObject([{ key: "__proto__" }]);
+});

@@ -1,0 +1,13 @@
+// The sizes at which a replica is streamed, in characters. Tests replace this module to lower them.
+
+/** A larger replica is streamed. */
+export const MAX_UNSTREAMED_SIZE: number = 2 ** 21;
+
+/**
+ * The same, for a peer that is known to receive streams. Protocols resend their own messages on a
+ * timer, which would flood a slow link with larger ones.
+ */
+export const MAX_RESENT_SIZE: number = 2 ** 14;
+
+/** A part is closed once it has this size, so that it is quick to handle. */
+export const PART_SIZE: number = 2 ** 18;

@@ -1,0 +1,192 @@
+// Builds the log of a restored node from one or more backups, without any I/O.
+//
+// It chooses the most recent copy of each replicated log, replays it, and takes the checkpoint that
+// a running node would. Only one state is in memory at a time.
+import { createHash } from "node:crypto";
+import type { BackupHeader } from "../runtime/backup/backup-file.ts";
+import { BackupError } from "../runtime/backup-error.ts";
+import type { NodeId } from "../runtime/core.ts";
+import { resolveConfig } from "./config.ts";
+import { applyRecords, prepareHandlers, replayLog } from "./create-core.ts";
+import { joinFragmentRuns } from "./fragments.ts";
+import { SharedChunksError, UnsavableStateError } from "./machine/capture.ts";
+import type { NodeMemory } from "./node-memory.ts";
+import type { BackupSource, LogRank, Protocol } from "./protocol.ts";
+import { applyRestoreMarker, type RestoreMarker } from "./restore-marker.ts";
+import type { AnyHandlers } from "./runner.ts";
+import type { Schema, Tagged } from "./schema.ts";
+import { orderForReplay, wrapCheckpoint } from "./streamed-checkpoint.ts";
+import { ReplicaMonitor } from "./supervisor/replica-monitor.ts";
+import { reiterable } from "./values.ts";
+
+export interface LoadedBackup {
+  readonly file: string;
+  readonly header: BackupHeader;
+  /** It is iterated several times. */
+  readonly records: Iterable<Tagged>;
+}
+
+/** The node to restore, and its new cluster. */
+export interface RestoreTarget {
+  readonly self: NodeId;
+  readonly nodes: readonly NodeId[];
+  readonly cluster: string;
+  /** The nodes with their addresses, as `a=host:port`. */
+  readonly members: readonly string[];
+}
+
+export interface RestoredLog {
+  /** The backups that the state came from. */
+  readonly used: readonly LoadedBackup[];
+  readonly origin: string;
+  readonly entries: number;
+  readonly term: number;
+  readonly warnings: readonly string[];
+  readonly records: Iterable<Tagged>;
+}
+
+/** The order of `backups` does not matter. @throws BackupError if they cannot be restored. */
+export const restoreLog = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  backups: readonly LoadedBackup[],
+  target: RestoreTarget,
+): RestoredLog => {
+  const ordered = backups
+    .map((backup) => ({ ...backup, records: toReplayOrder(backup.records) }))
+    .sort((a, b) => compareInOrder([a.header.id], [b.header.id]));
+  for (const { records, header } of ordered) protocol.backup?.requireData?.(records, header.node);
+  const { used, records }: Choice =
+    ordered.length === 1
+      ? { used: ordered, records: ordered[0].records }
+      : chooseLogs(protocol, ordered, target);
+  const { node, committed } = used[0].header;
+  const source: BackupSource = { node, committed: used.length === 1 ? committed : null };
+  const identity = [used.map(({ header }) => header.id), target.cluster, target.members.toSorted()];
+  const origin = createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 16);
+
+  const { handlers, memory, position } = replayBackup(protocol, records, target);
+  const ranks = Object.values(protocol.backup?.rank?.(memory.state, source) ?? {});
+  const term = Math.max(0, ...ranks.map((rank) => rank.term));
+  const warnings = ranks.flatMap(({ warning }) => warning ?? []);
+  const marker: RestoreMarker = {
+    type: "$restored",
+    position,
+    source,
+    nodes: target.nodes,
+    origin,
+  };
+  const entries = applyRestoreMarker(handlers, memory, marker);
+
+  const checkpoint = reiterable(() => takeCheckpoint(handlers, memory.state));
+  const problem = findSaveProblem(checkpoint);
+  if (problem === undefined) return { used, origin, entries, term, warnings, records: checkpoint };
+  warnings.push(`${problem} The node got the backup's whole log instead, so nothing is lost.`);
+  return { used, origin, entries, term, warnings, records: concatenate(records, [marker]) };
+};
+
+/** Returns the records of a stored log as the protocol must apply them. */
+export const toReplayOrder = (records: Iterable<Tagged>): Iterable<Tagged> =>
+  orderForReplay(reiterable(() => joinFragmentRuns(records)));
+
+/** Rebuilds a backed-up state from records in replay order. `position` is their number. */
+export const replayBackup = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  records: Iterable<Tagged>,
+  { self, nodes }: Pick<RestoreTarget, "self" | "nodes">,
+): { handlers: AnyHandlers<S>; memory: NodeMemory<S>; position: number } => {
+  const config = resolveConfig(protocol, { nodes });
+  const handlers = prepareHandlers(protocol);
+  const initial = () =>
+    protocol.backup?.initial?.(config, self, records) ?? handlers.initial(config, self);
+  const memory = replayLog({ ...handlers, initial }, config, self, { lsn: 0, records: [] });
+  // With a monitor, a replica is bounded and saved as on a running node.
+  const views = protocol.replicas?.(memory.state) ?? [];
+  for (const view of views) new ReplicaMonitor(view, self, false, () => undefined, views.length);
+  return { handlers, memory, position: applyRecords(handlers, memory, records) };
+};
+
+const takeCheckpoint = <S>(
+  { checkpoint, replicas }: AnyHandlers<S>,
+  state: S,
+): Iterable<Tagged> => {
+  const streams: Iterable<Tagged>[] = [];
+  const records = [...checkpoint(state, replicas && ((stream) => void streams.push(stream)))];
+  return streams.length === 0 ? records : wrapCheckpoint([...streams, records]);
+};
+
+/** Takes a checkpoint without keeping it, because its last chunk may be the one that fails. */
+const findSaveProblem = (checkpoint: Iterable<Tagged>): string | undefined => {
+  try {
+    for (const _ of checkpoint);
+    return undefined;
+  } catch (error) {
+    if (error instanceof SharedChunksError) return findSaveProblem(checkpoint);
+    if (error instanceof UnsavableStateError) return error.message;
+    throw error;
+  }
+};
+
+function* concatenate<T>(...lists: Iterable<T>[]): Iterable<T> {
+  for (const list of lists) yield* list;
+}
+
+// Choosing among several backups.
+
+interface Choice {
+  readonly used: readonly LoadedBackup[];
+  readonly records: Iterable<Tagged>;
+}
+
+/** One backup's copy of a replicated log. */
+interface LogCopy extends LogRank {
+  readonly log: string;
+  readonly backup: LoadedBackup;
+}
+
+const chooseLogs = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  backups: readonly LoadedBackup[],
+  target: RestoreTarget,
+): Choice => {
+  requireSameCluster(backups);
+  const { rank, logOf = () => "", mergeVotes } = protocol.backup ?? {};
+  if (rank === undefined)
+    throw new BackupError(`${protocol.name} cannot compare backups. Pass only one`);
+  const copies = backups.flatMap((backup): LogCopy[] => {
+    const { state } = replayBackup(protocol, backup.records, target).memory;
+    return Object.entries(rank(state, backup.header)).map(([log, copy]) => ({
+      ...copy,
+      log,
+      backup,
+    }));
+  });
+  copies.sort((a, b) => compareInOrder(a.order, b.order));
+  // For each log, a more recent copy replaces the ones before it.
+  const best = new Map(copies.map(({ log, backup }) => [log, backup]));
+  const chosen = new Set(best.values());
+  const votes = mergeVotes?.(copies.flatMap((copy) => copy.votes ?? [])) ?? [];
+  const voters = copies.filter((copy) => copy.votes?.length).map(({ backup }) => backup);
+  const records = reiterable(function* () {
+    for (const backup of chosen)
+      for (const record of backup.records) if (best.get(logOf(record)) === backup) yield record;
+    yield* votes;
+  });
+  return { used: [...new Set([...chosen, ...voters])], records };
+};
+
+const compareInOrder = (a: LogRank["order"], b: LogRank["order"]): number => {
+  const at = a.findIndex((value, i) => value !== b[i]);
+  return at < 0 ? 0 : a[at] < b[at] ? -1 : 1;
+};
+
+/** Terms and indexes of different clusters cannot be compared. */
+const requireSameCluster = (backups: readonly LoadedBackup[]): void => {
+  for (const field of ["cluster", "origin"] as const) {
+    const [first, ...others] = backups.filter(({ header }) => header[field] !== undefined);
+    const other = others.find(({ header }) => header[field] !== first.header[field]);
+    if (other !== undefined)
+      throw new BackupError(
+        `${first.file} and ${other.file} are from different clusters, or from before and after a restore. Pass only backups of one cluster`,
+      );
+  }
+};

@@ -1,0 +1,102 @@
+// Bounds the memory that a running node spends on results for retries, and on applied commands for
+// lagging peers. Each node decides alone, because neither affects what a command does.
+import { getHeapStatistics } from "node:v8";
+import { noAnswer } from "../runtime/no-answer.ts";
+import type { Tagged } from "./schema.ts";
+import { estimateSize } from "./values.ts";
+
+const heapBytes = getHeapStatistics().heap_size_limit;
+
+/** A node's limits, as `estimateSize` counts. A character takes one or two bytes. Tests lower them. */
+export const retentionLimits: { commands: number; results: number } = {
+  commands: Math.min(2 ** 28, heapBytes / 12),
+  results: Math.min(2 ** 26, heapBytes / 32),
+};
+
+/** Dropping a result up to this size would free almost nothing, so only their number is limited. */
+export const MAX_SMALL_RESULT_SIZE = 256;
+
+/** Takes the place of a result, so that a retry is still recognized, also by earlier releases. */
+const DROPPED_RESULT = noAnswer("the request ran, but its result is no longer kept", false);
+
+/** A table of results, which may also remove them by its own rules. */
+export interface ResultTable<Key> {
+  has(key: Key): boolean;
+  replace(key: Key, result: Tagged): void;
+}
+
+const MIN_RESULTS_PER_SWEEP = 4_096;
+
+/** Drops the oldest large results of a table when they exceed its share of the limit. */
+export class ResultBudget<Key> {
+  readonly #table: ResultTable<Key>;
+  readonly #share: number;
+  /** Oldest first. It includes those that the table has removed since the last sweep. */
+  #results: { readonly key: Key; readonly size: number }[] = [];
+  #size = 0;
+  #sweepAtLength = MIN_RESULTS_PER_SWEEP;
+
+  constructor(table: ResultTable<Key>, share = 1) {
+    this.#table = table;
+    this.#share = share;
+  }
+
+  /** Counts a result that was just stored. This one is never dropped, since its client waits. */
+  add(key: Key, result: Tagged): void {
+    const size = estimateSize(result);
+    if (size <= MAX_SMALL_RESULT_SIZE) return;
+    const limit = this.#share * retentionLimits.results;
+    // Free a quarter, so that sweeps are rare.
+    if (this.#size + size > limit || this.#results.length >= this.#sweepAtLength)
+      this.#sweep(0.75 * limit - size);
+    this.#results.push({ key, size });
+    this.#size += size;
+  }
+
+  #sweep(maxSize: number): void {
+    const kept = this.#results.filter(({ key }) => this.#table.has(key));
+    this.#size = kept.reduce((sum, { size }) => sum + size, 0);
+    let dropped = 0;
+    for (; dropped < kept.length && this.#size > maxSize; dropped++) {
+      this.#table.replace(kept[dropped].key, DROPPED_RESULT);
+      this.#size -= kept[dropped].size;
+    }
+    this.#results = kept.slice(dropped);
+    this.#sweepAtLength = Math.max(MIN_RESULTS_PER_SWEEP, 2 * this.#results.length);
+  }
+}
+
+/** The approximate memory of a log entry, apart from its command. */
+const ENTRY_OVERHEAD_BYTES = 100;
+/** Commands are released in blocks, because each compaction copies the list of entries. */
+const BLOCKS_PER_LIMIT = 8;
+
+/** Tracks how many of the latest applied commands fit into a log's share of the limit. */
+export class CommandBudget {
+  readonly #share: number;
+  readonly #blocks = [{ lastIndex: 0, size: 0 }];
+  #size = 0;
+  /** The entries up to this index must be dropped, even if a peer needs them. */
+  minLogBase = 0;
+
+  constructor(share: number) {
+    this.#share = share;
+  }
+
+  add(index: number, command: Tagged): void {
+    const limit = this.#share * retentionLimits.commands;
+    const size = estimateSize(command) + ENTRY_OVERHEAD_BYTES;
+    const blocks = this.#blocks;
+    let block = blocks[blocks.length - 1];
+    if (block.size + size > limit / BLOCKS_PER_LIMIT && index !== block.lastIndex)
+      blocks.push((block = { lastIndex: index, size: 0 }));
+    block.lastIndex = index;
+    block.size += size;
+    this.#size += size;
+    while (this.#size > limit && blocks.length > 1) {
+      this.minLogBase = blocks[0].lastIndex;
+      this.#size -= blocks[0].size;
+      blocks.shift();
+    }
+  }
+}
