@@ -2,7 +2,9 @@
 //
 // It chooses the most recent copy of each replicated log, replays it, and takes the checkpoint that
 // a running node would. Only one state is in memory at a time.
+
 import { createHash } from "node:crypto";
+import { getHeapStatistics } from "node:v8";
 import type { BackupHeader } from "../runtime/backup/backup-file.ts";
 import { BackupError } from "../runtime/backup-error.ts";
 import type { NodeId } from "../runtime/core.ts";
@@ -13,6 +15,7 @@ import { SharedChunksError, UnsavableStateError } from "./machine/capture.ts";
 import type { NodeMemory } from "./node-memory.ts";
 import type { BackupSource, LogRank, Protocol } from "./protocol.ts";
 import { applyRestoreMarker, type RestoreMarker } from "./restore-marker.ts";
+import { fitRetentionToHeap } from "./retention.ts";
 import type { AnyHandlers } from "./runner.ts";
 import type { Schema, Tagged } from "./schema.ts";
 import { orderForReplay, wrapCheckpoint } from "./streamed-checkpoint.ts";
@@ -100,6 +103,7 @@ export const replayBackup = <W extends Schema, S>(
     protocol.backup?.initial?.(config, self, records) ?? handlers.initial(config, self);
   const memory = replayLog({ ...handlers, initial }, config, self, { lsn: 0, records: [] });
   // With a monitor, a replica is bounded and saved as on a running node.
+  fitRetentionToHeap(getHeapStatistics().heap_size_limit);
   const views = protocol.replicas?.(memory.state) ?? [];
   for (const view of views) new ReplicaMonitor(view, self, false, () => undefined, views.length);
   return { handlers, memory, position: applyRecords(handlers, memory, records) };
@@ -126,9 +130,10 @@ const findSaveProblem = (checkpoint: Iterable<Tagged>): string | undefined => {
   }
 };
 
-function* concatenate<T>(...lists: Iterable<T>[]): Iterable<T> {
-  for (const list of lists) yield* list;
-}
+const concatenate = <T>(...lists: Iterable<T>[]): Iterable<T> =>
+  reiterable(function* () {
+    for (const list of lists) yield* list;
+  });
 
 // Choosing among several backups.
 

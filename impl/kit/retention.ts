@@ -1,16 +1,19 @@
 // Bounds the memory that a running node spends on results for retries, and on applied commands for
 // lagging peers. Each node decides alone, because neither affects what a command does.
-import { getHeapStatistics } from "node:v8";
 import { noAnswer } from "../runtime/no-answer.ts";
 import type { Tagged } from "./schema.ts";
 import { estimateSize } from "./values.ts";
 
-const heapBytes = getHeapStatistics().heap_size_limit;
-
 /** A node's limits, as `estimateSize` counts. A character takes one or two bytes. Tests lower them. */
 export const retentionLimits: { commands: number; results: number } = {
-  commands: Math.min(2 ** 28, heapBytes / 12),
-  results: Math.min(2 ** 26, heapBytes / 32),
+  commands: 2 ** 28,
+  results: 2 ** 26,
+};
+
+/** Lowers the limits for a small heap. This module cannot ask V8, because browsers load it too. */
+export const fitRetentionToHeap = (heapBytes: number): void => {
+  retentionLimits.commands = Math.min(retentionLimits.commands, heapBytes / 12);
+  retentionLimits.results = Math.min(retentionLimits.results, heapBytes / 32);
 };
 
 /** Dropping a result up to this size would free almost nothing, so only their number is limited. */

@@ -1,6 +1,6 @@
 // The latest changes to a store, for `watch`. Each node keeps its own history in memory. It starts
 // at the snapshot that the node loaded, and is not part of the replicated state.
-import { retentionLimits } from "../../kit/retention.ts";
+import { getHeapStatistics } from "node:v8";
 
 /** A change to the store. */
 export type Change =
@@ -27,7 +27,10 @@ export const isBefore = (a: Cursor, b: Cursor): boolean => (a[0] - b[0] || a[1] 
 
 export const MAX_RETAINED_CHANGES = 20_000;
 /** In characters of keys and values. A small heap allows less. */
-export const MAX_RETAINED_CHANGE_SIZE: number = Math.min(2 ** 25, retentionLimits.results);
+export const MAX_RETAINED_CHANGE_SIZE: number = Math.min(
+  2 ** 25,
+  getHeapStatistics().heap_size_limit / 32,
+);
 
 const MAX_CHANGES_PER_PAGE = 10_000;
 const PAGE_SIZE = 2 ** 18;

@@ -93,6 +93,30 @@ test("a custom machine is backed up without running its `members` command, and i
   expect(readdirSync(data)).toEqual([]);
 });
 
+test("a backup warns of its node's alarm, and a restore takes the latest of several files", async () => {
+  const diary = raft(
+    replicated({
+      name: "diary",
+      commands: { book: {} },
+      results: { dates: { count: natural } },
+      initial: () => ({ dates: [] as Date[] }),
+      apply: { book: ({ dates }) => ({ type: "dates", count: dates.push(new Date(0)) }) },
+    }),
+  );
+  const old = await startNode(diary, { data: temporaryFolder(), config: fastElection });
+  const [earlier, later] = [newBackupFile(), newBackupFile()];
+  const source = { at: [old.node.address], timeoutMs };
+  await backup(diary, { ...source, file: earlier });
+  await old.book();
+  await expect.poll(async () => (await old.status()).alarms, { timeout: timeoutMs }).toBeDefined();
+  expect((await backup(diary, { ...source, file: later })).warning).toContain("state.dates[0]");
+
+  const data = temporaryFolder();
+  expect((await restore(diary, { file: [earlier, later], data })).files).toEqual([later]);
+  const restored = await startNode(diary, { data, config: fastElection });
+  expect(await restored.book()).toMatchObject({ count: 2 });
+});
+
 test("a backup of CASPaxos, which has no replicated log, is refused with advice", async () => {
   const { node } = await startNode(casPaxos, { data: temporaryFolder() });
   const options = { file: newBackupFile(), at: [node.address] };
