@@ -249,7 +249,9 @@ describe("disk faults", () => {
     const steps = c.events.flatMap((event) =>
       event.kind === "step" && event.input ? [event.input.kind] : [],
     );
-    expect(steps).toEqual(["request"]);
+    // On a slow disk, the adder's retry timer fires before the sync fails.
+    expect(steps.filter((kind) => kind !== "timer")).toEqual(["request"]);
+    expect(b.node.state.total).toBe(0);
     await expect(client.request(add(2), { timeoutMs: 200 })).rejects.toMatchObject({
       outcome: "not-sent",
     });
