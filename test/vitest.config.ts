@@ -31,6 +31,9 @@ const isolated = [
   "test/impl/runtime/wal/**",
 ];
 
+/** These tests run nodes on a virtual clock, network and disk. */
+const VIRTUAL_FOLDER = "test/impl/services/cluster";
+
 const execArgv = [
   // Searches make many objects that die young.
   "--max-semi-space-size=64",
@@ -64,7 +67,7 @@ export default defineConfig({
         test: {
           name: "shared",
           include: selectTests("test/**"),
-          exclude: [...isolated, ...otherTiers],
+          exclude: [...isolated, `${VIRTUAL_FOLDER}/**`, ...otherTiers],
           isolate: false,
           restoreMocks: true,
           maxWorkers: 2,
@@ -76,6 +79,16 @@ export default defineConfig({
           name: "isolated",
           include: isolated.flatMap(selectTests),
           exclude: otherTiers,
+          maxWorkers: 2,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "virtual",
+          include: selectTests(`${VIRTUAL_FOLDER}/**`),
+          exclude: otherTiers,
+          setupFiles: [`${VIRTUAL_FOLDER}/virtual.setup.ts`],
           maxWorkers: 2,
         },
       },

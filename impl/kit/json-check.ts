@@ -1,4 +1,5 @@
 // Finds the parts of a value that would not survive being stored or sent as JSON.
+import { MAX_DEPTH } from "../runtime/tcp/payload.ts";
 
 export type Path = readonly (string | number)[];
 
@@ -40,8 +41,11 @@ export const describeNonJson = (value: unknown): string | undefined => {
 /** Deeper values are almost certainly cycles, and could overflow the stack. */
 export const MAX_JSON_DEPTH = 1_000;
 
+/** Leaves room for the message around a value. */
+const MAX_SENT_DEPTH = MAX_DEPTH.message - 2;
+
 /**
- * Describes the first part of a value that JSON would change, such as `result.total is NaN`. A field
+ * Describes the first part of a value that cannot be sent, such as `result.total is NaN`. A field
  * that is undefined counts as absent.
  */
 export const findJsonProblem = (value: unknown, root: string): string | undefined => {
@@ -58,7 +62,7 @@ interface Problem {
 const findProblem = (value: unknown, depth: number): Problem | undefined => {
   if (typeof value === "string")
     return isWellFormed(value) ? undefined : { what: "not valid Unicode", path: [] };
-  const what = depth > MAX_JSON_DEPTH ? "nested too deeply" : describeNonJson(value);
+  const what = depth > MAX_SENT_DEPTH ? "nested too deeply" : describeNonJson(value);
   if (what !== undefined) return { what, path: [] };
   if (typeof value !== "object" || value === null) return undefined;
   if (Array.isArray(value)) {
@@ -69,6 +73,8 @@ const findProblem = (value: unknown, depth: number): Problem | undefined => {
     return undefined;
   }
   for (const name in value) {
+    if (name === "__proto__" || !isWellFormed(name))
+      return { what: "under a key that cannot be sent", path: [name] };
     const field = (value as Record<string, unknown>)[name];
     const problem = field === undefined ? undefined : findProblem(field, depth + 1);
     if (problem?.path.push(name)) return problem;

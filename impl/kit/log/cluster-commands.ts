@@ -1,18 +1,11 @@
 // The administrative commands of a replicated log, which list and change its members and move its
 // leadership. They are added to those of whatever state machine it carries.
 import { z } from "zod";
-import { parseAddress } from "../../runtime/tcp/address.ts";
+import { isAddress } from "../../runtime/tcp/address.ts";
 import { node } from "../fields.ts";
 import type { Tagged, Union, Variants } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 
-const isAddress = (text: string): boolean => {
-  try {
-    return parseAddress(text).port > 0;
-  } catch {
-    return false;
-  }
-};
 const address = z.string().refine(isAddress, "expected host:port, for example 127.0.0.1:7004");
 
 const force = z

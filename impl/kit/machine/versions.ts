@@ -7,7 +7,8 @@
 import { z } from "zod";
 import { isDeepEqual } from "../../runtime/plain-data.ts";
 import { clock } from "../clock.ts";
-import { formatIssues, type Tagged, unionOf, type Variants } from "../schema.ts";
+import { type CommandParser, createCommandParser, parseOmitted } from "../command-parser.ts";
+import { type Tagged, unionOf, type Variants } from "../schema.ts";
 import { type AnyStateMachine, applyCommand, listVersions } from "../state-machine.ts";
 import { requireSync } from "../synchronous.ts";
 import { getObserver, type Replica, ReplicaError } from "./replica.ts";
@@ -19,7 +20,12 @@ interface VersionedCommand {
   readonly command: Tagged;
   /** Fields that only hold their default or the time. A version without them ignores them. */
   readonly implied: readonly string[];
+  /** By earlier version: the command that it runs instead, or why it refuses. */
+  readonly earlier?: Readonly<Record<number, Tagged | string>>;
 }
+
+/** Carries `earlier` from the supervisor through the protocol's `serve`. */
+export const EARLIER_FIELD = "$earlier";
 
 export interface UpgradeCommand {
   readonly type: "$upgrade";
@@ -32,33 +38,50 @@ export const upgradeCommands = { $upgrade: { version: versionField } };
 
 export const versionOf = (machine: AnyStateMachine): number => machine.version ?? 1;
 
-/** Returns the field type of a command in a log. `commands` adds those of the protocol. */
+const anyCommand = z.looseObject({ type: z.string() });
+
+/**
+ * Returns the field type of a command in a log. `commands` adds those of the protocol. A machine's
+ * command is checked only by name: its fields are a schema's output, which need not be valid input.
+ */
 export const loggedCommand = (
   machine: AnyStateMachine,
   commands: Variants = machine.commands,
 ): z.ZodType<Tagged> => {
-  const current = unionOf({
-    ...commands,
+  const names = Object.keys({ ...findVersion(machine, 1)?.commands, ...machine.commands });
+  const others = unionOf({
+    ...Object.fromEntries(Object.entries(commands).filter(([type]) => !names.includes(type))),
     ...upgradeCommands,
     $versioned: {
       version: versionField,
-      command: z.looseObject({ type: z.string() }),
+      command: anyCommand,
       implied: z.array(z.string()),
+      earlier: z.record(z.string(), z.union([anyCommand, z.string()])).optional(),
     },
   });
-  const first = machine.previous && findVersion(machine, 1);
-  return first === undefined ? current : z.union([current, unionOf(first.commands)]);
+  return z.union([z.looseObject({ type: z.enum(names) }), others]);
 };
 
 /** Converts a validated command of a client into the form that is forwarded and logged. */
-export const toLoggedCommand = (machine: AnyStateMachine, command: Tagged): Tagged => {
+export const toLoggedCommand = (machine: AnyStateMachine, served: Tagged): Tagged => {
   const version = versionOf(machine);
-  if (version === 1 || !(command.type in machine.commands)) return command;
-  const implied = listImpliedValues(machine.commands[command.type])
+  if (version === 1 || !(served.type in machine.commands)) return served;
+  const { [EARLIER_FIELD]: earlier, ...command } = served as Tagged & { [EARLIER_FIELD]?: object };
+  const implied = listImpliedFields(machine, command);
+  return {
+    type: "$versioned",
+    version,
+    command,
+    implied,
+    ...(earlier && { earlier }),
+  } as VersionedCommand;
+};
+
+/** Returns the fields of a command that only hold their default or the time. */
+export const listImpliedFields = (machine: AnyStateMachine, command: Tagged): string[] =>
+  listImpliedValues(machine.commands[command.type])
     .filter(([name, value]) => value === clock || isDeepEqual(value, Reflect.get(command, name)))
     .map(([name]) => name);
-  return { type: "$versioned", version, command, implied } as VersionedCommand;
-};
 
 const impliedValues = new WeakMap<object, [name: string, value: unknown][]>();
 
@@ -68,8 +91,8 @@ const listImpliedValues = (fields: Variants[string]): [name: string, value: unkn
   if (values === undefined) {
     values = Object.entries(fields).flatMap(([name, type]): [string, unknown][] => {
       if (type === clock) return [[name, clock]];
-      const { success, data } = type.safeParse(undefined);
-      return success ? [[name, data]] : [];
+      const omitted = parseOmitted(type);
+      return omitted ? [[name, omitted.value]] : [];
     });
     impliedValues.set(fields, values);
   }
@@ -105,7 +128,10 @@ const hasRunCommands = ({ answered }: Replica): boolean => {
   return false;
 };
 
-const findVersion = (machine: AnyStateMachine, version: number): AnyStateMachine | undefined =>
+export const findVersion = (
+  machine: AnyStateMachine,
+  version: number,
+): AnyStateMachine | undefined =>
   versionOf(machine) === version
     ? machine
     : machine.previous && findVersion(machine.previous, version);
@@ -190,33 +216,48 @@ const refuse = (why: string): Tagged => ({ type: "refused", why }) as Tagged;
  * During an upgrade, a node of one version may accept a command that another version runs. Returns
  * the command for the active version, or why it does not fit.
  */
-const adaptCommand = (active: AnyStateMachine, logged: Tagged): Tagged | string => {
-  const { version, command, implied } = isVersioned(logged)
+export const adaptCommand = (active: AnyStateMachine, logged: Tagged): Tagged | string => {
+  const { version, command, implied, earlier }: Omit<VersionedCommand, "type"> = isVersioned(logged)
     ? logged
-    : { version: 1, command: logged, implied: [] as readonly string[] };
-  if (version === versionOf(active)) return command;
+    : { version: 1, command: logged, implied: [] };
+  const prepared = version === versionOf(active) ? command : earlier?.[versionOf(active)];
+  if (prepared !== undefined) return prepared;
+  const fields: Variants[string] = active.commands[command.type] ?? {};
+  const known = Object.entries(command).filter(
+    ([name, value]) => value !== undefined && (name in fields || !implied.includes(name)),
+  );
+  return parseForVersion(active, version, { type: command.type, ...Object.fromEntries(known) });
+};
+
+const commandParsers = new WeakMap<AnyStateMachine, CommandParser>();
+
+/** Validates input that was meant for `version`. Returns the command, or why it does not fit. */
+export const parseForVersion = (
+  active: AnyStateMachine,
+  version: number,
+  input: Tagged,
+): Tagged | string => {
   const advice =
     version > versionOf(active)
       ? `Try again once all nodes have version ${version}.`
       : "Upgrade the client.";
   const context = `the cluster runs version ${versionOf(active)} of ${active.name}`;
-  if (!Object.hasOwn(active.commands, command.type))
-    return `${context}, which has no command ${command.type}. ${advice}`;
-  const fields: Variants[string] = active.commands[command.type];
-  const known = Object.fromEntries(
-    Object.entries(command).filter(
-      ([name, value]) => value !== undefined && (name in fields || !implied.includes(name)),
-    ),
-  );
-  const { data, error } = getCommandParser(active).safeParse(known);
-  return error === undefined ? data : `${context}: ${formatIssues(error, known)}. ${advice}`;
+  if (!Object.hasOwn(active.commands, input.type))
+    return `${context}, which has no command ${input.type}. ${advice}`;
+  const parse = commandParsers.get(active) ?? createCommandParser(active.commands);
+  commandParsers.set(active, parse);
+  const parsed = parse(input);
+  return typeof parsed === "string" ? `${context}: ${parsed}. ${advice}` : parsed;
 };
 
-const commandParsers = new WeakMap<AnyStateMachine, z.ZodType<Tagged>>();
+/** Stored results have no other mark than this text, so it must not change. */
+const VERSION_REFUSAL =
+  /^the cluster runs version (\d+) of .*\. (Try again once all nodes have version \d+|Upgrade the client)\.$/s;
 
-const getCommandParser = (machine: AnyStateMachine): z.ZodType<Tagged> => {
-  if (!commandParsers.has(machine)) commandParsers.set(machine, unionOf(machine.commands));
-  return commandParsers.get(machine) as z.ZodType<Tagged>;
+/** If a result is a refusal by `parseForVersion`, returns the version that was active. */
+export const findRefusingVersion = (result: Tagged): number | undefined => {
+  const match = result.type === "refused" && VERSION_REFUSAL.exec(Reflect.get(result, "why"));
+  return match ? Number(match[1]) : undefined;
 };
 
 /** Migrates the state through all versions up to `version`. Repeating it has no effect. */

@@ -186,6 +186,7 @@ export class Comparison {
         this.mismatches.delete(node);
       }
     const holders = this.#view.holders?.();
+    const voters = this.#view.voters?.() ?? members;
     for (const own of this.#digests.get(this.#self) ?? []) {
       const votes = new Map<string, NodeId[]>();
       for (const [node, digests] of this.#digests) {
@@ -199,7 +200,9 @@ export class Comparison {
       }
       // With a primary and a backup there is no majority, and clients have seen the primary's state.
       const outvotes = (nodes: readonly NodeId[]): boolean =>
-        holders === undefined ? nodes.length > members.length / 2 : nodes.includes(holders[0]);
+        holders === undefined
+          ? nodes.filter((node) => voters.includes(node)).length > voters.length / 2
+          : nodes.includes(holders[0]);
       if ([...votes.values()].some(outvotes)) this.divergedAt ??= own.index;
     }
   }

@@ -16,6 +16,8 @@ const gossipMessage = z.object({
     z.object({
       /** The newest version of the machine in the sender's code. */
       version: natural,
+      /** The version that the sender's replica runs, once that is decided. */
+      active: natural.optional(),
       /** From the leader: the index at which all nodes should take a digest. */
       wanted: natural.optional(),
       digest: digestField.optional(),

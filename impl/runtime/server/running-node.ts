@@ -28,6 +28,8 @@ export interface NodeOptions<P extends Protocol> {
   isCommand(value: unknown): value is P["command"];
   /** Whether a command changes the cluster, so that a client's certificate does not allow it. */
   isAdminCommand?(command: P["command"]): boolean;
+  /** Whether the node answers a command from its own state, which only a member keeps current. */
+  isStaleRead?(command: P["command"]): boolean;
   readonly limits?: Partial<Limits>;
   /** Mutual TLS for peers and clients. Without it, nothing is encrypted or authenticated. */
   readonly security?: TlsCredentials | undefined;

@@ -18,6 +18,15 @@ export const parseAddress = (text: string): Address => {
   return { host: match.groups?.six || match.groups?.name || "127.0.0.1", port };
 };
 
+/** Whether a value is the text of an address that can be connected to. */
+export const isAddress = (value: unknown): value is string => {
+  try {
+    return typeof value === "string" && parseAddress(value).port > 0;
+  } catch {
+    return false;
+  }
+};
+
 /**
  * Quotes an address for an error message. A URL is never shown: lists are split at commas, which
  * can separate a password from the `@` by which it would be recognized.

@@ -262,7 +262,7 @@ test("a long command has an entry of its own", () => {
 
 test.for([
   ['[["x",[[1,{"type":"add","words":[]}]]]]', true],
-  ['[["x",[[1,{"type":"add","words":[1]}]]]]', false],
+  ['[["x",[[1,{"type":"add","words":[1]}]]]]', true],
   ['[["x",[[1,{"type":"drop"}]]]]', false],
   ["[[", false],
 ] as const)("the message schema validates the bundle %s as %s", ([bundle, isValid]) => {

@@ -1,0 +1,106 @@
+// Which nodes belong to a cluster after its members have changed or diverged, in virtual time.
+import { expect, test } from "vitest";
+import { v1 as bank } from "../../kit/machine/bank.ts";
+import { addressOf, type Cluster, withCluster } from "./cluster.ts";
+import { eventually, sleep } from "./virtual-clock.ts";
+
+const deposit = async ({ nodes }: Cluster, id: string) =>
+  (await nodes[id].deposit({ by: 1 })).total;
+
+/** Starts a, b and c, with a total of 1. */
+const createBank = async (cluster: Cluster) => {
+  await cluster.create(["a", "b", "c"], bank);
+  await deposit(cluster, "c");
+};
+
+const replace = async (cluster: Cluster, old: string, by: string) => {
+  await cluster.add(by, old);
+  await cluster.nodes[by]["remove-member"]({ id: old });
+  await cluster.stop(old);
+};
+
+test("a node that was down forms a majority with a member that met none of its peers", () =>
+  withCluster("raft", async (cluster) => {
+    await createBank(cluster);
+    await cluster.stop("c");
+    for (const [old, by] of ["ad", "be", "df"]) await replace(cluster, old, by);
+    await cluster.stopAll();
+    for (const id of ["c", "f"]) await cluster.start(id);
+    expect(await deposit(cluster, "c")).toBe(2);
+  }));
+
+test("a node that was down accepts a member that was added again with a new disk", () =>
+  withCluster("raft", async (cluster) => {
+    await createBank(cluster);
+    await cluster.stop("c");
+    for (const [old, by] of ["ad", "da"]) await replace(cluster, old, by);
+    await cluster.stop("b");
+    await cluster.start("c");
+    expect(await deposit(cluster, "c")).toBe(2);
+  }));
+
+test("a node keeps out another cluster of the same name that has a newer configuration", () =>
+  withCluster("raft", async (cluster) => {
+    await cluster.create(["x"], bank);
+    for (let i = 0; i < 10; i++) await deposit(cluster, "x");
+    await createBank(cluster);
+    const mistake = cluster.nodes.x["add-member"](
+      { id: "c", address: addressOf("c") },
+      { timeoutMs: 5_000 },
+    );
+    await expect(mistake).rejects.toThrow("no answer");
+    expect(cluster.nodes.x.node.connected()).toEqual([]);
+    expect(await deposit(cluster, "c")).toBe(2);
+  }));
+
+test.each(["running", "down"])(
+  "a node that was %s when it was removed refuses stale reads",
+  (when) =>
+    withCluster("raft", async (cluster) => {
+      await createBank(cluster);
+      if (when === "down") await cluster.stop("c");
+      await cluster.nodes.a["remove-member"]({ id: "c" });
+      if (when === "down") await cluster.start("c");
+      await sleep(3_000);
+      await expect(cluster.nodes.c.read({ stale: true })).rejects.toThrow("not a member");
+    }),
+);
+
+test.each(["constructor", "__proto__"])("a request to add a member called %s stops no node", (id) =>
+  withCluster("raft", async (cluster) => {
+    await createBank(cluster);
+    await cluster.nodes.a["add-member"](
+      { id, address: addressOf("d") },
+      { timeoutMs: 1_000 },
+    ).catch(() => {});
+    expect(await deposit(cluster, "c")).toBe(2);
+  }),
+);
+
+test("learners that agree with each other cannot outvote the only voter", () =>
+  withCluster("raft", async (cluster) => {
+    await cluster.create(["a"], bank);
+    for (const id of ["b", "c"]) await cluster.add(id, "a", { learner: true });
+    for (const id of ["b", "c"]) cluster.stateOf(id).machine.total = 100;
+    await deposit(cluster, "a");
+    await sleep(3_000);
+    const roles = ["a", "b", "c"].map((id) => cluster.nodes[id].leadership().role);
+    expect(roles).toEqual(["leader", "diverged", "diverged"]);
+  }));
+
+test.each(["raft", "multiPaxos", "zab", "leaderFollower"] as const)(
+  "a diverged leader of %s leads in no view, and loses its job",
+  (log) =>
+    withCluster(log, async (cluster) => {
+      await createBank(cluster);
+      const [id] = cluster.jobs;
+      const node = cluster.nodes[id];
+      cluster.stateOf(id).machine.total = 100;
+      await deposit(cluster, id);
+      await eventually(async () =>
+        expect(await node.status()).toMatchObject({ role: "diverged", also: { leader: "none" } }),
+      );
+      expect(node.leadership()).toMatchObject({ role: "diverged", leader: null });
+      expect(cluster.jobs).not.toContain(id);
+    }),
+);

@@ -1,0 +1,56 @@
+// Real files without the thread pool, whose timing would make a run unrepeatable. Nothing is synced,
+// since no machine loses power here: test/impl/runtime/wal/ covers that.
+import { createRequire } from "node:module";
+import { schedule } from "./virtual-clock.ts";
+
+// An import would yield the replacement.
+const fs: typeof import("node:fs") = createRequire(import.meta.url)("node:fs");
+
+const WRITE_MS = 2;
+
+/** Offers the synchronous functions of these names as asynchronous ones. */
+const wrapSync = (names: string[]) =>
+  Object.fromEntries(
+    names.map((name) => [
+      name,
+      async (...args: unknown[]) => Reflect.get(fs, `${name}Sync`)(...args),
+    ]),
+  );
+
+const open = async (path: string, flags: string | number) => {
+  const fd = fs.openSync(path, typeof flags === "number" ? flags & ~fs.constants.O_DSYNC : flags);
+  return {
+    fd,
+    read: async (...args: [Buffer, number, number, number]) => ({
+      bytesRead: fs.readSync(fd, ...args),
+    }),
+    appendFile: async (bytes: Buffer) => fs.appendFileSync(fd, bytes),
+    truncate: async (size: number) => fs.ftruncateSync(fd, size),
+    stat: async () => fs.fstatSync(fd),
+    sync: async () => {},
+    datasync: async () => {},
+    close: async () => fs.closeSync(fd),
+  };
+};
+
+/** Replaces `node:fs/promises`. */
+export const promises = { ...wrapSync(Object.keys(fs.promises)), open };
+
+/** Replaces `node:fs`. */
+export const callbacks = {
+  ...fs,
+  write: (
+    fd: number,
+    bytes: Buffer,
+    offset: number,
+    length: number,
+    position: number,
+    done: (error: null, result: object) => void,
+  ) => {
+    const bytesWritten = fs.writeSync(fd, bytes, offset, length, position);
+    schedule(WRITE_MS, () => done(null, { bytesWritten }));
+  },
+  createReadStream: (path: string, { end }: { end: number }) => [
+    fs.readFileSync(path).subarray(0, end + 1),
+  ],
+};

@@ -1,0 +1,128 @@
+// Sockets in memory, with links that can be slow or cut. A node's host name is its id. Everything
+// above the bytes is the real code: frames, hellos, refusals, heartbeats and reconnection.
+import { EventEmitter } from "node:events";
+import { type Address, formatAddress } from "../../../../impl/runtime/tcp/address.ts";
+import { HEADER_BYTES } from "../../../../impl/runtime/tcp/frame.ts";
+import { decodePayload } from "../../../../impl/runtime/tcp/payload.ts";
+import { schedule } from "./virtual-clock.ts";
+
+const SLOW_BYTES_PER_SECOND = 5_000;
+const SLOW_PACKET_BYTES = 500;
+const HIGH_WATER_BYTES = 2 ** 14;
+const RETRANSMIT_MS = 200;
+
+/** A slow host receives slowly. One that is cut off neither sends nor receives. */
+export const linkFaults = new Map<string, "slow" | "cut">();
+const listeners = new Map<string, (socket: VirtualSocket) => void>();
+const sockets = new Set<VirtualSocket>();
+
+export const resetNetwork = (): void => {
+  for (const collection of [linkFaults, listeners, sockets]) collection.clear();
+};
+
+/** The most bytes that any connection has yet to deliver. */
+export const measureBacklog = (): number =>
+  Math.max(0, ...[...sockets].map((socket) => socket.writableLength));
+
+class VirtualSocket extends EventEmitter {
+  host: string | undefined;
+  peer: VirtualSocket | undefined;
+  writable = true;
+  writableLength = 0;
+  writableNeedDrain = false;
+  #isPaused = false;
+  /** Null stands for the end of the stream. */
+  readonly #unsent: (Buffer | null)[] = [];
+
+  constructor(host?: string) {
+    super();
+    this.host = host;
+    sockets.add(this);
+  }
+
+  setNoDelay() {}
+
+  pause() {
+    this.#isPaused = true;
+  }
+
+  resume() {
+    this.#isPaused = false;
+  }
+
+  write(bytes: Buffer) {
+    this.host ??= readCallerName(bytes);
+    this.writableLength += bytes.length;
+    this.writableNeedDrain ||= this.writableLength >= HIGH_WATER_BYTES;
+    this.#enqueue(Buffer.from(bytes));
+  }
+
+  end() {
+    this.writable = false;
+    this.#enqueue(null);
+  }
+
+  destroy() {
+    if (!sockets.delete(this)) return;
+    this.writable = false;
+    schedule(0, () => this.emit("close"));
+    if (!this.#isCut()) schedule(1, () => this.peer?.destroy());
+  }
+
+  #isCut() {
+    return [this.host, this.peer?.host].some((host) => linkFaults.get(host ?? "") === "cut");
+  }
+
+  #enqueue(item: Buffer | null) {
+    if (this.#unsent.push(item) === 1) schedule(1 + 2 * Math.random(), this.#deliver);
+  }
+
+  readonly #deliver = (): void => {
+    const { peer } = this;
+    const [next] = this.#unsent;
+    if (!sockets.has(this)) return;
+    if (this.#isCut() || (peer && peer.#isPaused)) return schedule(RETRANSMIT_MS, this.#deliver);
+    if (!peer || !sockets.has(peer) || next === null) return this.destroy();
+    const isSlow = linkFaults.get(peer.host ?? "") === "slow";
+    const packet = isSlow ? next.subarray(0, SLOW_PACKET_BYTES) : next;
+    if (packet.length < next.length) this.#unsent[0] = next.subarray(packet.length);
+    else this.#unsent.shift();
+    if (this.#unsent.length > 0)
+      schedule(isSlow ? (1_000 * packet.length) / SLOW_BYTES_PER_SECOND : 0, this.#deliver);
+    this.writableLength -= packet.length;
+    peer.emit("data", packet);
+    if (this.writableLength > 0 || !this.writableNeedDrain) return;
+    this.writableNeedDrain = false;
+    this.emit("drain");
+  };
+}
+
+/** All nodes share this process, so only the hello tells which one has opened a socket. */
+const readCallerName = (hello: Buffer): string =>
+  (decodePayload(hello.subarray(HEADER_BYTES)) as { node?: string }).node ?? "client";
+
+export const openSocket = (to: Address): VirtualSocket => {
+  const socket = new VirtualSocket();
+  const accept = listeners.get(formatAddress(to));
+  if (accept) {
+    socket.peer = Object.assign(new VirtualSocket(to.host), { peer: socket });
+    accept(socket.peer);
+  }
+  return socket;
+};
+
+export const createListener = ({ accept }: { accept(socket: VirtualSocket): void }) => {
+  let address: Address;
+  return Object.assign(new EventEmitter(), {
+    address: () => address,
+    listen: (at: Address, done: () => void) => {
+      address = at;
+      listeners.set(formatAddress(at), accept);
+      done();
+    },
+    close: (done: () => void) => {
+      listeners.delete(formatAddress(address));
+      done();
+    },
+  });
+};

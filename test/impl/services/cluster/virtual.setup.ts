@@ -1,0 +1,43 @@
+// Puts the nodes of this folder's tests on a virtual clock, network and disk.
+import { vi } from "vitest";
+
+vi.mock("node:fs", async () => (await import("./virtual-disk.ts")).callbacks);
+vi.mock("node:fs/promises", async () => (await import("./virtual-disk.ts")).promises);
+vi.mock("node:timers/promises", async () => ({
+  setTimeout: (await import("./virtual-clock.ts")).sleep,
+}));
+
+vi.mock("../../../../impl/runtime/tcp/tls.ts", async (original) => {
+  const { openSocket, createListener } = await import("./virtual-network.ts");
+  return { ...(await original<object>()), openSocket, createListener };
+});
+
+// The lock of a folder is a real socket.
+vi.mock("../../../../impl/runtime/wal/lock.ts", async (original) => ({
+  ...(await original<object>()),
+  lockDirectory: async () => ({ release: async () => {} }),
+}));
+
+// With these limits, kilobytes cause the checkpoints, streams and evictions that need megabytes.
+vi.mock("../../../../impl/kit/log/limits.ts", async (original) => ({
+  ...(await original<object>()),
+  SLACK_BYTES: 2 ** 14,
+  MAX_UNSTREAMED_SIZE: 2 ** 13,
+  PART_SIZE: 2 ** 12,
+  MAX_RETAINED_SIZE: 2 ** 15,
+}));
+
+// Compiling the same schemas at each start of a node would take a quarter of the time.
+vi.mock(import("../../../../impl/kit/schema.ts"), async (original) => {
+  const real = await original();
+  const cache: { parts: unknown[]; union: ReturnType<typeof real.compiledUnionOf> }[] = [];
+  const compiledUnionOf: typeof real.compiledUnionOf = (variants) => {
+    const parts = Object.entries(variants).flat();
+    let entry = cache.find(
+      (old) => old.parts.length === parts.length && old.parts.every((part, i) => part === parts[i]),
+    );
+    if (!entry) cache.push((entry = { parts, union: real.compiledUnionOf(variants) }));
+    return entry.union;
+  };
+  return { ...real, compiledUnionOf };
+});
