@@ -19,6 +19,7 @@ const TIMEOUT_MS = isLarge ? 3_600_000 : 900_000;
 
 /** These tests change the directory, modules, clock or signals of their process, so each file gets its own. */
 const isolated = [
+  "test/applications/**",
   "test/docs/**",
   "test/checker/async/**",
   "test/checker/cli/**",

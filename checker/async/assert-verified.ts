@@ -1,10 +1,11 @@
 // Checks a scenario from a test of any runner.
 
 import { resolve } from "node:path";
+import { SpecError } from "../../specs/language/spec-error.ts";
 import type { ScenarioDefinition } from "./definition.ts";
 import { explore } from "./explore.ts";
 import { scenarioText } from "./report/scenario-text.ts";
-import type { ExploreOptions } from "./result.ts";
+import type { ExploreOptions, ScenarioResult } from "./result.ts";
 import type { Scenario } from "./world.ts";
 
 /**
@@ -25,10 +26,51 @@ export const assertVerified = async (
     if (result.warnings !== undefined) console.warn(scenarioText(result));
     return;
   }
+  throw createError(result);
+};
+
+/**
+ * Looks for a bug within a budget, for a scenario that is too large to verify. The budget is
+ * `seconds`, `states`, or `randomSchedules` alone. Unlike `assertVerified`, it passes when the budget
+ * runs out, and prints the `incomplete` result with what was covered.
+ */
+export const assertNoViolation = async (
+  target: Scenario | ScenarioDefinition,
+  budget: ExploreOptions,
+): Promise<void> => {
+  const exhaustive = (budget?.seconds ?? budget?.states) !== undefined;
+  if (!exhaustive && !budget?.randomSchedules)
+    throw new SpecError(
+      "assertNoViolation needs a budget, such as { randomSchedules: 200 }, { states: 5000 } or { seconds: 20 }.",
+    );
+  const result = await explore(target, { exhaustive, seconds: Infinity, ...budget });
+  if (result.counterexample !== undefined) throw createError(result);
+  const shortfall = findShortfall(result);
+  if (shortfall !== undefined) throw new Error(`${shortfall}\n${scenarioText(result)}`);
+  if (result.verdict !== "verified" || result.warnings !== undefined)
+    console.warn(scenarioText(result));
+};
+
+const findShortfall = ({
+  schedules,
+  cut,
+  stoppedBy,
+  witnesses = {},
+}: ScenarioResult): string | undefined => {
+  if (stoppedBy === "interrupted" || stoppedBy === "memory")
+    return "The search stopped before it had used its budget.";
+  if (schedules === 0) return "The budget was too small for a single schedule.";
+  if (cut > 0) return "Some schedules were cut off before their end. Raise the option steps.";
+  return Object.values(witnesses).includes(false)
+    ? "A witness was not reached within the budget."
+    : undefined;
+};
+
+const createError = (result: ScenarioResult): Error => {
   const error = new Error(scenarioText(result));
   const at = result.counterexample?.at;
   // Test runners quote the source of the first frame.
   if (at !== undefined)
     error.stack = `Error: ${error.message}\n    at ${resolve(at.file)}:${at.line}:1`;
-  throw error;
+  return error;
 };

@@ -189,8 +189,13 @@ export const init: CommandRow<InitFlags> = {
 Examples:
   quorate init
   quorate init protocols
-  quorate init --from outbox`,
+  quorate init --from outbox
+  quorate init --app src/server.ts`,
   options: {
+    app: {
+      flags: "--app <file>",
+      description: "write only a scenario that looks for races in the server that this file starts",
+    },
     from: {
       flags: "--from <protocol>",
       description: "copy this spec from the catalogue, with its instances and mutants",

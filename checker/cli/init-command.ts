@@ -1,13 +1,15 @@
 // `quorate init`: adds an example spec or one from the catalogue, its test, a tsconfig and a CI job
-// to an existing project. It never overwrites a file.
+// to an existing project. With --app, it adds a scenario instead. It never overwrites a file.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { CommonFlags } from "../../impl/cli/command-table.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { generateAppScenario } from "./app-starter.ts";
 import { readCatalogueSources } from "./catalogue-sources.ts";
 
 export interface InitFlags extends CommonFlags {
   readonly from?: string;
+  readonly app?: string;
 }
 
 const SPEC_TEMPLATE = `import { ids, instance, mapOf, mutant, oneOf, record, spec } from "quorate";
@@ -163,9 +165,21 @@ ${setup === undefined ? "" : `      - uses: ${setup}\n`}      - run: ${install}
       - run: ${run} quorate mutants ./${folder}
 `;
 
+const writeNewFiles = (cwd: string, files: Readonly<Record<string, string>>): void => {
+  for (const [file, text] of Object.entries(files)) {
+    const path = join(cwd, file);
+    const exists = existsSync(path);
+    if (!exists) {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, text);
+    }
+    process.stdout.write(`${exists ? "kept   " : "written"}  ${file}\n`);
+  }
+};
+
 export const initCommand = async (
   [folder = "specs"]: readonly string[],
-  { from }: InitFlags,
+  { from, app }: InitFlags,
 ): Promise<number> => {
   const cwd = process.cwd();
   if (!/^[\w./-]+$/.test(folder))
@@ -178,6 +192,15 @@ export const initCommand = async (
     );
   const hasVitest = /"vitest"\s*:/.test(readFileSync(join(cwd, "package.json"), "utf8"));
   const manager = PACKAGE_MANAGERS.find(({ lockFile }) => existsSync(join(cwd, lockFile))) ?? NPM;
+  if (app !== undefined) {
+    if (from !== undefined) throw new SpecError("init: use either --app or --from.");
+    const file = `${folder}/app.scenario.ts`;
+    writeNewFiles(cwd, { [file]: generateAppScenario(cwd, app) });
+    process.stdout.write(
+      `\nnext: fill in its three numbered places, and run ${manager.run} quorate check ./${file}\n`,
+    );
+    return 0;
+  }
   const files = {
     ...(from === undefined
       ? generateExample(folder, hasVitest)
@@ -186,15 +209,7 @@ export const initCommand = async (
     ".github/workflows/specs.yml": generateWorkflow(folder, manager),
     ...(manager.lockFile === "pnpm-lock.yaml" && { "pnpm-workspace.yaml": ALLOW_BUILDS }),
   };
-  for (const [file, text] of Object.entries(files)) {
-    const path = join(cwd, file);
-    const exists = existsSync(path);
-    if (!exists) {
-      mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, text);
-    }
-    process.stdout.write(`${exists ? "kept   " : "written"}  ${file}\n`);
-  }
+  writeNewFiles(cwd, files);
   const settings = join(cwd, "pnpm-workspace.yaml");
   if (manager.lockFile === "pnpm-lock.yaml" && !/\besbuild\b/.test(readFileSync(settings, "utf8")))
     process.stdout.write(

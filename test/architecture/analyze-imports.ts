@@ -24,6 +24,8 @@ export const analyzeImports = async (root: string): Promise<ImportAnalysis> => {
     ruleSet: { forbidden: importRules },
     parser: "swc",
     tsPreCompilationDeps: true,
+    // That project has dependencies of its own, which only the long suite installs.
+    exclude: { path: "^test/applications/project/" },
     doNotFollow: { path: "node_modules" },
     enhancedResolveOptions: {
       exportsFields: ["exports"],

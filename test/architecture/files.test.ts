@@ -55,7 +55,11 @@ test("no file names the host of a registry", () => {
     [],
   );
   // .npmrc keeps the addresses out of lock files, so npm uses each user's own registry.
-  expect(findMatchingLines(/"resolved"/, ["package-lock.json", "docs/package-lock.json"])).toEqual(
-    [],
-  );
+  expect(
+    findMatchingLines(/"resolved"/, [
+      "package-lock.json",
+      "docs/package-lock.json",
+      "test/applications/project/package-lock.json",
+    ]),
+  ).toEqual([]);
 });

@@ -52,7 +52,7 @@ export const createProject = (
   mkdirSync(join(modules, "quorate"));
   install(join(modules, "quorate"));
   symlinkSync("../quorate/dist/checker/cli/main.js", join(modules, ".bin/quorate"));
-  for (const name of ["vitest", "fast-check", "redis", "@electric-sql"])
+  for (const name of ["vitest", "fast-check", "redis", "express", "pg", "@electric-sql"])
     symlinkSync(join(TOP, "node_modules", name), join(modules, name), "dir");
   for (const tool of ["tsc", "tsx", "vitest"])
     symlinkSync(join(TOP, "node_modules/.bin", tool), join(modules, ".bin", tool));

@@ -10,12 +10,12 @@ import { createRouter, type FetchHandler, type FetchRoutes } from "./fetch-route
 import { type FakeOptions, requireKnownOptions, reserveName } from "./options.ts";
 
 /** A request or a response without its first line. A body is text if it can be, for the trace. */
-interface Message {
+export interface Message {
   readonly headers: Record<string, string | string[]>;
   readonly body?: string | Buffer;
 }
 
-interface ResponseMessage extends Message {
+export interface ResponseMessage extends Message {
   readonly status: number;
   readonly statusText?: string;
 }
@@ -68,14 +68,19 @@ export const fakeFetch = (
     return world.unsupported(
       `fakeFetch: ${origin} is not an origin. Write it like https://bank.example, without a path.`,
     );
-  const servers = serversByWorld.get(world) ?? new Map<string, Origin>();
-  if (servers.has(url.origin)) world.unsupported(`fakeFetch: ${url.origin} is already served.`);
+  if (serversByWorld.get(world)?.has(url.origin))
+    world.unsupported(`fakeFetch: ${url.origin} is already served.`);
   const { name = url.host.replace(/\W+/g, "-").replace(/^-/, ""), ...remoteOptions } = options;
   reserveName(world, name);
   const handler = typeof routes === "function" ? routes : createRouter(world, name, routes);
   const server = world.remote(name, createServer(world, url, handler), remoteOptions);
-  servers.set(url.origin, { name, options, server });
-  serversByWorld.set(world, servers);
+  return serveOrigin(world, url.origin, { name, options, server });
+};
+
+/** Makes the global `fetch` reach a server, and returns that `fetch`. */
+export const serveOrigin = (world: World, url: string, origin: Origin): typeof fetch => {
+  const servers = serversByWorld.get(world) ?? new Map<string, Origin>();
+  serversByWorld.set(world, servers.set(url, origin));
   const replacement: typeof fetch = (input, init) => send(world, servers, input, init);
   world.setFetch(replacement);
   return replacement;
@@ -221,12 +226,12 @@ const createResponse = (
   return addOrigin(new Response(body, { status, statusText, headers: toHeaders(reply) }));
 };
 
-const readBody = async (source: Request | Response): Promise<string | Buffer> => {
+export const readBody = async (source: Request | Response): Promise<string | Buffer> => {
   const bytes = Buffer.from(await source.arrayBuffer());
   return isUtf8(bytes) ? bytes.toString() : bytes;
 };
 
-const toMessage = (source: Headers, body: Message["body"]): Message => {
+export const toMessage = (source: Headers, body: Message["body"]): Message => {
   const headers: Message["headers"] = Object.fromEntries(source);
   if (source.has("set-cookie")) headers["set-cookie"] = source.getSetCookie();
   if (body === undefined) return { headers };
@@ -240,7 +245,7 @@ const toMessage = (source: Headers, body: Message["body"]): Message => {
   };
 };
 
-const toHeaders = ({ headers }: Message): Headers =>
+export const toHeaders = ({ headers }: Message): Headers =>
   new Headers(
     Object.entries(headers).flatMap(([name, values]) =>
       [values].flat().map((value): [string, string] => [name, value]),
@@ -248,5 +253,5 @@ const toHeaders = ({ headers }: Message): Headers =>
   );
 
 /** A string would make the constructors add a content-type. */
-const toBytes = ({ body }: Message): Buffer | null =>
+export const toBytes = ({ body }: Message): Buffer | null =>
   typeof body === "string" ? Buffer.from(body) : (body ?? null);

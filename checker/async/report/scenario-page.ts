@@ -1,4 +1,5 @@
-// Draws a counterexample of a scenario with the trace page of specs. Each actor gets a lane.
+// Draws a counterexample of a scenario with the trace page of specs. Each actor gets a lane, and so
+// does each request to an application.
 
 import { readFileSync } from "node:fs";
 import { renderDocument } from "../../report/page/document.ts";
@@ -6,7 +7,7 @@ import type { State, TraceData } from "../../report/page/page-data.ts";
 import { diffJson } from "../../report/page/trace-data.ts";
 import type { StepEvent, TracedMessage } from "../../report/trace-events.ts";
 import type { Counterexample, ScheduleStep, SourceLocation } from "../result.ts";
-import { formatLocation, shorten } from "./scenario-text.ts";
+import { formatLane, formatLocation, shorten } from "./step-text.ts";
 
 const MAX_LABEL_LENGTH = 32;
 const MAX_SOURCE_LENGTH = 400;
@@ -16,7 +17,8 @@ export const renderScenarioPage = (
   counterexample: Counterexample,
   replayCommand: string,
 ): string => {
-  const { steps, message, at } = counterexample;
+  const { message, at } = counterexample;
+  const steps = counterexample.steps.map(moveToRequestLane);
   const names = steps.flatMap(({ actor, message, state }) => [
     message?.from,
     actor,
@@ -52,6 +54,17 @@ export const renderScenarioPage = (
   return renderDocument(data, title, "trace");
 };
 
+const moveToRequestLane = (step: ScheduleStep): ScheduleStep => {
+  const { request, actor, message } = step;
+  if (request === undefined || actor === undefined) return step;
+  const findLane = (name: string) => (name === request.app ? formatLane(request) : name);
+  return {
+    ...step,
+    actor: findLane(actor),
+    ...(message && { message: { ...message, from: findLane(message.from) } }),
+  };
+};
+
 const describeFailure = ({ kind, property, message }: Counterexample): Partial<TraceData> => {
   if (kind === "deadlocked") return { kind: "deadlock" };
   if (kind !== "violated") return { why: { error: message } };
@@ -69,7 +82,7 @@ const listMessages = ({ text, actor, message }: ScheduleStep, step: number): Tra
   if (message === undefined || actor === undefined) return [];
   const { from, sentIn, isLost } = message;
   // The arrow shows the sender and the receiver already.
-  const label = text.replace(/^.*?[→←] (?:[^\s(]*\.)?/, "");
+  const label = text.replace(/^.*?[→←] (?:[^\s(]*(?:\.|: ))?/, "");
   return [
     {
       value: { type: shorten(label, MAX_LABEL_LENGTH), from, to: actor },

@@ -1,7 +1,7 @@
 // The ways in which a message can leave the network. Most choices are of this kind and few of them
 // are taken, so they are cheap to create.
 
-import type { Fault, ScheduleStep, SourceLocation } from "../result.ts";
+import type { Fault, RequestLane, ScheduleStep, SourceLocation } from "../result.ts";
 import type { Choice } from "./choice.ts";
 import type { Message, Simulation } from "./simulation.ts";
 
@@ -55,6 +55,10 @@ export class MessageChoice implements Choice {
     return { from: from.name, sentIn, isLost: this.fate.isLost };
   }
 
+  get request(): RequestLane | undefined {
+    return this.subject.request;
+  }
+
   take(): void {
     const { simulation, subject, fate } = this;
     simulation.messages.splice(simulation.messages.indexOf(subject), 1);
@@ -67,7 +71,11 @@ export class MessageChoice implements Choice {
 /** Delivers the first messages of a channel in one step. */
 export const createBatchChoice = (simulation: Simulation, batch: readonly Message[]): Choice => {
   const [first, ...others] = batch;
-  const { id, text, actor, owner, at, message } = new MessageChoice(simulation, first, DELIVERED);
+  const { id, text, actor, owner, at, message, request } = new MessageChoice(
+    simulation,
+    first,
+    DELIVERED,
+  );
   const take = () => {
     const receiver = simulation.getActor(actor);
     receiver.observe(`batch of ${batch.length}`);
@@ -83,6 +91,7 @@ export const createBatchChoice = (simulation: Simulation, batch: readonly Messag
     owner,
     at,
     message,
+    request,
     take,
   };
 };

@@ -10,11 +10,12 @@ import type { Simulation } from "./simulation.ts";
 const MAX_DEPTH = 6;
 
 export const recordStep = (simulation: Simulation, choice: Omit<Choice, "id" | "take">): void => {
-  const { text, actor, message, fault, at } = choice;
+  const { text, actor, message, request, fault, at } = choice;
   simulation.trace.push({
     text,
     ...(actor === undefined ? {} : { actor }),
     ...(message === undefined ? {} : { message }),
+    ...(request === undefined ? {} : { request }),
     ...(fault === undefined ? {} : { fault }),
     ...(at === undefined ? {} : { at }),
     notes: [],

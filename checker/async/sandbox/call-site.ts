@@ -1,12 +1,16 @@
 // Finds the line of the user's code in a stack trace.
 
+import { createHook, executionAsyncResource } from "node:async_hooks";
 import { dirname, isAbsolute, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SourceLocation } from "../result.ts";
-import { runOutside } from "./host.ts";
+import { contexts, runOutside } from "./host.ts";
 
 const MAX_FRAMES = 50;
-const FRAME = /^\s+at (?:async )?(?:.*? \()?(.+):(\d+):\d+\)?$/;
+const FRAME = /^\s+at (?:async )?(?:.*? \()?(.+):(\d+):(\d+)\)?$/;
+
+/** For each script that an application's loader compiled, finds the source of a position. */
+export const sourceFinders = new Map<string, (line: number, column: number) => SourceLocation>();
 
 /** Formatting a stack may read source maps from disk, which must not count as escaped I/O. */
 export const captureStack = (): string =>
@@ -20,7 +24,9 @@ export const captureStack = (): string =>
 
 const parseFrames = (stack: string): SourceLocation[] =>
   stack.split("\n").flatMap((text) => {
-    const [, location, line] = FRAME.exec(text) ?? [];
+    const [, location, line, column] = FRAME.exec(text) ?? [];
+    const findSource = sourceFinders.get(location);
+    if (findSource !== undefined) return [findSource(Number(line), Number(column))];
     const file = location?.startsWith("file:") ? fileURLToPath(location) : location;
     return file !== undefined && isAbsolute(file) ? [{ file, line: Number(line) }] : [];
   });
@@ -33,16 +39,42 @@ const findOwnFolder = (): string => {
 
 let ownFolder: string | undefined;
 
+const isUserCode = ({ file }: SourceLocation): boolean => !file.includes("node_modules/");
+
 /** Returns the innermost frame in the user's code, or else the innermost one in a library. */
 const findUserFrame = (stack: string): SourceLocation | undefined => {
   ownFolder ??= findOwnFolder();
   const frames = parseFrames(stack)
     .filter(({ file }) => !file.startsWith(ownFolder!))
     .map(({ file, line }) => ({ file: relative(process.cwd(), file).replaceAll(sep, "/"), line }));
-  return frames.find(({ file }) => !file.includes("node_modules/")) ?? frames[0];
+  return frames.find(isUserCode) ?? frames[0];
 };
 
-export const findCallSite = (): SourceLocation | undefined => findUserFrame(captureStack());
+/** The user's line that led to each promise, tick and timer. */
+const asyncCallSites = new WeakMap<object, SourceLocation | undefined>();
+
+export const findCallSite = (): SourceLocation | undefined => {
+  const queuedAt = contexts.getStore()?.callSite;
+  if (queuedAt !== undefined) return queuedAt;
+  const stack = captureStack();
+  const site = runOutside(() => findUserFrame(stack));
+  if (site !== undefined && isUserCode(site)) return site;
+  return asyncCallSites.get(executionAsyncResource()) ?? site;
+};
+
+/**
+ * Most drivers write a query to their socket when the user's line has left the stack. This carries
+ * the line along, until the returned function is called. It is slow.
+ */
+export const trackAsyncCallSites = (isWanted: () => boolean): (() => void) => {
+  const hook = createHook({
+    init: (_id, _type, _triggerId, resource) => {
+      if (contexts.getStore()?.host !== undefined && isWanted())
+        asyncCallSites.set(resource, findCallSite());
+    },
+  }).enable();
+  return () => void hook.disable();
+};
 
 export const findThrowSite = (error: unknown): SourceLocation | undefined =>
   runOutside(() => findUserFrame(String(Object(error).stack)));

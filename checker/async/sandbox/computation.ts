@@ -62,6 +62,13 @@ const callWebCrypto: VirtualFunction = ({ host, callOriginal }) => {
   return new Promise((resolve) => host.defer("finishes a job of crypto", () => resolve(result)));
 };
 
+/** V8 compiles on other threads, and nothing else would make the step wait for it. */
+const compileWebAssembly: VirtualFunction = ({ host, callOriginal }) => {
+  const result = callOriginal() as Promise<unknown>;
+  host.awaitRealWork(result.catch(() => {}));
+  return result;
+};
+
 /** These usually need no job, and so no step. */
 const IMMEDIATE_METHODS = ["constructor", "importKey", "exportKey"];
 
@@ -70,5 +77,10 @@ export const listComputationPatches = (): Patch[] => {
   const prototype = Object.getPrototypeOf(webcrypto.subtle);
   return Object.getOwnPropertyNames(prototype)
     .filter((name) => !IMMEDIATE_METHODS.includes(name))
-    .map((name) => intercept(prototype, name, callWebCrypto));
+    .map((name) => intercept(prototype, name, callWebCrypto))
+    .concat(
+      ["compile", "instantiate"].map((name) =>
+        intercept(Object(Reflect.get(globalThis, "WebAssembly")), name, compileWebAssembly),
+      ),
+    );
 };

@@ -6,14 +6,17 @@ import dgram from "node:dgram";
 import dns from "node:dns";
 import http from "node:http";
 import http2 from "node:http2";
-import { Server, Socket } from "node:net";
+import { isIP, Server, Socket } from "node:net";
 import { PassThrough } from "node:stream";
+import tls from "node:tls";
 import workerThreads from "node:worker_threads";
 import { isStandardStream, listSynchronousFunctions, refuse } from "./escapes.ts";
 import { contexts, runOutside } from "./host.ts";
+import { routeToFetch } from "./http-client.ts";
 import { isCalledByLoader, listCallerFiles } from "./module-loading.ts";
 import { applyPatches, intercept, type Patch, type VirtualFunction } from "./patch.ts";
 import { listClientPatches } from "./queueing-clients.ts";
+import { connectVirtually, isVirtual, readConnectOptions } from "./virtual-socket.ts";
 
 const waitForever = (): Promise<never> => new Promise(() => {});
 
@@ -28,16 +31,60 @@ const writeToSocket: VirtualFunction = (call) =>
     ? runOutside(call.callOriginal)
     : block("a write to a socket")(call);
 
+const connect: VirtualFunction = (call, ...args) => {
+  const { acceptors, isAbandoned, application } = call.host;
+  const options = readConnectOptions(args);
+  const accept = isAbandoned ? undefined : acceptors?.get(options.host ?? "");
+  if (accept !== undefined)
+    return connectVirtually(call.self as Socket, call.host, options, accept);
+  const target = options.path ?? `${options.host ?? "localhost"}:${options.port}`;
+  return block(`a network connection${application ? ` to ${target}` : ""}`)(call);
+};
+
+/** A virtual connection needs no encryption, so a driver that insists on TLS gets it back as it is. */
+const connectSecurely: VirtualFunction = ({ callOriginal }, options, onSecure) => {
+  const socket = options?.socket;
+  if (!isVirtual(socket)) return callOriginal();
+  if (onSecure !== undefined) socket.once("secureConnect", onSecure);
+  process.nextTick(() => socket.emit("secureConnect"));
+  return socket;
+};
+
+const listen: VirtualFunction = (call, ...args) =>
+  call.host.application?.listen(call.self as Server, args) ?? block("listening on a port")(call);
+
+const addRequest: VirtualFunction = (call, request, options) =>
+  call.host.fetch === undefined || call.host.isAbandoned || options.socketPath
+    ? block("a request of node:http")(call)
+    : routeToFetch(call.host, request, options);
+
+const blockDnsQuery = block("a DNS query", waitForever);
+
+/** Servers look up the address that they are about to listen on. */
+const lookUp: VirtualFunction = (call, name, ...rest) => {
+  const address = name === "localhost" ? "127.0.0.1" : name;
+  const family = isIP(address);
+  if (call.host.application === undefined || family === 0) return blockDnsQuery(call);
+  return process.nextTick(
+    rest.at(-1),
+    null,
+    rest[0]?.all ? [{ address, family }] : address,
+    family,
+  );
+};
+
 const listDnsPatches = (): Patch[] =>
   [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype].flatMap((owner) =>
     Object.getOwnPropertyNames(owner)
       .filter((name) => /^(lookup|resolve|reverse)/.test(name))
-      .map((name) => intercept(owner, name, block("a DNS query", waitForever))),
+      .map((name) =>
+        intercept(owner, name, owner === dns && name === "lookup" ? lookUp : blockDnsQuery),
+      ),
   );
 
 /** A pool of open connections could queue a request, and send it later from another context. */
 const listPoolPatches = (): Patch[] => [
-  intercept(http.Agent.prototype, "addRequest", block("a request of node:http")),
+  intercept(http.Agent.prototype, "addRequest", addRequest),
   ...Object.getOwnPropertySymbols(globalThis)
     .filter(({ description }) => description?.startsWith("undici.globalDispatcher"))
     .map((key) => intercept(Object(Reflect.get(globalThis, key)), "dispatch", block("fetch"))),
@@ -84,10 +131,11 @@ const WORKER_PATCH: Patch = {
 };
 
 export const listNetworkPatches = (): Patch[] => [
-  intercept(Socket.prototype, "connect", block("a network connection")),
+  intercept(Socket.prototype, "connect", connect),
+  intercept(tls, "connect", connectSecurely),
   intercept(Socket.prototype, "write", writeToSocket),
   intercept(Socket.prototype, "end", writeToSocket),
-  intercept(Server.prototype, "listen", block("listening on a port")),
+  intercept(Server.prototype, "listen", listen),
   ...["bind", "connect", "send"].map((name) =>
     intercept(dgram.Socket.prototype, name, block("a UDP socket")),
   ),

@@ -19,10 +19,20 @@ interface QueueingClient {
 }
 
 interface ClientInternals {
-  readonly options?: { readonly Connector?: unknown; readonly stream?: unknown };
+  readonly options?: {
+    readonly Connector?: unknown;
+    readonly stream?: unknown;
+    readonly host?: string;
+    readonly connectionString?: string;
+  };
+  readonly host?: string;
   readonly connection?: { readonly stream?: unknown };
   readonly Client?: { readonly prototype: object };
 }
+
+/** Virtual servers have names in a domain that never resolves. */
+const isVirtualAddress = (hostOrUrl = ""): boolean =>
+  (URL.canParse(hostOrUrl) ? new URL(hostOrUrl).hostname : hostOrUrl).endsWith(".invalid");
 
 const CLIENTS: readonly QueueingClient[] = [
   {
@@ -57,7 +67,8 @@ const CLIENTS: readonly QueueingClient[] = [
     file: /\/pg\/lib\/client\.js$/,
     marker: "_pulseQueryQueue",
     methods: ["query"],
-    usesNetwork: ({ connection }) => connection?.stream instanceof Socket,
+    usesNetwork: ({ connection, host }) =>
+      connection?.stream instanceof Socket && !isVirtualAddress(host),
   },
   {
     name: "pg",
@@ -67,7 +78,8 @@ const CLIENTS: readonly QueueingClient[] = [
     usesNetwork: ({ Client, options }) =>
       Client !== undefined &&
       "_pulseQueryQueue" in Client.prototype &&
-      options?.stream === undefined,
+      options?.stream === undefined &&
+      !isVirtualAddress(options?.connectionString ?? options?.host),
   },
 ];
 

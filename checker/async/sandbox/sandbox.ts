@@ -71,11 +71,30 @@ const captureErrors = (event: string): (() => void) => {
   };
 };
 
+/** `path.resolve` asks the real `process`. */
+const CWD_PATCH = intercept(
+  realProcess,
+  "cwd",
+  ({ host, callOriginal }) => host.application?.cwd ?? callOriginal(),
+);
+
+const searchCleanups = new Set<() => unknown>();
+
+/** Runs the function once, when the current search or replay ends. */
+export const onSearchEnd = (cleanup: () => unknown): void => {
+  searchCleanups.add(cleanup);
+};
+
 const runExclusively = async <T>(work: () => Promise<T>): Promise<T> => {
   // These stay, and so do the contexts, because abandoned code can outlive the search.
   applyPatches(listNetworkPatches());
   const cleanups = [
-    applyPatches([...listGlobalPatches(), ...listMicrotaskPatches(), ...listEscapePatches()]),
+    applyPatches([
+      ...listGlobalPatches(),
+      ...listMicrotaskPatches(),
+      ...listEscapePatches(),
+      CWD_PATCH,
+    ]),
     captureErrors("unhandledRejection"),
     captureErrors("uncaughtException"),
   ];
@@ -83,6 +102,8 @@ const runExclusively = async <T>(work: () => Promise<T>): Promise<T> => {
   try {
     return await work();
   } finally {
+    await Promise.allSettled([...searchCleanups].map(async (cleanup) => cleanup()));
+    searchCleanups.clear();
     resourceHook.disable();
     for (const cleanup of cleanups) cleanup();
   }

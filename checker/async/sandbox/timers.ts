@@ -4,6 +4,7 @@
 import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { type Host, runOutside, VirtualTimer } from "./host.ts";
+import { listCallerFiles } from "./module-loading.ts";
 import { type InterceptedCall, intercept, type Patch, type VirtualFunction } from "./patch.ts";
 
 const MAX_DELAY_MS = 2 ** 31 - 1;
@@ -14,8 +15,11 @@ const normalizeDelay = (delay: unknown): number => {
   return ms >= 1 && ms <= MAX_DELAY_MS ? Math.trunc(ms) : 1;
 };
 
-const startTimer = (host: Host, callback: () => void, delayMs: number, repeats = false) =>
-  new VirtualTimer(host, callback, delayMs, repeats).refresh();
+const startTimer = (host: Host, callback: () => void, delayMs: number, repeats = false) => {
+  const timer = new VirtualTimer(host, callback, delayMs, repeats);
+  if (!timer.isImmediate) host.application?.adoptTimer(timer, listCallerFiles()[0] ?? "");
+  return timer.refresh();
+};
 
 /** For a callback that is not a function, the original throws Node's own error. */
 const schedule = (

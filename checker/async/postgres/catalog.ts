@@ -1,0 +1,124 @@
+// The SQL that makes a database repeatable: a virtual clock, seeded UUIDs, and a fast reset.
+
+import { START_TIME_MS } from "../sandbox/host.ts";
+import { CLOCK_KEYWORDS } from "./sql-text.ts";
+
+const MAX_SHOWN_ROWS = 20;
+
+/** A built-in function is called by its OID, so it must be renamed rather than replaced. */
+const replaceClock = (name: string): string => `
+  alter function pg_catalog.${name} rename to real_${name};
+  create function pg_catalog.${name}() returns timestamptz stable
+    return to_timestamp(${START_TIME_MS / 1000}) + current_setting('quorate.ms')::float8 * interval '1 ms';`;
+
+const defineKeyword = ([name, type]: [string, string]): string => `
+  create function pg_catalog."${name}"(digits int default 6) returns ${type} stable
+    return pg_catalog.timestamptz(now(), digits)::${type};`;
+
+/** Runs before the user's schema. */
+export const PREPARE_SQL: string = `
+  ${["now", "transaction_timestamp", "statement_timestamp", "clock_timestamp"].map(replaceClock).join("")}
+  ${Object.entries(CLOCK_KEYWORDS).map(defineKeyword).join("")}
+  alter function pg_catalog.gen_random_uuid rename to real_gen_random_uuid;
+  create function pg_catalog.gen_random_uuid() returns uuid
+    return overlay(overlay(md5(random()::text) placing '4' from 13) placing '8' from 17)::uuid;
+  select setseed(0)`;
+
+/** Defaults, triggers and extensions that migrations created still use the real clock and UUIDs. */
+const REDIRECT_SQL = String.raw`
+  create function quorate.use_virtual_clock(sql text) returns text language plpgsql as $$
+  declare keyword text; begin
+    foreach keyword in array '{${Object.keys(CLOCK_KEYWORDS)}}'::text[] loop
+      sql := regexp_replace(sql, '(?<![."''])\m' || keyword || '\M(?:\((\d)\))?', '"' || keyword || '"(\1)', 'gi');
+    end loop;
+    return sql;
+  end $$;
+
+  update pg_proc set prosrc = quorate.use_virtual_clock(prosrc)
+    where oid >= 16384 and pronamespace <> 'quorate'::regnamespace and probin is null
+      and prosrc !~* '\m(current_time|current_date|localtime)\s+(timestamp|date|time|:=)';
+
+  do $$ declare r record; begin
+    for r in
+      select format('alter table %s alter %I set default ', adrelid::regclass, attname) as head,
+          pg_get_expr(adbin, adrelid) as body
+        from pg_attrdef join pg_attribute on (attrelid, attnum) = (adrelid, adnum)
+      union all select format('create or replace view %s as ', oid::regclass), pg_get_viewdef(oid)
+        from pg_class where oid >= 16384 and relkind = 'v' and reloptions is null
+    loop
+      continue when r.body = quorate.use_virtual_clock(r.body);
+      execute r.head || quorate.use_virtual_clock(r.body);
+    end loop;
+    for r in select oid::regprocedure as name from pg_proc
+      where proname in ('uuid_generate_v4', 'gen_random_uuid') and probin is not null
+    loop
+      execute format('create or replace function %s returns uuid return pg_catalog.gen_random_uuid()', r.name);
+    end loop;
+  end $$;`;
+
+const INSPECT_SQL = `
+  create view quorate.relations as select oid::regclass as name, relkind from pg_class
+    where oid >= 16384 and relnamespace <> 'quorate'::regnamespace and relpersistence <> 't';
+
+  create function quorate.is_blocked(int) returns boolean
+    return pg_isolation_test_session_is_blocked($1, array(select pid from pg_stat_get_activity(null)));
+
+  -- Runs a query on each table that may have rows. The others give null.
+  create function quorate.summarize(query text) returns table (name text, value jsonb)
+  language plpgsql as $$ begin
+    for name in select r.name::text from quorate.relations r where relkind = 'r' order by 1 loop
+      value := null;
+      if pg_relation_size(name) > 0 then execute format(query, name) into value; end if;
+      return next;
+    end loop;
+  end $$;
+
+  create function quorate.checksum() returns text return (
+    select coalesce(string_agg(name || value::text, ' '), '')
+      from quorate.summarize('select to_jsonb(sum(hashtext(row(t.*)::text))) from only %s t'));`;
+
+/** With DELETE instead of TRUNCATE, the order of rows would depend on earlier schedules. */
+const RESTORE_SQL = `
+  create sequence quorate.schema_changes;
+  create table quorate.script (sql text);
+
+  do $$ declare r record; begin
+    for r in select name, string_agg(quote_ident(attname), ',') as columns
+      from quorate.relations join pg_attribute on attrelid = name
+      where relkind = 'r' and pg_relation_size(name) > 0
+        and attnum > 0 and not attisdropped and attgenerated = '' group by name
+    loop
+      execute format('create table quorate.t%s as select %s from only %s', r.name::oid, r.columns, r.name);
+      insert into quorate.script values (format(
+        'insert into %s (%s) overriding system value table quorate.t%s', r.name, r.columns, r.name::oid));
+    end loop;
+    for r in select name from quorate.relations where relkind = 'S' loop
+      execute format($f$ insert into quorate.script select
+        format('select setval(%s, %%s, %%L)', last_value, is_called) from %s $f$, r.name::oid, r.name);
+    end loop;
+  end $$;
+
+  -- Returns the checksum, or null if only a new copy of the template will do.
+  create function quorate.restore() returns text language plpgsql
+  set session_replication_role = replica set client_min_messages = error as $$ begin
+    if (select is_called from quorate.schema_changes) or pg_relation_size('pg_largeobject_metadata') > 0
+      then return null; end if;
+    execute (select coalesce('truncate ' || string_agg(name::text, ',') || ' cascade', '')
+      from quorate.relations where relkind = 'r' and pg_relation_size(name) > 0);
+    execute (select coalesce(string_agg(sql, ';'), '') from quorate.script);
+    return quorate.checksum();
+  end $$;
+
+  create function quorate.note_schema_change() returns event_trigger language plpgsql security definer
+    as $$ begin perform nextval('quorate.schema_changes'); end $$;
+  create event trigger quorate on ddl_command_start execute function quorate.note_schema_change();
+  alter event trigger quorate enable always;`;
+
+/** Runs after the user's schema. It saves the rows and the sequences. */
+export const SEAL_SQL: string = `set search_path = pg_catalog; create schema quorate; ${REDIRECT_SQL} ${INSPECT_SQL} ${RESTORE_SQL}`;
+
+export const TABLE_SIZES_SQL =
+  "select * from quorate.summarize('select to_jsonb(count(*)) from only %s')";
+
+export const TABLE_CONTENTS_SQL: string = `select * from quorate.summarize(
+  'select jsonb_agg(t.*) from (table only %s limit ${MAX_SHOWN_ROWS}) t') where value is not null`;

@@ -1,0 +1,79 @@
+// Looks into the text of SQL, just far enough to find its statements and keywords.
+
+const OPENER =
+  /--[^\r\n]*|\/\*|\b[eE]'(?:\\.|''|[^'\\])*'|'[^']*'|"[^"]*"|(?<![\w$])(\$(?:[\p{L}_][\p{L}\w]*)?\$).*?\1/gsu;
+
+/** Block comments nest. */
+const findCommentEnd = (sql: string, start: number): number => {
+  let depth = 0;
+  for (const { 0: mark, index } of sql.slice(start).matchAll(/\/\*|\*\//g)) {
+    depth += mark === "/*" ? 1 : -1;
+    if (depth === 0) return start + index + mark.length;
+  }
+  return sql.length;
+};
+
+/** Blanks out comments, strings and quoted names. Everything else keeps its position. */
+export const maskSql = (sql: string): string => {
+  let masked = "";
+  for (;;) {
+    OPENER.lastIndex = masked.length;
+    const match = OPENER.exec(sql);
+    if (match === null) return masked + sql.slice(masked.length);
+    const end = match[0] === "/*" ? findCommentEnd(sql, match.index) : OPENER.lastIndex;
+    const filler = /^[-/]/.test(match[0]) ? " " : "?";
+    masked += sql.slice(masked.length, match.index) + filler.repeat(end - match.index);
+  }
+};
+
+export interface SqlStatement {
+  readonly sql: string;
+  /** Its first word, in lower case. */
+  readonly verb: string;
+}
+
+/** The body of a rule or of a `BEGIN ATOMIC` function has semicolons, so such text stays whole. */
+export const splitStatements = (sql: string): SqlStatement[] | undefined => {
+  const masked = maskSql(sql);
+  if (/\bbegin\s+atomic\b|\b(create|replace)\s+rule\b/i.test(masked)) return undefined;
+  return [...masked.matchAll(/[^;\s][^;]*/g)].map(({ 0: text, index }) => ({
+    sql: sql.slice(index, index + text.length),
+    verb: /\w+/.exec(text)?.[0].toLowerCase() ?? "",
+  }));
+};
+
+/** The same for statements that differ only in their values. */
+export const getShape = (sql: string): string => maskSql(sql).replace(/[\s?]+|\w*\d\w*/g, " ");
+
+/** A reset restores one database, and these statements reach beyond it. */
+export const findServerWideCommand = (shape: string): string | undefined =>
+  /(?:^|;)\s*((?:create|alter|drop) +(?:role|user|group|database|tablespace|system|subscription))\b/i.exec(
+    shape,
+  )?.[1];
+
+/** The keywords that read the clock, with their types. */
+export const CLOCK_KEYWORDS = {
+  current_timestamp: "timestamptz",
+  localtimestamp: "timestamp",
+  current_date: "date",
+  current_time: "timetz",
+  localtime: "time",
+};
+
+const CLOCK_KEYWORD = new RegExp(
+  `\\b(?<!\\.|\\bas\\s+)(${Object.keys(CLOCK_KEYWORDS).join("|")})\\b(?:\\s*\\(\\s*(\\d)\\s*\\))?`,
+  "gi",
+);
+
+/** A keyword cannot be redefined, so it becomes a call of a function with the same name. */
+export const useVirtualClock = (sql: string): string => {
+  if (!/current_|localtime/i.test(sql)) return sql;
+  const masked = maskSql(sql);
+  return sql.replace(
+    CLOCK_KEYWORD,
+    (text: string, keyword: string, precision: string | undefined, index: number) =>
+      masked.startsWith(keyword, index) ? `"${keyword.toLowerCase()}"(${precision ?? ""})` : text,
+  );
+};
+
+export const quoteLiteral = (text: string): string => `E'${text.replace(/['\\]/g, "$&$&")}'`;

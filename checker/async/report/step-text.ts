@@ -1,0 +1,12 @@
+// Pieces of a step's text that the terminal and the page share.
+
+import { escapeControlCharacters } from "../../report/text-layout.ts";
+import type { RequestLane, SourceLocation } from "../result.ts";
+
+export const formatLocation = ({ file, line }: SourceLocation): string =>
+  escapeControlCharacters(`${file}:${line}`);
+
+export const shorten = (text: string, maxLength: number): string =>
+  text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+
+export const formatLane = ({ number, app }: RequestLane): string => `request ${number} to ${app}`;

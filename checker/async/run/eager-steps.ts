@@ -1,0 +1,36 @@
+// A reduction for `world.together`. If nothing more can be sent to an application until it acts, its
+// own choices are a persistent set, and the search need not try the steps of others before them.
+//
+// This relies on the set of requests being closed. If another request turns up, such as a webhook,
+// the search starts again without this reduction.
+
+import type { Actor } from "./actor.ts";
+import type { Choice } from "./choice.ts";
+import type { Simulation } from "./simulation.ts";
+
+export const keepEagerChoices = (simulation: Simulation, choices: Choice[]): Choice[] => {
+  if (!allowsEagerSteps(simulation)) return choices;
+  const eager = simulation.applications.find(
+    (name) =>
+      choices.some(({ actor, fault }) => actor === name && fault === undefined) &&
+      !canReceiveMore(simulation, simulation.getActor(name)),
+  );
+  return eager === undefined ? choices : choices.filter(({ actor }) => actor === eager);
+};
+
+/** Eager steps skip global states, so nothing may look at all actors or affect them all. */
+const allowsEagerSteps = ({ options, invariants, witnesses, monitors }: Simulation): boolean =>
+  options.usesEagerSteps === true &&
+  options.histories !== undefined &&
+  options.maxPreemptions === undefined &&
+  !options.faults.late &&
+  !options.faults.partition &&
+  invariants.length + witnesses.length + monitors.length === 0;
+
+const canReceiveMore = (simulation: Simulation, actor: Actor): boolean =>
+  actor.openCalls > 0 ||
+  actor.exports.length > 0 ||
+  actor.stateReaders.length > 0 ||
+  simulation.listeners.has(actor) ||
+  simulation.messages.some(({ owner, to }) => owner === actor.name && to !== actor.name) ||
+  simulation.pendingReplyChecks.some((mayReply) => mayReply(actor));

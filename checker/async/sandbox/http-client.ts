@@ -1,0 +1,48 @@
+// Sends the requests of `node:http` and `node:https` to the scenario's `fetch`.
+
+import type { ClientRequest, RequestOptions } from "node:http";
+import { isIPv6, Socket } from "node:net";
+import type { Host } from "./host.ts";
+import { decodeHttp, encodeHttp, releaseParser } from "./http-wire.ts";
+import { createResetError, makeVirtual } from "./virtual-socket.ts";
+
+/** Takes the place of the agent, which would give the request a real socket. */
+export const routeToFetch = (host: Host, request: ClientRequest, options: RequestOptions): void => {
+  if (request.hasHeader("upgrade") || request.method === "CONNECT")
+    host.reportEscape("a WebSocket or a tunnel");
+  const hostname = isIPv6(request.host) ? `[${request.host}]` : request.host;
+  const origin = `${request.protocol}//${hostname}:${options.port}`;
+  const chunks: Buffer[] = [];
+  const socket = makeVirtual(new Socket(), host, {
+    write: (bytes) => chunks.push(bytes),
+    close() {},
+  });
+  host.onRunEnd?.(() => releaseParser(socket));
+
+  const forward = async (): Promise<void> => {
+    const { method, path } = request;
+    const { headers, body } = decodeHttp(Buffer.concat(chunks));
+    headers.delete("host");
+    const url = path.startsWith("/") ? origin + path : path;
+    const response = await host.fetch!(url, {
+      method,
+      headers,
+      body: body.length > 0 ? body : null,
+      redirect: "manual",
+    });
+    const reply = encodeHttp({
+      firstLine: `HTTP/1.1 ${response.status} ${response.statusText}`,
+      headers: response.headers,
+      body: Buffer.from(await response.arrayBuffer()),
+    });
+    // Outside this promise, an error in the caller's listener is not taken for a network error.
+    process.nextTick(() => socket.destroyed || socket.push(reply));
+  };
+
+  request.once("finish", () => {
+    if (!socket.destroyed) forward().catch(() => socket.destroy(createResetError()));
+  });
+  request.onSocket(socket);
+  if (options.timeout) socket.setTimeout(options.timeout);
+  if (request.hasHeader("expect")) process.nextTick(() => request.emit("continue"));
+};

@@ -1,0 +1,65 @@
+// The applications in project/, which is installed and built in a temporary folder.
+import { execFileSync } from "node:child_process";
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, expect, test } from "vitest";
+import { assertVerified, explore, fakeFetch } from "../../checker/async/index.ts";
+import { top } from "../build.setup.ts";
+import { run } from "../package/install.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { depositTwice } from "./deposits.ts";
+
+const project = temporaryFolder("suite");
+
+beforeAll(() => {
+  cpSync(join(import.meta.dirname, "project"), project, { recursive: true });
+  expect(
+    run(project, "npm", "ci", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"),
+  ).toMatchObject({ status: 0 });
+  expect(run(project, join(top, "node_modules/.bin/tsc"), "--project", "nest")).toMatchObject({
+    status: 0,
+  });
+  // Generating a client needs no engine, but Prisma would download one and check for updates.
+  const env = {
+    ...process.env,
+    CHECKPOINT_DISABLE: "1",
+    PRISMA_SCHEMA_ENGINE_BINARY: "/usr/bin/true",
+  };
+  execFileSync(join(project, "node_modules/.bin/prisma"), ["generate"], { cwd: project, env });
+});
+
+test.each([
+  ["pg and Express", "pg-express.js"],
+  ["Drizzle and Express", "drizzle-express.ts"],
+  ["Prisma and Express", "prisma-express.ts"],
+  ["Knex and Fastify", "knex-fastify.cjs"],
+  ["postgres.js and Fastify", "postgres-fastify.js"],
+  ["Kysely and compiled NestJS", "nest/dist/main.cjs"],
+])("with %s, a lost update is found at its line, and its fix is verified", async (_, file) => {
+  const { counterexample } = await explore(depositTwice(join(project, file), "broken"));
+  expect(counterexample?.message).toMatch(/together .*"balance":10/);
+  const { at } = counterexample!.steps.find(({ text }) => /→ db: update/i.test(text))!;
+  expect(readFileSync(at!.file, "utf8").split("\n")[at!.line - 1]).toMatch(/update.*balance/);
+
+  await assertVerified(depositTwice(join(project, file), "fixed"));
+});
+
+test("NestJS that is not compiled is refused", async () => {
+  expect((await explore(depositTwice(join(project, "nest/main.cts"), "fixed"))).message).toContain(
+    "needs emitDecoratorMetadata",
+  );
+});
+
+test("axios reaches the handlers of fakeFetch", () =>
+  assertVerified(
+    async (world) => {
+      fakeFetch(world, "https://bank.invalid", {
+        "POST /charges": async (request) => Response.json(await request.json()),
+      });
+      const [response] = await world.together([
+        world.app("a", join(project, "axios-express.js")).request("POST /orders"),
+      ]);
+      expect(await response.json()).toEqual({ cents: 500 });
+    },
+    { randomSchedules: 0, seconds: 600 },
+  ));

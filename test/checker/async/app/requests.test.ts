@@ -1,0 +1,170 @@
+// Requests to and from applications that have no database.
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { dirname } from "node:path";
+import { expect, test, vi } from "vitest";
+import {
+  assertNoViolation,
+  explore,
+  fakeFetch,
+  type Scenario,
+  type TogetherOptions,
+} from "../../../../checker/async/index.ts";
+import { writeApp } from "./write-app.ts";
+
+const FEW = { randomSchedules: 0, seconds: 600 };
+
+const sendTwice = (main: string, options: TogetherOptions = {}): Scenario => {
+  const entry = writeApp({ "main.cjs": main });
+  return async (world) => {
+    const request = world.app("a", entry).request("POST /", { seat: 1 });
+    await world.together([request, request], options);
+  };
+};
+
+const RACY_CLAIM = `let isTaken = false;
+  const answer = async (_, response) => {
+    if (isTaken) response.statusCode = 409;
+    await new Promise(setImmediate);
+    isTaken = true;
+  }`;
+const ATOMIC_CLAIM = RACY_CLAIM.replace(/await .*/, "");
+
+test("serial reports an outcome that no order gives, and its schedule replays", async () => {
+  const scenario = sendTwice(RACY_CLAIM, { serial: true });
+  const { message, counterexample } = await explore(scenario, FEW);
+  expect(message!.split("\n")).toEqual([
+    "no serial order of the requests gives this outcome",
+    "together  statuses 200, 200",
+    "1 then 2  statuses 200, 409",
+    "2 then 1  statuses 409, 200",
+  ]);
+  expect((await explore(scenario, { replay: counterexample!.schedule })).message).toBe(message);
+});
+
+test("serial accepts each order of atomic requests", async () => {
+  expect((await explore(sendTwice(ATOMIC_CLAIM, { serial: true }), FEW)).verdict).toBe("verified");
+});
+
+test("serial compares with the orders that follow the same setup", async () => {
+  const entry = writeApp({ "main.cjs": ATOMIC_CLAIM.replace("409", "208") });
+  const result = await explore(async (world) => {
+    const request = world.app("a", entry).request("GET /");
+    if (world.choose([false, true])) await world.inOrder(() => fetch(request));
+    await world.together([request, request], { serial: true });
+  }, FEW);
+  expect(result.verdict).toBe("verified");
+});
+
+test("requests that always fail are not verified", async () => {
+  const result = await explore(
+    sendTwice("const answer = (_, response) => (response.statusCode = 404)"),
+    FEW,
+  );
+  expect(result.verdict).toBe("unwitnessed");
+  expect(result.warnings).toContain("request 1 never succeeded: POST / gave 404 404");
+});
+
+test("together that is not awaited is an error", async () => {
+  const entry = writeApp({ "main.cjs": ATOMIC_CLAIM });
+  const result = await explore(
+    (world) => void world.together([world.app("a", entry).request("GET /")]),
+    FEW,
+  );
+  expect(result.message).toContain("was not awaited");
+});
+
+test("work after a response is checked, unless settleMs bounds it", async () => {
+  const main = `const answer = () => void setTimeout(() => { throw new Error("late") }, 5000)`;
+  expect((await explore(sendTwice(main), FEW)).message).toBe("a threw: late");
+  expect(await explore(sendTwice(main, { settleMs: 10 }), FEW)).toMatchObject({
+    verdict: "verified",
+    bounds: { virtualMs: 10 },
+  });
+});
+
+test("a periodic job gives a warning instead of an endless schedule", async () => {
+  const result = await explore(
+    sendTwice("setInterval(() => {}, 100); const answer = () => 1"),
+    FEW,
+  );
+  expect(result).toMatchObject({
+    verdict: "verified",
+    warnings: [expect.stringContaining("world.settled(ms)")],
+  });
+});
+
+test("a request from another application can overtake one of together", async () => {
+  const entry = writeApp({
+    "main.cjs": `let n = 0; const answer = ({ url }) => url === "/relay" ? fetch("http://a.invalid") : ++n`,
+  });
+  const positions = new Set<string>();
+  await explore(async (world) => {
+    const [a, b] = ["a", "b"].map((name) => world.app(name, entry));
+    const [direct] = await world.together([a.request("GET /"), b.request("GET /relay")]);
+    positions.add(await direct.text());
+  }, FEW);
+  expect(positions).toEqual(new Set(["1", "2"]));
+});
+
+test.each(["http", "https"])(
+  "node:%s reaches fakeFetch, and can be lost or time out",
+  async (protocol) => {
+    const entry = writeApp({
+      "main.cjs": `const answer = () => new Promise((resolve) => {
+      const request = require("${protocol}").request("${protocol}://bank.invalid/echo", { method: "POST", timeout: 50 });
+      request.on("response", (response) => response.on("data", resolve));
+      request.on("error", ({ code }) => resolve(code)).on("timeout", () => resolve("timeout"));
+      request.write("he");
+      request.end("llo");
+    })`,
+    });
+    const answers = new Set<string>();
+    const result = await explore(
+      async (world) => {
+        fakeFetch(world, `${protocol}://bank.invalid`, {
+          "POST /echo": async (request) => new Response(await request.text()),
+        });
+        const [response] = await world.together([world.app("a", entry).request("GET /")]);
+        answers.add(await response.text());
+      },
+      { ...FEW, faults: { lose: 1, late: 1 } },
+    );
+    expect(result.message).toBeUndefined();
+    expect(answers).toEqual(new Set(["hello", "ECONNRESET", "timeout"]));
+  },
+);
+
+test("a .env file cannot point an application at a real server", async () => {
+  const accept = vi.fn();
+  const server = createServer(accept);
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  const entry = writeApp({
+    "main.cjs": `process.loadEnvFile(); require("net").connect(process.env.PGPORT, "127.0.0.1")`,
+    ".env": `PGPORT=${port}`,
+  });
+  const result = await explore((world) => void world.app("a", entry, { cwd: dirname(entry) }));
+  await once(server.close(), "close");
+  expect(result).toMatchObject({
+    verdict: "error",
+    message: expect.stringContaining(`connection to 127.0.0.1:${port}`),
+  });
+  expect(accept).not.toHaveBeenCalled();
+});
+
+test("assertNoViolation passes on its budget, and prints incomplete", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  await assertNoViolation(sendTwice(ATOMIC_CLAIM, { serial: true }), { randomSchedules: 3 });
+  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/3 random schedules.*^incomplete /ms));
+});
+
+test.each([
+  ["a bug", { randomSchedules: 20 }, "no serial order"],
+  ["a missing budget", {}, "needs a budget"],
+  ["schedules that are cut off", { randomSchedules: 2, steps: 1 }, "cut off"],
+])("assertNoViolation fails on %s", async (_, budget, message) => {
+  await expect(assertNoViolation(sendTwice(RACY_CLAIM, { serial: true }), budget)).rejects.toThrow(
+    message,
+  );
+});

@@ -1,0 +1,57 @@
+// What realPostgres refuses before it starts a server, and how it reads SQL.
+import { expect, onTestFinished, test, vi } from "vitest";
+import { explore, realPostgres } from "../../../../checker/async/index.ts";
+import { splitStatements, useVirtualClock } from "../../../../checker/async/postgres/sql-text.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+
+const attach = () => {
+  const postgres = realPostgres("");
+  return explore((world) => void postgres.attach(world));
+};
+
+const pretendPlatform = (platform: NodeJS.Platform) => {
+  const spy = vi.spyOn(process, "platform", "get").mockReturnValue(platform);
+  onTestFinished(() => spy.mockRestore());
+};
+
+test("realPostgres rejects the URL of a server", () => {
+  expect(() => realPostgres("postgresql://db.invalid/app")).toThrow(
+    "never uses an existing server",
+  );
+});
+
+test("without PostgreSQL, the error gives the install command and the alternative", async () => {
+  pretendPlatform("linux");
+  vi.stubEnv("QUORATE_PG_BIN", temporaryFolder());
+  expect(await attach()).toMatchObject({
+    verdict: "error",
+    message: expect.stringMatching(/apt-get install postgresql.*remotePGlite/),
+  });
+});
+
+test("Windows is refused", async () => {
+  pretendPlatform("win32");
+  expect((await attach()).message).toContain("On Windows, use WSL");
+});
+
+test.each([
+  "';'",
+  `";"`,
+  String.raw`E'\';'`,
+  "$a$ $$; $a$",
+  "1 /* /* ; */ ; */",
+  "1 -- ;\n",
+  "a$$",
+])("splitStatements keeps %j in one statement", (text) => {
+  expect(splitStatements(`select ${text}; select ${text};`)?.map(({ sql }) => sql)).toEqual([
+    `select ${text}`,
+    `select ${text}`,
+  ]);
+});
+
+test("useVirtualClock rewrites keywords, but not strings or names", () => {
+  const rest = "'current_date', t.current_date as current_date";
+  expect(useVirtualClock(`select CURRENT_TIMESTAMP(3), ${rest}`)).toBe(
+    `select "current_timestamp"(3), ${rest}`,
+  );
+});
