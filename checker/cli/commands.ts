@@ -75,11 +75,12 @@ Exit status (the first that applies to any target):
   options: checkOptions,
   load: async () => {
     const { checkCommand } = await import("./check-command.ts");
-    return tuneForSearch(async (targets, flags) => {
-      if (!flags.watch) return checkCommand(targets, flags);
+    return async (targets, flags) => {
+      // V8 is tuned once the targets are loaded, or the TypeScript loader would start slowly.
+      if (!flags.watch) return checkCommand(targets, flags, async (all) => tuneForSearch(all));
       const { watchCommand } = await import("./watch/watch-command.ts");
       return watchCommand(targets, flags, process.cwd());
-    });
+    };
   },
 };
 

@@ -7,6 +7,7 @@
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { isInstance } from "./exported-instances.ts";
+import { importSingleFile, registerCommonJsLoader } from "./single-file.ts";
 
 export type Module = Record<string, unknown>;
 type Import = (url: string) => Promise<Module>;
@@ -15,10 +16,9 @@ type Import = (url: string) => Promise<Module>;
  * Imports a module by its URL. The TypeScript loader is slow to start, so it is loaded on demand.
  */
 export const importModule: Import = async (url) => {
-  const load: Import = needsLoader(url)
-    ? await getTypeScriptImporter()
-    : (target) => import(target);
-  return load(url);
+  if (!needsLoader(url)) return import(url);
+  const single = typeScriptImporter === undefined ? await importSingleFile(url) : undefined;
+  return single ?? (await getTypeScriptImporter())(url);
 };
 
 /**
@@ -36,8 +36,8 @@ let typeScriptImporter: Promise<Import> | undefined;
  */
 const getTypeScriptImporter = (): Promise<Import> => {
   typeScriptImporter ??= (async () => {
-    const [commonJs, modules] = await Promise.all([import("tsx/cjs/api"), import("tsx/esm/api")]);
-    commonJs.register();
+    const modules = await import("tsx/esm/api");
+    await registerCommonJsLoader();
     modules.register();
     // If a .cts file is imported, Node 20 gives it a `require` that cannot load ES modules.
     return async (url) =>

@@ -1,5 +1,5 @@
 // Benchmarks the built checker and services against other programs. Usage: npm run bench -- [--runs
-// N] [--only TEXT] [--seconds N] [--save]
+// N] [--only TEXT] [--seconds N] [--save] [--release FOLDER]
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,6 +17,7 @@ import { preparePeers } from "./peers.ts";
 import { type Row, rows, startUp } from "./rows.ts";
 import { benchServices } from "./services/run.ts";
 import { benchSimulator } from "./simulated.ts";
+import { benchStartup } from "./startup.ts";
 import { abbreviate, formatTable } from "./table.ts";
 import { formatStartupTarget, formatTargets } from "./targets.ts";
 
@@ -25,6 +26,7 @@ const { values } = parseArgs({
     runs: { type: "string", default: "3" },
     only: { type: "string", default: "" },
     seconds: { type: "string", default: "1" },
+    release: { type: "string" },
     save: { type: "boolean", default: false },
   },
 });
@@ -43,6 +45,9 @@ if (isForServices || values.only === "") await benchServices(values.only, second
 if (isForServices) process.exit();
 
 const runs = Math.max(1, Number(values.runs));
+if (values.only === "startup" || values.only === "")
+  console.log(`${benchStartup(runs, values.release)}\n`);
+if (values.only === "startup") process.exit();
 const isForHistories = values.only.startsWith("histor");
 if (isForHistories || values.only === "") benchHistories(runs);
 if (isForHistories) process.exit();
