@@ -1,0 +1,24 @@
+// Prints the test files of the long suite: the large ones, and those that make more or other runs
+// there. The rest would only repeat what `.ci/run` has done.
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+const DEPENDS_ON_TIER = /process\.env\.(CONFORMANCE|TEST_SEED)|"fast-check"/;
+
+/** Looks at the file, and at the helpers that it imports. */
+const dependsOnTier = (testFile) => {
+  const files = new Set([testFile]);
+  for (const file of files) {
+    if (!file.startsWith("test/") || !existsSync(file)) continue;
+    const text = readFileSync(file, "utf8");
+    if (DEPENDS_ON_TIER.test(text)) return true;
+    for (const [, path] of text.matchAll(/"(\.[^"]+\.ts)"/g)) files.add(join(dirname(file), path));
+  }
+  return false;
+};
+
+for (const name of readdirSync("test", { recursive: true })) {
+  if (!name.endsWith(".test.ts") || name.includes("node_modules")) continue;
+  const file = join("test", name);
+  if (name.endsWith(".large.test.ts") || dependsOnTier(file)) console.log(file);
+}
