@@ -1,6 +1,7 @@
 // Each spec that an implementation follows must refine a short spec of what clients are promised, or
 // state a weaker promise. These tests show that each promise can fail: they check only that
-// property, on a mutant, which is the spec with a deliberate bug.
+// property, on a mutant, which is the spec with a deliberate bug. Each protocol's own test
+// verifies the instances without the bug.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { catalogue } from "../../specs/index.ts";
@@ -27,12 +28,12 @@ test.for([
   ["two-phase-commit-recovery", "transactionCommit", "commitsWithoutVote"],
   ["three-phase-commit-recovery", "transactionCommit", "obeysOldCoordinator"],
   ["paxos-commit", "transactionCommit", "anyVoteDecides"],
-])("%s satisfies %s, and its mutant %s does not", async ([spec, promise, exportName]) => {
+])("%s: %s is violated by the mutant %s", async ([spec, promise, exportName]) => {
   const mutant = await loadMutant(spec, exportName);
 
-  const correct = await check(mutant.base, { properties: [promise] });
-  const broken = await check(mutant, { properties: [promise] });
+  const { verdict, violations } = await check(mutant, { properties: [promise] });
 
-  expect(correct.verdict).toBe("verified");
-  expect(broken.verdict).toBe("violated");
+  expect(verdict).toBe("violated");
+  // The trace has the initial state, and then the number of actions that the mutant declares.
+  expect(violations[0].steps).toHaveLength(1 + mutant.after!);
 });

@@ -16,10 +16,12 @@ const MAX_TRANSITIONS = 11_000_000;
 const enableRefinement = (exported: object) => {
   const { functions, instances } = protocolOf(exported);
   return instances.flatMap((one) => {
-    const constants = one.constants as { refines?: boolean; mode?: string };
+    const constants = one.constants as { refines?: boolean };
     const { expect: recorded, ...options } = one.options;
     const isTooLarge = recorded!.generated! > MAX_TRANSITIONS;
-    if (constants.refines || constants.mode === "async" || isTooLarge) return [];
+    // The first has no entries, and the second promises less than one log.
+    const hasNoLog = one === raft.elections || one === leaderFollower.async;
+    if (constants.refines || hasNoLog || isTooLarge) return [];
     return instance(functions[0], { ...constants, refines: true }, options);
   });
 };
