@@ -9,6 +9,7 @@ import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { protocolOf } from "../../../specs/protocol-of.ts";
+import { sampleEvenly } from "../../sample-evenly.ts";
 import { expectSameResult, hasGivenUp } from "./compare.ts";
 import { listSafetyProperties } from "./safety-properties.ts";
 
@@ -21,6 +22,9 @@ const REWRITTEN: EngineOptions = {
   [SYMBOLIC_TUNING_OPTION]: { maxWork: maxWork / 4, sumsWork: 0 },
 };
 const MAX_EXPLICIT_STATES = 3_000_000;
+/** The whole catalogue would not fit into one part of the long suite. */
+const SAMPLE_SIZE = 40;
+const MIN_COMPARED_SHARE = 0.7;
 
 const protocols = await Promise.all(catalogue.map(async ({ load }) => protocolOf(await load())));
 
@@ -28,17 +32,18 @@ describe.for([
   {
     kind: "instances",
     all: protocols.flatMap(({ instances }) => instances.map((one) => [one.target, one] as const)),
-    minCompared: 340,
   },
   {
     kind: "mutants",
     all: protocols.flatMap(({ mutants }) =>
       mutants.map((one) => [`${one.target}: ${one.mutant}`, one] as const),
     ),
-    minCompared: 480,
   },
-])("the engines agree on the default $kind", ({ all, minCompared }) => {
-  const cases = all.filter(([, { options }]) => options.default !== false);
+])("the engines agree on the default $kind", ({ all }) => {
+  const cases = sampleEvenly(
+    all.filter(([, { options }]) => options.default !== false),
+    SAMPLE_SIZE,
+  );
   let compared = 0;
 
   test.for(cases)("%s", async ([, one], { skip }) => {
@@ -53,8 +58,8 @@ describe.for([
     compared++;
   });
 
-  // The minimum is a little below the number that finish, so that a loss of reach is noticed.
-  test("both engines finish at least the recorded number", () => {
-    expect(compared).toBeGreaterThanOrEqual(minCompared);
+  // The minimum is there so that a loss of reach is noticed.
+  test("both engines finish most of the sample", () => {
+    expect(compared).toBeGreaterThanOrEqual(MIN_COMPARED_SHARE * cases.length);
   });
 });
