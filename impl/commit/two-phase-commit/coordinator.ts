@@ -8,7 +8,7 @@ import {
   releasePresumed,
   sendInheritedDecision,
 } from "./coordinator-replacement.ts";
-import { rememberOutcome, toRemembered } from "./deduplication.ts";
+import { rememberOutcome, rememberRecoveredAbort, toRemembered } from "./deduplication.ts";
 import {
   type CoordinatorNode,
   cancelTimer,
@@ -116,7 +116,7 @@ export const startCoordinator = (node: CoordinatorNode): void => {
   for (const known of Object.values(node.state.transactions)) {
     const { transfer } = known;
     const outcome: Outcome = known.outcome ?? { type: "aborted", reason: "restarted", store: null };
-    if (known.outcome === null) rememberOutcome(node, toRemembered({ transfer, outcome }, 0));
+    if (known.outcome === null) rememberRecoveredAbort(node, { transfer, outcome });
     const work = splitByStore(transfer);
     const transaction = {
       ...known,

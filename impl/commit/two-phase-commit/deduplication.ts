@@ -120,6 +120,20 @@ export const rememberOutcome = (
   };
 };
 
+/**
+ * Remembers an abort that recovery infers, because it has no `decided` record. A later attempt at
+ * the same transfer may have committed, and that outcome stands even if it has been forgotten.
+ */
+export const rememberRecoveredAbort = (
+  node: Pick<CoordinatorNode, "state">,
+  aborted: DecidedTransfer,
+): void => {
+  const { remembered } = node.state;
+  const { id } = aborted.transfer;
+  if (findOutcome(remembered, id)?.outcome.type === "committed") return;
+  if (!isForgotten(remembered.gone, id)) rememberOutcome(node, toRemembered(aborted, 0));
+};
+
 export const toRemembered = (
   { transfer, outcome }: DecidedTransfer,
   at: Lsn,

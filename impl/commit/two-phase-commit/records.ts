@@ -7,6 +7,7 @@ import {
   encodeForgottenIds,
   listRemembered,
   rememberOutcome,
+  rememberRecoveredAbort,
   toRemembered,
 } from "./deduplication.ts";
 import { applyDecision, getEntry, putAccount, putEntry } from "./participant.ts";
@@ -68,7 +69,7 @@ export const apply: RecordHandlers = {
   end: forRole("coordinator", (state, { tx, outcome }) => {
     const ended = state.transactions[toKey(tx)];
     if (ended?.outcome === null)
-      rememberOutcome({ state }, toRemembered({ transfer: ended.transfer, outcome }, 0));
+      rememberRecoveredAbort({ state }, { transfer: ended.transfer, outcome });
     dropTransaction({ state }, tx);
   }),
   forgotten: forRole("coordinator", (state, { ids }) => {
