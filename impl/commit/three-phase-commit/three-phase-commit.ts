@@ -53,7 +53,10 @@ export const threePhaseCommit = protocol(
         if (isDecided(txn)) continue;
         txn.isBack = true;
         txn.states = {};
-        requestOutcome(node, transaction);
+        // A site without peers has nobody to ask.
+        if (otherSites(node).length === 0)
+          decide(node, transaction, applyTerminationRule([txn.state]));
+        else requestOutcome(node, transaction);
       }
     },
 

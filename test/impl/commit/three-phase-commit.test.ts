@@ -8,10 +8,13 @@
 //   delivers all messages among the given nodes.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
 // A request is [node, command].
+
 import { expect, test } from "vitest";
 import { runScriptedRow, type Script } from "../../../checker/testing/protocol/scripted.ts";
 import type { ThreePhaseCommitState } from "../../../impl/commit/three-phase-commit/schema.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createPureCore } from "../../../impl/kit/create-core.ts";
 import { type Conformance, conformance } from "../kit/conformance.ts";
 
 /** All sites must reach the same outcome, and may commit only if all are prepared. */
@@ -265,4 +268,11 @@ test("three-phase commit can reach different outcomes during a partition", () =>
     },
   });
   expect(failure).toBe("t is committed and aborted");
+});
+
+test("a single site that restarts after its vote aborts the transaction", () => {
+  const config = resolveConfig(threePhaseCommit, { nodes: ["a"] });
+  const records = [{ type: "Became", transaction, state: "uncertain" } as const];
+  const { state: memory } = createPureCore(threePhaseCommit).boot(config, "a", { lsn: 1, records });
+  expect(memory.state.transactions[transaction].state).toBe("aborted");
 });
