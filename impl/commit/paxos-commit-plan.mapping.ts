@@ -1,4 +1,5 @@
 // The random runs in which Paxos Commit is compared with its spec, one transaction at a time.
+
 import { paxosCommit as spec } from "../../specs/commit/paxos-commit-faults.ts";
 import { instance } from "../../specs/language/index.ts";
 import {
@@ -8,10 +9,15 @@ import {
   kitSimulation,
   nameNodes,
 } from "../kit/conformance-plan.mapping.ts";
-import { mapNodeSteps, requireNodes } from "../kit/node-steps.mapping.ts";
+import { mapNodeSteps } from "../kit/node-steps.mapping.ts";
+import { recordOwnMessages } from "../kit/own-messages.mapping.ts";
 import { paxosCommit } from "./paxos-commit.ts";
 import { PaxosCommitTransactionMapping } from "./paxos-commit-transaction.mapping.ts";
-import { createVotingWorkload, listRequestedTransactions } from "./voting-workload.mapping.ts";
+import {
+  createVotingWorkload,
+  listRequestedTransactions,
+  withRepeatedVotes,
+} from "./voting-workload.mapping.ts";
 
 /** Bounds on one transaction, which no run should reach. */
 const MAX_ROUNDS = 64;
@@ -19,8 +25,11 @@ const MAX_MESSAGES = 20_000;
 
 /** Returns the plan for Paxos Commit, or for a copy of it with a seeded bug. */
 export const createPaxosCommitPlan = (protocol = paxosCommit): ConformancePlan => {
-  const createSetup = (size: number, patience: readonly [number, number]): ConformanceSetup => {
-    requireNodes(protocol.name, size, 2);
+  const createSetup = (
+    size: number,
+    patience: readonly [number, number],
+    retries = false,
+  ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const target = instance(spec, {
       resourceManagers: size,
@@ -30,13 +39,16 @@ export const createPaxosCommitPlan = (protocol = paxosCommit): ConformancePlan =
     });
     return defineSetup({
       instance: target,
-      simulation: () =>
-        kitSimulation(protocol, {
+      invariants: true,
+      simulation: () => {
+        const simulation = kitSimulation(size === 1 ? recordOwnMessages(protocol) : protocol, {
           nodes,
           config: { patience },
           seconds: 3,
           ...createVotingWorkload(nodes),
-        }),
+        });
+        return retries ? withRepeatedVotes(simulation) : simulation;
+      },
       mapping: (transaction) =>
         mapNodeSteps(new PaxosCommitTransactionMapping(target, nodes, transaction)),
       subjects: listRequestedTransactions,
@@ -44,10 +56,19 @@ export const createPaxosCommitPlan = (protocol = paxosCommit): ConformancePlan =
   };
   return {
     name: "paxos-commit",
+    swarm: true,
     setups: {
       patient: (size) => createSetup(size, [400, 800]),
       "competing leaders": (size) => createSetup(size, [100, 400]),
+      "retried requests": (size) => createSetup(size, [200, 600], true),
     },
-    notChecked: "liveness; lost disks",
+    notChecked: [
+      "a site's memory while its writes are pending",
+      "the promises that a leader has counted, and the cache of replies, except through what the site sends",
+      "invalid requests",
+      "replies that are lost on the way to the client",
+      "lost disks",
+      "liveness",
+    ].join("; "),
   };
 };

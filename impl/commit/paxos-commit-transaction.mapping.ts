@@ -2,9 +2,11 @@
 //
 // A site sends nothing before its earlier records are durable, so it takes an action of the spec
 // when the record reaches the disk. A crash loses only what the spec has not seen yet.
+
 import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit-faults.ts";
 import type { Instance, Mismatch, Read } from "../../specs/language/index.ts";
 import { type Ballot, isSame, ZERO_BALLOT } from "../consensus/ballot.ts";
+import { nameIds } from "../kit/conformance-plan.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import {
   listUnsentMessages,
@@ -12,9 +14,11 @@ import {
   type NodeStepMapping,
   type SpecAction,
 } from "../kit/node-steps.mapping.ts";
+import { listOwnMessages } from "../kit/own-messages.mapping.ts";
 import { listMismatches } from "../kit/write-queue.mapping.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { type PaxosCommitState, paxosCommit } from "./paxos-commit.ts";
+import { findRequestedVote } from "./voting-workload.mapping.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type SpecState = Read<Spec["state"]>;
@@ -22,6 +26,8 @@ type SpecMessage = Parameters<SpecState["messages"]["has"]>[0];
 type Action = SpecAction<Spec>;
 type Types = RuntimeTypes<typeof paxosCommit.schema, PaxosCommitState>;
 type Transaction = PaxosCommitState[string];
+
+const VOTES = { prepare: "prepared", abort: "aborted" } as const;
 
 export class PaxosCommitTransactionMapping implements NodeStepMapping<Types, Spec> {
   private readonly spec: Spec;
@@ -41,7 +47,11 @@ export class PaxosCommitTransactionMapping implements NodeStepMapping<Types, Spe
     this.disks = Object.fromEntries(nodes.map((node) => [node, {}]));
   }
 
-  listActions({ node, durable, sent }: NodeStep<Types>): readonly Action[] {
+  nameIds(): Record<string, NodeId> {
+    return { ...nameIds("rm", this.nodes), ...nameIds("acceptor", this.nodes) };
+  }
+
+  listActions({ node, event, durable, sent }: NodeStep<Types>): readonly Action[] {
     const actions: Action[] = [];
     for (const record of durable) {
       if (record.transaction !== this.transaction) continue;
@@ -50,8 +60,12 @@ export class PaxosCommitTransactionMapping implements NodeStepMapping<Types, Spe
     }
     // A proposal has no record. It goes to every site, and the copy for one of them stands for all.
     const [witness] = this.nodes.filter((other) => other !== node);
-    for (const { to, message } of sent) {
-      if (to !== witness || message.transaction !== this.transaction) continue;
+    const copies =
+      witness === undefined
+        ? listOwnMessages<typeof paxosCommit.schema, PaxosCommitState>(event)
+        : sent.filter(({ to }) => to === witness);
+    for (const { message } of copies) {
+      if (message.transaction !== this.transaction) continue;
       if (message.type !== "Phase2a" || isSame(message.bal, ZERO_BALLOT)) continue;
       const bal = this.toBallot(message.bal);
       for (const [site, val] of Object.entries(message.values))
@@ -104,7 +118,7 @@ export class PaxosCommitTransactionMapping implements NodeStepMapping<Types, Spe
   compare(spec: SpecState, step: NodeStep<Types>): readonly Mismatch[] {
     const { node, before, after } = step;
     const { transaction } = this;
-    const mismatches: Mismatch[] = [];
+    const mismatches = this.compareVote(step);
     const memory = after.core?.state[transaction];
     if (memory !== before.core?.state[transaction] || !before.up) this.changed.add(node);
     if (step.durable.some((record) => record.transaction === transaction)) {
@@ -119,12 +133,22 @@ export class PaxosCommitTransactionMapping implements NodeStepMapping<Types, Spe
       const messages = this.toMessages(node, message);
       mismatches.push(...listUnsentMessages(`message ${node} -> ${to}`, messages, spec.messages));
     }
-    for (const { command, result } of step.replies) {
+    for (const { command, result } of step.allReplies) {
       if (command.transaction !== transaction) continue;
       const { state } = spec.rm[this.toManager(node)];
       mismatches.push(...listMismatches(`site[${node}]`, { reply: [result.type, state] }));
     }
     return mismatches;
+  }
+
+  /** The spec lets a site vote either way. It must cast the first vote that a client asks for. */
+  private compareVote({ node, event, before, after }: NodeStep<Types>): Mismatch[] {
+    if (!before.up || !after.up) return [];
+    const old: Transaction | undefined = before.core.state[this.transaction];
+    const requested = old?.outcome ? undefined : findRequestedVote(event, this.transaction);
+    const expected = old?.vote ?? (requested ? VOTES[requested] : null);
+    const vote = after.core.state[this.transaction]?.vote ?? null;
+    return listMismatches(`memory[${node}]`, { vote: [vote, expected] });
   }
 
   private *compareSite(

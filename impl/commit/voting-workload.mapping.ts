@@ -2,6 +2,7 @@
 
 import type { ClusterEvent } from "../runtime/cluster.ts";
 import type { NodeId, Protocol } from "../runtime/core.ts";
+import type { Simulation } from "../runtime/simulator/simulation.ts";
 import type { Chooser } from "../runtime/simulator/tape.ts";
 
 interface VoteCommand {
@@ -30,3 +31,20 @@ export const createVotingWorkload = (nodes: readonly NodeId[]) => {
 export const listRequestedTransactions = <P extends Protocol & { readonly command: VoteCommand }>(
   step: ClusterEvent<P>,
 ): readonly string[] => (step.action === "request" ? [step.args.command.transaction] : []);
+
+/** Makes clients repeat a vote at the same site until they get the outcome. */
+export const withRepeatedVotes = <P extends Protocol>(
+  simulation: Simulation<P>,
+): Simulation<P> => ({
+  ...simulation,
+  workload: { ...simulation.workload, impatient: "asks again", patience: 150 },
+});
+
+/** Returns the vote on a transaction that a client casts in this step, if any. */
+export const findRequestedVote = <P extends Protocol & { readonly command: VoteCommand }>(
+  step: ClusterEvent<P>,
+  transaction: string,
+): VoteCommand["type"] | undefined =>
+  step.action === "request" && step.args.command.transaction === transaction
+    ? step.args.command.type
+    : undefined;

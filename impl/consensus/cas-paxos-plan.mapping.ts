@@ -1,5 +1,6 @@
 // The random runs in which CASPaxos is compared with its spec, one key at a time.
-import { casPaxosOpen } from "../../specs/consensus/cas-paxos-open.ts";
+
+import { casPaxosWithValues } from "../../specs/consensus/cas-paxos-open.ts";
 import { instance } from "../../specs/language/index.ts";
 import {
   type ConformancePlan,
@@ -8,7 +9,8 @@ import {
   kitSimulation,
   nameNodes,
 } from "../kit/conformance-plan.mapping.ts";
-import { mapNodeSteps, requireNodes } from "../kit/node-steps.mapping.ts";
+import { mapNodeSteps } from "../kit/node-steps.mapping.ts";
+import { recordOwnMessages } from "../kit/own-messages.mapping.ts";
 import type { Union } from "../kit/schema.ts";
 import type { Chooser } from "../runtime/simulator/tape.ts";
 import { casPaxos } from "./cas-paxos.ts";
@@ -18,6 +20,10 @@ const KINDS = ["get", "put", "cas"] as const;
 const COMMANDS_PER_KEY = 16;
 /** The spec has one operation of each kind for each command, of which the command uses one. */
 const operations = Array.from({ length: COMMANDS_PER_KEY }, () => KINDS).flat();
+/** Of every four commands, one deletes and one writes a value that others write too. */
+const writes = operations.map(
+  (_, index) => [index, 0, null, index][Math.floor(index / KINDS.length) % 4],
+);
 
 /** Bounds on one key, which no run should reach. A node skips up to 1,000 rounds at each restart. */
 const MAX_BALLOTS = 300_000;
@@ -25,15 +31,15 @@ const MAX_MESSAGES = 5_000;
 
 /** Returns a generator of commands that works on `keys` keys at a time. */
 const createCommands = (keys: number) => {
-  const lastValues = new Map<string, string>();
+  const lastValues = new Map<string, string | null>();
   return (draw: Chooser, count: number): Union<typeof casPaxos.schema.commands> => {
     const turn = Math.floor(count / keys);
     const key = `k${Math.floor(turn / COMMANDS_PER_KEY)}.${count % keys}`;
     const kind = draw.choose(KINDS.length);
     const type = KINDS[kind];
     if (type === "get") return { type, key };
-    const value = String((turn % COMMANDS_PER_KEY) * KINDS.length + kind);
-    const expected = lastValues.get(key) ?? null;
+    const value = writes[(turn % COMMANDS_PER_KEY) * KINDS.length + kind]?.toString() ?? null;
+    const expected = draw.chance(0.2) ? null : (lastValues.get(key) ?? null);
     lastValues.set(key, value);
     return type === "put" ? { type, key, value } : { type, key, expected, value };
   };
@@ -42,34 +48,45 @@ const createCommands = (keys: number) => {
 /** Returns the plan for CASPaxos, or for a copy of it with a seeded bug. */
 export const createCasPaxosPlan = (protocol = casPaxos): ConformancePlan => {
   const createSetup = (size: number, keys: number): ConformanceSetup => {
-    requireNodes(protocol.name, size, 2);
     const nodes = nameNodes(size);
-    const target = instance(casPaxosOpen, {
+    const target = instance(casPaxosWithValues, {
       nodes: size,
       operations,
+      writes,
       ballots: MAX_BALLOTS,
       maxMessages: MAX_MESSAGES,
     });
     return defineSetup({
       instance: target,
+      invariants: true,
       simulation: () =>
-        kitSimulation(protocol, {
+        kitSimulation(size === 1 ? recordOwnMessages(protocol) : protocol, {
           nodes,
           config: { retry: [40, 120] },
           seconds: 5,
           next: createCommands(keys),
         }),
-      mapping: (key) => mapNodeSteps(new CasPaxosRegisterMapping(target, operations, nodes, key)),
+      mapping: (key) =>
+        mapNodeSteps(new CasPaxosRegisterMapping(target, { operations, writes }, nodes, key)),
       subjects: (step) => (step.action === "request" ? [step.args.command.key] : []),
     });
   };
   return {
     name: "cas-paxos",
+    swarm: true,
     setups: {
       "one key at a time": (size) => createSetup(size, 1),
       "three keys at a time": (size) => createSetup(size, 3),
     },
-    notChecked:
-      "writes of no value or of the same value twice; Conflict messages; liveness; lost disks, which cas-paxos-replacement covers",
+    notChecked: [
+      "more than 16 requests for one key",
+      "a node's memory while its writes are pending",
+      "Conflict messages",
+      "whether a request had to fail with `unknown`",
+      "retried requests, which clients never send, and the cache of replies",
+      "invalid requests",
+      "lost disks, which cas-paxos-replacement covers",
+      "liveness",
+    ].join("; "),
   };
 };

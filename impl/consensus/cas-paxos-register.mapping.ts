@@ -2,8 +2,13 @@
 //
 // An acceptor takes an action when its record reaches the disk, and a proposer when its message or
 // reply leaves the node. A crash loses only what the spec has not seen yet.
-import type { casPaxosOpen } from "../../specs/consensus/cas-paxos-open.ts";
+
+import type {
+  CasPaxosWithValues,
+  casPaxosWithValues,
+} from "../../specs/consensus/cas-paxos-open.ts";
 import type { Id, Instance, Mismatch, Read } from "../../specs/language/index.ts";
+import { nameIds } from "../kit/conformance-plan.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import {
   listUnsentMessages,
@@ -11,6 +16,7 @@ import {
   type NodeStepMapping,
   type SpecAction,
 } from "../kit/node-steps.mapping.ts";
+import { listOwnMessages } from "../kit/own-messages.mapping.ts";
 import type { RequestId } from "../kit/protocol.ts";
 import { listMismatches } from "../kit/write-queue.mapping.ts";
 import type { NodeId } from "../runtime/core.ts";
@@ -23,22 +29,21 @@ import {
   type Register,
 } from "./cas-paxos.ts";
 
-type Spec = ReturnType<typeof casPaxosOpen>;
+type Spec = ReturnType<typeof casPaxosWithValues>;
 type SpecState = Read<Spec["state"]>;
 type SpecMessage = Parameters<SpecState["messages"]["has"]>[0];
 type Action = SpecAction<Spec>;
 type Types = RuntimeTypes<typeof casPaxos.schema, CasPaxosState>;
 type Operation = Id<"operation">;
 
-/**
- * The spec identifies a value by the operation that writes it. So each write must use as its value
- * the index of an operation of its kind, and no two writes may use the same one.
- */
+/** The instance must have an operation for each request, with the same kind and value. */
 export class CasPaxosRegisterMapping implements NodeStepMapping<Types, Spec> {
   private readonly spec: Spec;
   private readonly nodes: readonly NodeId[];
   private readonly key: string;
-  private readonly unusedReads: Operation[];
+  private readonly unused: { op: Operation; kind: string; value: string | null }[];
+  /** The request of each round, if there is only one node. */
+  private readonly ownRounds = new Map<number, RequestId>();
   /** The operation and the expected value of each request. */
   private readonly requests = new Map<string, { op: Operation; expected: Operation | null }>();
   private readonly started = new Set<Operation>();
@@ -52,17 +57,25 @@ export class CasPaxosRegisterMapping implements NodeStepMapping<Types, Spec> {
   /** `nodes` must be sorted, as the ballots of one round are. */
   constructor(
     { spec }: Instance<Spec>,
-    kinds: readonly string[],
+    { operations, writes }: Pick<CasPaxosWithValues, "operations" | "writes">,
     nodes: readonly NodeId[],
     key: string,
   ) {
     this.spec = spec;
     this.nodes = nodes;
     this.key = key;
-    this.unusedReads = spec.state.proposal.keys.values.filter((_, i) => kinds[i] === "get");
+    this.unused = spec.state.proposal.keys.values.map((op, i) => ({
+      op,
+      kind: operations[i],
+      value: writes[i]?.toString() ?? null,
+    }));
     this.disks = Object.fromEntries(
       nodes.map((node) => [node, casPaxos.initial({ nodes } as Types["config"], node)]),
     );
+  }
+
+  nameIds(): Record<string, NodeId> {
+    return nameIds("node", this.nodes);
   }
 
   listActions(step: NodeStep<Types>): readonly Action[] {
@@ -75,6 +88,7 @@ export class CasPaxosRegisterMapping implements NodeStepMapping<Types, Spec> {
       const action = this.waiting.get(send);
       if (action !== undefined) actions.push(action);
     }
+    if (this.nodes.length === 1) actions.push(...this.listOwnProposals(step));
     for (const reply of step.replies)
       if (reply.command.key === this.key && reply.result.type !== "unknown")
         actions.push({ action: "finish", args: { op: this.getRequest(reply).op } });
@@ -83,9 +97,13 @@ export class CasPaxosRegisterMapping implements NodeStepMapping<Types, Spec> {
   }
 
   private noteRequest({ session, seq }: RequestId, command: Types["command"]): void {
-    const op = command.type === "get" ? this.unusedReads.shift() : this.toValue(command.value);
-    if (op === undefined || op === null)
+    const index = this.unused.findIndex(
+      ({ kind, value }) =>
+        kind === command.type && (command.type === "get" || value === command.value),
+    );
+    if (index < 0)
       throw new RangeError(`The spec has no operation for ${JSON.stringify(command)}.`);
+    const [{ op }] = this.unused.splice(index, 1);
     const expected = command.type === "cas" ? this.toValue(command.expected) : null;
     this.requests.set(`${session} ${seq}`, { op, expected });
   }
@@ -101,7 +119,7 @@ export class CasPaxosRegisterMapping implements NodeStepMapping<Types, Spec> {
     const { round } = message.ballot;
     const proposal = after.core?.state.proposals[round];
     if (proposal === undefined) return;
-    const { op, expected } = this.getRequest(proposal.request);
+    const { op } = this.getRequest(proposal.request);
     if (message.type === "Accept") {
       // A node gets its own promise in the step in which that becomes durable.
       const last = event.action === "deliver" ? event.args.from : node;
@@ -112,14 +130,29 @@ export class CasPaxosRegisterMapping implements NodeStepMapping<Types, Spec> {
       this.waiting.set(send, { action: "accept", args: { op, majority } });
       return;
     }
-    const ballot = this.toBallot(message.ballot);
-    this.waiting.set(
-      send,
-      this.started.has(op)
-        ? { action: "retry", args: { op, ballot } }
-        : { action: "prepare", args: { op, ballot, expected } },
-    );
+    this.waiting.set(send, this.startBallot(proposal.request, message.ballot));
+  }
+
+  /** A proposer without peers acts when it delivers its message to itself. */
+  private *listOwnProposals({ node, event, after }: NodeStep<Types>): Iterable<Action> {
+    for (const { key, ballot, request } of Object.values(after.core?.state.proposals ?? {}))
+      if (key === this.key) this.ownRounds.set(ballot.round, request);
+    for (const { message } of listOwnMessages<typeof casPaxos.schema, CasPaxosState>(event)) {
+      if (message.type !== "Prepare" && message.type !== "Accept") continue;
+      const request = this.ownRounds.get(message.ballot.round);
+      if (message.key !== this.key || request === undefined) continue;
+      const { op } = this.getRequest(request);
+      if (message.type === "Prepare") yield this.startBallot(request, message.ballot);
+      else yield { action: "accept", args: { op, majority: [this.toNode(node)] } };
+    }
+  }
+
+  private startBallot(request: RequestId, ballot: Ballot): Action {
+    const { op, expected } = this.getRequest(request);
+    const args = { op, ballot: this.toBallot(ballot) };
+    if (this.started.has(op)) return { action: "retry", args };
     this.started.add(op);
+    return { action: "prepare", args: { ...args, expected } };
   }
 
   /** A record that changes nothing, as those of a checkpoint do, is no action. */
@@ -166,7 +199,7 @@ export class CasPaxosRegisterMapping implements NodeStepMapping<Types, Spec> {
           spec.messages,
         ),
       );
-    for (const reply of step.replies) {
+    for (const reply of step.allReplies) {
       const { command, result } = reply;
       if (command.key !== key || result.type === "unknown") continue;
       const expected = spec.history.observed[this.getRequest(reply).op].result;

@@ -22,6 +22,8 @@ export interface NodeStep<P extends Protocol> {
   readonly sent: readonly SendEffect<P>[];
   /** The replies that reach clients for the first time. */
   readonly replies: readonly Reply<P>[];
+  /** The replies that leave the node, including further ones to a request that was repeated. */
+  readonly allReplies: readonly Reply<P>[];
 }
 
 /** An action of a spec, with its arguments. */
@@ -33,6 +35,8 @@ export interface NodeStepMapping<P extends Protocol, D extends AnySpec> {
   listActions(step: NodeStep<P>): readonly SpecAction<D>[];
   /** Compares the node after the step, and what has left it, with the spec after those actions. */
   compare(spec: Read<D["state"]>, step: NodeStep<P>): Iterable<Mismatch>;
+  /** Returns the node that each of the spec's ids stands for, for reports. */
+  nameIds?(): Record<string, NodeId>;
 }
 
 /** Steps of the network, which loses and duplicates messages, become stuttering steps. */
@@ -43,6 +47,7 @@ export const mapNodeSteps = <P extends Protocol, D extends AnySpec>(
     const inOrder = mapping.listActions(describeStep(node, event, before, after));
     return inOrder.length === 0 ? "stutter" : { inOrder };
   }) as IncrementalMapping<D, Cluster<P>, ClusterEvent<P>>["actions"],
+  names: () => mapping.nameIds?.() ?? {},
   compare: (spec, after, event, before) => {
     const node = getActingNode(event);
     return node === undefined
@@ -75,6 +80,12 @@ const describeStep = <P extends Protocol>(
       (effect): effect is SendEffect<P> => effect.kind === "send" && effect.after <= after.disk.lsn,
     ),
     replies: cluster.replies.slice(replies.length),
+    allReplies: outgoing.flatMap((effect) => {
+      if (effect.kind !== "reply" || effect.after > after.disk.lsn) return [];
+      const { session, seq, result } = effect;
+      const first = cluster.replies.findLast((one) => one.session === session && one.seq === seq);
+      return first === undefined ? [] : [{ ...first, result }];
+    }),
   };
   descriptions.set(event, step as NodeStep<Protocol>);
   return step;
@@ -90,7 +101,7 @@ export const listUnsentMessages = <M>(
     .filter((message) => !sent.has(message))
     .map((message) => ({ field, implementation: message, spec: "not sent" }));
 
-/** Messages to the sender itself never show in a step, so a mapping needs other nodes to see them. */
+/** Rejects a cluster that is too small for a plan. */
 export const requireNodes = (protocol: string, nodes: number, min: number): void => {
   if (nodes < min)
     throw new RangeError(`The plan for ${protocol} needs at least ${min} nodes, not ${nodes}.`);

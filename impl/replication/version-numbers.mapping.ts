@@ -38,4 +38,10 @@ export class VersionNumbers<V> {
     this.byCounter.set(counter, [...ties, { version, number }]);
     return number;
   }
+
+  /** Returns the version that has this number, for reports. */
+  find(number: number): V | null {
+    const ties = this.byCounter.get(Math.floor(number / NUMBERS_PER_COUNTER));
+    return ties?.find((tie) => tie.number === number)?.version ?? null;
+  }
 }

@@ -8,9 +8,13 @@ import {
   kitSimulation,
   nameNodes,
 } from "../../kit/conformance-plan.mapping.ts";
-import { mapNodeSteps, requireNodes } from "../../kit/node-steps.mapping.ts";
+import { mapNodeSteps } from "../../kit/node-steps.mapping.ts";
 import type { Faults } from "../../runtime/simulator/faults.ts";
-import { createVotingWorkload, listRequestedTransactions } from "../voting-workload.mapping.ts";
+import {
+  createVotingWorkload,
+  listRequestedTransactions,
+  withRepeatedVotes,
+} from "../voting-workload.mapping.ts";
 import { threePhaseCommit } from "./three-phase-commit.ts";
 import { ThreePhaseCommitTransactionMapping } from "./transaction.mapping.ts";
 
@@ -22,20 +26,26 @@ const config = { heartbeat: [100, 100], silence: [500, 500], patience: [500, 1_0
 
 /** Returns the plan for three-phase commit, or for a copy of it with a seeded bug. */
 export const createThreePhaseCommitPlan = (protocol = threePhaseCommit): ConformancePlan => {
-  const createSetup = (size: number, faults: Partial<Faults>): ConformanceSetup => {
-    requireNodes(protocol.name, size, 2);
+  const createSetup = (
+    size: number,
+    faults: Partial<Faults>,
+    retries = false,
+  ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const target = instance(threePhaseCommitRecovery, { sites: size });
     return defineSetup({
       instance: target,
-      simulation: () =>
-        kitSimulation(protocol, {
+      invariants: true,
+      simulation: () => {
+        const simulation = kitSimulation(protocol, {
           nodes,
           config,
           faults: { ...TIMELY_NETWORK, ...faults },
           seconds: 3,
           ...createVotingWorkload(nodes),
-        }),
+        });
+        return retries ? withRepeatedVotes(simulation) : simulation;
+      },
       mapping: (transaction) =>
         mapNodeSteps(new ThreePhaseCommitTransactionMapping(target, nodes, transaction)),
       subjects: listRequestedTransactions,
@@ -43,11 +53,20 @@ export const createThreePhaseCommitPlan = (protocol = threePhaseCommit): Conform
   };
   return {
     name: "three-phase-commit",
+    swarm: true,
     setups: {
       "some crashes": (size) => createSetup(size, {}),
       "many crashes": (size) => createSetup(size, { crashes: 10 }),
+      "retried requests": (size) => createSetup(size, {}, true),
     },
-    notChecked:
-      "message loss, long delays, partitions and pauses, which the protocol does not tolerate; liveness",
+    notChecked: [
+      "message loss, long delays, partitions and pauses, which the protocol does not tolerate",
+      "a site's memory while its writes are pending",
+      "the votes, states and acknowledgements that a coordinator has counted, and the cache of replies, except through what the site sends",
+      "invalid requests",
+      "replies that are lost on the way to the client",
+      "lost disks",
+      "liveness",
+    ].join("; "),
   };
 };

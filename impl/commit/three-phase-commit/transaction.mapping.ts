@@ -2,8 +2,10 @@
 //
 // A site sends nothing about a transaction before its earlier records are durable. So each action
 // waits in a queue until the site's log is durable up to it, and a crash drops those that are left.
+
 import type { threePhaseCommitRecovery } from "../../../specs/commit/three-phase-commit/three-phase-commit-recovery.ts";
 import type { Instance, Mismatch, Read } from "../../../specs/language/index.ts";
+import { nameIds } from "../../kit/conformance-plan.mapping.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
 import {
   listUnsentMessages,
@@ -14,6 +16,7 @@ import {
 import { listMismatches } from "../../kit/write-queue.mapping.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import { type Host, lastLsn } from "../../runtime/host.ts";
+import { findRequestedVote } from "../voting-workload.mapping.ts";
 import {
   isDecided,
   type SiteState,
@@ -28,6 +31,8 @@ type SpecMessage = Parameters<SpecState["messages"]["has"]>[0];
 type Action = SpecAction<Spec>;
 type Types = RuntimeTypes<typeof threePhaseCommitSchema, ThreePhaseCommitState>;
 type Message = Exclude<Types["message"], { type: "Alive" }>;
+
+const STATE_AFTER_VOTE = { prepare: "uncertain", abort: "aborted" } as const;
 
 interface SiteLog {
   /** The state in the last durable record. */
@@ -58,6 +63,10 @@ export class ThreePhaseCommitTransactionMapping implements NodeStepMapping<Types
     );
   }
 
+  nameIds(): Record<string, NodeId> {
+    return nameIds("site", this.nodes);
+  }
+
   listActions(step: NodeStep<Types>): readonly Action[] {
     const { node, event, before, after } = step;
     const log = this.logs[node];
@@ -65,7 +74,7 @@ export class ThreePhaseCommitTransactionMapping implements NodeStepMapping<Types
     const actions: Action[] = [];
     if (!before.up && log.hasStarted) actions.push({ action: "restart", args });
     log.hasStarted = true;
-    if (before.up && after.up) this.queueActions(step);
+    if (after.up) this.queueActions(step);
     while (log.waiting.length > 0 && log.waiting[0].lsn <= after.disk.lsn)
       actions.push(...log.waiting.splice(0, 1).map(({ action }) => action));
     if (event.action === "crash") {
@@ -84,9 +93,9 @@ export class ThreePhaseCommitTransactionMapping implements NodeStepMapping<Types
 
   private queueActions(step: NodeStep<Types>): void {
     const { node, event, before } = step;
-    const { waiting } = this.logs[node];
+    const { waiting, durable } = this.logs[node];
     let lsn = lastLsn(before.disk);
-    let state = this.read(before)?.state ?? "working";
+    let state = this.read(before)?.state ?? durable;
     for (const action of this.listSuspicions(step)) waiting.push({ action, lsn });
     for (const effect of event.effects) {
       if (effect.kind === "send" && this.concerns(effect.message)) {
@@ -98,6 +107,10 @@ export class ThreePhaseCommitTransactionMapping implements NodeStepMapping<Types
         lsn++;
         // A checkpoint repeats the current state.
         if (record.transaction !== this.transaction || record.state === state) continue;
+        // A site without peers sends no messages that could stand for these actions.
+        if (this.nodes.length === 1 && record.state === "preCommitted")
+          for (const action of ["askToConfirm", "preCommit"] as const)
+            waiting.push({ action, lsn });
         const action = this.toRecordAction(step, state, record.state);
         if (action !== undefined) waiting.push({ action, lsn });
         state = record.state;
@@ -134,7 +147,8 @@ export class ThreePhaseCommitTransactionMapping implements NodeStepMapping<Types
     if (state !== "committed" && state !== "aborted") return undefined;
     if (this.decisions.has(state))
       return { action: "learn", args: { site, m: { type: "Decided", state } } };
-    if (this.read(before)?.isBack) return { action: "recover", args: { site, decision: state } };
+    if (!before.up || this.read(before)?.isBack)
+      return { action: "recover", args: { site, decision: state } };
     if (state === "committed") return { action: "commit", args: { site } };
     if (old === "working") return { action: "voteNo", args: { site } };
     return node === this.nodes[0] ? { action: "abort" } : { action: "abortAll", args: { site } };
@@ -163,17 +177,29 @@ export class ThreePhaseCommitTransactionMapping implements NodeStepMapping<Types
   compare(spec: SpecState, step: NodeStep<Types>): readonly Mismatch[] {
     const { node } = step;
     const mismatches = this.isAffected ? [...this.compareSite(spec, step)] : [];
+    mismatches.push(...this.compareVote(step));
     for (const { to, message } of step.sent) {
       if (!this.concerns(message)) continue;
       const sent = [this.toMessage(node, to, message)];
       mismatches.push(...listUnsentMessages(`message ${node} -> ${to}`, sent, spec.messages));
     }
-    for (const { command, result } of step.replies) {
+    for (const { command, result } of step.allReplies) {
       if (command.transaction !== this.transaction) continue;
       const { state } = spec.site[this.toSite(node)];
       mismatches.push(...listMismatches(`site[${node}]`, { reply: [result.type, state] }));
     }
     return mismatches;
+  }
+
+  /** The spec lets a site vote either way. It must cast the first vote that a client asks for. */
+  private compareVote({ node, event, before, appended }: NodeStep<Types>): Mismatch[] {
+    if (!before.up || (this.read(before)?.state ?? "working") !== "working") return [];
+    const logged = appended.find(({ transaction }) => transaction === this.transaction)?.state;
+    const requested = findRequestedVote(event, this.transaction);
+    // A site may abort before its client has voted.
+    if (requested === undefined && logged === "aborted") return [];
+    const expected = requested && STATE_AFTER_VOTE[requested];
+    return listMismatches(`site[${node}]`, { vote: [logged, expected] });
   }
 
   private *compareSite(spec: SpecState, { node, after }: NodeStep<Types>): Iterable<Mismatch> {

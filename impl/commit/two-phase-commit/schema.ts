@@ -50,7 +50,10 @@ const transferFields = {
     .array()
     .optional()
     .describe("further payments from the same account"),
-  /** These accounts are checked before the money moves, and may hold less by the time it does. */
+  /**
+   * These accounts are checked before the money moves, and may hold less by the time it does. An
+   * account that the transfer itself changes is checked with that change included.
+   */
   provided: accountRef
     .extend({ atLeast: amount })
     .array()

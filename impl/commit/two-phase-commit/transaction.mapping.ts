@@ -2,7 +2,9 @@
 //
 // Unlike mapping.ts, which offers alternatives for an exhaustive search, this names exactly the
 // actions of each step. It also follows checkpoints, retried transfers and repeated requests.
+
 import type { Instance, Mismatch, Read } from "../../../specs/language/index.ts";
+import { nameIds } from "../../kit/conformance-plan.mapping.ts";
 import {
   listUnsentMessages,
   type NodeStep,
@@ -47,6 +49,10 @@ export class TransactionMapping implements NodeStepMapping<KitTwoPhaseCommit, Co
     this.instance = instance;
     this.config = config;
     this.key = key;
+  }
+
+  nameIds(): Record<string, NodeId> {
+    return nameIds("participant", this.attempt?.names.participants ?? []);
   }
 
   listActions(step: Step): readonly SpecAction<CommitSpec>[] {
@@ -110,9 +116,9 @@ export class TransactionMapping implements NodeStepMapping<KitTwoPhaseCommit, Co
       }
     }
     if (!coordinator.hasAsked || this.isRetried) return mismatches;
-    for (const { command, result } of step.replies)
+    for (const { command, result } of step.allReplies)
       if (
-        command.type === "transfer" &&
+        "id" in command &&
         command.id === transferId &&
         (result.type === "committed" || result.type === "aborted")
       )

@@ -1,4 +1,5 @@
 // The random runs in which two-phase commit is compared with its spec, one transaction at a time.
+
 import { twoPhaseCommitRecovery } from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
 import { instance } from "../../../specs/language/index.ts";
 import {
@@ -12,26 +13,23 @@ import { mapNodeSteps, requireNodes } from "../../kit/node-steps.mapping.ts";
 import type { Cluster } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Simulation } from "../../runtime/simulator/simulation.ts";
-import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { commit } from "./commit.ts";
 import { type CommitConfig, commitConfig } from "./config.ts";
 import type { KitTwoPhaseCommit } from "./node.ts";
-import type { Command, Transfer } from "./schema.ts";
 import { TransactionMapping } from "./transaction.mapping.ts";
 import type { TransactionKey } from "./transaction-id.ts";
+import { TransfersMapping } from "./transfers.mapping.ts";
 import { PRESUMED, type Presumed } from "./variants.ts";
+import { createRequests, type TransferShape } from "./workload.mapping.ts";
 
-const ACCOUNTS = ["x", "y", "z"];
-
-/** The spec fixes how many stores write and how many only read, so a setup fixes that too. */
-interface TransferShape {
-  readonly writers: number;
-  readonly readers: number;
-}
+/** The subject that stands for the data of the whole run. The others are transactions. */
+const DATA = "accounts and transfers";
 
 /** Returns the plan for two-phase commit, or for a copy of it with a seeded bug. */
 export const createTwoPhaseCommitPlan = (protocol = commit): ConformancePlan => ({
   name: "two-phase-commit",
+  swarm: true,
+  minNodes: 2,
   setups: Object.fromEntries(
     PRESUMED.flatMap((presumed) => [
       [
@@ -44,8 +42,15 @@ export const createTwoPhaseCommitPlan = (protocol = commit): ConformancePlan => 
       ],
     ]),
   ),
-  notChecked:
-    "balances and locks; the memory and log of a store that only reads; resource managers; liveness; lost disks, which two-phase-commit-replacement covers",
+  notChecked: [
+    "the transaction records of a store that only reads, whose votes and accounts are compared",
+    "resource managers, so a transaction with work always aborts",
+    "stores that do not ask each other (`cooperative: false`)",
+    "whether an abort for a timeout or a restart was needed",
+    "malformed requests, the limit on running transactions, and the texts of refusals",
+    "lost disks, and `inDoubt` and `resolve` after one, which two-phase-commit-replacement covers",
+    "liveness",
+  ].join("; "),
 });
 
 const createSetup = (
@@ -54,7 +59,7 @@ const createSetup = (
   presumed: Presumed,
   takesOver: boolean,
 ): ConformanceSetup => {
-  requireNodes(protocol.name, size, 3);
+  requireNodes(protocol.name, size, 2);
   const [coordinator, ...stores] = nameNodes(size);
   const config = commitConfig({
     coordinator,
@@ -63,11 +68,13 @@ const createSetup = (
     takesOverAfter: takesOver ? 1 : null,
     lockedTries: 2,
     milliseconds: { votes: [100, 200], again: [50, 100], inDoubt: [40, 120] },
-    limits: { log: 12 },
+    limits: { log: 12, results: takesOver ? 1_000 : 4 },
   });
-  const shape = takesOver
-    ? { writers: Math.min(3, stores.length), readers: 0 }
-    : { writers: stores.length - 1, readers: 1 };
+  // A single store has to write.
+  const shape =
+    takesOver || stores.length === 1
+      ? { writers: Math.min(3, stores.length), readers: 0 }
+      : { writers: stores.length - 1, readers: 1 };
   const { writers, readers } = shape;
   const target = instance(twoPhaseCommitRecovery, {
     participants: writers + readers,
@@ -78,9 +85,15 @@ const createSetup = (
   });
   return defineSetup({
     instance: target,
+    invariants: true,
     simulation: () => createSimulation(protocol, config, shape),
-    mapping: (key) => mapNodeSteps(new TransactionMapping(target, config, key as TransactionKey)),
-    subjects: (_, before, after) => listNewTransactions(coordinator, before, after),
+    mapping: (key) =>
+      mapNodeSteps(
+        key === DATA
+          ? new TransfersMapping(config)
+          : new TransactionMapping(target, config, key as TransactionKey),
+      ),
+    subjects: (_, before, after) => [DATA, ...listNewTransactions(coordinator, before, after)],
   });
 };
 
@@ -95,27 +108,14 @@ const listNewTransactions = (
     : Object.keys(transactions ?? {});
 };
 
-/** Clients first open the accounts. They repeat a request until they get a reply. */
+/** Clients repeat a request until they get a reply. */
 const createSimulation = (
   protocol: typeof commit,
   config: CommitConfig,
   shape: TransferShape,
 ): Omit<Simulation<KitTwoPhaseCommit>, "observe"> => {
   const { coordinator, participants: stores } = config;
-  const accounts = stores.flatMap((store) => ACCOUNTS.map((account) => ({ store, account })));
-  const transfers: Transfer[] = [];
-  let opened = 0;
-  const next = (draw: Chooser): { readonly to: NodeId; readonly command: Command } => {
-    if (opened < accounts.length) {
-      const { store, account } = accounts[opened++];
-      return { to: store, command: { type: "open", account, amount: 20 } };
-    }
-    if (transfers.length > 0 && draw.chance(0.1))
-      return { to: coordinator, command: transfers[draw.choose(transfers.length)] };
-    const command = drawTransfer(draw, `t${transfers.length}`, stores, shape);
-    transfers.push(command);
-    return { to: coordinator, command };
-  };
+  const next = createRequests(config, shape);
   const nodes = [coordinator, ...stores];
   const simulation = kitSimulation(protocol, {
     nodes,
@@ -126,35 +126,10 @@ const createSimulation = (
   const workload = {
     ...simulation.workload,
     clients: 3,
-    think: 400,
+    think: 300,
     patience: 200,
     impatient: "asks again",
     next,
   };
   return { ...simulation, workload } as unknown as Simulation<KitTwoPhaseCommit>;
-};
-
-const drawTransfer = (
-  draw: Chooser,
-  id: string,
-  stores: readonly NodeId[],
-  { writers, readers }: TransferShape,
-): Transfer => {
-  const unused = [...stores];
-  const drawAccount = () => ({
-    store: unused.splice(draw.choose(unused.length), 1)[0],
-    account: ACCOUNTS[draw.choose(ACCOUNTS.length)],
-  });
-  const from = drawAccount();
-  const sibling = {
-    ...from,
-    account: ACCOUNTS[(ACCOUNTS.indexOf(from.account) + 1) % ACCOUNTS.length],
-  };
-  const [to = sibling, ...others] = Array.from({ length: writers - 1 }, drawAccount);
-  const also = others.map((account) => ({ ...account, amount: 1 + draw.choose(4) }));
-  const provided = Array.from({ length: readers }, () => ({
-    ...drawAccount(),
-    atLeast: draw.choose(22),
-  }));
-  return { type: "transfer", id, from, to, amount: 1 + draw.choose(8), also, provided };
 };

@@ -24,7 +24,8 @@ export const createComparison = (
   /** Executes the log of the view whose state was sent last. */
   const transferred = names.createReference();
 
-  const translate = (node: NodeId | null) => (node === null ? null : names.idOf(node));
+  const toNode = (id: Id<"server"> | null) =>
+    names.nodes.find((node) => names.idOf(node) === id) ?? null;
 
   /** Executes a server's log in the spec. A new view may have replaced any part of it. */
   const followLog = (s: State, node: NodeId): ReferenceMachine => {
@@ -39,8 +40,8 @@ export const createComparison = (
 
   const compareView = (owner: string, s: State, { number, primary, backup }: View): Mismatch[] =>
     listMismatches(owner, {
-      primary: [translate(primary), number === 0 ? null : s.view[number].primary],
-      backup: [translate(backup), number === 0 ? null : s.view[number].backup],
+      primary: [primary, number === 0 ? null : toNode(s.view[number].primary)],
+      backup: [backup, number === 0 ? null : toNode(s.view[number].backup)],
     });
 
   function* compareDurable(owner: string, s: State, state: ServerState, copy: ReferenceMachine) {
@@ -50,7 +51,7 @@ export const createComparison = (
       done: [state.done, log.length],
     });
     yield* compareView(`${owner}.view`, s, state.view);
-    yield* copy.compareState(`${owner}.machine`, state.machine, log.length);
+    yield* copy.compareReplica(owner, state, log.length);
   }
 
   /** A replica may lag behind the view server, but must not be ahead of it or differ from it. */
@@ -107,6 +108,7 @@ export const createComparison = (
   return function* compare(s, after, event, before): Iterable<Mismatch> {
     const node = getActingNode(event);
     if (node === undefined) return;
+    if (event.action === "request") names.entries.recordRequest(event.args);
     const host = after.nodes[node];
     const copy = followLog(s, node);
     answered.follow(s.answered.length, (i) => s.answered[i]);
@@ -135,7 +137,7 @@ export const createComparison = (
       if (message.type === "State") {
         const { view, snapshot } = message;
         transferred.replace(s.view[view.number].log);
-        yield* transferred.compareState(`${field}: state`, snapshot.machine, snapshot.done);
+        yield* transferred.compareReplica(`${field}: snapshot`, snapshot, snapshot.done);
       }
     }
   };

@@ -8,10 +8,10 @@ import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../specs/language/mapping.ts";
 import type { leaderFollowerEpochs } from "../../../specs/replication/leader-follower-epochs.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
+import type { EntryNumbers } from "../../kit/log/reference-machine.mapping.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import { lastLsn, type UpHost } from "../../runtime/host.ts";
 import { listNewlyDurable, type NodeStep } from "../step-io.mapping.ts";
-import type { ExpectedResults } from "./expected-results.mapping.ts";
 import type { createLeaderFollowerSchema, LeaderFollowerState } from "./schema.ts";
 
 export type Spec = ReturnType<typeof leaderFollowerEpochs>;
@@ -30,16 +30,16 @@ export class ActionQueue {
   /** The node's memory as of the actions that `take` last returned, unless a step is incomplete. */
   memory: LeaderFollowerState | undefined;
   private readonly r: Id<"replica">;
-  private readonly expected: ExpectedResults;
+  private readonly numbers: EntryNumbers;
   private queue: Queued[] = [];
   /** The epoch after all queued actions, and after those that were taken. */
   private epoch = 0;
   private durableEpoch = 0;
   private hasBooted = false;
 
-  constructor(r: Id<"replica">, expected: ExpectedResults) {
+  constructor(r: Id<"replica">, numbers: EntryNumbers) {
     this.r = r;
-    this.expected = expected;
+    this.numbers = numbers;
   }
 
   /** Queues the actions of a step, and returns those that are now durable. */
@@ -108,7 +108,7 @@ export class ActionQueue {
         for (const entry of record.entries)
           this.add(lsn, {
             action: "appendEntry",
-            args: { r, value: this.expected.getValue(entry) },
+            args: { r, value: this.numbers.numberOf(entry) },
           });
       }
     }

@@ -1,21 +1,28 @@
 // Compares a cluster that replicates the key-value store with
 // specs/replication/leader-follower-epochs.ts: memory, disks, what nodes believe about each other,
-// messages and replies. `epochs-actions.mapping.ts` names the actions.
+// stores, sessions, messages and replies. `epochs-actions.mapping.ts` names the actions.
+
 import type {
   IncrementalMapping,
   Instance,
   Mismatch,
   Read,
 } from "../../../specs/language/index.ts";
+import { nameIds } from "../../kit/conformance-plan.mapping.ts";
 import { type Entry, lastIndex, termAt } from "../../kit/log/log.ts";
+import {
+  compareAsJson,
+  EntryNumbers,
+  ReferenceMachine,
+} from "../../kit/log/reference-machine.mapping.ts";
+import { requestKey } from "../../kit/log/sessions.ts";
 import type { Protocol } from "../../kit/protocol.ts";
-import type { Tagged } from "../../kit/schema.ts";
-import { applyCommand } from "../../kit/state-machine.ts";
+import type { Tagged, Union } from "../../kit/schema.ts";
 import { DiskReplay, getActingNode, listMismatches } from "../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { ReplyEffect } from "../../runtime/host.ts";
-import { canonicalText } from "../../runtime/plain-data.ts";
+import { isNoAnswer } from "../../runtime/no-answer.ts";
 import { keyValue } from "../../services/key-value/key-value.ts";
 import { listOutgoing, type NodeStep } from "../step-io.mapping.ts";
 import {
@@ -24,12 +31,13 @@ import {
   type Spec,
   type Types,
 } from "./epochs-actions.mapping.ts";
-import { ExpectedResults } from "./expected-results.mapping.ts";
-import type { LeaderFollowerState } from "./schema.ts";
+import type { LeaderFollowerState, ownResults } from "./schema.ts";
 
 type SpecState = Read<Spec["state"]>;
 type SpecLog = SpecState["epoch"][number]["log"];
 export type LeaderFollowerProtocol = Protocol<LeaderFollowerSchema, LeaderFollowerState>;
+
+type Promotion = Union<typeof ownResults>;
 
 interface Position {
   readonly index: number;
@@ -38,27 +46,27 @@ interface Position {
 
 const epochAt = (log: SpecLog, index: number) => (index === 0 ? 0 : log[index - 1]?.epoch);
 
-/** Creates the mapping for one run. The values of `keys` in each state machine are compared. */
+/** Creates the mapping for one run. */
 export const createEpochsMapping = (
   { spec }: Instance<Spec>,
   protocol: LeaderFollowerProtocol,
   nodes: readonly NodeId[],
-  keys: readonly string[],
+  quorums: { readonly copies: number; readonly reports: number },
 ): IncrementalMapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const replicas = spec.state.replica.keys.values;
   const idOf = (node: NodeId) => replicas[nodes.indexOf(node)];
   const ownerOf = (epoch: number) => nodes.toSorted()[epoch % nodes.length];
-  const expected = new ExpectedResults();
+  const numbers = new EntryNumbers();
   const disks = new DiskReplay(protocol);
-  const queues = new Map(nodes.map((node) => [node, new ActionQueue(idOf(node), expected)]));
+  const queues = new Map(nodes.map((node) => [node, new ActionQueue(idOf(node), numbers)]));
   /** The last entry that each reply may depend on. The log can change while a reply waits. */
   const replyPositions = new WeakMap<object, Position>();
 
   const getReadConcern = (request: ReplyEffect<Types>) =>
-    (expected.getCommand(request) as { readConcern?: string } | undefined)?.readConcern;
+    (numbers.findCommand(request) as { readConcern?: string } | undefined)?.readConcern;
 
   const noteClients = ({ node, after, step }: NodeStep<Types>): void => {
-    if (step.action === "request") expected.addRequest(step.args, step.args.command);
+    if (step.action === "request") numbers.recordRequest(step.args);
     const state = after.nodes[node].core?.state;
     for (const effect of step.effects) {
       if (effect.kind !== "reply" || state === undefined) continue;
@@ -67,12 +75,20 @@ export const createEpochsMapping = (
     }
   };
 
-  const values = new WeakMap<Entry, number>();
+  /** Executes the log of an epoch's leader. Any log that ends in that epoch is a prefix of it. */
+  const references = new Map<number, ReferenceMachine>();
+  const getReference = (s: SpecState, epoch: number): ReferenceMachine => {
+    const reference = references.get(epoch) ?? new ReferenceMachine(keyValue, numbers);
+    const log = epoch === 0 ? [] : s.epoch[epoch].log;
+    reference.follow(log.length, (i) => log[i].value);
+    references.set(epoch, reference);
+    return reference;
+  };
+
+  const holds = (log: SpecLog, offset: number, entry: Entry): boolean =>
+    log[offset]?.epoch === entry.term && log[offset].value === numbers.numberOf(entry);
   const holdsAll = (log: SpecLog, after: number, entries: readonly Entry[]): boolean =>
-    entries.every((entry, i) => {
-      if (!values.has(entry)) values.set(entry, expected.getValue(entry));
-      return log[after + i]?.epoch === entry.term && log[after + i].value === values.get(entry);
-    });
+    entries.every((entry, i) => holds(log, after + i, entry));
 
   const compareDurable = (
     s: SpecState,
@@ -87,17 +103,20 @@ export const createEpochsMapping = (
       "log.length": [lastIndex(state.log), log.length],
       "log.base.epoch": [base.term, epochAt(log, base.index)],
     });
-    if (mismatches.length > 0 || holdsAll(log, base.index, entries)) return mismatches;
-    const implementation = entries.map((one) => ({
-      epoch: one.term,
-      value: expected.getValue(one),
-    }));
-    return [{ field: `${owner}.log`, implementation, spec: log.slice(base.index) }];
+    if (mismatches.length > 0) return mismatches;
+    for (const [i, entry] of entries.entries()) {
+      const offset = base.index + i;
+      if (holds(log, offset, entry)) continue;
+      const field = `${owner}.log[${offset + 1}]`;
+      return [{ field, implementation: entry, spec: numbers.describe(log[offset]) }];
+    }
+    const { committed } = state;
+    return getReference(s, epochAt(log, committed) ?? 0).compareReplica(owner, state, committed);
   };
 
   function* compareMemory(s: SpecState, node: NodeId, state: LeaderFollowerState) {
     const owner = `replica[${node}]`;
-    const { leads, commitIndex, log } = s.replica[idOf(node)];
+    const { leads, commitIndex } = s.replica[idOf(node)];
     const mismatches = [
       ...compareDurable(s, owner, node, state),
       ...listMismatches(owner, {
@@ -106,11 +125,6 @@ export const createEpochsMapping = (
       }),
     ];
     if (mismatches.length > 0) return yield* mismatches;
-    for (const key of keys) {
-      const get = { type: "get", key };
-      const held = applyCommand(keyValue, state.machine, get);
-      yield* compareResults(`${owner}.machine[${key}]`, held, expected.read(log, commitIndex, get));
-    }
     if (state.epoch > 0) yield* compareBeliefs(s, node, state);
   }
 
@@ -181,28 +195,45 @@ export const createEpochsMapping = (
 
   const compareReply = (s: SpecState, node: NodeId, reply: ReplyEffect<Types>): Mismatch[] => {
     const field = `reply of ${node} to request ${reply.seq} of ${reply.session}`;
-    const result = reply.result as unknown as Tagged & {
-      readonly id: NodeId;
-      readonly epoch: number;
-    };
+    const { result } = reply;
+    if (isNoAnswer(result)) return [];
+    const command = numbers.findCommand(reply) as Tagged;
+    if (command.type === "promote")
+      return comparePromotion(s, field, result as unknown as Promotion);
+    const concern = getReadConcern(reply);
+    const needsMajority = concern === "majority" || concern === "linearizable";
+    if (needsMajority && quorums.copies * 2 <= nodes.length)
+      return listMismatches(field, { type: [result.type, "refused"] });
+
+    const { index, epoch } = replyPositions.get(reply) as Position;
+    const log = index === 0 ? [] : s.epoch[epoch].log;
+    if (index > log.length) return [{ field, implementation: result, spec: "not stored yet" }];
+    const reference = getReference(s, epoch);
+    if (concern === "local" || concern === "majority")
+      return compareAsJson(field, result, reference.read(command, index));
+    const isCommitted = log.slice(0, index).some(({ value }) => {
+      const { request } = numbers.entries[value];
+      return request !== undefined && requestKey(request) === requestKey(reply);
+    });
+    return isCommitted
+      ? reference.compareResult(field, reply, result)
+      : [{ field, implementation: result, spec: "not committed" }];
+  };
+
+  const comparePromotion = (s: SpecState, field: string, result: Promotion): Mismatch[] => {
     if (result.type === "leader") {
       const leader = nodes.find((one) => idOf(one) === s.epoch[result.epoch].leader) ?? null;
       return listMismatches(field, { id: [result.id, leader] });
     }
-    if (!(result.type in keyValue.results)) return [];
-    const { index, epoch } = replyPositions.get(reply) as Position;
-    const log = index === 0 ? [] : s.epoch[epoch].log;
-    if (index > log.length) return [{ field, implementation: result, spec: "not stored yet" }];
-    const concern = getReadConcern(reply);
-    const wanted =
-      concern === "local" || concern === "majority"
-        ? expected.read(log, index, expected.getCommand(reply) as Tagged)
-        : expected.findResult(log, index, reply);
-    return compareResults(field, result, wanted ?? "not committed");
+    return listMismatches(field, {
+      type: [result.type, result.answered < quorums.reports ? "too-few" : "leader"],
+      needed: [result.needed, quorums.reports],
+    });
   };
 
   return {
     bounds: ["room"],
+    names: () => nameIds("replica", nodes),
     actions: actionsByNode((node, before, after, step) => {
       const context = { node, before, after, step };
       noteClients(context);
@@ -228,6 +259,3 @@ export const createEpochsMapping = (
     },
   };
 };
-
-const compareResults = (field: string, implementation: unknown, spec: unknown): Mismatch[] =>
-  canonicalText(implementation) === canonicalText(spec) ? [] : [{ field, implementation, spec }];

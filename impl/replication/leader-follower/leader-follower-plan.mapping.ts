@@ -1,33 +1,39 @@
 // The random runs in which leader-follower replication is compared with its spec.
+
 import { instance } from "../../../specs/language/index.ts";
-import { leaderFollowerEpochs } from "../../../specs/replication/leader-follower-epochs.ts";
+import {
+  getQuorums,
+  leaderFollowerEpochs,
+} from "../../../specs/replication/leader-follower-epochs.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
   defineSetup,
-  kitSimulation,
   nameNodes,
 } from "../../kit/conformance-plan.mapping.ts";
-import type { Chooser } from "../../runtime/simulator/tape.ts";
+import { type Chooser, drawOneOf } from "../../runtime/simulator/tape.ts";
 import { keyValue } from "../../services/key-value/key-value.ts";
+import {
+  INVARIANT_INTERVAL,
+  NEVER_CHECKED,
+  simulateScenario,
+} from "../../services/key-value/plan-scenarios.mapping.ts";
+import { drawCommand } from "../../services/key-value/workload.mapping.ts";
 import { createEpochsMapping, type LeaderFollowerProtocol } from "./epochs.mapping.ts";
 import { leaderFollower } from "./leader-follower.ts";
 
 type Mode = Parameters<typeof leaderFollowerEpochs>[0]["mode"];
 
-const KEYS = ["k", "l"];
 const READ_CONCERNS = ["local", "majority", "linearizable"];
 
 /** One command in ten starts a failover, so leaders often compete. */
-const drawCommand = (draw: Chooser, count: number) => {
-  const key = KEYS[draw.choose(KEYS.length)];
-  const value = `v${count % 3}`;
-  const kind = draw.choose(10);
-  if (kind < 4) return { type: "put", key, value };
-  if (kind < 6) return { type: "cas", key, expected: `v${draw.choose(3)}`, value };
-  if (kind < 7) return { type: "get", key };
-  if (kind < 9) return { type: "get", key, readConcern: READ_CONCERNS[draw.choose(3)] };
-  return { type: "promote" };
+const drawRequest = (draw: Chooser, count: number) => {
+  if (draw.chance(0.1)) return { type: "promote" };
+  const command = drawCommand(draw, count);
+  const isRead = keyValue.reads.some((type) => type === command.type);
+  return isRead && draw.chance(0.6)
+    ? { ...command, readConcern: drawOneOf(draw, READ_CONCERNS) }
+    : command;
 };
 
 const createSetup =
@@ -43,20 +49,23 @@ const createSetup =
     });
     return defineSetup({
       instance: target,
-      simulation: () => {
-        const simulation = kitSimulation(protocol, {
-          nodes,
-          config: { mode, keep, batch: 3, patience: [150, 300] },
-          next: drawCommand,
-        });
+      invariants: { every: INVARIANT_INTERVAL },
+      simulation: (draw?: Chooser) => {
+        const config = {
+          mode,
+          keep: draw ? drawOneOf(draw, [0, 2, 20]) : keep,
+          batch: 3,
+          patience: [150, 300],
+        };
         // Clients retry at any node, so one request can be in a log twice.
-        const elsewhere = (draw: Chooser) => nodes[draw.choose(count)];
-        const { workload } = simulation;
-        return mode === "majority"
-          ? { ...simulation, workload: { ...workload, impatient: "asks again", elsewhere } }
-          : simulation;
+        const retries = mode === "majority";
+        return simulateScenario(
+          protocol,
+          { config, next: drawRequest, retries, seconds: 6 },
+          nodes,
+        );
       },
-      mapping: () => createEpochsMapping(target, protocol, nodes, KEYS),
+      mapping: () => createEpochsMapping(target, protocol, nodes, getQuorums(mode, count)),
     });
   };
 
@@ -65,11 +74,20 @@ export const createLeaderFollowerPlan = (
   protocol = leaderFollower(keyValue) as unknown as LeaderFollowerProtocol,
 ): ConformancePlan => ({
   name: "leader-follower",
+  swarm: true,
   setups: {
     "semi-sync": createSetup(protocol, "semi-sync", 20),
     "majority, with retries and snapshots": createSetup(protocol, "majority", 2),
     sync: createSetup(protocol, "sync", 20),
     "async, with snapshots": createSetup(protocol, "async", 2),
   },
-  notChecked: "lost disks; state machines other than the key-value store; liveness",
+  notChecked: [
+    "state machines other than the key-value store, whose commands the reference runs with the store's own code",
+    "retries in modes other than majority",
+    "the contents of a snapshot that is never installed, and snapshots large enough to be sent in parts",
+    "whether a request had to time out",
+    "invalid requests",
+    "lost disks",
+    NEVER_CHECKED,
+  ].join("; "),
 });

@@ -3,18 +3,20 @@
 // A replica acts when a record becomes durable, because it reveals nothing before. A write's version
 // is chosen when its `Write` record is durable. Each request is one operation of the spec, however
 // often it is retried or starts over.
-import type { Id } from "../../../specs/language/index.ts";
+
+import type { Id, Mismatch } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../specs/language/mapping.ts";
 import type { quorumCas } from "../../../specs/replication/quorum-cas.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { requestKey } from "../../kit/log/sessions.ts";
+import { listOwnMessages, type OwnMessage } from "../../kit/own-messages.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { ReplyEffect } from "../../runtime/host.ts";
 import { listNewlyDurable, type NodeStep } from "../step-io.mapping.ts";
 import { VersionNumbers } from "../version-numbers.mapping.ts";
-import { type Copy, compareVersions, getStored, type Version } from "./copies.ts";
+import { type Copy, compareVersions, type Version } from "./copies.ts";
 import type { KeyCommand, OperationId } from "./schema.ts";
 import type { Operation, Replica } from "./state.ts";
 import type { store } from "./store.ts";
@@ -26,7 +28,13 @@ type Action = ActionHint<ActionsOf<Spec>>;
 /** What the spec has been told of a request. */
 export interface TrackedRequest {
   readonly op: number;
-  readonly answered: Set<NodeId>;
+  readonly id: RequestId;
+  readonly command: KeyCommand;
+  readonly coordinator: NodeId;
+  /** The version in the first answer of each replica. */
+  readonly answered: Map<NodeId, number>;
+  /** The version that its last claim has read, if it has sent the outcome of one. */
+  base?: number;
   /** Whether the spec still takes answers for it. */
   isQuerying: boolean;
   /** The last version that it has sent. */
@@ -41,23 +49,27 @@ export interface Attempt {
   readonly storing: number | undefined;
 }
 
-/** A reply that has a value, and the version that the value must belong to. */
-export interface ValueReply {
-  readonly request: RequestId;
-  readonly version: number;
-  readonly value: string | null;
+/** A reply, and the version that it reports on if the request has succeeded. */
+export interface TrackedReply {
+  readonly request: TrackedRequest;
+  readonly result: Types["result"];
+  readonly version?: number;
 }
+
+type Delivery = OwnMessage<Types["message"], Replica>;
+
+const listOwn = listOwnMessages<typeof store.schema, Replica>;
 
 const nameAttempt = (node: NodeId, { start, number }: OperationId) => `${node} ${start} ${number}`;
 
 export class CasActions {
-  /** The replies of the last step that have a value. */
-  valueReplies: ValueReply[] = [];
+  /** The replies of the last step. */
+  replies: TrackedReply[] = [];
+  readonly requests = new Map<string, TrackedRequest>();
   private readonly key: string;
   private readonly idOf: (node: NodeId) => Id<"replica">;
   private readonly versions = new VersionNumbers<Version>((one) => one.counter, compareVersions);
   private readonly values = new Map<string | null, number>([[null, 0]]);
-  private readonly requests = new Map<string, TrackedRequest>();
   private readonly attempts = new Map<string, Attempt>();
   private readonly durableVersions = new Map<NodeId, number>();
 
@@ -75,6 +87,18 @@ export class CasActions {
     return this.values.get(value) as number;
   }
 
+  /** Turns the spec's numbers in a mismatch back into the store's versions and values. */
+  readonly restoreValues = ({ field, implementation, spec }: Mismatch): Mismatch => {
+    const restore = (number: unknown): unknown => {
+      if (typeof number !== "number") return number;
+      if (field.endsWith(".value")) return [...this.values.keys()][number];
+      return field.endsWith(".version") || field.endsWith(".promised")
+        ? this.versions.find(number)
+        : number;
+    };
+    return { field, implementation: restore(implementation), spec: restore(spec) };
+  };
+
   /** Returns undefined for a request or an attempt that concerns another key. */
   findRequest(request: RequestId): TrackedRequest | undefined {
     return this.requests.get(requestKey(request));
@@ -86,7 +110,7 @@ export class CasActions {
 
   *list(context: NodeStep<Types>): Iterable<Action> {
     const { node, after, step } = context;
-    this.valueReplies = [];
+    this.replies = [];
     for (const record of listNewlyDurable(context)) yield* this.onDurable(node, record);
     if (step.action === "request" && step.args.command.type !== "list")
       yield* this.onRequest(node, step.args, step.args.command as KeyCommand);
@@ -96,14 +120,17 @@ export class CasActions {
         message.type === "Ask" && !message.claim && this.findAttempt(from, message.op);
       if (attempt) yield* this.answer(node, attempt.request);
     }
-    const operations = after.nodes[node].core?.state.operations ?? {};
-    for (const effect of step.effects) {
+    // A phase that needs no other node can begin and end within one step.
+    for (const { state } of listOwn(step)) yield* this.onOperations(node, state);
+    const { core } = after.nodes[node];
+    if (core !== undefined) yield* this.onOperations(node, core.state);
+    for (const effect of step.effects)
       if (effect.kind === "reply") yield* this.onReply(context, effect);
-      if (effect.kind !== "send") continue;
-      const { message } = effect;
-      if (message.type === "Ask" || message.type === "Store")
-        yield* this.onPhase(nameAttempt(node, message.op), operations[message.op.number]);
-    }
+  }
+
+  private *onOperations(node: NodeId, { start, operations }: Replica): Iterable<Action> {
+    for (const operation of Object.values(operations))
+      yield* this.onPhase(nameAttempt(node, { start, number: operation.number }), operation);
   }
 
   /** A checkpoint repeats `Copy` and `Write` records, which are then no actions. */
@@ -134,7 +161,10 @@ export class CasActions {
     const op = this.requests.size + 1;
     const request: TrackedRequest = {
       op,
-      answered: new Set(),
+      id,
+      command,
+      coordinator: node,
+      answered: new Map(),
       isQuerying: command.type !== "cas",
       version: 0,
     };
@@ -148,20 +178,20 @@ export class CasActions {
         yield { action: "clientSwaps", args: { op, expected, value } };
       }
     }
-    // A node's messages to itself cannot be observed. Its answer is no older than its copy is now.
+    // The node's own answer is no older than its copy is now.
     yield* this.answer(node, request);
   }
 
   private *answer(node: NodeId, request: TrackedRequest): Iterable<Action> {
     if (!request.isQuerying || request.answered.has(node)) return;
-    request.answered.add(node);
+    request.answered.set(node, this.durableVersions.get(node) ?? 0);
     yield { action: "replicaAnswers", args: { r: this.idOf(node), op: request.op } };
   }
 
-  /** Notes that a coordinator sends a phase of an operation, which may already have finished. */
-  private *onPhase(name: string, operation: Operation | undefined): Iterable<Action> {
-    const request = operation && this.findRequest(operation);
-    if (operation === undefined || request === undefined) {
+  /** Notes the phase that an operation is in. */
+  private *onPhase(name: string, operation: Operation): Iterable<Action> {
+    const request = this.findRequest(operation);
+    if (request === undefined) {
       // An id is used again if a crash loses the `Started` record, before any message has left.
       this.attempts.delete(name);
       return;
@@ -172,6 +202,7 @@ export class CasActions {
     if (claim === undefined || storing === undefined || storing === request.version) return;
     request.version = storing;
     const base = this.findNewest(operation.answers.map(({ copy }) => copy));
+    request.base = base;
     yield { action: "coordinatorProposes", args: { op: request.op, version: storing, base } };
   }
 
@@ -182,32 +213,33 @@ export class CasActions {
     const { op } = request;
     request.isQuerying = false;
     if (result.type !== "written" && result.type !== "value" && result.type !== "different") {
+      this.replies.push({ request, result });
       yield { action: "coordinatorGivesUp", args: { op } };
       return;
     }
     const named = result.type === "different" ? null : result.version;
     const version = named ? this.numberVersion(named) : this.findReadVersion(context, reply);
-    if (result.type !== "written")
-      this.valueReplies.push({ request: reply, version, value: result.value });
+    this.replies.push({ request, result, version });
     yield { action: "coordinatorReplies", args: { op, version } };
   }
 
   /** Returns the version behind a reply that names none: the copy being stored, or the newest. */
   private findReadVersion({ node, before, step }: NodeStep<Types>, request: RequestId): number {
-    const memory = before.nodes[node].core;
-    const operation = Object.values(memory?.state.operations ?? {}).find(
-      (one) => requestKey(one) === requestKey(request),
-    );
-    if (operation?.copy) return this.findNewest([operation.copy]);
-    const ownMessages = memory?.toItself.map(({ message }) => message as Types["message"]) ?? [];
-    const answer = (step.action === "deliver" ? [step.args.message] : ownMessages).find(
-      (message) => message.type === "Answer" && message.op.number === operation?.number,
-    );
-    const last =
-      answer?.type === "Answer"
-        ? answer.copy
-        : memory && getStored(memory.state.copies, this.key)?.copy;
-    return this.findNewest([last, ...(operation?.answers ?? []).map(({ copy }) => copy)]);
+    const deliveries: Delivery[] = [...listOwn(step)];
+    const { core } = before.nodes[node];
+    if (core && step.action === "deliver")
+      deliveries.unshift({ message: step.args.message, state: core.state });
+    // The last message before which the operation still existed is the one that finished it.
+    for (const { message, state } of deliveries.toReversed()) {
+      const operation = Object.values(state.operations).find(
+        (one) => requestKey(one) === requestKey(request),
+      );
+      if (operation === undefined) continue;
+      if (operation.copy) return this.findNewest([operation.copy]);
+      const last = message.type === "Answer" ? message.copy : null;
+      return this.findNewest([last, ...operation.answers.map(({ copy }) => copy)]);
+    }
+    return 0;
   }
 
   private findNewest(copies: readonly (Copy | null | undefined)[]): number {

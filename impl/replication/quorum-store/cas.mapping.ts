@@ -1,6 +1,7 @@
 // Compares one key of the store with specs/replication/quorum-cas.ts: memory, disks, the replies
-// that coordinators have counted, messages, and the values that clients get.
+// that coordinators have counted, messages, remembered writes, and replies to clients.
 // `cas-actions.mapping.ts` names the actions.
+
 import type {
   IncrementalMapping,
   Instance,
@@ -9,15 +10,25 @@ import type {
 } from "../../../specs/language/index.ts";
 import { hasAccepted } from "../../../specs/replication/quorum-cas.ts";
 import { findVersion } from "../../../specs/replication/version-lists.ts";
+import { nameIds } from "../../kit/conformance-plan.mapping.ts";
 import type { ConfigOf } from "../../kit/protocol.ts";
 import { getActingNode, listMismatches } from "../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { listOutgoing, replayKey } from "../step-io.mapping.ts";
-import { type Attempt, CasActions, type Spec, type Types } from "./cas-actions.mapping.ts";
+import {
+  type Attempt,
+  CasActions,
+  type Spec,
+  type TrackedReply,
+  type TrackedRequest,
+  type Types,
+} from "./cas-actions.mapping.ts";
 import { type Copy, getCopyValue, getStored, type StoredCopy } from "./copies.ts";
+import { ListingComparison } from "./listing.mapping.ts";
 import type { Operation } from "./state.ts";
 import type { store } from "./store.ts";
+import { findWrite, type Writes } from "./writes.ts";
 
 type SpecState = Read<Spec["state"]>;
 
@@ -27,10 +38,13 @@ export const createCasMapping = (
   protocol: typeof store,
   config: ConfigOf<typeof store.schema>,
   key: string,
+  allKeys: readonly string[],
 ): IncrementalMapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const replicas = spec.state.replica.keys.values;
   const idOf = (node: NodeId) => replicas[config.nodes.indexOf(node)];
   const actions = new CasActions(key, idOf);
+  const compareFields: typeof listMismatches = (owner, pairs) =>
+    listMismatches(owner, pairs).map(actions.restoreValues);
   const versionOf = (copy: Copy | null | undefined) => actions.numberVersion(copy?.version);
   const valueOf = (copy: Copy | null) => actions.numberValue(getCopyValue(copy));
   /** Returns undefined if no copy of this version was sent. */
@@ -41,7 +55,7 @@ export const createCasMapping = (
 
   const compareStored = (s: SpecState, owner: string, node: NodeId, stored?: StoredCopy) => {
     const { version, promises } = s.replica[idOf(node)];
-    return listMismatches(owner, {
+    return compareFields(owner, {
       version: [versionOf(stored?.copy), version],
       value: [valueOf(stored?.copy ?? null), findValue(s, version)],
       promised: [actions.numberVersion(stored?.promised), promises.at(-1)?.version ?? 0],
@@ -69,12 +83,12 @@ export const createCasMapping = (
     const { answers, stored, copy, changes } = operation;
     const valid = answers.filter((one) => isAnswer(s, one.from, attempt, one.copy));
     const accepted = stored.filter((from) => isAcknowledged(s, from, attempt));
-    yield* listMismatches(owner, {
+    yield* compareFields(owner, {
       answers: [answers.length, new Set(valid.map(({ from }) => from)).size],
       stored: [stored.length, new Set(accepted).size],
     });
     if (attempt.claim === undefined || copy === null) return;
-    yield* listMismatches(owner, {
+    yield* compareFields(owner, {
       value: [valueOf(copy), findValue(s, attempt.claim)],
       changes: [changes, s.operation[attempt.request.op].version === attempt.claim],
     });
@@ -101,7 +115,62 @@ export const createCasMapping = (
     }
   };
 
+  const predictResultType = (s: SpecState, { command, base = 0 }: TrackedRequest): string => {
+    if (command.type === "get") return "value";
+    const isDifferent =
+      command.type === "cas" && findValue(s, base) !== actions.numberValue(command.expected);
+    return isDifferent ? "different" : "written";
+  };
+
+  /** The spec knows only the smallest quorums of a run. A request may have asked for larger ones. */
+  function* compareQuorums(s: SpecState, owner: string, request: TrackedRequest, version: number) {
+    const { command, answered, base } = request;
+    const { r = config.read, w = config.write } = command;
+    const answers =
+      base === undefined
+        ? [...answered.values()].filter((answer) => answer <= version).length
+        : replicas.filter((id) => findVersion(s.replica[id].promises, version)).length;
+    if (answers < r) yield { field: `${owner}.answers`, implementation: answers, spec: r };
+    if (command.type === "get" && !(command.writeBack ?? config.writeBack)) return;
+    const copies = replicas.filter((id) => hasAccepted(s.replica[id], version)).length;
+    if (copies < w) yield { field: `${owner}.copies`, implementation: copies, spec: w };
+  }
+
+  function* compareReply(s: SpecState, { request, result, version }: TrackedReply) {
+    const owner = `reply to request ${request.id.seq} of ${request.id.session}`;
+    const type = version === undefined ? "unavailable" : predictResultType(s, request);
+    yield* compareFields(owner, { type: [result.type, type] });
+    if (version === undefined) return;
+    if ("value" in result)
+      yield* compareFields(owner, {
+        value: [actions.numberValue(result.value), findValue(s, version)],
+      });
+    if (result.type === "value")
+      yield* compareFields(owner, { hasVersion: [result.version !== null, result.value !== null] });
+    yield* compareQuorums(s, owner, request, version);
+  }
+
+  /** A coordinator remembers the version of each write for retries, until its table is full. */
+  function* compareWrites(s: SpecState, node: NodeId, writes: Writes) {
+    for (const { id, command, coordinator, version } of actions.requests.values()) {
+      if (coordinator !== node || version === 0) continue;
+      if (command.type !== "put" && command.type !== "delete") continue;
+      const write = findWrite(writes, id);
+      if (write === undefined && writes.sizes.old >= config.limits.writes) continue;
+      const copies = replicas.filter((r) => hasAccepted(s.replica[r], version)).length;
+      yield* compareFields(`replica[${node}].writes[${id.session} ${id.seq}]`, {
+        version: [actions.numberVersion(write?.version), version],
+        ...(write?.isStored && { isStored: [true, copies >= (command.w ?? config.write)] }),
+      });
+    }
+  }
+
+  const listings = new ListingComparison(key, allKeys, versionOf);
+  const getStableVersion = (s: SpecState): number =>
+    replicas.map((r) => s.replica[r].version).sort((a, b) => b - a)[config.write - 1];
+
   return {
+    names: () => nameIds("replica", config.nodes),
     actions: actionsByNode((node, before, after, step) => {
       const inOrder = [...actions.list({ node, before, after, step })];
       return inOrder.length === 0 ? ("stutter" as const) : { inOrder };
@@ -115,7 +184,7 @@ export const createCasMapping = (
 
       const { core, disk } = after.nodes[node];
       if (core === undefined) return;
-      const { copies, operations, start } = core.state;
+      const { copies, operations, start, writes } = core.state;
       const stored = getStored(copies, key);
       if ((stored?.lsn ?? 0) <= disk.lsn) yield* compareStored(s, `replica[${node}]`, node, stored);
       for (const operation of Object.values(operations)) {
@@ -125,10 +194,9 @@ export const createCasMapping = (
         if (attempt) yield* compareOperation(s, node, operation, attempt);
       }
 
-      for (const { request, version, value } of actions.valueReplies)
-        yield* listMismatches(`reply to request ${request.seq} of ${request.session}`, {
-          value: [actions.numberValue(value), findValue(s, version)],
-        });
+      if (writes !== before.nodes[node].core?.state.writes) yield* compareWrites(s, node, writes);
+      for (const reply of actions.replies) yield* compareReply(s, reply);
+      yield* listings.compare(context, () => getStableVersion(s));
       for (const effect of listOutgoing(context))
         if (effect.kind === "send" && !isSent(s, node, effect.to, effect.message))
           yield {

@@ -1,4 +1,5 @@
 // The random runs in which the quorum store is compared with its spec, key by key.
+
 import { instance } from "../../../specs/language/index.ts";
 import { quorumCas } from "../../../specs/replication/quorum-cas.ts";
 import { resolveConfig } from "../../kit/config.ts";
@@ -9,10 +10,11 @@ import {
   kitSimulation,
   nameNodes,
 } from "../../kit/conformance-plan.mapping.ts";
+import { recordOwnMessages } from "../../kit/own-messages.mapping.ts";
 import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { MAX_VERSION } from "../version-numbers.mapping.ts";
 import { createCasMapping } from "./cas.mapping.ts";
-import type { KeyCommand } from "./schema.ts";
+import type { KeyCommand, List } from "./schema.ts";
 import { store } from "./store.ts";
 
 interface SetupOptions {
@@ -21,13 +23,16 @@ interface SetupOptions {
   readonly writeBack?: boolean;
   /** Clients retry at the same node. They never retry a `cas`, so they send none. */
   readonly retries?: boolean;
+  /** Each request names its own quorums, which are at least those of `quorums`. */
+  readonly ownQuorums?: boolean;
 }
 
-const KEYS = ["k", "l"];
+const KEYS = ["k", "kl", "l"];
 
 /** There are few values, so that a `cas` often finds the one that it expects. */
 const drawCommand = (draw: Chooser, hasCas: boolean): KeyCommand => {
-  const key = KEYS[draw.choose(KEYS.length)];
+  // Most requests go to one key, so that they collide.
+  const key = KEYS[draw.chance(0.6) ? draw.choose(KEYS.length) : 0];
   const drawValue = () => [null, "a", "b"][draw.choose(3)];
   const kind = draw.choose(hasCas ? 4 : 3);
   if (kind < 2) return { type: "get", key };
@@ -35,6 +40,13 @@ const drawCommand = (draw: Chooser, hasCas: boolean): KeyCommand => {
   if (kind === 3) return { type: "cas", key, expected: drawValue(), value };
   return value === null ? { type: "delete", key } : { type: "put", key, value };
 };
+
+const drawListing = (draw: Chooser): List => ({
+  type: "list",
+  ...(draw.chance(0.3) && { prefix: "k" }),
+  ...(draw.chance(0.3) && { after: "k" }),
+  ...(draw.chance(0.3) && { most: 1 + draw.choose(2) }),
+});
 
 const majorities = (nodes: number) => {
   const majority = Math.floor(nodes / 2) + 1;
@@ -44,10 +56,26 @@ const majorities = (nodes: number) => {
 const createSetup =
   (protocol: typeof store, options: SetupOptions) =>
   (count: number): ConformanceSetup => {
-    const { quorums = majorities, writeBack = true, retries = false } = options;
+    const { quorums = majorities, writeBack = true, retries = false, ownQuorums = false } = options;
     const nodes = nameNodes(count);
+    const { read, write } = quorums(count);
+    const next = (draw: Chooser): KeyCommand | List => {
+      if (draw.chance(0.1)) return drawListing(draw);
+      const command = drawCommand(draw, !retries);
+      if (!ownQuorums) return command;
+      const [r, w] = [read, write].map((min) => min + draw.choose(count - min + 1));
+      if (command.type !== "get") return { ...command, r, w };
+      return {
+        ...command,
+        r,
+        w,
+        writeBack: writeBack || draw.chance(0.5),
+        readRepair: draw.chance(0.5),
+      };
+    };
     const settings = {
-      ...quorums(count),
+      // A request's own quorums can then be larger or smaller than the node's.
+      ...(ownQuorums ? { read: 1, write: count } : { read, write }),
       writeBack,
       retry: { milliseconds: [40, 80], times: 2 },
       // Small limits cause checkpoints. A write that may still be retried must not be forgotten.
@@ -56,7 +84,8 @@ const createSetup =
     const config = resolveConfig(protocol, { nodes, ...settings });
     const target = instance(quorumCas, {
       replicas: count,
-      ...quorums(count),
+      read,
+      write,
       writeBack,
       operations: 1_000,
       versions: MAX_VERSION,
@@ -64,29 +93,49 @@ const createSetup =
     });
     return defineSetup({
       instance: target,
+      invariants: read + write > count,
       simulation: () => {
-        const next = (draw: Chooser) => drawCommand(draw, !retries);
-        const simulation = kitSimulation(protocol, { nodes, config: settings, next, seconds: 5 });
+        const simulation = kitSimulation(recordOwnMessages(protocol), {
+          nodes,
+          config: settings,
+          next,
+          seconds: 5,
+        });
         const { workload } = simulation;
         return retries
           ? { ...simulation, workload: { ...workload, impatient: "asks again", patience: 100 } }
           : simulation;
       },
-      subjects: ({ action, args }) =>
-        action === "request" && "key" in args.command ? [args.command.key] : [],
-      mapping: (key) => createCasMapping(target, protocol, config, key),
+      subjects: () => KEYS,
+      mapping: (key) => createCasMapping(target, protocol, config, key, KEYS),
     });
   };
 
 /** Returns the plan for the quorum store. */
 export const createQuorumStorePlan = (protocol: typeof store = store): ConformancePlan => ({
   name: "quorum-store",
+  swarm: true,
   setups: {
     majorities: createSetup(protocol, {}),
     "retried requests": createSetup(protocol, { retries: true }),
     "read one, write all": createSetup(protocol, { quorums: (write) => ({ read: 1, write }) }),
     "no write-back": createSetup(protocol, { writeBack: false }),
+    "own quorums that overlap": createSetup(protocol, { ownQuorums: true }),
+    "own quorums of any size": createSetup(protocol, {
+      ownQuorums: true,
+      quorums: () => ({ read: 1, write: 1 }),
+      writeBack: false,
+    }),
   },
-  notChecked:
-    "`list`; quorums set by single requests; lost disks, which have their own mapping; liveness",
+  notChecked: [
+    "the spec's invariants in the runs whose quorums need not overlap, which are not linearizable",
+    "a replica's copy in memory while its write is pending",
+    "whether a request had to fail with `unknown` or `unavailable`",
+    "that read repair and catch-up take place, although what they store is compared",
+    "retries at another node, and retries of a `cas`",
+    "invalid requests and the limit on running operations",
+    "replies that are lost on the way to the client",
+    "lost disks, which have their own mapping",
+    "liveness",
+  ].join("; "),
 });

@@ -1,7 +1,7 @@
 // Names the actions of specs/replication/hinted-handoff.ts that the store's steps stand for, for one
 // key. A node stores a copy or a hint when its record becomes durable, because it confirms nothing
 // before. A coordinator's actions are read from how its operations change.
-import type { Id } from "../../../specs/language/index.ts";
+import type { Id, Mismatch } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../specs/language/mapping.ts";
 import type { hintedHandoff } from "../../../specs/replication/hinted-handoff.ts";
@@ -29,6 +29,8 @@ export interface TrackedRequest {
   readonly op: number;
   /** The value that the client writes, or undefined for a read. */
   readonly value: string | null | undefined;
+  /** The client's clock. A write's timestamp must not be earlier. */
+  readonly now: number;
   phase: "querying" | "storing" | "done";
   /** The replicas that have answered in this phase. */
   readonly answered: Set<NodeId>;
@@ -56,6 +58,13 @@ export class HandoffActions {
   numberVersion(copy: Copy | undefined): number {
     return this.versions.get(copy ?? NO_COPY);
   }
+
+  /** Turns the spec's version numbers in a mismatch back into the store's copies. */
+  readonly restoreValues = ({ field, implementation, spec }: Mismatch): Mismatch => {
+    const restore = (value: unknown): unknown =>
+      field.endsWith(".version") ? this.versions.find(value as number) : value;
+    return { field, implementation: restore(implementation), spec: restore(spec) };
+  };
 
   *list(context: NodeStep<Types>): Iterable<Action> {
     const { node, before, after, step } = context;
@@ -93,7 +102,8 @@ export class HandoffActions {
     const op = this.requests.size + 1;
     const writes = command.type !== "get";
     const value = command.type === "put" ? command.value : writes ? null : undefined;
-    this.requests.set(id, { op, value, phase: "querying", answered: new Set(), version: 0 });
+    const now = command.type === "get" ? 0 : (command.now ?? 0);
+    this.requests.set(id, { op, value, now, phase: "querying", answered: new Set(), version: 0 });
     const centre = this.layout.centreOf(node);
     yield { action: "clientAsks", args: { op, writes, level: command.level, centre } };
     // A node's messages to itself cannot be observed. Its answer is no older than its copy is now.

@@ -1,6 +1,7 @@
 // Compares one key of the store with specs/replication/hinted-handoff.ts: copies and hints in memory
 // and on disk, the coordinators' operations, messages and replies. `handoff-actions.mapping.ts`
 // names the actions.
+
 import type {
   IncrementalMapping,
   Instance,
@@ -8,6 +9,7 @@ import type {
   Read,
 } from "../../../specs/language/index.ts";
 import { findVersion } from "../../../specs/replication/version-lists.ts";
+import { nameIds } from "../../kit/conformance-plan.mapping.ts";
 import { requestKey } from "../../kit/log/sessions.ts";
 import { getActingNode, listMismatches } from "../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../runtime/cluster.ts";
@@ -18,6 +20,7 @@ import {
   HandoffActions,
   type KeyLayout,
   type Spec,
+  type TrackedRequest,
   type Types,
 } from "./handoff-actions.mapping.ts";
 import { getPlacement } from "./placement.ts";
@@ -54,6 +57,8 @@ export const createHandoffMapping = (
   const layout = createLayout(target, config, key);
   const { idOf, replicas } = layout;
   const actions = new HandoffActions(layout);
+  const compareFields: typeof listMismatches = (owner, pairs) =>
+    listMismatches(owner, pairs).map(actions.restoreValues);
 
   const isSentCopy = (s: SpecState, copy: Copy): boolean => {
     const version = actions.numberVersion(copy);
@@ -64,7 +69,7 @@ export const createHandoffMapping = (
   const compareStored = (s: SpecState, owner: string, node: NodeId, state: SloppyQuorumState) => {
     const { version, hints } = s.node[idOf(node)];
     const compareCopy = (name: string, copy: Copy | undefined, wanted: number) =>
-      listMismatches(name, {
+      compareFields(name, {
         version: [actions.numberVersion(copy), wanted],
         value: [copy?.value ?? null, actions.values.get(wanted)],
       });
@@ -76,20 +81,27 @@ export const createHandoffMapping = (
     ];
   };
 
-  const compareOperation = (s: SpecState, node: NodeId, op: number, operation: Operation) => {
+  const compareOperation = (
+    s: SpecState,
+    node: NodeId,
+    request: TrackedRequest,
+    operation: Operation,
+  ) => {
+    const { op, now } = request;
     const { phase, answered, answer, version } = s.operation[op];
     const owner = `operation[${op}] at ${node}`;
     const found = actions.numberVersion(operation.copy);
     const isQuerying = operation.phase === "read";
-    if (operation.isDone) return listMismatches(owner, { phase: ["done", phase] });
+    if (operation.isDone) return compareFields(owner, { phase: ["done", phase] });
     // Each answer must have been given, counted once, and be no newer than the copy that was kept.
     const valid = operation.answered.filter(
       (r) => answered.has(idOf(r)) && answer[idOf(r)] <= found,
     );
-    return listMismatches(owner, {
+    return compareFields(owner, {
       phase: [isQuerying ? "querying" : "storing", phase],
       answered: [operation.answered.length, new Set(valid).size],
       version: [isQuerying ? 0 : found, version],
+      ...(!isQuerying && { time: [operation.copy.time, Math.max(operation.copy.time, now)] }),
     });
   };
 
@@ -121,13 +133,17 @@ export const createHandoffMapping = (
   const compareReply = (reply: ReplyEffect<Types>): Mismatch[] => {
     const request = actions.requests.get(requestKey(reply));
     const { result } = reply;
-    if (request === undefined || result.type !== "value") return [];
-    return listMismatches(`reply to request ${reply.seq} of ${reply.session}`, {
-      value: [result.value, actions.values.get(request.version)],
+    if (request === undefined || result.type === "unknown") return [];
+    return compareFields(`reply to request ${reply.seq} of ${reply.session}`, {
+      type: [result.type, request.value === undefined ? "value" : "written"],
+      ...(result.type === "value" && {
+        value: [result.value, actions.values.get(request.version)],
+      }),
     });
   };
 
   return {
+    names: () => nameIds("node", [...new Set([...replicas, ...config.nodes])]),
     actions: actionsByNode((node, before, after, step) => {
       const inOrder = [...actions.list({ node, before, after, step })];
       return inOrder.length === 0 ? ("stutter" as const) : { inOrder };
@@ -146,7 +162,7 @@ export const createHandoffMapping = (
       for (const [id, operation] of Object.entries(core.state.operations)) {
         const request = actions.requests.get(id);
         if (request && operation !== before.nodes[node].core?.state.operations[id])
-          yield* compareOperation(s, node, request.op, operation);
+          yield* compareOperation(s, node, request, operation);
       }
 
       for (const effect of listOutgoing(context)) {

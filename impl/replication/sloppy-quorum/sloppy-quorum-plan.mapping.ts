@@ -64,6 +64,7 @@ const createSetup =
     });
     return defineSetup({
       instance: target,
+      invariants: true,
       simulation: () =>
         kitSimulation(protocol, { nodes, config: settings, next: drawCommand, seconds: 5 }),
       subjects: ({ action, args }) => (action === "request" ? [args.command.key] : []),
@@ -78,6 +79,7 @@ export const createSloppyQuorumPlan = (
   protocol: typeof sloppyQuorum = sloppyQuorum,
 ): ConformancePlan => ({
   name: "sloppy-quorum",
+  swarm: true,
   setups: {
     sloppy: createSetup(protocol, { sloppy: true, centres: 1, copies: half }),
     strict: createSetup(protocol, { sloppy: false, centres: 1, copies: () => 3 }),
@@ -87,6 +89,13 @@ export const createSloppyQuorumPlan = (
       copies: (nodes) => half(half(nodes)),
     }),
   },
-  notChecked:
-    "which nodes the hash ring picks; retried requests, which clients never send; lost disks; liveness",
+  notChecked: [
+    "which nodes the hash ring picks",
+    "a node's copies and hints in memory while their writes are pending",
+    "whether a request had to fail with `unknown`",
+    "retried requests, which clients never send, and the cache of replies",
+    "invalid requests",
+    "lost disks",
+    "liveness",
+  ].join("; "),
 });

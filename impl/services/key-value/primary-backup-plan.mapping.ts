@@ -1,4 +1,5 @@
 // The random runs in which primary-backup is compared with specs/consensus/primary-backup-on-disk.ts.
+
 import { primaryBackupOnDisk } from "../../../specs/consensus/primary-backup-on-disk.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { mapActions, type ProtocolSchema } from "../../consensus/primary-backup/actions.mapping.ts";
@@ -6,9 +7,10 @@ import { createComparison } from "../../consensus/primary-backup/compare.mapping
 import { primaryBackup } from "../../consensus/primary-backup/primary-backup.ts";
 import type { ServerState } from "../../consensus/primary-backup/schema.ts";
 import { Translator } from "../../consensus/translator.mapping.ts";
-import { type ConformancePlan, defineSetup } from "../../kit/conformance-plan.mapping.ts";
+import { type ConformancePlan, defineSetup, nameIds } from "../../kit/conformance-plan.mapping.ts";
 import type { Protocol } from "../../kit/protocol.ts";
 import { DiskReplay } from "../../kit/write-queue.mapping.ts";
+import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { keyValue } from "./key-value.ts";
 import {
   createSetups,
@@ -18,6 +20,7 @@ import {
   SHORT_TIMEOUTS,
   STORMY,
   simulateScenario,
+  varyScenario,
 } from "./plan-scenarios.mapping.ts";
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
@@ -32,6 +35,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 /** Creates the plan for primary-backup with the key-value store, or for a mutant of it. */
 export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): ConformancePlan => ({
   name: "primary-backup",
+  swarm: true,
   setups: createSetups(SCENARIOS, (scenario, nodes) => {
     const protocol = subject as unknown as Protocol<ProtocolSchema, ServerState>;
     const target = instance(
@@ -46,15 +50,32 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
     );
     return defineSetup({
       instance: target,
-      simulation: () => simulateScenario(protocol, scenario, nodes),
+      invariants: true,
+      simulation: (draw?: Chooser) =>
+        simulateScenario(protocol, varyScenario(scenario, draw), nodes),
       mapping: () => {
         const names = new Translator(nodes, target.spec.state.server.keys.values, keyValue);
         const disks = new DiskReplay(protocol, scenario.config);
         const compare = createComparison(names, (cluster, node) => disks.read(cluster, node));
-        return { actions: mapActions(names), compare, bounds: ["room"] };
+        return {
+          actions: mapActions(names),
+          compare,
+          bounds: ["room"],
+          names: () => nameIds("server", nodes),
+        };
       },
     });
   }),
-  notChecked:
-    "liveness; snapshots large enough to be sent in parts; the Raft group inside the view server, of which only the applied state is compared; a server's view and state in memory while their writes are pending",
+  notChecked: [
+    "state machines other than the key-value store, whose commands the reference runs with the store's own code",
+    "snapshots large enough to be sent in parts",
+    "the Raft group inside the view server, of which only the applied state is compared",
+    "a server's view and state in memory while their writes are pending",
+    "the expiry of sessions",
+    "a watch from an earlier cursor",
+    "whether a request had to time out",
+    "invalid requests",
+    "lost disks",
+    "liveness",
+  ].join("; "),
 });

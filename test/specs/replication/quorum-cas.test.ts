@@ -1,9 +1,37 @@
 // A quorum register with compare-and-set: reads and writes use plain quorums, and only a
 // compare-and-set pays for Paxos.
+import { expect, test } from "vitest";
+import { Tape } from "../../../impl/runtime/simulator/tape.ts";
 import * as quorumCas from "../../../specs/replication/quorum-cas.instances.ts";
+import { quorumCas as createSpec } from "../../../specs/replication/quorum-cas.ts";
 import { testProtocol } from "../test-protocol.ts";
 
 // Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
 // and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
 // Outside the long suite, only the smallest of each are checked.
 testProtocol(quorumCas);
+
+test("swapsAreAtomic gives the same results in its form for sparsely numbered versions", () => {
+  const [dense, sparse] = [10, 11].map((versions) =>
+    createSpec({ replicas: 3, read: 2, write: 2, operations: 1, versions, values: 0 }),
+  );
+  const holds = (spec: typeof dense, state: object) =>
+    (spec.invariants!.swapsAreAtomic as (state: object) => boolean)(state);
+  const draw = new Tape({ seed: 1 });
+  const copies = [2, 4, 7, 9].map((version) => ({ version }));
+  const drawReplica = () => {
+    const [held, version] = [0, 1].map(() => copies[draw.choose(copies.length)].version).sort();
+    return {
+      version,
+      promises: draw.chance(0.7) ? [{ held, version: held + 1 + draw.choose(4) }] : [],
+    };
+  };
+  const states = Array.from({ length: 300 }, () => ({
+    copies,
+    replica: Object.fromEntries(dense.state.replica.keys.values.map((r) => [r, drawReplica()])),
+    history: { swaps: [{ base: draw.choose(5), version: 5 + draw.choose(5) }] },
+  }));
+  const expected = states.map((state) => holds(dense, state));
+  expect(new Set(expected).size).toBe(2);
+  expect(states.map((state) => holds(sparse, state))).toEqual(expected);
+});

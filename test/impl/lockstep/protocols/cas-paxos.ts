@@ -5,6 +5,7 @@ import { casPaxos, mutants } from "../../consensus/cas-paxos.mutants.ts";
 import type { LockstepCase } from "../runs.ts";
 
 const { apply, receive, expire } = casPaxos;
+const serve = casPaxos.serve as Exclude<typeof casPaxos.serve, (...args: never) => unknown>;
 const withBug = (mistake: ProtocolMutation<typeof casPaxos.schema, CasPaxosState>) =>
   createCasPaxosPlan(mutate(casPaxos, mistake));
 
@@ -46,6 +47,22 @@ export const casPaxosCase: LockstepCase = {
           if (proposal !== undefined) proposal.changes = false;
           expire.retry(node, timer);
         },
+      },
+    }),
+    "a delete leaves the value in place": withBug({
+      serve: {
+        put: (node, command, request) =>
+          command.value === null
+            ? serve.get(node, { type: "get", key: command.key }, request)
+            : serve.put(node, command, request),
+      },
+    }),
+    "a compare-and-set that expects no value always succeeds": withBug({
+      serve: {
+        cas: (node, command, request) =>
+          command.expected === null
+            ? serve.put(node, { ...command, type: "put" }, request)
+            : serve.cas(node, command, request),
       },
     }),
   },

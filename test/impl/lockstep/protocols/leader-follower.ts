@@ -6,6 +6,7 @@ import { leaderFollower } from "../../../../impl/replication/leader-follower/lea
 import { createLeaderFollowerPlan } from "../../../../impl/replication/leader-follower/leader-follower-plan.mapping.ts";
 import type { LeaderFollowerState } from "../../../../impl/replication/leader-follower/schema.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import type { Store } from "../../../../impl/services/key-value/store.ts";
 import type { LockstepCase } from "../runs.ts";
 
 const protocol = leaderFollower(keyValue) as unknown as LeaderFollowerProtocol;
@@ -70,6 +71,14 @@ export const leaderFollowerCase: LockstepCase = {
         Installed: (state, record) => {
           apply.Installed(state, record);
           state.answered = {};
+        },
+      },
+    }),
+    "a snapshot resets the store's version": withBug({
+      apply: {
+        Installed: (state, record) => {
+          apply.Installed(state, record);
+          (state.machine as Store).version = 0;
         },
       },
     }),

@@ -5,6 +5,7 @@ import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts"
 import type { LockstepCase } from "../runs.ts";
 
 const { receive } = paxosCommit;
+const serve = paxosCommit.serve as Exclude<typeof paxosCommit.serve, (...args: never) => unknown>;
 const withBug = (mistake: ProtocolMutation<typeof paxosCommit.schema, PaxosCommitState>) =>
   createPaxosCommitPlan(mutate(paxosCommit, mistake));
 
@@ -52,6 +53,12 @@ export const paxosCommitCase: LockstepCase = {
     "a checkpoint leaves out the promises": withBug({
       checkpoint: (state) =>
         [...paxosCommit.checkpoint(state)].filter(({ type }) => type !== "Promised"),
+    }),
+    "a site prepares although its client aborts": withBug({
+      serve: {
+        abort: (node, command, request) =>
+          serve.prepare(node, { ...command, type: "prepare" }, request),
+      },
     }),
   },
 };

@@ -66,5 +66,15 @@ export const primaryBackupCase: LockstepCase = {
         },
       },
     }),
+    "a state transfer loses the sessions": withBug({
+      receive: {
+        State: (node, message, from) =>
+          receive.State(
+            node,
+            { ...message, snapshot: { ...(message.snapshot as object), answered: {} } },
+            from,
+          ),
+      },
+    }),
   },
 };

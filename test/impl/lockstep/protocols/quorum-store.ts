@@ -1,15 +1,54 @@
+import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/quorum-store-plan.mapping.ts";
+import type { Replica } from "../../../../impl/replication/quorum-store/state.ts";
+import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import { listBugsFoundBy } from "../../kit/seeded-rules.ts";
 import { bugs, withRules } from "../../replication/quorum-store/bugs.ts";
 import type { LockstepCase } from "../runs.ts";
 
+const { apply, receive } = store;
+const serve = store.serve as Extract<typeof store.serve, (...args: never) => unknown>;
+const withBug = (bug: ProtocolMutation<typeof store.schema, Replica>) =>
+  createQuorumStorePlan(mutate(store, bug));
+
 export const quorumStoreCase: LockstepCase = {
   plan: createQuorumStorePlan(),
   spec: "quorum-cas",
-  bugs: Object.fromEntries(
-    listBugsFoundBy("lockstep", bugs).map(([description, rules]) => [
-      description,
-      createQuorumStorePlan(withRules(rules)),
-    ]),
-  ),
+  bugs: {
+    ...Object.fromEntries(
+      listBugsFoundBy("lockstep", bugs).map(([description, rules]) => [
+        description,
+        createQuorumStorePlan(withRules(rules)),
+      ]),
+    ),
+    "a write waits for at most a majority, although it asks for more": withBug({
+      serve: (...[node, command, request]: Parameters<typeof serve>) => {
+        if (command.type !== "put" || command.w === undefined) return serve(node, command, request);
+        const majority = Math.floor(node.config.nodes.length / 2) + 1;
+        serve(node, { ...command, w: Math.min(command.w, majority) }, request);
+      },
+    }),
+    "a listing includes deleted keys": withBug({
+      receive: {
+        Versions: (node, message, from) => {
+          const versions = message.versions.map(({ key, version }) => ({ key, version }));
+          receive.Versions(node, { ...message, versions }, from);
+        },
+      },
+    }),
+    "a failed compare-and-set is reported as written": withBug({
+      receive: {
+        Stored: (node, message, from) => {
+          const operation = node.state.operations[message.op.number];
+          const isLast =
+            operation?.stored.length === operation?.w - 1 && !operation.stored.includes(from);
+          if (isLast && operation.changes === false) Object.assign(operation, { changes: true });
+          receive.Stored(node, message, from);
+        },
+      },
+    }),
+    "a restart forgets the versions of recent writes": withBug({
+      apply: { Write: (state, record, at) => at !== undefined && apply.Write(state, record, at) },
+    }),
+  },
 };

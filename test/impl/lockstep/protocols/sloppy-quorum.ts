@@ -61,5 +61,14 @@ export const sloppyQuorumCase: LockstepCase = {
         },
       },
     }),
+    "a write ignores the client's timestamp": withBug({
+      serve: { put: (node, command, request) => serve.put(node, { ...command, now: 0 }, request) },
+    }),
+    "a checkpoint leaves out the deleted keys": withBug({
+      checkpoint: (state) =>
+        [...checkpoint(state)].filter(
+          (record) => record.type !== "Stored" || record.copy.value !== null,
+        ),
+    }),
   },
 };

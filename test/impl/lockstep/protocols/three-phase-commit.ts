@@ -5,6 +5,10 @@ import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts"
 import type { LockstepCase } from "../runs.ts";
 
 const { receive } = threePhaseCommit;
+const serve = threePhaseCommit.serve as Exclude<
+  typeof threePhaseCommit.serve,
+  (...args: never) => unknown
+>;
 const withBug = (
   mistake: ProtocolMutation<typeof threePhaseCommit.schema, ThreePhaseCommitState>,
 ) => createThreePhaseCommitPlan(mutate(threePhaseCommit, mistake));
@@ -62,6 +66,12 @@ export const threePhaseCommitCase: LockstepCase = {
           if (isBack && missing.length * 2 < node.config.nodes.length)
             for (const site of missing) receive.Back(node, message, site);
         },
+      },
+    }),
+    "a site prepares although its client aborts": withBug({
+      serve: {
+        abort: (node, command, request) =>
+          serve.prepare(node, { ...command, type: "prepare" }, request),
       },
     }),
   },

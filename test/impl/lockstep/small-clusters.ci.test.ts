@@ -1,0 +1,14 @@
+// On one or two nodes, a whole phase of a protocol can consist of a node's messages to itself. The
+// mappings must follow those too. The long suite runs every setup at every size.
+import { test } from "vitest";
+import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
+import { lockstepCases } from "./protocols/cases.ts";
+import { expectConformingRun, listAllSizes } from "./runs.ts";
+
+test.each(lockstepCases)("%s conforms to its spec on its two smallest clusters", (_, { plan }) => {
+  const [createSetup] = Object.values(plan.setups);
+  for (const nodes of listAllSizes(plan).slice(0, 2)) {
+    const run = runSetup(createSetup(nodes), { seed: 0 }, { maxSteps: 200 });
+    expectConformingRun(run, `${nodes} nodes`);
+  }
+});
