@@ -100,6 +100,11 @@ export const catalogue: readonly Protocol[] = [
   { protocol: "read-concerns", family: "replication", load: () => import("./replication/read-concerns.instances.ts") },
   { protocol: "multi-leader", family: "replication", load: () => import("./replication/multi-leader.instances.ts") },
   {
+    protocol: "multi-leader-async",
+    family: "replication",
+    load: () => import("./replication/multi-leader-async.instances.ts"),
+  },
+  {
     protocol: "crdt-counter",
     family: "replication",
     load: () => import("./replication/crdts/crdt-counter.instances.ts"),
@@ -146,6 +151,7 @@ export const catalogue: readonly Protocol[] = [
     family: "partitioning",
     load: () => import("./partitioning/hash-partitioning.instances.ts"),
   },
+  { protocol: "slot-migration", family: "partitioning", load: () => import("./partitioning/slot-migration.instances.ts") },
   { protocol: "linear-hashing", family: "partitioning", load: () => import("./partitioning/linear-hashing.instances.ts") },
   {
     protocol: "consistent-hashing",

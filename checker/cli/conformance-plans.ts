@@ -38,4 +38,11 @@ export const conformancePlans: Readonly<Record<string, () => Promise<Conformance
     (
       await import("../../impl/replication/leader-follower/leader-follower-plan.mapping.ts")
     ).createLeaderFollowerPlan(),
+  paxos: async () => (await import("../../impl/consensus/paxos-plan.mapping.ts")).createPaxosPlan(),
+  "multi-leader": async () =>
+    (await import("../../impl/replication/multi-leader-plan.mapping.ts")).createMultiLeaderPlan(),
+  "hash-partitioning": async () =>
+    (
+      await import("../../impl/partitioning/hash-partitioning/hash-partitioning-plan.mapping.ts")
+    ).createHashPartitioningPlan(),
 };

@@ -3,7 +3,7 @@
  * needs a majority of the nodes, and no leader.
  *
  * Source:     Lamport, "Paxos Made Simple", 2001, section 2.
- * Spec:       specs/consensus/paxos.ts, for one name.
+ * Spec:       specs/consensus/paxos-roles.ts, for one name.
  * Simplified: Each node is proposer, acceptor and learner. It learns a value by running a ballot of
  *             its own. Names are never deleted.
  */

@@ -13,7 +13,7 @@
  *             sections 4.4 and 4.7; Almeida et al., "Scalable and Accurate Causality Tracking for
  *             Eventually Consistent Stores", DAIS 2014, for identifying a version by its node and a
  *             count, separately from the key's version vector.
- * Spec:       specs/replication/multi-leader.ts.
+ * Spec:       specs/replication/multi-leader-async.ts, for one key.
  * Simplified: Tombstones of deleted keys are never removed.
  */
 import { vectorClock } from "../clocks/vector-clock.ts";

@@ -32,6 +32,21 @@ export interface DrivenRow extends Described {
   readonly actions?: string;
 }
 
+/** What a spec promises clients where it refines no other, or does so only with some settings. */
+export const PROMISES: Readonly<Record<string, string>> = {
+  "paxos-commit": "`two-phase-commit` only with one acceptor",
+  "quorum-cas":
+    "only with write-back and overlapping quorums. Without write-back: `realTimeOrder`, `valuesFollowRequests`",
+  "hinted-handoff":
+    "only with strict quorums at the levels `quorum` and `all`. Otherwise: `repliesAreDurable`, `readsReturnWrites`",
+  "leader-follower-epochs":
+    "not with asynchronous replication, which promises `appliedWasCommitted`",
+  "multi-leader-async":
+    "a read returns the writes that the replica has seen and that none of them replaced or won against (`readsReturnSurvivors`)",
+  "slot-migration": "every read returns the latest write (`readsReturnLatest`)",
+  "transaction-commit": "it is itself the promise to clients",
+};
+
 export const FOLLOWED: readonly FollowedRow[] = [
   {
     names: ["leader-follower"],
@@ -46,12 +61,6 @@ export const FOLLOWED: readonly FollowedRow[] = [
     record: "consistency-levels",
     leftOut: "crashes; a second write; timeouts; nodes that stand in",
   },
-  {
-    names: ["multi-leader"],
-    record: "multi-leader",
-    leftOut: "more than two writes to one key; resolving conflicts by the last writer",
-  },
-  { names: ["paxos"], record: "paxos", leftOut: "proposers and messages; retries; `learn`" },
   {
     names: ["byzantine-broadcast"],
     record: "byzantine-broadcast",
@@ -91,12 +100,6 @@ export const FOLLOWED: readonly FollowedRow[] = [
     record: "deadlock-detection-central",
     leftOut:
       "more than two transactions; shared locks; clients that time out; `--detection timeouts` is not compared with a spec",
-  },
-  {
-    names: ["hash-partitioning"],
-    record: "hash-partitioning",
-    leftOut:
-      "a second slot; reads and deletions; the router; redirected writes that no node has asked for",
   },
 ];
 
@@ -214,6 +217,27 @@ export const DRIVEN: readonly DrivenRow[] = [
     faults: "a client that dies at any call",
     bugs: ["the first acknowledgement makes the coordinator forget"],
     leftOut: "replication, which `raft` covers; a second transaction",
+  },
+  {
+    names: ["database"],
+    part: "cross-shard commit",
+    test: "impl/services/database/commit-conformance.ci.test.ts",
+    spec: "transaction-commit",
+    runs: "random, with the real client at both isolation levels",
+    size: "1 to 5, with 3 shards",
+    faults: "all; clients that die or stall; moving ranges",
+    observed:
+      "the state of each write and of the home's decision; the outcome that the client reports; each replica's rows, locks and results; the rows that shards return",
+    actions: "all 3",
+    bugs: [
+      "an abort applies the prepared writes",
+      "the home forgets a commit before the other shards know it",
+      "the home commits a transaction that it has aborted",
+      "a shard confirms a prepare without storing the deletions",
+      "an abort keeps its locks",
+    ],
+    leftOut:
+      "Raft's own steps, which `raft` covers; the directory's state; the answers to `wait`, `fate` and `leaving`, except through their effects; writes that need several requests; membership changes; lost disks",
   },
   {
     names: ["database"],
@@ -481,7 +505,7 @@ export const DRIVEN: readonly DrivenRow[] = [
 export const NOT_COMPARED: readonly Described[] = [
   {
     names: ["database"],
-    part: "transactions",
+    part: "isolation of transactions",
     leftOut:
       "every step. Histories of random runs with faults are checked for their isolation level, and the tables of locks and rows are compared with `lockManager` and `versionedStore`",
   },

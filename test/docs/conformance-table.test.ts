@@ -23,7 +23,9 @@ import {
   FOLLOWED,
   type FollowedRow,
   NOT_COMPARED,
+  PROMISES,
 } from "./conformance-rows.ts";
+import { listRefinementChains, listUnobserved } from "./conformance-specs.ts";
 import { anchorOf } from "./pages.ts";
 
 /** The coverage that a test in test/impl/lockstep/ records. */
@@ -46,7 +48,8 @@ interface Row {
   readonly runs?: string;
   readonly size?: string;
   readonly faults?: string;
-  readonly observed?: string | undefined;
+  /** The recorded variables, or a description. */
+  readonly observed?: readonly string[] | string | undefined;
   readonly actions?: string | undefined;
   readonly bugs?: readonly string[];
   readonly leftOut: string;
@@ -103,7 +106,7 @@ const buildLockstepRow = (name: string): Row => {
     runs: "lockstep",
     size: record.nodes.join(", "),
     faults: formatFaults(record.faults),
-    observed: formatNames(record.compared),
+    observed: record.compared,
     actions: formatActions(record),
     bugs: record.bugs,
     leftOut: record.notChecked ?? "",
@@ -118,7 +121,7 @@ const buildFollowedRow = (row: FollowedRow): Row => {
     runs: `${record.isExhaustive ? "all" : "random"}${record.isFiltered ? ", filtered" : ""}`,
     size: record.nodes.join(", "),
     faults: [formatFaults(record.faults), row.moreFaults ?? []].flat().join(", "),
-    observed: formatNames(record.observed),
+    observed: record.observed,
     actions: formatActions(record, "not required:"),
     bugs: record.bugs,
   };
@@ -128,7 +131,7 @@ const buildDrivenRow = (row: DrivenRow): Row => {
   const runs = `[${row.runs}](../../../test/${row.test})`;
   if (row.record === undefined) return { ...row, runs };
   const record = readRecord<CoverageRecord>("comparisons", row.record);
-  const observed = formatNames(record.observed);
+  const { observed } = record;
   return { spec: record.spec, observed, actions: formatActions(record, "not"), ...row, runs };
 };
 
@@ -143,16 +146,32 @@ const buildRows = (): readonly Row[] => [
 const formatTitle = ({ names: [name], part }: Row) =>
   name.startsWith("--") ? "traces of etcd" : [name, part ?? []].flat().join(", ");
 
-const formatRow = (row: Row) => [
+const formatSpec = (spec: string) =>
+  `[\`${spec}\`](../../reference/catalogue.md#${anchorOf(spec)})`;
+
+const formatRefinements = async (spec: string) => {
+  const chains = await listRefinementChains(spec);
+  const refined = chains.map((chain) => chain.map((name) => `\`${name}\``).join(" → ")).join(", ");
+  return [refined || "nothing", PROMISES[spec] ?? []].flat().join("; ");
+};
+
+const formatLeftOut = async ({ spec, observed, leftOut }: Row) => {
+  const unobserved = spec && Array.isArray(observed) ? await listUnobserved(spec, observed) : [];
+  const parts = [leftOut, unobserved.length > 0 && `not observed: ${formatNames(unobserved)}`];
+  return parts.filter(Boolean).join("; ") || "larger sizes";
+};
+
+const formatRow = async (row: Row) => [
   [formatNames(row.names), row.part ?? []].flat().join(": "),
-  row.spec === undefined ? "**not compared with a spec**" : `\`${row.spec}\``,
+  row.spec === undefined ? "**not compared with a spec**" : formatSpec(row.spec),
+  row.spec === undefined ? "" : await formatRefinements(row.spec),
   row.runs ?? "",
   row.size ?? "",
   row.faults ?? "",
-  row.observed ?? "",
+  typeof row.observed === "string" ? row.observed : formatNames(row.observed ?? []),
   row.actions ?? "",
   row.bugs?.length ? `[${row.bugs.length}](#${anchorOf(formatTitle(row))})` : "0",
-  row.leftOut,
+  await formatLeftOut(row),
 ];
 
 const formatBugs = (row: Row) =>
@@ -163,6 +182,7 @@ const formatBugs = (row: Row) =>
 const HEADINGS = [
   "implementation",
   "spec",
+  "which refines",
   "runs",
   "nodes or size",
   "faults",
@@ -172,9 +192,9 @@ const HEADINGS = [
   "left out",
 ];
 
-const renderPage = (rows: readonly Row[]) => `# Conformance of the implementations
+const renderPage = async (rows: readonly Row[]) => `# Conformance of the implementations
 
-This page lists, for each implementation, which spec it is compared with and what the comparison leaves out. It is generated from the tests. The specs are in [the catalogue](../../reference/catalogue.md), where they are verified at small sizes. [How the implementations are tested](../testing-implementations.md) gives an overview.
+This page lists, for each implementation, which spec it is compared with, what that spec refines, and what the comparison leaves out. It is generated from the tests. The specs are in [the catalogue](../../reference/catalogue.md), where they are verified at small sizes. [How the implementations are tested](../testing-implementations.md) gives an overview.
 
 The comparisons differ widely in strength. The column "runs" says which kind each one is:
 
@@ -185,18 +205,20 @@ The comparisons differ widely in strength. The column "runs" says which kind eac
 | filtered | The test leaves out some steps. |
 | every step of the spec | The implementation is driven along the edges of the spec's state graph. Steps that it would take on its own are not explored. |
 
+- "Which refines" lists the refinements that a verified instance of the catalogue checks. An arrow leads on to what the refined spec refines. A spec that refines nothing promises only its own properties.
+- A variable that is "not observed" still follows from the actions, and their guards read it. Besides its last column, each row leaves out other sizes and faults, the actions that it does not take, and what the header of its spec lists as simplified. Simulated nodes do not use the real sockets and log files, which have their own rows.
 - "All" faults are ${Object.values(FAULT_NAMES).join(", ")}.
 - A seeded bug counts as caught only if the comparison with the spec catches it. Bugs that only invariants or client histories reveal are not counted.
 - Sizes are those of \`npm run conformance\`. Where a row links to its test, variables and actions are counted in that test's smaller runs, and larger ones may take more actions.
 - Liveness is not compared with any spec.
 
-${markdownTable(HEADINGS, rows.map(formatRow))}
+${markdownTable(HEADINGS, await Promise.all(rows.map(formatRow)))}
 ## Seeded bugs
 
 ${rows.flatMap(formatBugs).join("\n")}`;
 
-test("docs/explanation/tables/conformance.md says what the tests have recorded", () => {
-  expectTable("conformance", renderPage(buildRows()));
+test("docs/explanation/tables/conformance.md says what the tests have recorded", async () => {
+  expectTable("conformance", await renderPage(buildRows()));
 });
 
 const LIBRARIES: Readonly<Record<string, object>> = {
@@ -227,6 +249,11 @@ test("every record has a row", () => {
 test("every spec of a row is in the catalogue", () => {
   const specs = buildRows().flatMap(({ spec }) => spec ?? []);
   expect(specs.filter((spec) => !catalogue.some(({ protocol }) => protocol === spec))).toEqual([]);
+});
+
+test("every stated promise belongs to the spec of a row", () => {
+  const specs = buildRows().map(({ spec }) => spec);
+  expect(Object.keys(PROMISES).filter((spec) => !specs.includes(spec))).toEqual([]);
 });
 
 test("every bug that a row lists by hand is named in its test", () => {

@@ -16,6 +16,7 @@ import { threePhaseCommit } from "../../impl/commit/three-phase-commit/three-pha
 import type { Ballot } from "../../impl/consensus/ballot.ts";
 import { multiPaxos } from "../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../impl/consensus/multi-paxos/schema.ts";
+import { paxos } from "../../impl/consensus/paxos.ts";
 import { primaryBackup } from "../../impl/consensus/primary-backup/primary-backup.ts";
 import { advanceCommitIndex } from "../../impl/consensus/raft/replication.ts";
 import type { RaftNode } from "../../impl/consensus/raft/state.ts";
@@ -25,8 +26,11 @@ import { createPureCore } from "../../impl/kit/create-core.ts";
 import { lastIndex } from "../../impl/kit/log/log.ts";
 import { mutate, type Protocol } from "../../impl/kit/protocol.ts";
 import type { Schema } from "../../impl/kit/schema.ts";
+import { hashPartitioningMapping } from "../../impl/legacy/hash-partitioning.mapping.ts";
 import { leaderFollowerMapping } from "../../impl/legacy/leader-follower.mapping.ts";
+import { multiLeaderMapping } from "../../impl/legacy/multi-leader.mapping.ts";
 import { multiPaxosMapping } from "../../impl/legacy/multi-paxos.mapping.ts";
+import { paxosMapping } from "../../impl/legacy/paxos.mapping.ts";
 import { paxosCommitMapping } from "../../impl/legacy/paxos-commit.mapping.ts";
 import { getViewServer, primaryBackupMapping } from "../../impl/legacy/primary-backup.mapping.ts";
 import { raftMapping } from "../../impl/legacy/raft.mapping.ts";
@@ -34,18 +38,23 @@ import { sloppyQuorumMapping } from "../../impl/legacy/sloppy-quorum.mapping.ts"
 import { threePhaseCommitMapping } from "../../impl/legacy/three-phase-commit.mapping.ts";
 import { zabMapping } from "../../impl/legacy/zab.mapping.ts";
 import { hashRing } from "../../impl/partitioning/consistent-hashing.ts";
+import { hashPartitioning } from "../../impl/partitioning/hash-partitioning/hash-partitioning.ts";
 import { leaderFollower } from "../../impl/replication/leader-follower/leader-follower.ts";
+import { multiLeader } from "../../impl/replication/multi-leader.ts";
 import { sloppyQuorum } from "../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import { createSystem } from "../../impl/runtime/system/system.ts";
 import { keyValue } from "../../impl/services/key-value/key-value.ts";
 import { paxosCommit as paxosCommitSpec } from "../../specs/commit/paxos-commit-faults.ts";
 import { threePhaseCommit as threePhaseCommitSpec } from "../../specs/commit/three-phase-commit/non-blocking.ts";
 import { multiPaxos as multiPaxosSpec } from "../../specs/consensus/multi-paxos.ts";
+import { paxos as paxosSpec } from "../../specs/consensus/paxos.ts";
 import { primaryBackup as primaryBackupSpec } from "../../specs/consensus/primary-backup-faults.ts";
 import { raft as raftSpec } from "../../specs/consensus/raft/raft.ts";
 import { zab as zabSpec } from "../../specs/consensus/zab-recovery.ts";
 import { instance } from "../../specs/language/index.ts";
+import { hashPartitioning as hashPartitioningSpec } from "../../specs/partitioning/hash-partitioning.ts";
 import { leaderFollower as leaderFollowerSpec } from "../../specs/replication/high-water-mark.ts";
+import { multiLeader as multiLeaderSpec } from "../../specs/replication/multi-leader.ts";
 import { sloppyQuorum as sloppyQuorumSpec } from "../../specs/replication/sloppy-quorum.ts";
 import { correctRaft as raft } from "./consensus/raft.mutants.ts";
 import { recordByRecord } from "./kit/record-by-record.ts";
@@ -343,6 +352,86 @@ describe("sloppyQuorumMapping", () => {
     mutants: {
       "a copy is acknowledged before it is on disk": {
         mistake: { early: ["Stored"] },
+        foundBy: "followed",
+      },
+    },
+  });
+});
+
+describe("paxosMapping", () => {
+  const propose = (value: string) => ({ type: "propose", name: "n", value }) as const;
+  conformance({
+    protocol: paxos,
+    spec: paxosSpec,
+    mapping: (target, { nodes }) => paxosMapping(target, nodes),
+    followed: {
+      "two proposers": {
+        constants: { acceptors: 2, values: 2, ballots: 4 },
+        nodes: 2,
+        clients: [[["a", propose("0")]], [["b", propose("1")]]],
+        takes: ["phase1a", "phase1b", "phase2a", "phase2b"],
+      },
+    },
+    mutants: {
+      "a promise is sent before it is on disk": {
+        mistake: { early: ["Promise"] },
+        foundBy: "followed",
+      },
+    },
+  });
+});
+
+describe("multiLeaderMapping", () => {
+  const putAt = (now: number) => ({ ...put(`v${now}`), now });
+  conformance({
+    protocol: multiLeader,
+    spec: multiLeaderSpec,
+    mapping: (target, { nodes }) => multiLeaderMapping(target, nodes),
+    followed: {
+      "two writes": {
+        constants: { rule: "version vectors", replicas: 2, writes: 2 },
+        nodes: 2,
+        clients: [
+          [
+            ["a", putAt(1)],
+            ["b", putAt(2)],
+          ],
+        ],
+        takes: ["clientWrites", "replicaSends"],
+      },
+    },
+    mutants: {
+      "received versions replace the local ones": {
+        mistake: { receive: { Held: (node, message) => node.append(message) } },
+        foundBy: "followed",
+      },
+    },
+  });
+});
+
+describe("hashPartitioningMapping", () => {
+  // This key hashes to slot 0.
+  const key = "k582";
+  conformance({
+    protocol: hashPartitioning,
+    spec: hashPartitioningSpec,
+    mapping: (target, { nodes }) => hashPartitioningMapping([key])(target, nodes),
+    followed: {
+      "a slot moves with one key": {
+        constants: { nodes: 2, keys: 1, moves: 1 },
+        nodes: 2,
+        clients: [
+          [
+            ["a", { type: "put", key, sort: "", value: "v" }],
+            ["a", { type: "move", slot: 0, to: "b" }],
+          ],
+        ],
+        takes: ["write", "beginImport", "beginExport", "moveKey", "endImport", "endExport"],
+      },
+    },
+    mutants: {
+      "a key is confirmed before it is on disk": {
+        mistake: { early: ["Imported"] },
         foundBy: "followed",
       },
     },

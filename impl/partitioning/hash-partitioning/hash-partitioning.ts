@@ -10,9 +10,7 @@
  * redirections, and schema.ts declares messages and state.
  *
  * Source:     Redis Cluster Specification, on live reconfiguration and MOVED and ASK redirection.
- * Spec:       specs/partitioning/hash-partitioning.ts, for one slot. In the spec a key moves in one
- *             step; here its requests wait while it moves. Here the next migration may also begin
- *             before the previous owner has learned that its own has ended.
+ * Spec:       specs/partitioning/slot-migration.ts, for one slot.
  * Simplified: The nodes are fixed. Rows are not replicated.
  */
 import { dictionary } from "../../kit/fields.ts";

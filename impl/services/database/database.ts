@@ -24,7 +24,7 @@
  *         in a replicated log; Peng and Dabek, "Large-scale Incremental Processing Using
  *         Distributed Transactions and Notifications", OSDI 2010, for clients that finish the
  *         transactions of others.
- * Spec:   Each file names the spec of its part.
+ * Spec:   specs/commit/transaction-commit.ts for the commit. Each file names the spec of its part.
  */
 import { z } from "zod";
 import type { RaftState } from "../../consensus/raft/raft.ts";

@@ -1,14 +1,10 @@
 // Keys must stay linearizable while their hash slot moves between nodes. Each key hashes to one of
-// 256 slots. During a move, the reply "ask" redirects a client to the new owner.
+// 256 slots. During a move, the reply "ask" redirects a client to the new owner. Random runs are in
+// ../lockstep/.
 //
 // Each entry of a conformance table becomes a test:
 // - `explored` tries every interleaving, and expects that number of `states`.
-// - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
-//   `unsettled` must eventually report nothing.
-// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
-//   `allows` filters the steps.
-// - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
-//   messages without waiting for the disk.
+// - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
 // A request is [node, command]. Entries marked `large` run only in the long suite.
 
 import { join } from "node:path";
@@ -21,11 +17,8 @@ import {
   slotOf,
   start,
 } from "../../../impl/entries/hash-partitioning.ts";
-import { hashPartitioningMapping } from "../../../impl/partitioning/hash-partitioning/hash-partitioning.mapping.ts";
-import { getSlotStatus } from "../../../impl/partitioning/hash-partitioning/schema.ts";
-import { hashPartitioning as spec } from "../../../specs/partitioning/hash-partitioning.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { recordedConformance } from "../kit/recorded-conformance.ts";
+import { testTable } from "../kit/conformance.ts";
 
 const slot = 0;
 // Three keys in the slot that moves.
@@ -36,8 +29,8 @@ const KEYS = Array.from({ length: 2_000 }, (_, i) => `k${i}`)
 const put = (key: string, value: string) => ({ type: "put", key, sort: "", value }) as const;
 const get = (key: string) => ({ type: "get", key, sort: "" }) as const;
 const move = (to: string) => ({ type: "move", slot, to }) as const;
-const [x, y] = KEYS;
-const { serve, receive } = hashPartitioning;
+const [x] = KEYS;
+const { receive } = hashPartitioning;
 
 type Command = Tagged & { readonly key: string; readonly value?: string };
 // The sequential model for linearizability: each key is a register.
@@ -55,23 +48,9 @@ const register: Model<string | null> = {
   isClusterCommand: ({ type }) => type === "move",
 };
 
-const servePut = (serve as Exclude<typeof serve, (...args: never) => void>).put;
-// A seeded bug: every put is treated as if the old owner had redirected it. A redirected command
-// carries the number of the current move in `redirected`.
-const putAsIfRedirected: typeof servePut = (node, command, request) =>
-  servePut(node, { ...command, redirected: getSlotStatus(node.state, slot).move + 1 }, request);
-
-recordedConformance("hash-partitioning", {
+testTable({
   protocol: hashPartitioning,
-  // An unanswered message is sent again after 50 to 100 ms.
-  config: { again: [50, 100] },
   model: register,
-  unsettled: (states) => {
-    const statuses = states.map((state) => getSlotStatus(state, slot));
-    return statuses.some(({ transfer, owner }) => transfer !== null || owner !== statuses[0].owner)
-      ? "a move has not ended"
-      : undefined;
-  },
   explored: {
     "a move, one crash": {
       nodes: 2,
@@ -85,76 +64,7 @@ recordedConformance("hash-partitioning", {
       large: true,
     },
   },
-  simulated: {
-    nodes: 3,
-    seeds: 2,
-    requests: 60,
-    next: (draw, count, history) => {
-      if (draw.chance(0.2)) return move("abc"[draw.choose(3)]);
-      const key = KEYS[draw.choose(KEYS.length)];
-      // The last redirection of this key, however old.
-      const redirect = history.findLast(
-        ({ call, result }) => result?.type === "ask" && (call as Command).key === key,
-      )?.result;
-      const command = [
-        get(key),
-        get(key),
-        put(key, `v${count}`),
-        put(key, `v${count}`),
-        { ...get(key), type: "delete" } as const,
-      ][draw.choose(5)];
-      return {
-        ...command,
-        ...(redirect && { redirected: (redirect as Tagged & { redirected: number }).redirected }),
-      };
-    },
-  },
-  spec,
-  mapping: (target, { nodes }) => hashPartitioningMapping([x, y])(target, nodes),
-  followed: {
-    "a slot moves and comes back while keys are written": {
-      constants: { nodes: 2, keys: 2, moves: 2 },
-      nodes: 2,
-      clients: [
-        [
-          ["a", put(x, "1")],
-          ["a", move("b")],
-          ["b", put(x, "2")],
-          ["b", move("a")],
-        ],
-        [
-          ["a", put(y, "1")],
-          ["b", { ...put(y, "1"), redirected: 1 }],
-        ],
-      ],
-      // A client may send a redirected command only after an "ask" reply.
-      allows: ({ action, args }, { replies }) =>
-        action !== "request" ||
-        !("redirected" in args.command) ||
-        replies.some(({ result }) => result.type === "ask"),
-      takes: [
-        "beginImport",
-        "beginExport",
-        "moveKey",
-        "endImport",
-        "endExport",
-        "write",
-        "redirect",
-        "writeRedirected",
-      ],
-      large: true,
-    },
-  },
   mutants: {
-    "a write that was not redirected is taken during a move": {
-      mistake: { serve: { put: putAsIfRedirected } },
-      foundBy: "followed",
-    },
-    "the new owner takes writes that were not redirected": {
-      mistake: { serve: { put: putAsIfRedirected } },
-      foundBy: "simulated",
-      large: true,
-    },
     "a key arrives without its rows": {
       mistake: {
         receive: {
@@ -167,11 +77,6 @@ recordedConformance("hash-partitioning", {
         },
       },
       foundBy: "a move, one crash",
-    },
-    "a key is confirmed before it is on disk": {
-      mistake: { early: ["Imported"] },
-      foundBy: "simulated",
-      large: true,
     },
   },
 });

@@ -1,7 +1,10 @@
 // Every protocol that has a conformance plan, with the bugs that its plan must detect.
 import { casPaxosCase } from "./cas-paxos.ts";
+import { hashPartitioningCase } from "./hash-partitioning.ts";
 import { leaderFollowerCase } from "./leader-follower.ts";
+import { multiLeaderCase } from "./multi-leader.ts";
 import { multiPaxosCase } from "./multi-paxos.ts";
+import { paxosCase } from "./paxos.ts";
 import { paxosCommitCase } from "./paxos-commit.ts";
 import { primaryBackupCase } from "./primary-backup.ts";
 import { quorumStoreCase } from "./quorum-store.ts";
@@ -13,8 +16,11 @@ import { zabCase } from "./zab.ts";
 
 export const lockstepCases = [
   casPaxosCase,
+  hashPartitioningCase,
   leaderFollowerCase,
+  multiLeaderCase,
   multiPaxosCase,
+  paxosCase,
   paxosCommitCase,
   primaryBackupCase,
   quorumStoreCase,

@@ -1,6 +1,7 @@
 // The real database in memory: its nodes in the simulator's virtual time, with faults drawn from a seed, and the real client.
 
 import { resolveConfig } from "../../../../impl/kit/config.ts";
+import { nameNodes } from "../../../../impl/kit/conformance-plan.mapping.ts";
 import { createLiveCore, type RuntimeTypes } from "../../../../impl/kit/create-core.ts";
 import { createDirectDriver } from "../../../../impl/runtime/driver.ts";
 import {
@@ -31,6 +32,10 @@ export interface VirtualOptions {
   readonly seed: number;
   readonly isolation: Isolation;
   readonly protocol?: typeof database;
+  /** The number of nodes (default: 3). */
+  readonly size?: number;
+  /** Lets a test watch or change what the client with this session sends to the groups. */
+  readonly intercept?: (groups: GroupClient, session: string) => GroupClient;
   readonly faults?: Partial<Faults>;
   /** The commands that each group keeps for nodes that lag. */
   readonly keep?: number;
@@ -49,7 +54,6 @@ export interface VirtualCluster extends Cluster {
   readonly nodes: World<P>["nodes"];
 }
 
-const NODES = ["a", "b", "c"];
 /** Virtual milliseconds after which a client asks another node, and after which it gives up. */
 const [RETRY_MS, TIMEOUT_MS] = [2_000, 10_000];
 /** A run that takes longer counts as stuck. With a crash every second, some take over 200 seconds. */
@@ -59,21 +63,23 @@ export const virtualCluster = ({
   seed,
   isolation,
   protocol = database,
+  size = 3,
+  intercept = (groups) => groups,
   faults,
   keep = 50,
   slack = 300,
 }: VirtualOptions): VirtualCluster => {
+  const nodes = nameNodes(size);
   const tape = new Tape({ seed });
-  const config = resolveConfig(protocol, { nodes: NODES, isolation, keep });
-  const driver = createDirectDriver<P>(createLiveCore(protocol, { slack }) as never, {
-    a: config,
-    b: config,
-    c: config,
-  });
+  const config = resolveConfig(protocol, { nodes, isolation, keep });
+  const driver = createDirectDriver<P>(
+    createLiveCore(protocol, { slack }) as never,
+    Object.fromEntries(nodes.map((node) => [node, config])),
+  );
   const rates = faults === undefined ? noFaults : drawRates(tape, resolveFaults(faults));
   const world = new World<P>(driver, tape, rates, createStatistics(), 50_000_000, undefined);
   const { agenda } = world;
-  const machines = Object.fromEntries(NODES.map((node) => [node, new SimulatedNode(world, node)]));
+  const machines = Object.fromEntries(nodes.map((node) => [node, new SimulatedNode(world, node)]));
   const network = new SimulatedNetwork(world, machines);
   const booted = Object.values(machines).map((machine) => machine.boot());
   world.begin();
@@ -120,7 +126,7 @@ export const virtualCluster = ({
     let isDead = false;
     let isStalled = false;
     let last = 0;
-    let at = tape.choose(NODES.length);
+    let at = tape.choose(nodes.length);
     const request = (command: unknown): Promise<unknown> =>
       new Promise((resolve, reject) => {
         if (isDead) return;
@@ -130,11 +136,11 @@ export const virtualCluster = ({
         waiting.set(name, (result) => !isDead && resolve(structuredClone(result)));
         const send = (): void => {
           if (isDead || !waiting.has(name)) return;
-          const machine = machines[NODES[at]];
+          const machine = machines[nodes[at]];
           const isAvailable = machine.isUp && machine.pause === 0;
-          if (!isAvailable) at = (at + 1) % NODES.length;
+          if (!isAvailable) at = (at + 1) % nodes.length;
           agenda.after(isAvailable ? RETRY_MS : 20, () => {
-            if (isAvailable && waiting.has(name)) at = (at + 1) % NODES.length;
+            if (isAvailable && waiting.has(name)) at = (at + 1) % nodes.length;
             send();
           });
           if (!isAvailable) return;
@@ -151,7 +157,7 @@ export const virtualCluster = ({
       ...time,
       every: (milliseconds, run) => time.every(milliseconds, () => !isDead && !isStalled && run()),
     };
-    const groupClient: GroupClient = createGroupClient(request);
+    const groupClient = intercept(createGroupClient(request), session);
     return {
       ...openDatabase(groupClient, { close: async () => undefined, time: own }),
       die: () => {

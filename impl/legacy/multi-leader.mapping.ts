@@ -5,8 +5,8 @@ import type { Instance, Mapping } from "../../specs/language/index.ts";
 import type { multiLeader as specOf } from "../../specs/replication/multi-leader.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import { type MultiLeaderState, multiLeader } from "../replication/multi-leader.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { type MultiLeaderState, multiLeader } from "./multi-leader.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof multiLeader.schema, MultiLeaderState>;

@@ -7,11 +7,11 @@ import {
   type Mapping,
   unobserved,
 } from "../../specs/language/index.ts";
+import { type Ballot, ZERO_BALLOT } from "../consensus/ballot.ts";
+import { type PaxosState, paxos } from "../consensus/paxos.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { type Ballot, ZERO_BALLOT } from "./ballot.ts";
-import { type PaxosState, paxos } from "./paxos.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof paxos.schema, PaxosState>;

@@ -5,19 +5,19 @@ import {
   ids as idsOf,
   type Mapping,
   unobserved,
-} from "../../../specs/language/index.ts";
-import type { hashPartitioning as specOf } from "../../../specs/partitioning/hash-partitioning.ts";
-import type { RuntimeTypes } from "../../kit/create-core.ts";
-import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
-import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
-import { hashPartitioning } from "./hash-partitioning.ts";
+} from "../../specs/language/index.ts";
+import type { hashPartitioning as specOf } from "../../specs/partitioning/hash-partitioning.ts";
+import type { RuntimeTypes } from "../kit/create-core.ts";
+import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import { hashPartitioning } from "../partitioning/hash-partitioning/hash-partitioning.ts";
 import {
   getRows,
   getSlotStatus,
   type HashPartitioningState,
   type hashPartitioningSchema,
   slotOf,
-} from "./schema.ts";
+} from "../partitioning/hash-partitioning/schema.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof hashPartitioningSchema, HashPartitioningState>;

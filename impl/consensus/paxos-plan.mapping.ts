@@ -1,0 +1,68 @@
+// The random runs in which single-decree Paxos is compared with its spec, one name at a time.
+import { paxosRoles } from "../../specs/consensus/paxos-roles.ts";
+import { instance } from "../../specs/language/index.ts";
+import {
+  type ConformancePlan,
+  type ConformanceSetup,
+  defineSetup,
+  kitSimulation,
+  nameIds,
+  nameNodes,
+} from "../kit/conformance-plan.mapping.ts";
+import { mapNodeSteps } from "../kit/node-steps.mapping.ts";
+import { paxos } from "./paxos.ts";
+import { PaxosRolesMapping } from "./paxos-roles.mapping.ts";
+
+const COMMANDS_PER_NAME = 8;
+/** Bounds on one name, which no run should reach. */
+const MAX_ROUNDS = 1_000;
+const MAX_MESSAGES = 10_000;
+
+/** Returns the plan for single-decree Paxos, or for a copy of it with a seeded bug. */
+export const createPaxosPlan = (protocol = paxos): ConformancePlan => {
+  const createSetup = (size: number, names: number, learnRate: number): ConformanceSetup => {
+    const nodes = nameNodes(size);
+    const proposers = size + COMMANDS_PER_NAME;
+    const target = instance(paxosRoles, {
+      proposers,
+      acceptors: size,
+      learners: size,
+      ballots: MAX_ROUNDS * size * proposers,
+      crashes: true,
+      maxMessages: MAX_MESSAGES,
+    });
+    return defineSetup({
+      instance: target,
+      simulation: () => {
+        const simulation = kitSimulation(protocol, {
+          nodes,
+          config: { retry: [60, 200] },
+          seconds: 3,
+          next: (draw, count) => {
+            const name = `n${Math.floor(count / names / COMMANDS_PER_NAME)}.${count % names}`;
+            return draw.chance(learnRate)
+              ? { type: "learn" as const, name }
+              : { type: "propose" as const, name, value: `v${count}` };
+          },
+        });
+        return { ...simulation, workload: { ...simulation.workload, impatient: "asks again" } };
+      },
+      mapping: (name) => ({
+        ...mapNodeSteps(new PaxosRolesMapping(target, nodes, name)),
+        names: () => ({ ...nameIds("acceptor", nodes), ...nameIds("learner", nodes) }),
+      }),
+      subjects: (step) => (step.action === "request" ? [step.args.command.name] : []),
+      invariants: true,
+    });
+  };
+  return {
+    name: "paxos",
+    swarm: true,
+    setups: {
+      "competing proposals for one name": (size) => createSetup(size, 1, 0.2),
+      "two names, with many learners": (size) => createSetup(size, 2, 0.6),
+    },
+    notChecked:
+      "two proposals of the same value, as in a retry at another node; a node's memory while its writes are pending; checkpoints that take several steps; lost disks; liveness",
+  };
+};

@@ -1,0 +1,53 @@
+// Instances of slot migration, and mutants that its properties catch.
+import { instancesOf, mutant } from "../language/index.ts";
+import { slotMigration } from "./slot-migration.ts";
+
+export { slotMigration };
+
+const instance = instancesOf(import.meta.url);
+
+export const twoKeys = instance(
+  slotMigration,
+  { nodes: 2, keys: 2, values: 2, moves: 1 },
+  { name: "two-keys", expect: { states: 1_283, generated: 19_017, depth: 16 } },
+);
+export const threeMoves = instance(
+  slotMigration,
+  { nodes: 2, keys: 1, values: 1, moves: 3 },
+  { name: "three-moves", expect: { states: 630, generated: 6_177, depth: 27 } },
+);
+export const threeNodes = instance(
+  slotMigration,
+  { nodes: 3, keys: 1, values: 1, moves: 2 },
+  { name: "three-nodes", expect: { states: 1_306, generated: 14_553, depth: 20 } },
+);
+export const larger = instance(
+  slotMigration,
+  { nodes: 3, keys: 2, values: 1, moves: 2 },
+  { name: "larger", default: false, expect: { states: 52_806, generated: 896_095, depth: 28 } },
+);
+
+export const storesDuplicate = mutant(twoKeys, "a key that arrives twice is stored twice", {
+  actions: { storeKey: { guard: { isNext: () => true } } },
+  breaks: "serverHasLatest",
+  after: 9,
+  also: ["readsReturnLatest"],
+});
+
+export const redirectsEarly = mutant(twoKeys, "the old owner redirects requests for a key that it still holds", {
+  actions: { redirect: { guard: { isAbsent: () => true } } },
+  breaks: "oneServer",
+  after: 6,
+  also: ["serverHasLatest", "readsReturnLatest"],
+});
+
+export const acceptsOldRedirection = mutant(threeMoves, "a redirection from an earlier migration is still accepted", {
+  actions: { read: { guard: { serves: (s, { n, redirected }) => s.node[n].role === "imports" && redirected > 0 } } },
+  breaks: "readsReturnLatest",
+  after: 10,
+});
+
+export const neverTakesOver = mutant(twoKeys, "the new owner never takes over", {
+  actions: { takeOver: { when: false } },
+  breaks: "allMoved",
+});
