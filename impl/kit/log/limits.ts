@@ -1,4 +1,8 @@
-// The sizes at which a replica is streamed, in characters. Tests replace this module to lower them.
+// The sizes at which a replica is saved and streamed, in characters. Tests replace this module to
+// lower them.
+
+/** The size of one log segment. Compacting less than that could not delete a file. */
+export const SLACK_BYTES: number = 2 ** 24;
 
 /** A larger replica is streamed. */
 export const MAX_UNSTREAMED_SIZE: number = 2 ** 21;

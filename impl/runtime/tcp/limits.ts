@@ -26,6 +26,11 @@ export interface Limits {
   readonly queueFrames: number;
   /** The maximum total size of the frames queued for one peer. */
   readonly queueBytes: number;
+  /**
+   * A frame of at least this size is not queued while an equal one is. Otherwise, resends on a timer
+   * could fill a slow link faster than it drains. By default all frames are queued.
+   */
+  readonly repeatBytes?: number;
   /** A client is disconnected if its unread replies exceed this size. */
   readonly replyBytes: number;
   /** The maximum number of connections that await a hello. The oldest is closed to make room. */

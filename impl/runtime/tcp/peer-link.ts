@@ -4,7 +4,7 @@ import type { NodeId } from "../core.ts";
 import { type Address, formatAddress } from "./address.ts";
 import type { Connection } from "./connection.ts";
 import { startDialer } from "./dialer.ts";
-import { encodeFrame, Malformed } from "./frame.ts";
+import { encodeFrame, HEADER_BYTES, Malformed } from "./frame.ts";
 import type { NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
 import { encodePayload } from "./payload.ts";
@@ -20,21 +20,33 @@ export interface FrameQueue {
   readonly length: number;
 }
 
-export const createFrameQueue = (maxFrames: number, maxBytes: number): FrameQueue => {
+export const createFrameQueue = (
+  maxFrames: number,
+  maxBytes: number,
+  repeatBytes: number = Number.POSITIVE_INFINITY,
+): FrameQueue => {
   let frames: (Buffer | undefined)[] = [];
   let [first, bytes] = [0, 0];
+  /** The queued frames that must not be repeated, by their header, which has a checksum. */
+  const large = new Map<string, Buffer>();
+  const readHeader = (frame: Buffer): string => frame.toString("latin1", 0, HEADER_BYTES);
 
   const shift = (): Buffer | undefined => {
     const frame = frames[first];
     if (!frame) return undefined;
     frames[first++] = undefined;
     bytes -= frame.length;
+    if (frame.length >= repeatBytes) large.delete(readHeader(frame));
     // Compact once half of the array is consumed, so that each frame moves once on average.
     if (first * 2 >= frames.length) [frames, first] = [frames.slice(first), 0];
     return frame;
   };
 
   const push = (frame: Buffer): number => {
+    if (frame.length >= repeatBytes) {
+      if (large.get(readHeader(frame))?.equals(frame)) return 0;
+      large.set(readHeader(frame), frame);
+    }
     frames.push(frame);
     bytes += frame.length;
     let dropped = 0;
@@ -87,7 +99,7 @@ export const openPeerLink = (
   emit: (emit: TransportEvent) => void,
   security?: TlsCredentials,
 ): PeerLink => {
-  const queue = createFrameQueue(limits.queueFrames, limits.queueBytes);
+  const queue = createFrameQueue(limits.queueFrames, limits.queueBytes, limits.repeatBytes);
   /** The current address comes first. */
   let addresses: readonly Address[] = [initialAddress];
   let current: Connection | undefined;

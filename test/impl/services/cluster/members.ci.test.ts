@@ -1,8 +1,13 @@
 // Which nodes belong to a cluster after its members have changed or diverged, in virtual time.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
+import { openLineage } from "../../../../impl/runtime/server/lineage.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { v1 as bank } from "../../kit/machine/bank.ts";
 import { addressOf, type Cluster, withCluster } from "./cluster.ts";
 import { eventually, sleep } from "./virtual-clock.ts";
+import { linkFaults } from "./virtual-network.ts";
 
 const deposit = async ({ nodes }: Cluster, id: string) =>
   (await nodes[id].deposit({ by: 1 })).total;
@@ -38,6 +43,50 @@ test("a node that was down accepts a member that was added again with a new disk
     await cluster.start("c");
     expect(await deposit(cluster, "c")).toBe(2);
   }));
+
+test("a member that was added again outlives the refusal of a hello from before it joined", () =>
+  withCluster("raft", async (cluster) => {
+    await createBank(cluster);
+    await cluster.add("d", "a");
+    await cluster.nodes.b["transfer-leadership"]({ to: "b" });
+    linkFaults.set("c", "cut");
+    await cluster.nodes.b["remove-member"]({ id: "a" });
+    await cluster.add("a", "b");
+    await cluster.stop("b");
+    linkFaults.clear();
+    expect(await deposit(cluster, "a")).toBe(2);
+  }));
+
+test("a name can be added again after the leader restarted right after removing it", () =>
+  withCluster("raft", async (cluster) => {
+    await cluster.create(["a"], bank);
+    await cluster.add("b", "a");
+    await cluster.nodes.a["remove-member"]({ id: "b" });
+    // This causes a checkpoint, so the log no longer mentions b.
+    await cluster.nodes.a.pad({ text: "x".repeat(20_000) });
+    await cluster.start("a");
+    await cluster.add("b", "a");
+    expect(await deposit(cluster, "b")).toBe(1);
+  }));
+
+test("a member whose disk was wiped stops, also after the members have changed", () =>
+  withCluster("raft", async (cluster) => {
+    await createBank(cluster);
+    await cluster.add("d", "a");
+    cluster.install("d", ["a", "b", "c", "d"], bank);
+    await cluster.start("d");
+    await sleep(1_000);
+    expect(cluster.failures.splice(0)).toEqual([expect.stringContaining("its disk was wiped")]);
+  }));
+
+test.each([
+  ['["ab12","cd34"]', ["ab12", "cd34", "own"]],
+  ["[damaged", ["own"]],
+])("the stored lineage %s opens as %j", (text, expected) => {
+  const data = temporaryFolder();
+  writeFileSync(join(data, ".lineage.json"), text);
+  expect(openLineage(data, ["own"]).list()).toEqual(expected);
+});
 
 test("a node keeps out another cluster of the same name that has a newer configuration", () =>
   withCluster("raft", async (cluster) => {

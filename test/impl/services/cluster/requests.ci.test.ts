@@ -6,6 +6,7 @@ import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { type LogName, logs, type Untyped } from "../../kit/machine/clusters.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
+import { linkFaults } from "./virtual-network.ts";
 
 const IDS = ["a", "b", "c"];
 
@@ -144,6 +145,15 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
       await expectValues(cluster, ["x"]);
     }));
 });
+
+test("resends of large commands do not clog a slow link to the leader", () =>
+  withCluster("raft", async (cluster) => {
+    await cluster.create(IDS, awkward);
+    await cluster.nodes.a["transfer-leadership"]({ to: "a" });
+    linkFaults.set("a", "slow");
+    for (let i = 0; i < 10; i++)
+      expect((await cluster.nodes.b.text({ value: "x".repeat(9_000) })).type).toBe("value");
+  }));
 
 test.each([
   ["cannot be sent", z.unknown(), '{"__proto__":1}', /__proto__/],
