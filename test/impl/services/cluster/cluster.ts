@@ -148,7 +148,7 @@ export class Cluster {
     return file;
   }
 
-  async restore(ids: readonly string[], machine: object, file: string): Promise<void> {
+  async restore(ids: readonly string[], machine: object, file: string | string[]): Promise<void> {
     for (const id of ids) {
       this.install(id, ids, machine);
       await restore(this.#getProtocol(machine), { ...this.installed[id].options, file });

@@ -20,10 +20,6 @@ export const resetNetwork = (): void => {
   for (const collection of [linkFaults, listeners, sockets]) collection.clear();
 };
 
-/** The most bytes that any connection has yet to deliver. */
-export const measureBacklog = (): number =>
-  Math.max(0, ...[...sockets].map((socket) => socket.writableLength));
-
 class VirtualSocket extends EventEmitter {
   host: string | undefined;
   peer: VirtualSocket | undefined;

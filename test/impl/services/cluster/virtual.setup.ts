@@ -1,5 +1,6 @@
 // Puts the nodes of this folder's tests on a virtual clock, network and disk.
 import { vi } from "vitest";
+import { retentionLimits } from "../../../../impl/kit/retention.ts";
 
 vi.mock("node:fs", async () => (await import("./virtual-disk.ts")).callbacks);
 vi.mock("node:fs/promises", async () => (await import("./virtual-disk.ts")).promises);
@@ -24,8 +25,9 @@ vi.mock("../../../../impl/kit/log/limits.ts", async (original) => ({
   SLACK_BYTES: 2 ** 14,
   MAX_UNSTREAMED_SIZE: 2 ** 13,
   PART_SIZE: 2 ** 12,
-  MAX_RETAINED_SIZE: 2 ** 15,
+  MAX_RESENT_SIZE: 2 ** 11,
 }));
+Object.assign(retentionLimits, { commands: 2 ** 15, results: 2 ** 15 });
 
 // Compiling the same schemas at each start of a node would take a quarter of the time.
 vi.mock(import("../../../../impl/kit/schema.ts"), async (original) => {
