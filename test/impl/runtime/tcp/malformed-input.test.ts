@@ -185,6 +185,20 @@ describe("after a hello", () => {
     await expectUndisturbed();
   });
 
+  test("a large frame may take longer than the timeout while it makes progress", async () => {
+    const { ann, expectUndisturbed } = await startTraffic({ frameBeats: 8 });
+    const connection = connectRaw(ann.transport.address);
+    connection.send(col);
+    await connection.waitForHello();
+    const long = message(textMessage("x".repeat(2 ** 21)));
+    for (let at = 0; at < long.length; at += 2 ** 15) {
+      connection.send(long.subarray(at, at + 2 ** 15));
+      await sleep(8);
+    }
+    await until("it has arrived", () => ann.messages.some(({ from }) => from === "col"));
+    await expectUndisturbed();
+  });
+
   test("a connection that ends in the middle of a frame is reported", async () => {
     const { ann, expectUndisturbed } = await startTraffic();
     const connection = connectRaw(ann.transport.address);
