@@ -100,7 +100,7 @@ test("a backup warns of its node's alarm, and a restore takes the latest of seve
       commands: { book: {} },
       results: { dates: { count: natural } },
       initial: () => ({ dates: [] as Date[] }),
-      apply: { book: ({ dates }) => ({ type: "dates", count: dates.push(new Date(0)) }) },
+      apply: { book: ({ dates }) => ({ type: "dates" as const, count: dates.push(new Date(0)) }) },
     }),
   );
   const old = await startNode(diary, { data: temporaryFolder(), config: fastElection });
