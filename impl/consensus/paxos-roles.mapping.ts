@@ -159,7 +159,7 @@ export class PaxosRolesMapping implements NodeStepMapping<Types, Spec> {
     return undefined;
   }
 
-  *compare(spec: SpecState, { node, before, after, sent, replies }: Step): Iterable<Mismatch> {
+  *compare(spec: SpecState, { node, before, after, sent, allReplies }: Step): Iterable<Mismatch> {
     for (const part of ["acceptors", "proposals", "chosen"] as const)
       if (before.core?.state[part][this.name] !== after.core?.state[part][this.name])
         this.changed.add(node);
@@ -169,7 +169,7 @@ export class PaxosRolesMapping implements NodeStepMapping<Types, Spec> {
     for (const { to, message } of sent)
       if (message.name === this.name && !this.isSent(spec, node, message))
         yield { field: `message ${node} -> ${to}`, implementation: message, spec: "not sent" };
-    for (const reply of replies)
+    for (const reply of allReplies)
       if (reply.command.name === this.name) yield* this.compareReply(spec, node, reply);
   }
 

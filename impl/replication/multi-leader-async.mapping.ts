@@ -104,7 +104,7 @@ export class MultiLeaderAsyncMapping implements NodeStepMapping<Types, Spec> {
     };
   }
 
-  *compare(spec: SpecState, { node, before, after, sent, replies }: Step): Iterable<Mismatch> {
+  *compare(spec: SpecState, { node, before, after, sent, allReplies }: Step): Iterable<Mismatch> {
     const memory = this.getKeyState(after);
     if (memory !== this.getKeyState(before)) this.changed.add(node);
     // Memory is ahead of the spec while records are pending.
@@ -122,7 +122,7 @@ export class MultiLeaderAsyncMapping implements NodeStepMapping<Types, Spec> {
         this.buildKeyState(spec, node, countWrites(seen)),
       );
     }
-    for (const reply of replies) {
+    for (const reply of allReplies) {
       if (reply.command.key !== this.key) continue;
       const request = formatRequest(reply);
       yield* compareDeeply(

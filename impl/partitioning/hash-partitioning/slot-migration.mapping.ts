@@ -168,7 +168,7 @@ export class SlotMigrationMapping implements NodeStepMapping<Types, Spec> {
     return [{ action: expected.result.type === "written" ? "write" : "read", args }];
   }
 
-  *compare(spec: SpecState, { node, after, sent, replies }: Step): Iterable<Mismatch> {
+  *compare(spec: SpecState, { node, after, sent, allReplies }: Step): Iterable<Mismatch> {
     // Memory is ahead of the spec while records are pending.
     if (after.up && after.disk.pending.length === 0)
       yield* this.compareMemory(spec, node, after.core.state);
@@ -177,7 +177,7 @@ export class SlotMigrationMapping implements NodeStepMapping<Types, Spec> {
       if (m !== undefined && !spec.messages.has(m))
         yield { field: `message ${node} -> ${to}`, implementation: message, spec: "not sent" };
     }
-    for (const reply of replies) {
+    for (const reply of allReplies) {
       const { command, result } = reply;
       if (!this.concernsSlot(command)) continue;
       const request = formatRequest(reply);
