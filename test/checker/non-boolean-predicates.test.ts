@@ -23,6 +23,7 @@ import {
 } from "../../specs/language/index.ts";
 
 const Client = ids("client", 2);
+const [firstClient] = Client.values;
 const state = {
   client: mapOf(Client, record({ state: oneOf("idle", "busy"), done: range(0, 1) })),
 };
@@ -49,96 +50,103 @@ const clients = (properties: Properties) =>
     ...properties,
   });
 
-const CASES: Record<string, [() => Properties, RegExp]> = {
-  "implies inside every": [
-    () => ({
+// Each case declares one ill-typed property, named "no". The casts get it past the compiler.
+const CASES: Record<string, { properties: () => Properties; message: RegExp }> = {
+  "implies inside every": {
+    properties: () => ({
       invariants: {
         no: (s: Untyped) =>
           Client.every((c) => implies(true as never, (s.client[c].done === 1) as never) as never),
       },
     }),
-    /^clients: invariant no: implies: expected two functions of the state/,
-  ],
-  "a string returned to some": [
-    () => ({ invariants: { no: (s: Untyped) => Client.some((c) => s.client[c].state) } }),
-    /^clients: invariant no: the predicate given to some of client returned "idle"\./,
-  ],
-  "a function returned to filter": [
-    () => ({
+    message: /^clients: invariant no: implies: expected two functions of the state/,
+  },
+  "a string returned to some": {
+    properties: () => ({
+      invariants: { no: (s: Untyped) => Client.some((c) => s.client[c].state) },
+    }),
+    message: /^clients: invariant no: the predicate given to some of client returned "idle"\./,
+  },
+  "a function returned to filter": {
+    properties: () => ({
       invariants: {
         no: (s: Untyped) =>
           Client.filter((c) => (() => s.client[c].done === 1) as never).length === 2,
       },
     }),
-    /^clients: invariant no: the predicate given to filter of client returned a function\./,
-  ],
-  "undefined returned to every": [
-    () => ({
+    message:
+      /^clients: invariant no: the predicate given to filter of client returned a function\./,
+  },
+  "undefined returned to every": {
+    properties: () => ({
       witnesses: {
         no: (s: Untyped) => Client.every((c) => void (s.client[c].done === 0) as never),
       },
     }),
-    /^clients: witness no: the predicate given to every of client returned nothing\./,
-  ],
-  "a number returned to count in a step property": [
-    () => ({
+    message: /^clients: witness no: the predicate given to every of client returned nothing\./,
+  },
+  "a number returned to count in a step property": {
+    properties: () => ({
       steps: { no: (_: Untyped, s: Untyped) => Client.count((c) => s.client[c].done) === 0 },
     }),
-    /^clients: step property no: the predicate given to count of client returned 0\./,
-  ],
-  "a premise that returns a number": [
-    () => ({
+    message: /^clients: step property no: the predicate given to count of client returned 0\./,
+  },
+  "a premise that returns a number": {
+    properties: () => ({
       invariants: {
-        no: implies(((s: Untyped) => s.client[Client.values[0]].done) as never, () => true),
+        no: implies(((s: Untyped) => s.client[firstClient].done) as never, () => true),
       },
     }),
-    /^clients: invariant no: the premise returned 0\./,
-  ],
-  "a trigger of leadsTo that returns a string": [
-    () => ({
+    message: /^clients: invariant no: the premise returned 0\./,
+  },
+  "a trigger of leadsTo that returns a string": {
+    properties: () => ({
       liveness: {
-        no: leadsTo(((s: Untyped) => s.client[Client.values[0]].state) as never, () => false),
+        no: leadsTo(((s: Untyped) => s.client[firstClient].state) as never, () => false),
       },
     }),
-    /^liveness property no: the trigger returned "idle"\./,
-  ],
-  "a liveness goal that returns a number": [
-    () => ({
+    message: /^liveness property no: the trigger returned "idle"\./,
+  },
+  "a liveness goal that returns a number": {
+    properties: () => ({
       liveness: {
-        no: infinitelyOften(((s: Untyped) => s.client[Client.values[0]].done + 1) as never),
+        no: infinitelyOften(((s: Untyped) => s.client[firstClient].done + 1) as never),
       },
     }),
-    /^liveness property no: the goal returned 1\./,
-  ],
-  "a predicate in place of a liveness property": [
-    () => ({ liveness: { no: ((s: Untyped) => s.client[Client.values[0]].done === 0) as never } }),
-    /^liveness property no: it returned true\. A liveness property must return eventually\(p\)/,
-  ],
-  "a liveness property wrapped in a function": [
-    () => ({ liveness: { no: (() => eventually(() => true)) as never } }),
-    /^liveness property no: it returned a function\. A liveness property must return eventually\(p\)/,
-  ],
-  "a liveness property whose kind depends on the state": [
-    () => ({
+    message: /^liveness property no: the goal returned 1\./,
+  },
+  "a predicate in place of a liveness property": {
+    properties: () => ({
+      liveness: { no: ((s: Untyped) => s.client[firstClient].done === 0) as never },
+    }),
+    message:
+      /^liveness property no: it returned true\. A liveness property must return eventually\(p\)/,
+  },
+  "a liveness property wrapped in a function": {
+    properties: () => ({ liveness: { no: (() => eventually(() => true)) as never } }),
+    message:
+      /^liveness property no: it returned a function\. A liveness property must return eventually\(p\)/,
+  },
+  "a liveness property whose kind depends on the state": {
+    properties: () => ({
       liveness: {
         no: (s: Untyped) =>
-          s.client[Client.values[0]].state === "idle"
+          s.client[firstClient].state === "idle"
             ? eventually(() => false)(s)
             : infinitelyOften(() => true)(s),
       },
     }),
-    /^liveness property no: it returns eventually in some states and infinitelyOften in others\./,
-  ],
+    message:
+      /^liveness property no: it returns eventually in some states and infinitelyOften in others\./,
+  },
 };
 
 test.each(Object.entries(CASES))(
   "both engines return an error for %s",
-  async (_name, [properties, message]) => {
+  async (_name, { properties, message }) => {
     for (const engine of ["compiled", "reference"] as const) {
-      const result: Result = await check(
-        instance(() => clients(properties()), {}),
-        { engine },
-      );
+      const target = instance(() => clients(properties()), {});
+      const result: Result = await check(target, { engine });
       expect([engine, result.verdict, result.message]).toEqual([
         engine,
         "error",
@@ -148,6 +156,7 @@ test.each(Object.entries(CASES))(
   },
 );
 
+// A set of few possible members is stored as bits, and one of many as a list of slots.
 const COLLECTIONS = {
   "a set in bits": { held: setOf(Client) },
   "a set in slots": { held: setOf(range(0, 1_000), { atMost: 2 }) },
@@ -163,15 +172,16 @@ const COLLECTIONS = {
 test.each(Object.entries(COLLECTIONS))(
   "the quantifiers of %s reject a predicate that returns a string",
   async (name, held: Untyped) => {
-    const first = name.startsWith("a set")
-      ? Client.values[0]
-      : { type: "Ask", from: Client.values[0], to: Client.values[0] };
+    // The collection needs a member, or the predicate would never be called.
+    const member = name.startsWith("a set")
+      ? firstClient
+      : { type: "Ask", from: firstClient, to: firstClient };
     for (const quantifier of ["every", "some", "filter", "count"]) {
       const definition = () =>
         spec({
           name: "held",
           state: held,
-          init: { held: [first] },
+          init: { held: [member] },
           actions: { stay: { effect: () => undefined } },
           invariants: {
             no: (s: Untyped) => s.held[quantifier](() => "yes") !== undefined,

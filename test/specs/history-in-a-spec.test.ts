@@ -16,6 +16,8 @@ import {
   spec,
 } from "../../specs/language/index.ts";
 
+// Each client runs its list of operations in order, and `before(op)` lists its earlier ones. A
+// write stores its own id, so all written values differ.
 const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[] }) => {
   const { Client, Operation, clientOf, kindOf, before } = planOf(constants.clients);
   const Value = optional(Operation);
@@ -69,12 +71,15 @@ const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[]
     invariants: {
       linearizable: (s) =>
         linearizable(observed.operations(s.history.observed), register<typeof s.value>(null)),
+      // The recorded history matches the run. `after` holds the operations that had finished when
+      // this one started.
       ordered: (s) =>
         observed.operations(s.history.observed).every(({ id, client, after, result }) => {
           const isOwn = client === clientOf(id) && before(id).every((other) => after.has(other));
           return isOwn && !after.has(id) && (result !== undefined) === s.operation[id].done;
         }),
     },
+    // Both must be reachable: operations of two clients in sequence, and two that overlap.
     witnesses: {
       afterAnother: (s) =>
         observed
@@ -94,18 +99,23 @@ const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[]
   });
 };
 
-const three = instance(atomic, { clients: [["write"], ["write"], ["read", "read"]] });
+const threeClients = instance(atomic, { clients: [["write"], ["write"], ["read", "read"]] });
 
 test.each(["compiled", "reference"] as const)(
   "the %s engine verifies that an atomic register is linearizable",
   async (engine) => {
-    expect(await check(three, { engine })).toMatchObject({ verdict: "verified", states: 498 });
+    expect(await check(threeClients, { engine })).toMatchObject({
+      verdict: "verified",
+      states: 498,
+    });
   },
 );
 
 test("a lost write violates linearizability at the next read", async () => {
-  const writes = three.spec.state.operation.keys.values.slice(0, 2);
-  const forgetful = mutant(three, "a write is lost", {
+  const Operation = threeClients.spec.state.operation.keys;
+  const writes = Operation.values.slice(0, 2);
+  // This variant acknowledges a write without storing its value.
+  const forgetful = mutant(threeClients, "a write is lost", {
     actions: {
       finish: {
         effect: (s, { op }) => {
@@ -119,6 +129,8 @@ test("a lost write violates linearizability at the next read", async () => {
     breaks: "linearizable",
   });
   const { violations } = await check(forgetful, { properties: ["linearizable"] });
+
+  // The shortest trace is one write followed by one read.
   expect(violations[0].steps.map(({ action }) => action)).toEqual([
     "init",
     "start",

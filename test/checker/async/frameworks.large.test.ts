@@ -8,6 +8,9 @@ import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const PACKAGES = ["express@5", "compression@1", "fastify@5", "light-my-request@6", "pino@9"];
 
+// Two clients each deposit 1 through an HTTP handler. The broken handler reads the balance and then
+// writes it, and the fixed one adds atomically. Logging, compression and a dynamic import are there
+// to show that they do not disturb the check.
 const SCENARIOS = `import assert from "node:assert/strict";
 import compression from "compression";
 import express from "express";
@@ -45,6 +48,7 @@ export const fastifyBroken = deposits(viaFastify, false);
 export const fastifyFixed = deposits(viaFastify, true);
 `;
 
+// Set up the project: its files, the frameworks, and a link to this build of Quorate.
 const project = temporaryFolder("suite");
 writeFileSync(join(project, "package.json"), '{ "type": "module" }');
 writeFileSync(join(project, "bank.scenario.ts"), SCENARIOS);
@@ -54,11 +58,19 @@ const installed = run(project, "npm", "install", ...flags, ...PACKAGES);
 if (installed.status !== 0) throw new Error(installed.output);
 symlinkSync(join(builtCommand, "../../../.."), join(project, "node_modules/quorate"));
 
-const check = (name: string) =>
-  run(project, process.execPath, builtCommand, "check", `bank.scenario.ts#${name}`).output.replace(
-    /^\{"level".*\n/gm,
-    "",
+const PINO_LOG_LINES = /^\{"level".*\n/gm;
+
+/** Checks one exported scenario, and returns the report without the application's logs. */
+const check = (name: string) => {
+  const { output } = run(
+    project,
+    process.execPath,
+    builtCommand,
+    "check",
+    `bank.scenario.ts#${name}`,
   );
+  return output.replace(PINO_LOG_LINES, "");
+};
 
 test.each(["express", "fastify"])(
   "a lost update behind %s is found, and its fix verifies",

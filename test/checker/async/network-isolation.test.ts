@@ -32,7 +32,8 @@ const listen = async (server: Server) => {
   return (server.address() as AddressInfo).port;
 };
 
-const [httpServer, http2Server] = [http.createServer(answer), http2.createServer(answer)];
+const httpServer = http.createServer(answer);
+const http2Server = http2.createServer(answer);
 const port = await listen(httpServer);
 const origin = `http://${HOST}:${port}`;
 const session = http2.connect(`http://${HOST}:${await listen(http2Server)}`);
@@ -67,8 +68,11 @@ test.each<[string, (tag: string) => unknown]>([
   received.length = 0;
   const send = (tag: string) => void (async () => operation(tag))().catch(ignore);
 
-  expect((await explore(() => send("blocked-during"))).counterexample?.kind).toBe("escaped");
+  // During a search, the attempt is reported as an escape from the scenario.
+  const { counterexample } = await explore(() => send("blocked-during"));
+  expect(counterexample?.kind).toBe("escaped");
 
+  // This scenario waits at a gate that opens only after its search has ended.
   let wakeAbandonedCode = ignore;
   const gate = new Promise<void>((resolve) => (wakeAbandonedCode = resolve));
   let hasWoken = false;
@@ -80,6 +84,7 @@ test.each<[string, (tag: string) => unknown]>([
   wakeAbandonedCode();
   await until("the abandoned code", () => hasWoken);
 
+  // The allowed request arrives. A short wait gives the blocked ones time to show up too.
   await explore((world) => world.outside(async () => send("allowed")), { replay: "1" });
   await until("the allowed request", () => received.join().includes("allowed"));
   await sleep(20);

@@ -15,6 +15,7 @@ import { explore, fakeFetch } from "../../../checker/async/index.ts";
 import { runOnce } from "./fakes/run-once.ts";
 import { collectOutcomes } from "./outcomes.ts";
 
+// These are captured before any scenario starts, as a library would do when it loads.
 class UtcDate extends Date {}
 const SavedDate = Date;
 const formatter = new Intl.DateTimeFormat("en", { timeZone: "UTC" });
@@ -36,6 +37,7 @@ test.each<[string, () => unknown]>([
   expect(new Date(time as number).toISOString()).toBe("2030-01-01T00:00:00.000Z");
 });
 
+// Work that Node normally does on its thread pool.
 const JOBS: [string, () => Promise<unknown>][] = [
   ["pbkdf2", () => promisify(pbkdf2)("word", "salt", 1, 8, "sha1")],
   ["subtle.digest", async () => Buffer.from(await crypto.subtle.digest("SHA-1", Buffer.of(1)))],
@@ -50,10 +52,13 @@ const JOBS: [string, () => Promise<unknown>][] = [
 
 test.each(JOBS)("%s gives its real result, and races with other events", async (_, job) => {
   expect(await runOnce(job)).toEqual(await job());
+
   const outcomes = await collectOutcomes((world, log) =>
-    world.process("a", () =>
-      Promise.all([job().then(() => log.push("job")), world.later().then(() => log.push("other"))]),
-    ),
+    world.process("a", () => {
+      const jobDone = job().then(() => log.push("job"));
+      const otherEvent = world.later().then(() => log.push("other"));
+      return Promise.all([jobDone, otherEvent]);
+    }),
   );
   expect(outcomes).toEqual(["job other", "other job"]);
 });
@@ -73,13 +78,16 @@ test("an import() that only a later schedule reaches is awaited", async () => {
       if (world.choose([false, true])) log.push((await import("./payments.ts")).Bank.name);
     }),
   );
+
+  // The first schedule imports nothing, and the second logs the name of the imported class.
   expect(outcomes).toEqual(["", "Bank"]);
 });
 
 test("a form with a file is the same in every schedule", async () => {
   const outcomes = await collectOutcomes((world, log) => {
     const send = fakeFetch(world, "https://files.example", async (request) => {
-      log.push(await ((await request.formData()).get("file") as Blob).text());
+      const form = await request.formData();
+      log.push(await (form.get("file") as Blob).text());
       return new Response();
     });
     const body = new FormData();
@@ -98,5 +106,7 @@ test("a callback sees the AsyncLocalStorage of its call, and the remote object d
       for (const name of ["x", "y"]) log.push(await tenant.run(name, () => db.run(read)));
     });
   });
+
+  // Each pair is the tenant that the remote object saw, and the one that the callback saw.
   expect(outcomes).toEqual(["none,x none,y"]);
 });

@@ -10,6 +10,7 @@ import type { TransactionHistory } from "../../../specs/histories/dependencies.t
 import { type IsolationLevel, LEVELS } from "../../../specs/histories/isolation.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
+const SEEDS = Number(process.env.SEEDS ?? 500);
 const KEYS = ["x", "y"];
 /** Converts `snapshot-isolation` to the specs' name, `snapshotIsolation`. */
 const toSpecName = (level: Isolation) =>
@@ -29,37 +30,47 @@ interface GeneratedHistory {
 /** Generates transactions that write in any order and may read any version. */
 const generateHistory = (seed: number, model: "list-append" | "rw-register"): GeneratedHistory => {
   const next = seededRandom(seed);
+  const oneIn = (n: number) => next(n) === 0;
+
+  // Two to four transactions, which often overlap. The final read, if any, has the id `size`.
   const size = 2 + next(3);
-  const hasFinalRead = next(3) > 0;
-  const aborted = new Set([...Array(size).keys()].filter(() => next(9) === 0));
-  const starts = [...Array(size).keys()].map((id) => 10 * id - next(25));
+  const ids = [...Array(size).keys()];
+  const hasFinalRead = !oneIn(3);
+  const aborted = new Set(ids.filter(() => oneIn(9)));
+  const starts = ids.map((id) => 10 * id - next(25));
   const ends = starts.map((start) => start + 1 + next(30));
+
+  // Choose the writers of each key. Their versions are usually in the order of their ends.
   const written = KEYS.map((key) => {
-    const writers = [...Array(size).keys()].filter(() => next(2) === 0);
+    const writers = ids.filter(() => oneIn(2));
     return [
       key,
-      writers.sort((one, other) => (next(4) === 0 ? next(3) - 1 : ends[one] - ends[other])),
+      writers.sort((one, other) => (oneIn(4) ? next(3) - 1 : ends[one] - ends[other])),
     ] as const;
   });
   const versions = new Map(
     written.map(([key, writers]) => [key, writers.filter((id) => !aborted.has(id))]),
   );
+
+  // Choose whose write each read sees (`from`): usually the latest, sometimes an older or aborted
+  // one. Null is the initial value.
   const reads = [...Array(size + 1).keys()].map((id) =>
     KEYS.flatMap((key) => {
       const all = written.find(([name]) => name === key)?.[1] ?? [];
       const committed = versions.get(key) ?? [];
       if (id === size) return hasFinalRead ? [{ key, from: committed.at(-1) ?? null }] : [];
-      if (next(3) > 0) return [];
+      if (!oneIn(3)) return [];
       const dirty = all.filter((writer) => aborted.has(writer) && writer !== id);
-      if (model === "rw-register" && dirty.length > 0 && next(3) === 0)
-        return [{ key, from: dirty[0] }];
+      if (model === "rw-register" && dirty.length > 0 && oneIn(3)) return [{ key, from: dirty[0] }];
       const own = committed.indexOf(id);
       const others = own < 0 ? committed : committed.slice(0, own);
-      const at = next(4) === 0 ? next(others.length + 1) : others.length;
+      const at = oneIn(4) ? next(others.length + 1) : others.length;
       return [{ key, from: at === 0 ? null : others[at - 1] }];
     }),
   );
-  const last = { start: 1000, end: 1001 };
+
+  // Express the transactions as recorded operations, for the checker.
+  const finalReadTimes = { start: 1000, end: 1001 };
   const readsAfterWrite: {
     readonly id: number;
     readonly key: string;
@@ -76,15 +87,16 @@ const generateHistory = (seed: number, model: "list-append" | "rw-register"): Ge
       const write = [model === "list-append" ? "append" : "w", key, id];
       // A transaction may read its own append. The list then reveals the earlier versions.
       const versionOrder = versions.get(key) ?? [];
-      const isFirst = !found.some(
+      const agreesWithEarlierRead = !found.some(
         (read) =>
           read.key === key && read.from !== (versionOrder[versionOrder.indexOf(id) - 1] ?? null),
       );
-      if (model !== "list-append" || aborted.has(id) || !isFirst || next(3) > 0) return [write];
+      if (model !== "list-append" || aborted.has(id) || !agreesWithEarlierRead || !oneIn(3))
+        return [write];
       readsAfterWrite.push({ id, key, from: versionOrder[versionOrder.indexOf(id) - 1] ?? null });
       return [write, ["r", key, versionOrder.slice(0, versionOrder.indexOf(id) + 1)]];
     });
-    const { start, end } = id === size ? last : { start: starts[id], end: ends[id] };
+    const { start, end } = id === size ? finalReadTimes : { start: starts[id], end: ends[id] };
     const outcome = aborted.has(id) ? "fail" : "ok";
     return {
       id,
@@ -97,6 +109,8 @@ const generateHistory = (seed: number, model: "list-append" | "rw-register"): Ge
       lines: [id + 1],
     };
   });
+
+  // Express the same transactions as a history for the specs.
   const committed = operations
     .filter(({ id }) => !aborted.has(id))
     .map(({ id, start }) => ({
@@ -113,7 +127,7 @@ const generateHistory = (seed: number, model: "list-append" | "rw-register"): Ge
 
 test("the list-append check agrees with the specs at every level", () => {
   const verdictCounts = new Map(ISOLATION_LEVELS.map((level) => [level, [0, 0]]));
-  for (let seed = 0; seed < Number(process.env.SEEDS ?? 500); seed++) {
+  for (let seed = 0; seed < SEEDS; seed++) {
     const { history, operations, hasFinalRead } = generateHistory(seed, "list-append");
     const decide = createIsolationCheck(operations, "list-append", String);
     for (const level of ISOLATION_LEVELS) {
@@ -125,13 +139,15 @@ test("the list-append check agrees with the specs at every level", () => {
       (verdictCounts.get(level) as number[])[Number(expected)]++;
     }
   }
+
+  // Each level must have both held and failed often enough for the comparison to count.
   for (const [level, counts] of verdictCounts)
     expect(Math.min(...counts), level).toBeGreaterThan(10);
 });
 
 test("the specs confirm every violation that the rw-register check finds", () => {
   let found = 0;
-  for (let seed = 0; seed < Number(process.env.SEEDS ?? 500); seed++) {
+  for (let seed = 0; seed < SEEDS; seed++) {
     const { history, operations } = generateHistory(seed, "rw-register");
     const decide = createIsolationCheck(operations, "rw-register", String);
     for (const level of ISOLATION_LEVELS) {

@@ -31,12 +31,15 @@ const clients = (
     })),
   );
 
-test.each<
-  [string, readonly HistoryEvent[], breaks: Consistency, keeps: Consistency, anomaly: string]
->([
-  [
-    "write skew",
-    concurrent(
+interface Case {
+  history: readonly HistoryEvent[];
+  breaks: Consistency;
+  keeps: Consistency;
+}
+
+const TRANSACTIONS: Record<string, Case & { anomaly: string }> = {
+  "write skew": {
+    history: concurrent(
       [
         ["r", "x", []],
         ["r", "y", []],
@@ -48,13 +51,12 @@ test.each<
         ["append", "y", 2],
       ],
     ),
-    "serializable",
-    "snapshot-isolation",
-    "write skew",
-  ],
-  [
-    "lost update",
-    concurrent(
+    breaks: "serializable",
+    keeps: "snapshot-isolation",
+    anomaly: "write skew",
+  },
+  "lost update": {
+    history: concurrent(
       [
         ["r", "x", null],
         ["w", "x", 1],
@@ -64,13 +66,12 @@ test.each<
         ["w", "x", 2],
       ],
     ),
-    "parallel-snapshot-isolation",
-    "read-committed",
-    "lost update",
-  ],
-  [
-    "long fork",
-    concurrent(
+    breaks: "parallel-snapshot-isolation",
+    keeps: "read-committed",
+    anomaly: "lost update",
+  },
+  "long fork": {
+    history: concurrent(
       [["append", "x", 1]],
       [["append", "y", 2]],
       [
@@ -82,13 +83,12 @@ test.each<
         ["r", "y", [2]],
       ],
     ),
-    "snapshot-isolation",
-    "parallel-snapshot-isolation",
-    "long fork",
-  ],
-  [
-    "read-only anomaly",
-    concurrent(
+    breaks: "snapshot-isolation",
+    keeps: "parallel-snapshot-isolation",
+    anomaly: "long fork",
+  },
+  "read-only anomaly": {
+    history: concurrent(
       [
         ["r", "checking", [0]],
         ["r", "saving", [0]],
@@ -107,13 +107,12 @@ test.each<
         ["append", "saving", 0],
       ],
     ),
-    "serializable",
-    "snapshot-isolation",
-    "read-only anomaly",
-  ],
-  [
-    "read skew",
-    concurrent(
+    breaks: "serializable",
+    keeps: "snapshot-isolation",
+    anomaly: "read-only anomaly",
+  },
+  "read skew": {
+    history: concurrent(
       [
         ["append", "x", 1],
         ["append", "y", 2],
@@ -123,13 +122,12 @@ test.each<
         ["r", "y", []],
       ],
     ),
-    "parallel-snapshot-isolation",
-    "read-committed",
-    "read skew",
-  ],
-  [
-    "each transaction overwrites the other",
-    concurrent(
+    breaks: "parallel-snapshot-isolation",
+    keeps: "read-committed",
+    anomaly: "read skew",
+  },
+  "each transaction overwrites the other": {
+    history: concurrent(
       [
         ["append", "x", 1],
         ["append", "y", 1],
@@ -143,28 +141,32 @@ test.each<
         ["r", "y", [2, 1]],
       ],
     ),
-    "read-uncommitted",
-    "read-uncommitted",
-    "dirty write",
-  ],
-  [
-    "stale read",
-    sequential([[["append", "x", 1]], [["r", "x", []]]]),
-    "strict-serializable",
-    "serializable",
-    "stale read",
-  ],
-])("checkHistory names the anomaly: %s", (_, history, breaks, keeps, anomaly) => {
-  const result = checkHistory(history, { consistency: breaks });
-  expect(result).toMatchObject({ verdict: "violated", violations: [{ anomaly }] });
-  // A dirty write satisfies no level, so its row repeats the violated one.
-  if (keeps !== breaks) expect(checkHistory(history, { consistency: keeps }).verdict).toBe("holds");
-});
+    breaks: "read-uncommitted",
+    keeps: "read-uncommitted",
+    anomaly: "dirty write",
+  },
+  "stale read": {
+    history: sequential([[["append", "x", 1]], [["r", "x", []]]]),
+    breaks: "strict-serializable",
+    keeps: "serializable",
+    anomaly: "stale read",
+  },
+};
 
-test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consistency]>([
-  [
-    "two clients each miss the other's write",
-    clients(
+test.each(Object.entries(TRANSACTIONS))(
+  "checkHistory names the anomaly: %s",
+  (_, { history, breaks, keeps, anomaly }) => {
+    const result = checkHistory(history, { consistency: breaks });
+    expect(result).toMatchObject({ verdict: "violated", violations: [{ anomaly }] });
+    // A dirty write satisfies no level, so its row repeats the violated one.
+    if (keeps !== breaks)
+      expect(checkHistory(history, { consistency: keeps }).verdict).toBe("holds");
+  },
+);
+
+const SESSIONS: Record<string, Case> = {
+  "two clients each miss the other's write": {
+    history: clients(
       [
         ["write", "x", 1],
         ["read", "y", null],
@@ -174,12 +176,11 @@ test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consiste
         ["read", "x", null],
       ],
     ),
-    "sequential",
-    "read-your-writes",
-  ],
-  [
-    "two readers see two writes in opposite orders",
-    clients(
+    breaks: "sequential",
+    keeps: "read-your-writes",
+  },
+  "two readers see two writes in opposite orders": {
+    history: clients(
       [["write", "x", 1]],
       [["write", "y", 1]],
       [
@@ -191,33 +192,30 @@ test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consiste
         ["read", "x", null],
       ],
     ),
-    "sequential",
-    "monotonic-reads",
-  ],
-  [
-    "a client misses its own write",
-    clients([
+    breaks: "sequential",
+    keeps: "monotonic-reads",
+  },
+  "a client misses its own write": {
+    history: clients([
       ["write", "x", 1],
       ["read", "x", null],
     ]),
-    "read-your-writes",
-    "monotonic-reads",
-  ],
-  [
-    "a client sees an older version than before",
-    clients(
+    breaks: "read-your-writes",
+    keeps: "monotonic-reads",
+  },
+  "a client sees an older version than before": {
+    history: clients(
       [["write", "x", 1]],
       [
         ["read", "x", 1],
         ["read", "x", null],
       ],
     ),
-    "monotonic-reads",
-    "read-your-writes",
-  ],
-  [
-    "a client's writes are seen in the other order",
-    clients(
+    breaks: "monotonic-reads",
+    keeps: "read-your-writes",
+  },
+  "a client's writes are seen in the other order": {
+    history: clients(
       [
         ["write", "x", 1],
         ["write", "x", 2],
@@ -227,12 +225,11 @@ test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consiste
         ["read", "x", 1],
       ],
     ),
-    "monotonic-writes",
-    "monotonic-reads",
-  ],
-  [
-    "a write is seen before the write that it depends on",
-    clients(
+    breaks: "monotonic-writes",
+    keeps: "monotonic-reads",
+  },
+  "a write is seen before the write that it depends on": {
+    history: clients(
       [["write", "x", 1]],
       [
         ["read", "x", 1],
@@ -243,18 +240,23 @@ test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consiste
         ["read", "x", 1],
       ],
     ),
-    "writes-follow-reads",
-    "monotonic-writes",
-  ],
-])("checkHistory finds a violation when %s", (_, history, breaks, keeps) => {
-  expect(checkHistory(history, { consistency: [breaks, keeps] }).consistency).toEqual({
-    [breaks]: "violated",
-    [keeps]: "holds",
-  });
-});
+    breaks: "writes-follow-reads",
+    keeps: "monotonic-writes",
+  },
+};
+
+test.each(Object.entries(SESSIONS))(
+  "checkHistory finds a violation when %s",
+  (_, { history, breaks, keeps }) => {
+    expect(checkHistory(history, { consistency: [breaks, keeps] }).consistency).toEqual({
+      [breaks]: "violated",
+      [keeps]: "holds",
+    });
+  },
+);
 
 test("an operation of unknown outcome may take effect late or never", () => {
-  const read = (value: unknown, start: number): HistoryEvent => ({
+  const read = (value: unknown, { start }: { start: number }): HistoryEvent => ({
     process: "reader",
     f: "read",
     value: value as never,
@@ -262,12 +264,20 @@ test("an operation of unknown outcome may take effect late or never", () => {
     end: start + 1,
   });
   const unknown: HistoryEvent = { process: "writer", f: "write", value: 1, start: 0, end: null };
-  expect(checkHistory([unknown, read(null, 2), read(1, 4)])).toMatchObject({
+  expect(checkHistory([unknown, read(null, { start: 2 }), read(1, { start: 4 })])).toMatchObject({
     verdict: "holds",
     unknown: 1,
   });
-  expect(checkHistory([unknown, read(null, 2), read(null, 4)]).verdict).toBe("holds");
-  expect(checkHistory([unknown, read(1, 2), read(null, 4)]).verdict).toBe("violated");
+  expect(checkHistory([unknown, read(null, { start: 2 }), read(null, { start: 4 })]).verdict).toBe(
+    "holds",
+  );
+
+  // Once the write has been seen, it cannot disappear.
+  expect(checkHistory([unknown, read(1, { start: 2 }), read(null, { start: 4 })]).verdict).toBe(
+    "violated",
+  );
   // A failed write has no effect.
-  expect(checkHistory([{ ...unknown, type: "fail", end: 1 }, read(1, 2)]).verdict).toBe("violated");
+  expect(checkHistory([{ ...unknown, type: "fail", end: 1 }, read(1, { start: 2 })]).verdict).toBe(
+    "violated",
+  );
 });

@@ -32,13 +32,15 @@ const Bit = range(0, 1);
 type State = any;
 
 interface Case {
+  /** The type of `x`, extended beyond the bound by `room`. */
   readonly type: (room: number) => unknown;
   readonly init: unknown;
+  /** The effect that moves `x` towards the bound, given a node. */
   readonly grow: (s: State, n: State) => void;
   readonly within: (s: State) => boolean;
 }
 
-const flight = (create: typeof unordered | typeof ordered): Case => ({
+const networkCase = (create: typeof unordered | typeof ordered): Case => ({
   type: (room) => create({ between: Node, messages: { Ping: {} }, atMost: 2 + room }),
   init: [],
   grow: (s, n) => s.x.send({ type: "Ping", from: n, to: n }),
@@ -104,10 +106,10 @@ const CASES: Record<string, Case> = {
     grow: (s) => s.x.add({ type: "Vote", term: s.x.size }),
     within: (s) => s.x.where({ type: "Vote", term: 3 }).length === 0,
   },
-  "unordered network": flight(unordered),
-  "ordered network": flight(ordered),
+  "unordered network": networkCase(unordered),
+  "ordered network": networkCase(ordered),
   "network that is read after a send, which is not memoized": {
-    ...flight(unordered),
+    ...networkCase(unordered),
     grow: (s, n) => {
       s.x.send({ type: "Ping", from: n, to: n });
       s.bit = s.x.size % 2;
@@ -115,9 +117,18 @@ const CASES: Record<string, Case> = {
   },
 };
 
-// Builds a spec whose variable x grows. With `room` 0 its type ends at the bound, and with 2 it
-// extends beyond it.
-const create = ({ type, init, grow }: Case, room: number, options: object, more: object = {}) =>
+/** The type ends at the bound. */
+const NO_ROOM = 0;
+/** The type extends beyond the bound. */
+const SPARE_ROOM = 2;
+
+/** Builds an instance whose variable x grows. `more` adds members to its spec. */
+const createGrowing = (
+  { type, init, grow }: Case,
+  room: number,
+  options: object,
+  more: object = {},
+) =>
   instance(
     () =>
       spec({
@@ -135,24 +146,30 @@ const create = ({ type, init, grow }: Case, room: number, options: object, more:
     options,
   ) as Instance<AnySpec>;
 
-describe.each(Object.entries(CASES))("%s", (_, one) => {
-  const { within } = one;
+describe.each(Object.entries(CASES))("%s", (_, testCase) => {
+  const { within } = testCase;
 
   test("is cut off by within as if the type were larger", async () => {
-    const result = await checkWithAllEngines(create(one, 0, { within }));
+    const result = await checkWithAllEngines(createGrowing(testCase, NO_ROOM, { within }));
     expect(result.verdict, result.message).toBe("verified");
     expect(result.cut.within).toBeGreaterThan(0);
-    expect(summarize(result)).toEqual(summarize(await check(create(one, 2, { within }))));
+    const roomy = await check(createGrowing(testCase, SPARE_ROOM, { within }));
+    expect(summarize(result)).toEqual(summarize(roomy));
   });
 
   test("is cut off in a simulation", async () => {
-    const result = await simulate(create(one, 0, { within }), { runs: 10, seed: 1 });
+    const result = await simulate(createGrowing(testCase, NO_ROOM, { within }), {
+      runs: 10,
+      seed: 1,
+    });
     expect(result.violations, result.message).toEqual([]);
     expect(result.cut.within).toBeGreaterThan(0);
   });
 
   test("is still an error if the bound does not cut it off", async () => {
-    const result = await check(create(one, 0, { within: (s: State) => s.other < 5 }));
+    const result = await check(
+      createGrowing(testCase, NO_ROOM, { within: (s: State) => s.other < 5 }),
+    );
     expect(result.verdict).toBe("error");
     expect(result.message).toMatch(/^growing\.grow.*(outside|is full)/);
   });
@@ -162,20 +179,25 @@ const { within } = CASES.range;
 
 test("allow cuts off such a step, too", async () => {
   const options = { allow: (_: State, after: State) => within(after) };
-  const result = await checkWithAllEngines(create(CASES.range, 0, options));
-  expect(summarize(result)).toEqual(summarize(await check(create(CASES.range, 2, options))));
+  const result = await checkWithAllEngines(createGrowing(CASES.range, NO_ROOM, options));
+  const roomy = await check(createGrowing(CASES.range, SPARE_ROOM, options));
+  expect(summarize(result)).toEqual(summarize(roomy));
 });
 
 test("the reduction by symmetry gives the same result", async () => {
-  const one = CASES["map of records"];
-  const [tight, wide] = [0, 2].map((room) => create(one, room, { within: one.within }));
+  const testCase = CASES["map of records"];
+  const [tight, wide] = [NO_ROOM, SPARE_ROOM].map((room) =>
+    createGrowing(testCase, room, { within: testCase.within }),
+  );
   const result = await check(tight, { symmetry: true });
   expect(result.verdict, result.message).toBe("verified");
   expect(summarize(result)).toEqual(summarize(await check(wide, { symmetry: true })));
 });
 
 test("partial order reduction asks for larger types", async () => {
-  const result = await check(create(CASES.range, 0, { within }), { partialOrder: true });
+  const result = await check(createGrowing(CASES.range, NO_ROOM, { within }), {
+    partialOrder: true,
+  });
   expect(result.message).toContain("does not fit the types, which partial order reduction needs");
 });
 
@@ -183,7 +205,7 @@ test.each([
   { invariants: { small: within } },
   { steps: { small: (_: State, after: State) => within(after) } },
 ])("a violation beyond the types is not lost (%#)", async (properties) => {
-  const tight = create(CASES.range, 0, { within }, properties);
+  const tight = createGrowing(CASES.range, NO_ROOM, { within }, properties);
   const result = await checkWithAllEngines(tight);
   expect(result.message).toContain("violates small, in a state that is outside the bound within");
   expect(replay(result.violations[0], tight).confirmed).toBe(true);
@@ -191,14 +213,28 @@ test.each([
 
 test("a trace may pass such a step, and it counts as enabled for fairness", async () => {
   const liveness = { never: eventually(() => false) };
-  const unfair = create(CASES.range, 0, { within }, { liveness, fairness: { count: "weak" } });
+
+  // Without fairness for `grow`, a run may stop at the bound, which is a violation.
+  const unfair = createGrowing(
+    CASES.range,
+    NO_ROOM,
+    { within },
+    { liveness, fairness: { count: "weak" } },
+  );
   const result = await checkWithAllEngines(unfair);
   expect(replay(result.violations[0], unfair).confirmed).toBe(true);
-  const fair = create(CASES.range, 0, { within }, { liveness, fairness: { grow: "weak" } });
+
+  // With it, every run must go on past the bound, so the check cannot decide.
+  const fair = createGrowing(
+    CASES.range,
+    NO_ROOM,
+    { within },
+    { liveness, fairness: { grow: "weak" } },
+  );
   expect((await checkWithAllEngines(fair)).verdict).toBe("incomplete");
 });
 
 test("a walk says that the bound cuts it off", () => {
-  const run = walk(create(CASES.range, 0, { within })).take("grow", { n: "node1" });
+  const run = walk(createGrowing(CASES.range, NO_ROOM, { within })).take("grow", { n: "node1" });
   expect(run.refused()[0].reason).toBe("the bound within cuts it off");
 });

@@ -31,7 +31,8 @@ const [a, b] = Node.values;
 const Term = range(0, 5);
 const Lease = record({ term: Term, by: record({ node: Node }) });
 const MaybeLease = optional(Lease);
-const FIRST = MaybeLease.values.find((one) => equal(one, { term: 1, by: { node: a } }));
+/** The type's own object for the initial lease, which effects can compare with `===`. */
+const INITIAL_LEASE = MaybeLease.values.find((one) => equal(one, { term: 1, by: { node: a } }));
 
 const state = {
   done: boolean,
@@ -54,7 +55,8 @@ const state = {
 };
 type Effect = (s: Write<typeof state>) => void;
 
-const once = (effect: Effect) =>
+/** A spec whose only step makes a few fixed writes, and then runs `effect`. */
+const createOneStepSpec = (effect: Effect) =>
   instance(
     () =>
       spec({
@@ -95,8 +97,9 @@ const once = (effect: Effect) =>
     {},
   );
 
+/** Takes that step on a copy of the state ("reference") or in place, and returns the result. */
 const run = (effect: Effect, engine: "reference" | "in place") => {
-  const model = buildModel(once(effect));
+  const model = buildModel(createOneStepSpec(effect));
   const start = buildState(model.variables, model.initials[0], "init");
   if (engine === "reference")
     return stateToJson(model.variables, applyAction(model, model.actions[0], start, {}));
@@ -105,58 +108,59 @@ const run = (effect: Effect, engine: "reference" | "in place") => {
   return stateToJson(model.variables, inPlace.snapshot());
 };
 
-const EQUIVALENT: Record<string, readonly [written: Effect, direct: Effect]> = {
-  "a record is assigned from its own fields": [
-    (s) => {
+// `written` is the effect under test, and `direct` spells out what it must amount to.
+const EQUIVALENT: Record<string, { written: Effect; direct: Effect }> = {
+  "a record is assigned from its own fields": {
+    written: (s) => {
       s.row = { value: s.row.version, version: s.row.value };
       s.row.value++;
     },
-    (s) => Object.assign(s.row, { value: 3, version: 1 }),
-  ],
-  "a spread keeps the sets, lists and ghosts": [
-    (s) => {
+    direct: (s) => Object.assign(s.row, { value: 3, version: 1 }),
+  },
+  "a spread keeps the sets, lists and ghosts": {
+    written: (s) => {
       const { votes } = s.node[b];
       s.node[b] = { ...s.node[b], term: 4 };
       votes.add(a);
     },
-    (s) => {
+    direct: (s) => {
       s.node[b].term = 4;
       s.node[b].votes.add(a);
     },
-  ],
-  "a record is copied, not shared": [
-    (s) => {
+  },
+  "a record is copied, not shared": {
+    written: (s) => {
       s.node[a] = s.node[b];
       s.node[a].log.pop();
       s.node[a].votes.add(a);
     },
-    (s) => {
+    direct: (s) => {
       Object.assign(s.node[a], { term: 2, log: [2] });
       s.node[a].votes.add(b);
       s.node[a].past.terms = 1;
     },
-  ],
-  "an optional record is edited, and an equal one stays as it is": [
-    (s) => {
-      if (s.other === FIRST) s.lease!.term += s.other!.term;
+  },
+  "an optional record is edited, and an equal one stays as it is": {
+    written: (s) => {
+      if (s.other === INITIAL_LEASE) s.lease!.term += s.other!.term;
     },
-    (s) => {
+    direct: (s) => {
       s.lease = { term: 2, by: { node: a } };
     },
-  ],
-  "a comparison of another record decides which one is edited": [
-    (s) => {
-      if (s.other === FIRST) s.lease!.term += s.other!.term;
+  },
+  "a comparison of another record decides which one is edited": {
+    written: (s) => {
+      if (s.other === INITIAL_LEASE) s.lease!.term += s.other!.term;
       else s.other!.term++;
       s.node[b].lease!.term++;
     },
-    (s) => {
+    direct: (s) => {
       s.lease = { term: 2, by: { node: a } };
       s.node[b].lease = s.lease;
     },
-  ],
-  "an edit is seen through every name of the record": [
-    (s) => {
+  },
+  "an edit is seen through every name of the record": {
+    written: (s) => {
       const lease = s.node[a].lease!;
       s.node[a].lease!.by.node = b;
       lease.term++;
@@ -164,55 +168,58 @@ const EQUIVALENT: Record<string, readonly [written: Effect, direct: Effect]> = {
       lease.term++;
       s.count = s.node[a].lease!.term;
     },
-    (s) => {
+    direct: (s) => {
       s.node[a].lease = { term: 3, by: { node: b } };
       s.other = { term: 2, by: { node: b } };
       s.count = 3;
     },
-  ],
-  "an edited record is replaced": [
-    (s) => {
+  },
+  "an edited record is replaced": {
+    written: (s) => {
       const old = s.lease!;
       old.term = 4;
       s.lease = null;
       s.count = old.term;
     },
-    (s) => Object.assign(s, { lease: null, count: 4 }),
-  ],
-  "a record with an edited field is assigned": [
-    (s) => {
+    direct: (s) => Object.assign(s, { lease: null, count: 4 }),
+  },
+  "a record with an edited field is assigned": {
+    written: (s) => {
       s.node[a].lease!.term = 4;
       s.node[a] = { ...s.node[a], term: 0 };
       s.node[a].lease!.term++;
     },
-    (s) => Object.assign(s.node[a], { term: 0, lease: { term: 5, by: { node: a } } }),
-  ],
-  "entries of a partial map are added, edited and deleted": [
-    (s) => {
+    direct: (s) => Object.assign(s.node[a], { term: 0, lease: { term: 5, by: { node: a } } }),
+  },
+  "entries of a partial map are added, edited and deleted": {
+    written: (s) => {
       if (!s.leases.has(b)) s.leases[b] = { term: 2, by: { node: b } };
       s.leases[b]!.term++;
       if (s.leases.has(a)) s.leases.delete(a);
     },
-    (s) => {
+    direct: (s) => {
       s.leases[a] = null;
       s.leases[b] = { term: 3, by: { node: b } };
     },
-  ],
+  },
 };
 
-describe.each(Object.entries(EQUIVALENT))("%s", (_, [written, direct]) => {
+describe.each(Object.entries(EQUIVALENT))("%s", (_, { written, direct }) => {
   test.each(["reference", "in place"] as const)("in the %s engine", (engine) => {
     expect(run(written, engine)).toEqual(run(direct, "reference"));
   });
 
   // These compare their first steps with the reference engine, and report a difference as an error.
   test("in the compiled engine and the simulator", async () => {
-    const result = await checkWithAllEngines(once(written));
+    const result = await checkWithAllEngines(createOneStepSpec(written));
     expect(result.verdict, result.message).toBe("verified");
-    expect((await simulate(once(written), { runs: 1, seed: 1 })).message).toBeUndefined();
+    expect(
+      (await simulate(createOneStepSpec(written), { runs: 1, seed: 1 })).message,
+    ).toBeUndefined();
   });
 });
 
+// Each row has a part of the expected error, and the invalid effect that causes it.
 test.each<[string, Effect]>([
   [
     "the effect uses the old row after it assigned row",
@@ -232,10 +239,10 @@ test.each<[string, Effect]>([
   [
     "compare it with equal(a, b)",
     (s) => {
-      if (s.lease === FIRST) s.lease!.term++;
+      if (s.lease === INITIAL_LEASE) s.lease!.term++;
     },
   ],
 ])("an error says: %s", async (message, effect) => {
-  expect((await checkWithAllEngines(once(effect))).message).toContain(message);
+  expect((await checkWithAllEngines(createOneStepSpec(effect))).message).toContain(message);
   expect(() => run(effect, "in place")).toThrow(message);
 });

@@ -30,7 +30,8 @@ const fields = {
   messages: sentMessages({ Commit: {}, Vote: { node: Node, quorum: subsets(Node) } }),
 };
 
-const change = (variable: keyof typeof fields, before: Json, after: Json) =>
+/** The lines that a trace prints when one variable changes. */
+const formatChange = (variable: keyof typeof fields, before: Json, after: Json) =>
   formatStateChanges({ [variable]: before }, { [variable]: after }, fields);
 
 const server = (more: { readonly [name: string]: Json }) => ({
@@ -41,91 +42,102 @@ const server = (more: { readonly [name: string]: Json }) => ({
 });
 
 describe("formatStateChanges prints", () => {
-  const cases: [string, keyof typeof fields, Json, Json, string[]][] = [
-    ["nothing for equal states", "role", { node1: "idle" }, { node1: "idle" }, []],
-    [
-      "a map by key",
-      "role",
-      { node1: "idle", node2: "idle" },
-      { node1: "idle", node2: "owner" },
-      ["role[node2]: idle -> owner"],
-    ],
-    [
-      "a nested record by field",
-      "server",
-      { node1: server({}), node2: server({}) },
-      {
+  const cases: {
+    name: string;
+    variable: keyof typeof fields;
+    before: Json;
+    after: Json;
+    expected: string[];
+  }[] = [
+    {
+      name: "nothing for equal states",
+      variable: "role",
+      before: { node1: "idle" },
+      after: { node1: "idle" },
+      expected: [],
+    },
+    {
+      name: "a map by key",
+      variable: "role",
+      before: { node1: "idle", node2: "idle" },
+      after: { node1: "idle", node2: "owner" },
+      expected: ["role[node2]: idle -> owner"],
+    },
+    {
+      name: "a nested record by field",
+      variable: "server",
+      before: { node1: server({}), node2: server({}) },
+      after: {
         node1: server({ vote: "node2", next: { node1: 1, node2: 2 } }),
         node2: server({ met: ["node1"] }),
       },
-      [
+      expected: [
         "server[node1].vote: null -> node2",
         "server[node1].next[node2]: 1 -> 2",
         "server[node2].met: + node1",
       ],
-    ],
-    [
-      "a set by its members",
-      "server",
-      { node1: server({ met: ["node1"] }) },
-      { node1: server({ met: ["node2"] }) },
-      ["server[node1].met: - node1", "server[node1].met: + node2"],
-    ],
-    [
-      "a short list as a whole",
-      "log",
-      [],
-      [{ term: 1, by: "node1" }],
-      ["log: [] -> [{term: 1, by: node1}]"],
-    ],
-    [
-      "a subset as one value",
-      "quorum",
-      ["node1"],
-      ["node1", "node2"],
-      ["quorum: [node1] -> [node1, node2]"],
-    ],
-    [
-      "a variant as one value",
-      "mode",
-      { type: "Waiting" },
-      { type: "Leading", term: 3, over: "ring1" },
-      ["mode: Waiting -> Leading(term=3, over=ring1)"],
-    ],
-    [
-      "a tuple as one value",
-      "pair",
-      ["node1", 0],
-      ["node1", 1],
-      ["pair: (node1, 0) -> (node1, 1)"],
-    ],
-    [
-      "a network by its messages",
-      "messages",
-      [],
-      [{ type: "Commit" }, { type: "Vote", node: "node1", quorum: ["node2"] }],
-      ["messages: + Commit", "messages: + Vote(node=node1, quorum=[node2])"],
-    ],
-    [
-      "a second copy of a message",
-      "messages",
-      [{ type: "Commit" }],
-      [{ type: "Commit" }, { type: "Commit" }],
-      ["messages: + Commit"],
-    ],
+    },
+    {
+      name: "a set by its members",
+      variable: "server",
+      before: { node1: server({ met: ["node1"] }) },
+      after: { node1: server({ met: ["node2"] }) },
+      expected: ["server[node1].met: - node1", "server[node1].met: + node2"],
+    },
+    {
+      name: "a short list as a whole",
+      variable: "log",
+      before: [],
+      after: [{ term: 1, by: "node1" }],
+      expected: ["log: [] -> [{term: 1, by: node1}]"],
+    },
+    {
+      name: "a subset as one value",
+      variable: "quorum",
+      before: ["node1"],
+      after: ["node1", "node2"],
+      expected: ["quorum: [node1] -> [node1, node2]"],
+    },
+    {
+      name: "a variant as one value",
+      variable: "mode",
+      before: { type: "Waiting" },
+      after: { type: "Leading", term: 3, over: "ring1" },
+      expected: ["mode: Waiting -> Leading(term=3, over=ring1)"],
+    },
+    {
+      name: "a tuple as one value",
+      variable: "pair",
+      before: ["node1", 0],
+      after: ["node1", 1],
+      expected: ["pair: (node1, 0) -> (node1, 1)"],
+    },
+    {
+      name: "a network by its messages",
+      variable: "messages",
+      before: [],
+      after: [{ type: "Commit" }, { type: "Vote", node: "node1", quorum: ["node2"] }],
+      expected: ["messages: + Commit", "messages: + Vote(node=node1, quorum=[node2])"],
+    },
+    {
+      name: "a second copy of a message",
+      variable: "messages",
+      before: [{ type: "Commit" }],
+      after: [{ type: "Commit" }, { type: "Commit" }],
+      expected: ["messages: + Commit"],
+    },
   ];
-  for (const [name, variable, before, after, expected] of cases) {
-    test(name, () => expect(change(variable, before, after)).toEqual(expected));
+  for (const { name, variable, before, after, expected } of cases) {
+    test(name, () => expect(formatChange(variable, before, after)).toEqual(expected));
   }
 
   test("a long list by index", () => {
     const entry = (term: number) => ({ term, by: "node1" });
     const before = [entry(1), entry(2), entry(3), entry(4)];
-    expect(change("log", before, [entry(1), entry(5), entry(3), entry(4), entry(6)])).toEqual([
-      "log[1].term: 2 -> 5",
-      "log: + [4] {term: 6, by: node1}",
-    ]);
-    expect(change("log", [...before, entry(6)], before)).toEqual([
+    expect(formatChange("log", before, [entry(1), entry(5), entry(3), entry(4), entry(6)])).toEqual(
+      ["log[1].term: 2 -> 5", "log: + [4] {term: 6, by: node1}"],
+    );
+    expect(formatChange("log", [...before, entry(6)], before)).toEqual([
       "log: - [4] {term: 6, by: node1}",
     ]);
   });
@@ -147,15 +159,11 @@ describe("formatState", () => {
   });
 
   test("prints each key of a map whose values differ", () => {
-    expect(
-      formatState(
-        {
-          server: { node1: server({}), node2: server({ next: { node1: 1, node2: 2 } }) },
-          pair: ["node1", 2],
-        },
-        fields,
-      ),
-    ).toEqual([
+    const state = {
+      server: { node1: server({}), node2: server({ next: { node1: 1, node2: 2 } }) },
+      pair: ["node1", 2],
+    };
+    expect(formatState(state, fields)).toEqual([
       "server[node1]: vote=null met={} next={each: 1}",
       "server[node2]: vote=null met={} next={node1: 1, node2: 2}",
       "pair: (node1, 2)",

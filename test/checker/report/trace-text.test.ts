@@ -13,6 +13,7 @@ import {
   spec,
 } from "../../../specs/language/index.ts";
 
+/** Fails after `length` steps. In turn, each node flips its `turn` and reverses its `log`. */
 const long = (constants: { readonly length: number }) => {
   const Node = ids("node", 2);
   return spec({
@@ -35,28 +36,32 @@ const long = (constants: { readonly length: number }) => {
     invariants: { small: (s) => s.x < constants.length },
   });
 };
+
+const LONG_TRACE = 12;
+const SHORT_TRACE = 3;
+
+/** Formats a counterexample of `length` steps, without the `hidden` variables and fields. */
 const formatTrace = async (length: number, hidden: readonly string[] = []) => {
   const target = instance(long, { length });
   const { violations } = await check(target);
-  return formatCounterexample(violations[0], { ...EMPTY_CONTEXT, spec: target.spec, hidden }).join(
-    "\n",
-  );
+  const context = { ...EMPTY_CONTEXT, spec: target.spec, hidden };
+  return formatCounterexample(violations[0], context).join("\n");
 };
 
 test("only a long trace ends with its full final state", async () => {
   const end = `  final state
        x: 12
        node[each]: turn=0 log=[0, 1, 2]`;
-  expect((await formatTrace(12)).endsWith(end)).toBe(true);
-  expect(await formatTrace(3)).not.toContain("final state");
+  expect((await formatTrace(LONG_TRACE)).endsWith(end)).toBe(true);
+  expect(await formatTrace(SHORT_TRACE)).not.toContain("final state");
 });
 
 test("--hide omits variables and fields from a trace", async () => {
-  const without = await formatTrace(12, ["node.log"]);
-  expect(without).not.toContain("log");
-  expect(without).toContain("node[node1].turn: 0 -> 1");
-  expect(await formatTrace(12, ["node"])).not.toContain("node");
-  expect(await formatTrace(12, ["x", "node.turn"])).toContain(
+  const withoutLog = await formatTrace(LONG_TRACE, ["node.log"]);
+  expect(withoutLog).not.toContain("log");
+  expect(withoutLog).toContain("node[node1].turn: 0 -> 1");
+  expect(await formatTrace(LONG_TRACE, ["node"])).not.toContain("node");
+  expect(await formatTrace(LONG_TRACE, ["x", "node.turn"])).toContain(
     "node[node1].log: [0, 1, 2] -> [2, 1, 0]",
   );
 });

@@ -13,6 +13,7 @@ import {
   spec,
 } from "../../../specs/language/index.ts";
 
+/** A careless election: any node with two votes leads. It violates each of its invariants. */
 const parts = (constants: { readonly nodes: number }) => {
   const Node = ids("node", constants.nodes);
   return spec({
@@ -60,8 +61,9 @@ const parts = (constants: { readonly nodes: number }) => {
     terminal: () => true,
   });
 };
-const three = instance(parts, { nodes: 3 });
+const threeNodes = instance(parts, { nodes: 3 });
 
+// Each row has an invariant, and the lines that the report must print under "because".
 test.each([
   [
     "withHelper",
@@ -96,7 +98,9 @@ test.each([
     ],
   ],
 ])("the report shows the false subexpression of the invariant %s", async (property, because) => {
-  const text = resultText(await check(three, { properties: [property] }));
+  const text = resultText(await check(threeNodes, { properties: [property] }));
+
+  // Take the indented block that follows the line "because".
   const [, explanation] = /^ {4}because\n((?: {6}.*\n)+)/m.exec(text) ?? [];
   expect(explanation?.trimEnd().split("\n")).toEqual(because.map((line) => `      ${line}`));
 });

@@ -1,6 +1,6 @@
 // To explain a violation, `explainQuantifiers` runs a predicate and records its calls of `some`,
-// `every`, `filter` and `count`. Each expected row is [quantifier, collection, result, deciding
-// values]. The ids 0, 1 and 2 are named p1, p2 and p3.
+// `every`, `filter` and `count`. Each record names the collection (`over`) and the `values` that
+// decided the result. The ids 0, 1 and 2 are named p1, p2 and p3.
 
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
@@ -29,6 +29,7 @@ import {
 } from "../../../specs/language/index.ts";
 
 const P = ids("p", 3);
+const [p1, p2, p3] = P.values;
 const Quorum = majorities(P);
 const votes = setOf(record({ p: P, term: range(0, 3) }));
 const sent = sentMessages({ Vote: { p: P } });
@@ -41,37 +42,38 @@ const sample = () =>
   });
 const encodeValue = createDomainValueEncoder(buildModel(instance(sample, {})));
 const explain = (predicate: () => unknown) =>
-  explainQuantifiers(predicate, encodeValue).map(({ quantifier, over, result, values }) => [
+  explainQuantifiers(predicate, encodeValue).map(({ quantifier, over, result, values }) => ({
     quantifier,
     over,
     result,
     values,
-  ]);
+  }));
 
 describe("explainQuantifiers", () => {
   test("reports each quantifier with the values that decided it", () => {
-    expect(
-      explain(() => P.some((p) => String(p) === "1") && P.every((p) => String(p) !== "2")),
-    ).toEqual([
-      ["some", "p", true, ["p2"]],
-      ["every", "p", false, ["p3"]],
+    expect(explain(() => P.some((p) => p === p2) && P.every((p) => p !== p3))).toEqual([
+      { quantifier: "some", over: "p", result: true, values: ["p2"] },
+      { quantifier: "every", over: "p", result: false, values: ["p3"] },
     ]);
-    expect(explain(() => P.some(() => false))).toEqual([["some", "p", false, []]]);
-    expect(explain(() => P.filter((p) => String(p) !== "0").length === 1)).toEqual([
-      ["filter", "p", 2, ["p2", "p3"]],
+    expect(explain(() => P.some(() => false))).toEqual([
+      { quantifier: "some", over: "p", result: false, values: [] },
+    ]);
+
+    // The result of `filter` and `count` is the number of matches.
+    expect(explain(() => P.filter((p) => p !== p1).length === 1)).toEqual([
+      { quantifier: "filter", over: "p", result: 2, values: ["p2", "p3"] },
     ]);
     expect(explain(() => range(0, 3).count((n) => n > 1) === 0)).toEqual([
-      ["count", "range(0, 3)", 2, [2, 3]],
+      { quantifier: "count", over: "range(0, 3)", result: 2, values: [2, 3] },
     ]);
   });
 
   test("reports an outer quantifier first, and an inner one only for the deciding value", () => {
-    const found = explain(() =>
-      P.every((p) => P.every((q) => String(p) !== "1" || String(q) !== "2")),
-    );
+    // Only the pair (p2, p3) fails.
+    const found = explain(() => P.every((p) => P.every((q) => p !== p2 || q !== p3)));
     expect(found).toEqual([
-      ["every", "p", false, ["p2"]],
-      ["every", "p", false, ["p3"]],
+      { quantifier: "every", over: "p", result: false, values: ["p2"] },
+      { quantifier: "every", over: "p", result: false, values: ["p3"] },
     ]);
   });
 
@@ -79,11 +81,11 @@ describe("explainQuantifiers", () => {
     const isQuorum = (isMember: (p: (typeof P.values)[number]) => boolean) =>
       P.count((p) => isMember(p)) * 2 > P.size;
     const found = explain(() =>
-      P.some((leader) => isQuorum((p) => String(p) >= String(leader)) && String(leader) === "1"),
+      P.some((leader) => isQuorum((p) => String(p) >= String(leader)) && leader === p2),
     );
     expect(found).toEqual([
-      ["some", "p", true, ["p2"]],
-      ["count", "p", 2, ["p2", "p3"]],
+      { quantifier: "some", over: "p", result: true, values: ["p2"] },
+      { quantifier: "count", over: "p", result: 2, values: ["p2", "p3"] },
     ]);
   });
 
@@ -95,13 +97,13 @@ describe("explainQuantifiers", () => {
       "sent",
     );
     expect(explain(() => Quorum.some((quorum) => quorum.length === 3))).toEqual([
-      ["some", "majorities(p)", true, [["p1", "p2", "p3"]]],
+      { quantifier: "some", over: "majorities(p)", result: true, values: [["p1", "p2", "p3"]] },
     ]);
     expect(explain(() => set.some((vote) => vote.term > 1))).toEqual([
-      ["some", "setOf(record)", true, [{ p: "p2", term: 2 }]],
+      { quantifier: "some", over: "setOf(record)", result: true, values: [{ p: "p2", term: 2 }] },
     ]);
     expect(explain(() => messages.every((m) => m.p === 0))).toEqual([
-      ["every", "sent", false, [{ type: "Vote", p: "p3" }]],
+      { quantifier: "every", over: "sent", result: false, values: [{ type: "Vote", p: "p3" }] },
     ]);
   });
 

@@ -12,21 +12,35 @@ const virtual = Object.fromEntries(
 );
 
 describe("a ring of 360 degrees with A at 45, B at 120, C at 200 and D at 310", () => {
-  test.each([
-    ["with these four nodes", tokens, "ABCD", "ABCDAA"],
-    ["with E at 170", tokens, "ABCDE", "ABEDAA"],
-    ["without B", tokens, "ACD", "ACCDAA"],
-    ["without B, with E", tokens, "ACDE", "AEEDAA"],
-    ["with three tokens for each node", virtual, "ABCD", "ABABBA"],
-    ["with three tokens for each node, and without B", virtual, "ACD", "AAAAAA"],
-  ])("assigns keys to the next node clockwise, %s", (_, positions, nodes, owners) => {
-    const ring = ringOf(positions, nodes);
-    expect(KEYS.map((key) => ownerOf(ring, key)).join("")).toBe(owners);
-  });
+  const cases = {
+    "with these four nodes": { positions: tokens, nodes: "ABCD", owners: "ABCDAA" },
+    "with E at 170": { positions: tokens, nodes: "ABCDE", owners: "ABEDAA" },
+    "without B": { positions: tokens, nodes: "ACD", owners: "ACCDAA" },
+    "without B, with E": { positions: tokens, nodes: "ACDE", owners: "AEEDAA" },
+    "with three tokens for each node": { positions: virtual, nodes: "ABCD", owners: "ABABBA" },
+    "with three tokens for each node, and without B": {
+      positions: virtual,
+      nodes: "ACD",
+      owners: "AAAAAA",
+    },
+  };
+
+  test.each(Object.entries(cases))(
+    "assigns keys to the next node clockwise, %s",
+    (_, { positions, nodes, owners }) => {
+      const ring = ringOf(positions, nodes);
+      expect(KEYS.map((key) => ownerOf(ring, key)).join("")).toBe(owners);
+    },
+  );
 
   test("places replicas on the next distinct nodes clockwise", () => {
+    // Three replicas of the key at 330 wrap around to the start of the ring.
     expect(replicasOf(ringOf(tokens, "ABCD"), 330, 3)).toEqual(["A", "B", "C"]);
+
+    // Two replicas of the key at 5 skip A's second token.
     expect(replicasOf(ringOf({ A: [10, 20], B: [30] }, "AB"), 5, 2)).toEqual(["A", "B"]);
+
+    // Two nodes can hold only two of three replicas.
     expect(replicasOf(ringOf(tokens, "AB"), 330, 3)).toEqual(["A", "B"]);
   });
 
@@ -41,19 +55,22 @@ describe("a ring of 360 degrees with A at 45, B at 120, C at 200 and D at 310", 
 });
 
 test("a join moves only the keys in the arcs before the new node's tokens, and only to that node", () => {
-  const ring = fc.uniqueArray(fc.nat(359), { minLength: 6, maxLength: 24 });
+  const position = fc.nat(359);
+  const distinctPositions = fc.uniqueArray(position, { minLength: 6, maxLength: 24 });
   fc.assert(
-    fc.property(ring, fc.nat(359), (positions, key) => {
+    fc.property(distinctPositions, position, (positions, key) => {
+      // Deal the positions to the nodes in turn. C is the node that joins.
       const nodes = ["A", "B", "C"];
-      const at = Object.fromEntries(
-        nodes.map((node, i) => [node, positions.filter((_, p) => p % 3 === i)]),
+      const tokensByNode = Object.fromEntries(
+        nodes.map((node, i) => [node, positions.filter((_, turn) => turn % nodes.length === i)]),
       );
-      const after = ringOf(at, nodes);
-      const [before, now] = [ownerOf(ringOf(at, ["A", "B"]), key), ownerOf(after, key)];
-      expect(now === "C").toBe(
-        after.some((token) => token.node === "C" && isInArc(after, token, key)),
-      );
-      expect([before, "C"]).toContain(now);
+      const before = ringOf(tokensByNode, ["A", "B"]);
+      const after = ringOf(tokensByNode, nodes);
+
+      const newOwner = ownerOf(after, key);
+      const isInNewArc = after.some((token) => token.node === "C" && isInArc(after, token, key));
+      expect(newOwner === "C").toBe(isInNewArc);
+      expect([ownerOf(before, key), "C"]).toContain(newOwner);
     }),
   );
 });

@@ -13,6 +13,8 @@ import {
 import { runJoin } from "../../../specs/partitioning/run-join.ts";
 import { MB, query, sites, sizes, upTo } from "./customers-and-orders.ts";
 
+const CUSTOMERS_SITE = 0;
+const ORDERS_SITE = 1;
 const names = Object.keys(strategies) as StrategyName[];
 
 describe("for any number of sites and any placement of rows", () => {
@@ -26,26 +28,27 @@ describe("for any number of sites and any placement of rows", () => {
           fc.integer({ min: 1, max: 5 }),
           fc.array(fc.tuple(fc.nat(4), fc.boolean()), { maxLength: 12 }),
           fc.array(fc.tuple(fc.nat(4), fc.nat(14)), { maxLength: 30 }),
-          (count, customers, orders) => {
+          (siteCount, customers, orders) => {
             const query: Query = {
               customerOf: (order) => orders[order][1],
               selects: (customer) => customers[customer][1],
+              // Two arbitrary hash functions for the Bloom filter, with many collisions.
               bits: (customer) => [customer % 3, 3 + (customer % 2)],
-              site: (customer) => customer % count,
+              site: (customer) => customer % siteCount,
             };
-            const at = (site: number, placed: readonly (readonly [number, unknown])[]) =>
-              upTo(placed.length).filter((row) => placed[row][0] % count === site);
-            const sites: readonly Part[] = upTo(count).map((site) => ({
-              customers: at(site, customers),
-              orders: at(site, orders),
+            const rowsAt = (site: number, placed: readonly (readonly [number, unknown])[]) =>
+              upTo(placed.length).filter((row) => placed[row][0] % siteCount === site);
+            const sites: readonly Part[] = upTo(siteCount).map((site) => ({
+              customers: rowsAt(site, customers),
+              orders: rowsAt(site, orders),
             }));
-            const whole = join(query, {
+            const localJoin = join(query, {
               customers: upTo(customers.length),
               orders: upTo(orders.length),
             });
-            expect([...runJoin(name, query, sites, 0, sizes).orders].sort((a, b) => a - b)).toEqual(
-              whole.orders,
-            );
+            const coordinator = 0;
+            const distributed = runJoin(name, query, sites, coordinator, sizes);
+            expect(distributed.orders.toSorted((a, b) => a - b)).toEqual(localJoin.orders);
           },
         ),
       );
@@ -62,18 +65,22 @@ describe("joining 20 MB of local customers with 5,000 MB of remote orders", () =
     ["broadcast", 20, 270],
     ["hash-partitioned", 2_385, 135],
   ] as const)("%s: %d MB are exchanged, and %d MB returned", (name, exchanged, returned) => {
-    const run = runJoin(name, query, sites, 0, sizes);
+    const run = runJoin(name, query, sites, CUSTOMERS_SITE, sizes);
+
+    // Every strategy finds the same number of matching orders.
     expect(run.orders).toHaveLength(2_500);
     expect([run.exchanged / MB, run.returned / MB]).toEqual([exchanged, returned]);
   });
 
   test("only the customers are sent if the query runs at the orders' site", () => {
-    expect(runJoin("ship-whole", query, sites, 1, sizes).returned).toBe(20 * MB);
+    expect(runJoin("ship-whole", query, sites, ORDERS_SITE, sizes).returned).toBe(20 * MB);
   });
 
   test("projecting a tenth of each row sends a tenth with push-down, but everything with ship-whole", () => {
     const narrow = { ...sizes, projected: 0.1 };
-    expect(runJoin("push-down", query, sites, 0, narrow).returned / MB).toBeCloseTo(500);
-    expect(runJoin("ship-whole", query, sites, 0, narrow).returned / MB).toBe(5_000);
+    expect(runJoin("push-down", query, sites, CUSTOMERS_SITE, narrow).returned / MB).toBeCloseTo(
+      500,
+    );
+    expect(runJoin("ship-whole", query, sites, CUSTOMERS_SITE, narrow).returned / MB).toBe(5_000);
   });
 });

@@ -1,4 +1,6 @@
-// Each life of an application has its own modules, globals and environment.
+// Each life of an application (from a start to a crash) has its own modules, globals and
+// environment. `writeApp` writes the given files, and turns the main one into an HTTP server that
+// responds with the result of its function `answer`.
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
@@ -37,6 +39,7 @@ const ask = async (
 const COUNTER = "let n = 0; export const next = () => ++n";
 const COMMONJS_COUNTER = "let n = 0; exports.next = () => ++n";
 
+// Each application counts its requests, and reaches its counter in a different way.
 test.each<[string, Record<string, string>]>([
   [
     "a live binding",
@@ -135,6 +138,7 @@ test.each<[string, Record<string, string>]>([
     },
   ],
 ])("each process counts for itself: %s", async (_, files) => {
+  // `a` answers 1 and 2. If `b` shared its counter, it would answer 3.
   expect(await ask(files)).toMatchObject({ verdict: "verified", seen: "1 2 1" });
 });
 
@@ -144,6 +148,8 @@ test("a package that reads the environment as it loads is fresh, unless sharing 
     "node_modules/b/index.js":
       "const { NAME } = process.env; module.exports = () => NAME + process.env.NAME",
   };
+
+  // An answer is the name when the package loaded, followed by the name at the request.
   expect((await ask(files)).seen).toBe("aa aa bb");
   const shared = await ask(files, { shared: ["b"] });
   expect(shared.seen).toBe("aa aa ab");
@@ -177,6 +183,8 @@ test("a restart forgets everything", async () => {
   const files = {
     "main.cjs": "let n = 0; const answer = () => new Promise((go) => setImmediate(go, ++n))",
   };
+
+  // One crash may happen at any point. After `a` crashes, it counts from 1 again.
   expect((await ask(files, {}, { faults: { crash: 1 } })).seen).toBe(
     "1 1 1 | 1 2 1 | 1 2 failed | 1 failed 1 | failed 1 1",
   );
@@ -186,11 +194,9 @@ test("an application leaves the real process unchanged", async () => {
   const listeners = process.listenerCount("SIGTERM");
   const main = `process.on("SIGTERM", () => {}); process.env.MARK = global.mark = "x"; const answer = () => process.env.PATH`;
   expect((await ask({ "main.cjs": main })).seen).toBe("undefined undefined undefined");
-  expect([process.listenerCount("SIGTERM"), process.env.MARK, "mark" in globalThis]).toEqual([
-    listeners,
-    undefined,
-    false,
-  ]);
+  expect(process.listenerCount("SIGTERM")).toBe(listeners);
+  expect(process.env.MARK).toBeUndefined();
+  expect("mark" in globalThis).toBe(false);
 });
 
 test("a failure has the line of the TypeScript source", async () => {

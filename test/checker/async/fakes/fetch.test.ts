@@ -32,14 +32,18 @@ const application = async (request: Request): Promise<Response> => {
         ["set-cookie", "c=2"],
       ],
     });
+
+  // Any other path echoes the request.
   const headers = ECHOED.map((name) => request.headers.get(name));
-  if (headers[3]?.startsWith("multipart")) return Response.json([...(await request.formData())]);
+  if (request.headers.get("content-type")?.startsWith("multipart"))
+    return Response.json([...(await request.formData())]);
   const body = Buffer.from(await request.arrayBuffer()).toString("hex");
   // Versions of Node differ in whether they announce an empty body.
-  if (body === "") headers[4] = null;
+  if (body === "") headers[ECHOED.indexOf("content-length")] = null;
   return Response.json({ method: request.method, pathname, search, headers, body }, { status });
 };
 
+/** Serves `application` from a real HTTP server. */
 const listen = async (): Promise<Server> => {
   const server = createServer(async (incoming, outgoing) => {
     const body = await buffer(incoming).catch(() => Buffer.alloc(0));
@@ -59,6 +63,7 @@ const listen = async (): Promise<Server> => {
   return server;
 };
 
+/** Returns what a caller can see of a response or an error, in a form that can be compared. */
 const observe = async (send: () => Promise<Response>) => {
   try {
     const response = await send();
@@ -84,10 +89,13 @@ const observe = async (send: () => Promise<Response>) => {
 
 describe("compared with Node's fetch and a real server", () => {
   let servers: Server[];
-  let [a, b] = ["", ""];
+  let origin = "";
+  let otherOrigin = "";
   beforeAll(async () => {
     servers = [await listen(), await listen()];
-    [a, b] = servers.map((server) => `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    [origin, otherOrigin] = servers.map(
+      (server) => `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    );
   });
   afterAll(() => {
     for (const server of servers) server.close().closeAllConnections();
@@ -105,54 +113,58 @@ describe("compared with Node's fetch and a real server", () => {
     duplex: "half" as const,
   });
   const cases: Record<string, () => Promise<Response>> = {
-    "a path, a query and a fragment": () => fetch(`${a}/a b/../é?x=1 2#fragment`),
-    "two slashes": () => fetch(`${a}//a//b`),
-    "a URL": () => fetch(new URL("/x", a)),
-    "a Request": () => fetch(new Request(`${a}/x`, post), { method: "put" }),
-    text: () => fetch(a, post),
-    "a byte order mark": () => fetch(a, { method: "POST", body: "\ufeffa" }),
-    bytes: () => fetch(a, { method: "PATCH", body: Uint8Array.of(255, 0) }),
+    "a path, a query and a fragment": () => fetch(`${origin}/a b/../é?x=1 2#fragment`),
+    "two slashes": () => fetch(`${origin}//a//b`),
+    "a URL": () => fetch(new URL("/x", origin)),
+    "a Request": () => fetch(new Request(`${origin}/x`, post), { method: "put" }),
+    text: () => fetch(origin, post),
+    "a byte order mark": () => fetch(origin, { method: "POST", body: "\ufeffa" }),
+    bytes: () => fetch(origin, { method: "PATCH", body: Uint8Array.of(255, 0) }),
     "search parameters": () =>
-      fetch(a, { method: "POST", body: new URLSearchParams({ a: "b c" }) }),
-    "a form": () => fetch(a, { method: "POST", body: createForm() }),
-    "a Blob": () => fetch(a, { method: "POST", body: new Blob(["a"], { type: "a/b" }) }),
-    "a stream": () => fetch(`${a}/empty`, createStream()),
-    "a redirected stream": () => fetch(`${a}/redirect?status=307&to=/x`, createStream()),
-    HEAD: () => fetch(a, { method: "HEAD" }),
-    "a body on GET": () => fetch(a, { body: "a" }),
+      fetch(origin, { method: "POST", body: new URLSearchParams({ a: "b c" }) }),
+    "a form": () => fetch(origin, { method: "POST", body: createForm() }),
+    "a Blob": () => fetch(origin, { method: "POST", body: new Blob(["a"], { type: "a/b" }) }),
+    "a stream": () => fetch(`${origin}/empty`, createStream()),
+    "a redirected stream": () => fetch(`${origin}/redirect?status=307&to=/x`, createStream()),
+    HEAD: () => fetch(origin, { method: "HEAD" }),
+    "a body on GET": () => fetch(origin, { body: "a" }),
     "a relative URL": () => fetch("/x"),
-    "status 500": () => fetch(`${a}/?status=500`),
-    "status 299": () => fetch(`${a}/?status=299`),
-    "status 204": () => fetch(`${a}/empty?status=204`),
-    "an empty body": () => fetch(`${a}/empty`),
-    "a binary response": () => fetch(`${a}/bytes`),
-    cookies: () => fetch(`${a}/cookies`),
-    "a redirect without a location": () => fetch(`${a}/empty?status=302`),
-    "a redirect to another origin": () => fetch(`${a}/redirect?status=307&to=${b}/x`, post),
-    "a redirect of PUT": () => fetch(`${a}/redirect?status=302&to=/x`, { ...post, method: "PUT" }),
-    "a manual redirect": () => fetch(`${a}/redirect?status=302&to=/x`, { redirect: "manual" }),
-    "a forbidden redirect": () => fetch(`${a}/redirect?status=302&to=/x`, { redirect: "error" }),
-    "endless redirects": () => fetch(`${a}/loop`),
-    "a broken connection": () => fetch(`${a}/reset`),
-    "an aborted signal": () => fetch(a, { signal: AbortSignal.abort() }),
+    "status 500": () => fetch(`${origin}/?status=500`),
+    "status 299": () => fetch(`${origin}/?status=299`),
+    "status 204": () => fetch(`${origin}/empty?status=204`),
+    "an empty body": () => fetch(`${origin}/empty`),
+    "a binary response": () => fetch(`${origin}/bytes`),
+    cookies: () => fetch(`${origin}/cookies`),
+    "a redirect without a location": () => fetch(`${origin}/empty?status=302`),
+    "a redirect to another origin": () =>
+      fetch(`${origin}/redirect?status=307&to=${otherOrigin}/x`, post),
+    "a redirect of PUT": () =>
+      fetch(`${origin}/redirect?status=302&to=/x`, { ...post, method: "PUT" }),
+    "a manual redirect": () => fetch(`${origin}/redirect?status=302&to=/x`, { redirect: "manual" }),
+    "a forbidden redirect": () =>
+      fetch(`${origin}/redirect?status=302&to=/x`, { redirect: "error" }),
+    "endless redirects": () => fetch(`${origin}/loop`),
+    "a broken connection": () => fetch(`${origin}/reset`),
+    "an aborted signal": () => fetch(origin, { signal: AbortSignal.abort() }),
     "a content-length that is too large": () =>
-      fetch(a, { ...post, headers: { "content-length": "9" } }),
-    "a transfer-encoding": () => fetch(a, { ...post, headers: { "transfer-encoding": "chunked" } }),
+      fetch(origin, { ...post, headers: { "content-length": "9" } }),
+    "a transfer-encoding": () =>
+      fetch(origin, { ...post, headers: { "transfer-encoding": "chunked" } }),
     "an edit of the response's headers": async () => {
-      const response = await fetch(a);
+      const response = await fetch(origin);
       response.headers.set("x-tag", "1");
       return response;
     },
-    "a timeout": () => fetch(`${a}/hang`, { signal: AbortSignal.timeout(20) }),
+    "a timeout": () => fetch(`${origin}/hang`, { signal: AbortSignal.timeout(20) }),
   };
   for (const status of [301, 302, 303, 307, 308])
     cases[`a redirect of POST with ${status}`] = () =>
-      fetch(`${a}/redirect?status=${status}&to=/x`, post);
+      fetch(`${origin}/redirect?status=${status}&to=/x`, post);
 
   test.each(Object.keys(cases))("the fake gives the same result for %s", async (name) => {
     const real = await observe(cases[name]);
     const fake = await runOnce((world) => {
-      for (const origin of [a, b]) fakeFetch(world, origin, application);
+      for (const served of [origin, otherOrigin]) fakeFetch(world, served, application);
       return observe(cases[name]);
     });
     expect(fake).toEqual(real);
@@ -177,6 +189,9 @@ test("a loss can hit the request, the response or its body", async () => {
     },
     { faults: { lose: 1 } },
   );
+
+  // In order: the request is lost, the response is lost, its body is lost, and nothing is lost.
+  // "a/b=5" shows that the handler ran.
   expect(outcomes).toEqual([
     "TypeError: fetch failed",
     "a/b=5 TypeError: fetch failed",
@@ -210,6 +225,8 @@ test("a timeout can abort a body that is being read", async () => {
     },
     { faults: { late: 1 }, reduce: true },
   );
+
+  // The timeout fires before the response, during its body, or too late to matter.
   expect(outcomes).toEqual(["", "TimeoutError", "paid"]);
 });
 

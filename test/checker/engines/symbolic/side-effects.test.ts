@@ -16,6 +16,7 @@ import type { Loose } from "../compiled/specimens/servers.ts";
 import { compareEngines, SATURATION_FIRST, SUMS_FIRST } from "./compare.ts";
 import { switches } from "./switches.ts";
 
+// These helpers hide a side effect from the invariants that call them.
 const bump = (tally: { count: number }, isOn: boolean) => {
   if (isOn) tally.count++;
   return true;
@@ -27,7 +28,7 @@ const behindGetter = {
     return bump;
   },
 };
-const through = (Switch: Loose, holds: Loose) => Switch.every((i: Loose) => holds(i));
+const everySwitch = (Switch: Loose, holds: Loose) => Switch.every((i: Loose) => holds(i));
 const callMethod = (tally: Tally, isOn: boolean) => tally.note(isOn);
 const { assign } = Object;
 const least = (numbers: Iterable<number>) => Math.min(...numbers);
@@ -53,7 +54,9 @@ const createTallyInvariant =
     return tally.count !== 6;
   };
 
-// Each is false in one state of 64, so samples would hardly notice.
+// Each invariant counts the switches in a roundabout way, and is false only when all 6 are on. That
+// is one state of 64, so samples would hardly notice. Comparisons such as `push(i) < 0` only keep
+// the quantifier from stopping early.
 const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
   "an assignment": (Switch, s) => {
     let count = 0;
@@ -112,8 +115,10 @@ const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
   },
   "a callback behind a helper that has had many pure ones": (Switch, s) => {
     const tally = { count: 0 };
-    for (let i = 0; i < 9; i++) through(Switch, () => true);
-    through(Switch, (i: Loose) => bump(tally, s.on[i]));
+
+    // Nine pure callbacks first make the helper look harmless.
+    for (let i = 0; i < 9; i++) everySwitch(Switch, () => true);
+    everySwitch(Switch, (i: Loose) => bump(tally, s.on[i]));
     return tally.count !== 6;
   },
   "a generator": (Switch, s) => {
@@ -188,6 +193,7 @@ const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
     structuredClone(Switch.filter((i: Loose) => s.on[i])).length !== 6,
   "an error that the spec catches": (Switch, s) => {
     try {
+      // Reading a field of null throws, once the last switch is reached and is on.
       return Switch.some((i: Loose) => !s.on[i] || (i === 5 && (null as Loose).field));
     } catch (error) {
       return !(error instanceof TypeError);
@@ -230,6 +236,8 @@ test.for(Object.entries(invariants))(
 );
 
 describe("a callback that writes to the state", () => {
+  // `note` is a function that writes to the state inside `every`. `getAction` decides whether it
+  // runs as the guard or as the effect.
   const createWritingSpec = (getAction: (note: (s: Loose) => boolean) => object) =>
     switches(3, (Switch) => ({
       state: { seen: setOf(Switch), count: range(0, 3) },
@@ -266,6 +274,7 @@ test("ordinary code counts as free of side effects", () => {
     (s) => byQuorum((n) => equal(s.log[n], s.chosen)),
     implies(checks[0], (s: Loose) => checks.every((holds) => holds(s))),
     (s) => {
+      // This one writes, but only to its own locals.
       const terms = Node.values.map((n) => s.term[n]).sort();
       let highest = 0;
       for (let i = 0; i < terms.length; i++) highest = Math.max(highest, terms[i]);

@@ -15,6 +15,8 @@ import { expectSameResult, SUMS_FIRST } from "./compare.ts";
 import { switches } from "./switches.ts";
 
 test("a ranking function over many processes is decided, and can fail", async () => {
+  // The rank is the total weight of the switches that are on, and must never fall. Its 2^40
+  // combinations could not be tried one by one.
   const createRanked = (weigh: (i: number) => number) =>
     switches(40, (Switch) => {
       const rank = (s: Loose) => {
@@ -29,20 +31,12 @@ test("a ranking function over many processes is decided, and can fail", async ()
       };
     });
   const options = { engine: "symbolic", ...SUMS_FIRST } as const;
-  expect(
-    await check(
-      createRanked((i) => i),
-      options,
-    ),
-  ).toMatchObject({
-    verdict: "verified",
-    states: 2 ** 40,
-  });
+  const rising = createRanked((i) => i);
+  expect(await check(rising, options)).toMatchObject({ verdict: "verified", states: 2 ** 40 });
+
   // The last switch now weighs -1, so turning it on lowers the rank.
-  const { properties } = await check(
-    createRanked((i) => 38 - i),
-    options,
-  );
+  const falling = createRanked((i) => 38 - i);
+  const { properties } = await check(falling, options);
   expect(properties.rises).toMatchObject({ verdict: "violated", depth: 2 });
 });
 
@@ -60,6 +54,8 @@ const OPERANDS = [
   "Switch.count((i) => s.on[i] + n > 1)",
   "Switch.values.reduce((sum, i) => sum + weigh(s, i), n)",
 ];
+
+// The source text of a random expression over those operands.
 const { expression } = fc.letrec<{ expression: string }>((tie) => ({
   expression: fc.oneof(
     { maxDepth: 2 },
@@ -67,7 +63,7 @@ const { expression } = fc.letrec<{ expression: string }>((tie) => ({
     fc
       .tuple(
         tie("expression"),
-        fc.constantFrom(..."+ + - * < === ||".split(" ")),
+        fc.constantFrom("+", "+", "-", "*", "<", "===", "||"),
         tie("expression"),
       )
       .map(([left, operator, right]) => `(${left} ${operator} ${right})`),
@@ -77,14 +73,22 @@ const { expression } = fc.letrec<{ expression: string }>((tie) => ({
 const statement = fc
   .tuple(
     fc.constantFrom(
-      ..."n += #;|n -= #;|n = n * #;|n++;|n &&= #;|if (n > #) n += 1; else n--;".split("|"),
+      "n += #;",
+      "n -= #;",
+      "n = n * #;",
+      "n++;",
+      "n &&= #;",
+      "if (n > #) n += 1; else n--;",
       "if (typeof n === 'number' && n === #) return(n)+1;",
     ),
     expression,
   )
   .map(([template, operand]) => template.replace("#", operand));
 
-/** The number of steps of `probe` depends on the exact result in every state. */
+/**
+ * Compiles the statements into `compute`. The action `probe` is enabled when a hash of the result is
+ * even, so a wrong result changes the number of steps. `1 / value` tells 0 from -0.
+ */
 const createProperties = (Switch: Loose, statements: readonly string[]) =>
   new Function(
     "Switch",
@@ -112,6 +116,7 @@ test("merged sums agree with the compiled engine on random arithmetic", async ()
         init: { n: 0, few: [], log: [] },
         actions: {
           probe,
+          // These actions only vary the values that the operands read.
           count: { effect: (s: Loose) => void (s.n = (s.n + 1) % 3) },
           note: { guard: (s: Loose) => s.n < 2, effect: (s: Loose) => s.few.add(s.n) },
           log: { effect: (s: Loose) => void (s.log = [s.n]) },

@@ -68,6 +68,7 @@ const createLock = ({ actions, ...sections }: Untyped, lastTick = 1) =>
     {},
   ) as Untyped;
 
+// Both helpers add an action with a node parameter `n`, which runs the given function.
 const withGuard = (guard: Predicate) => ({
   actions: { act: { params: { n: Node }, guard, effect: () => {} } },
 });
@@ -81,6 +82,7 @@ const withEffect = (compute: Predicate) => ({
 });
 const isSet = (value: unknown) => !!value;
 
+// Each entry tests the truth of an id in a different place of the spec.
 const MISTAKES: Record<string, object> = {
   "a guard": withGuard((s) => !s.owner),
   "a helper": withGuard((s) => isSet(s.owner)),
@@ -114,6 +116,7 @@ const MISTAKES: Record<string, object> = {
 const copyDeeply = (value: Untyped): unknown =>
   typeof value === "object" && value !== null ? Object.values(value).map(copyDeeply) : value;
 
+// Guards that use ids legitimately. What they compute does not matter.
 const CORRECT: Record<string, Predicate> = {
   "comparisons with null and constants": (s, { n }) => s.owner !== null && (s.owner ?? n) === first,
   "truth tests of numbers and records": (s, { n }) =>
@@ -151,10 +154,11 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
   );
 
   test("rejects a truth test that runs only in a late state", async () => {
-    // `!s.owner` is evaluated at just one arbitrary tick, near the end of the 500.
+    // `!s.owner` is evaluated at just one arbitrary tick, near the end.
+    const lastTick = 500;
     const isFree = (s: Untyped) => s.tick !== 477 || !s.owner || !s.flag;
-    expect(await run(createLock({ invariants: { isFree } }, 500))).toMatchObject(REJECTED);
-    expect(await run(createLock(withGuard(isFree), 500))).toMatchObject(REJECTED);
+    expect(await run(createLock({ invariants: { isFree } }, lastTick))).toMatchObject(REJECTED);
+    expect(await run(createLock(withGuard(isFree), lastTick))).toMatchObject(REJECTED);
   });
 
   test("rejects a truth test of a local", async () => {
@@ -185,6 +189,7 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
   });
 
   test("rejects a guard that assigns outside strict mode", async () => {
+    // Outside strict mode, a write to a frozen object is silently ignored.
     const guard = new Function("s", "return (s.flag = true);") as Predicate;
     expect((await run(createLock(withGuard(guard)))).message).toContain("the guard assigns flag");
   });

@@ -30,6 +30,9 @@ interface Transfer {
   readonly amounts: readonly number[];
 }
 
+// The spec models nothing real. Each action has another kind of parameter: an array of strings
+// (`name`), an array of objects (`transfer`), a list type (`replace`), and a tuple and a record
+// (`see`). `expectType` asserts the inferred type at compile time.
 const accounts = (constants: { readonly transfers: readonly Transfer[] }) =>
   spec({
     name: "accounts",
@@ -75,6 +78,7 @@ const accounts = (constants: { readonly transfers: readonly Transfer[] }) =>
       },
     },
     invariants: {
+      // Violated on purpose, by a trace that needs both transfers and a `replace`.
       notBoth: (s) => s.log.length < 2 || s.log[0].type !== "Clear" || s.done.size < 2,
     },
     liveness: { named: forEach(["b", "c"], (word) => eventually((s) => s.word === word)) },
@@ -110,9 +114,8 @@ test("a trace shows the arguments, and can be replayed from its JSON", async () 
   const text = resultText(result, twoTransfers);
   expect(text).toContain("transfer({from: a, amounts: [1, 2]})");
   expect(text).toContain("replace([Clear, Set(0)])");
-  expect(replay(JSON.parse(JSON.stringify(trace)), twoTransfers)).toMatchObject({
-    confirmed: true,
-  });
+  const restored = JSON.parse(JSON.stringify(trace));
+  expect(replay(restored, twoTransfers)).toMatchObject({ confirmed: true });
 });
 
 test.each<[string, unknown, string]>([
@@ -130,14 +133,7 @@ test.each<[string, unknown, string]>([
 ])("check rejects a parameter that ranges over %s", async (_what, domain, message) => {
   const { spec: validSpec } = twoTransfers;
   const actions = { name: { params: { p: domain }, effect: () => undefined } };
-  const target = instance(
-    (() => ({
-      ...validSpec,
-      actions,
-      invariants: {},
-      liveness: {},
-    })) as unknown as () => typeof validSpec,
-    {},
-  );
+  const createInvalidSpec = () => ({ ...validSpec, actions, invariants: {}, liveness: {} });
+  const target = instance(createInvalidSpec as unknown as () => typeof validSpec, {});
   expect((await check(target)).message).toContain(message);
 });

@@ -94,6 +94,8 @@ const sortedValues: readonly (readonly [
 describe("compareValues", () => {
   test.each(sortedValues)("follows the declared order of %s", (_name, type, values) => {
     const schema = asSchema(type);
+
+    // Every pair of values must compare as their positions in the list do.
     const signs = values.map((a) => values.map((b) => Math.sign(compareValues(schema, a, b))));
     expect(signs).toEqual(values.map((_a, i) => values.map((_b, j) => Math.sign(i - j))));
   });
@@ -114,42 +116,43 @@ describe("isValueOf and canonicalize", () => {
     },
   );
 
-  const invalidValues: readonly (readonly [
-    type: AnyType,
-    value: unknown,
-    path: string,
-    found: string,
-  ])[] = [
-    [P, 3, "", "3"],
-    [P, "p1", "", '"p1"'],
-    [P, undefined, "", "undefined"],
-    [oneOf("1", "2"), 1, "", "1"],
-    [range(0, 3), 1.5, "", "1.5"],
-    [range(0, 3), Number.NaN, "", "NaN"],
-    [majorities(P), [1, 0], "", "[1,0]"],
-    [tuple(P, P), [0, 1, 2], "", "[0,1,2]"],
-    [tuple(P, P), [0, 7], "[1]", "7"],
-    [Entry, { term: 1 }, ".by", "undefined"],
-    [Entry, null, "", "null"],
-    [listOf(P, { atMost: 2 }), [0, 1, 2], "", "a list of 3"],
-    [listOf(P, { atMost: 2 }), Array(2), "[0]", "undefined"],
-    [
-      listOf(Entry, { atMost: 2 }),
-      [
+  // `path` leads to the invalid part (empty for the whole value), and `found` describes that part.
+  const invalidValues: readonly { type: AnyType; value: unknown; path: string; found: string }[] = [
+    { type: P, value: 3, path: "", found: "3" },
+    { type: P, value: "p1", path: "", found: '"p1"' },
+    { type: P, value: undefined, path: "", found: "undefined" },
+    { type: oneOf("1", "2"), value: 1, path: "", found: "1" },
+    { type: range(0, 3), value: 1.5, path: "", found: "1.5" },
+    { type: range(0, 3), value: Number.NaN, path: "", found: "NaN" },
+    { type: majorities(P), value: [1, 0], path: "", found: "[1,0]" },
+    { type: tuple(P, P), value: [0, 1, 2], path: "", found: "[0,1,2]" },
+    { type: tuple(P, P), value: [0, 7], path: "[1]", found: "7" },
+    { type: Entry, value: { term: 1 }, path: ".by", found: "undefined" },
+    { type: Entry, value: null, path: "", found: "null" },
+    { type: listOf(P, { atMost: 2 }), value: [0, 1, 2], path: "", found: "a list of 3" },
+    { type: listOf(P, { atMost: 2 }), value: Array(2), path: "[0]", found: "undefined" },
+    {
+      type: listOf(Entry, { atMost: 2 }),
+      value: [
         { term: 1, by: null },
         { term: 3, by: null },
       ],
-      "[1].term",
-      "3",
-    ],
-    [Message, { type: "Pong" }, "", 'of type "Pong"'],
-    [Message, { type: "toString" }, "", 'of type "toString"'],
-    [Message, { type: "Vote", granted: "yes", to: 0 }, "Vote.granted", '"yes"'],
-    [Message, { type: "Vote", granted: true }, "Vote.to", "undefined"],
+      path: "[1].term",
+      found: "3",
+    },
+    { type: Message, value: { type: "Pong" }, path: "", found: 'of type "Pong"' },
+    { type: Message, value: { type: "toString" }, path: "", found: 'of type "toString"' },
+    {
+      type: Message,
+      value: { type: "Vote", granted: "yes", to: 0 },
+      path: "Vote.granted",
+      found: '"yes"',
+    },
+    { type: Message, value: { type: "Vote", granted: true }, path: "Vote.to", found: "undefined" },
   ];
   test.each(invalidValues)(
     "%#: an invalid value is rejected with the path to its invalid part",
-    (type, value, path, found) => {
+    ({ type, value, path, found }) => {
       const schema = asSchema(type);
       expect(isValueOf(schema, value)).toBe(false);
       expect(findTypeMismatch(schema, value)).toMatchObject({ path, found });
@@ -158,14 +161,10 @@ describe("isValueOf and canonicalize", () => {
   );
 
   test("canonicalize puts fields in declared order, and drops unknown ones", () => {
-    expect(JSON.stringify(canonicalize(asSchema(Entry), { extra: 1, by: 2, term: 1 }))).toBe(
-      '{"term":1,"by":2}',
-    );
-    expect(
-      JSON.stringify(
-        canonicalize(asSchema(Message), { to: 1, extra: 1, granted: true, type: "Vote" }),
-      ),
-    ).toBe('{"type":"Vote","granted":true,"to":1}');
+    const entry = canonicalize(asSchema(Entry), { extra: 1, by: 2, term: 1 });
+    expect(JSON.stringify(entry)).toBe('{"term":1,"by":2}');
+    const vote = canonicalize(asSchema(Message), { to: 1, extra: 1, granted: true, type: "Vote" });
+    expect(JSON.stringify(vote)).toBe('{"type":"Vote","granted":true,"to":1}');
   });
 
   // Effects edit the state through immer's drafts, and these values must stay immutable there.

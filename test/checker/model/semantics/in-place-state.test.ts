@@ -33,15 +33,19 @@ import { isLarge, seedCount } from "../../../large.ts";
 import { instanceOf, plans } from "../../engines/compiled/random/plan.ts";
 import { attempt, walkTogether } from "./walk-together.ts";
 
+const MAX_STEPS = 25;
+
 test("random specs take the same steps in place", () => {
   let steps = 0;
   fc.assert(
     fc.property(plans, fc.nat(), (plan, seed) => {
       const model = attempt(() => buildModel(instanceOf(plan), [])).value as Model | undefined;
-      if (model) steps += walkTogether(model, seed, 25);
+      if (model) steps += walkTogether(model, seed, MAX_STEPS);
     }),
     { numRuns: isLarge ? seedCount(1_000) : 150 },
   );
+
+  // The walks must not all have ended at once.
   expect(steps).toBeGreaterThan(300);
 });
 
@@ -71,6 +75,7 @@ const WRITES: readonly ((s: Untyped, value: number) => unknown)[] = [
   (s, value) => s.queues.consume(s.queues.where({ type: "Put", to: value % 2 })[0] ?? {}),
 ];
 
+/** A model with a variable of each kind, and an action for each effect. */
 const createMixedModel = (effects: readonly ((s: Untyped, value: number) => void)[]): Model => {
   const actions = effects.map((effect, i) => [
     `write${i}`,
@@ -95,9 +100,9 @@ const createMixedModel = (effects: readonly ((s: Untyped, value: number) => void
 };
 
 test("effects with several writes, some of which fail, match the reference engine", () => {
-  const effects = fc.array(fc.array(fc.nat(WRITES.length - 1), { minLength: 1, maxLength: 5 }), {
-    minLength: 6,
-  });
+  // A random effect is a list of indexes into `WRITES`.
+  const writeIndexes = fc.array(fc.nat(WRITES.length - 1), { minLength: 1, maxLength: 5 });
+  const effects = fc.array(writeIndexes, { minLength: 6 });
   let steps = 0;
   fc.assert(
     fc.property(effects, fc.nat(), (lists, seed) => {
@@ -106,7 +111,7 @@ test("effects with several writes, some of which fail, match the reference engin
           for (const index of list) WRITES[index](s, value);
         }),
       );
-      steps += walkTogether(model, seed, 25);
+      steps += walkTogether(model, seed, MAX_STEPS);
     }),
     { numRuns: isLarge ? seedCount(200) : 20 },
   );
@@ -121,44 +126,62 @@ test("an invalid element is found after a shift has moved it, unless it was shif
       for (let i = 0; i < shifts; i++) s.log.shift();
     },
   ]);
-  const errors = [0, 1, 2].map((value) => {
+  const errors = [0, 1, 2].map((shifts) => {
     const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
-    return attempt(() => inPlace.apply(model.actions[0], { value })).error;
+    return attempt(() => inPlace.apply(model.actions[0], { value: shifts })).error;
   });
   expect(errors).toEqual(["bound", "bound", undefined]);
 });
 
-test.for<[string, (s: Untyped) => unknown, string | undefined]>([
-  ["a list that is too long", (s) => s.log.push(0, 0) && (s.log = s.log.slice(2)), undefined],
-  ["an invalid element", (s) => s.log.push(9) && (s.log = [1]), undefined],
-  ["an invalid entry", (s) => (s.counts[0] = 9) && (s.counts = [1, 1]), undefined],
-  ["an element that is copied", (s) => s.log.push(9) && (s.log = [...s.log]), "bound"],
-  ["an entry that is copied", (s) => (s.counts[0] = 9) && (s.counts = [s.counts[0], 1]), "bound"],
-])("after its container is replaced, only the new one counts: %s", ([, write, error]) => {
-  const definition: Untyped = {
-    name: "replaced",
-    state: { log: listOf(Value, { atMost: 2 }), counts: mapOf(Node, Value) },
-    init: { log: [1], counts: 0 },
-    actions: { write: { effect: (s: Untyped) => void write(s) } },
-  };
-  const model = buildModel(
-    instance(() => spec(definition), {}),
-    [],
-  );
-  const start = buildState(model.variables, model.initials[0], "init");
-  const inPlace = new InPlaceState(model, start);
-  const expected = attempt(() => applyAction(model, model.actions[0], start, {}));
-  const actual = attempt(() => inPlace.apply(model.actions[0], {}));
-  expect([expected.error, actual.error], expected.message).toEqual([error, error]);
-  expect(inPlace.snapshot()).toStrictEqual(expected.value ?? start);
-});
+// Each write first makes a list or map invalid (9 is out of range), and then replaces it.
+const REPLACEMENTS: Record<string, { write: (s: Untyped) => unknown; error?: string }> = {
+  "a list that is too long": { write: (s) => s.log.push(0, 0) && (s.log = s.log.slice(2)) },
+  "an invalid element": { write: (s) => s.log.push(9) && (s.log = [1]) },
+  "an invalid entry": { write: (s) => (s.counts[0] = 9) && (s.counts = [1, 1]) },
+  "an element that is copied": {
+    write: (s) => s.log.push(9) && (s.log = [...s.log]),
+    error: "bound",
+  },
+  "an entry that is copied": {
+    write: (s) => (s.counts[0] = 9) && (s.counts = [s.counts[0], 1]),
+    error: "bound",
+  },
+};
+
+test.for(Object.entries(REPLACEMENTS))(
+  "after its container is replaced, only the new one counts: %s",
+  ([, { write, error }]) => {
+    const definition: Untyped = {
+      name: "replaced",
+      state: { log: listOf(Value, { atMost: 2 }), counts: mapOf(Node, Value) },
+      init: { log: [1], counts: 0 },
+      actions: { write: { effect: (s: Untyped) => void write(s) } },
+    };
+    const model = buildModel(
+      instance(() => spec(definition), {}),
+      [],
+    );
+    const start = buildState(model.variables, model.initials[0], "init");
+    const inPlace = new InPlaceState(model, start);
+    const expected = attempt(() => applyAction(model, model.actions[0], start, {}));
+    const actual = attempt(() => inPlace.apply(model.actions[0], {}));
+    expect([expected.error, actual.error], expected.message).toEqual([error, error]);
+
+    // A failed step must leave the state as it was.
+    expect(inPlace.snapshot()).toStrictEqual(expected.value ?? start);
+  },
+);
 
 test("the state before a step shares what has not changed, and cannot be written", () => {
+  // The effect reads the log and node 1, but writes only to node 0.
   const model = createMixedModel([(s) => s.node[0].seen.add(s.log[0] + s.node[1].seen.size)]);
   const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
   inPlace.apply(model.actions[0], { value: 0 });
-  const [before, after]: Untyped[] = [inPlace.getPrevious(), inPlace.state];
-  expect([[...before.node[0].seen], [...after.node[0].seen]]).toEqual([[], [1]]);
+  const before: Untyped = inPlace.getPrevious();
+  const after: Untyped = inPlace.state;
+
+  expect([...before.node[0].seen]).toEqual([]);
+  expect([...after.node[0].seen]).toEqual([1]);
   expect(before.log).toBe(after.log);
   expect(before.node[1]).toBe(after.node[1]);
   expect(() => before.node[0].count++).toThrow("read only");
@@ -172,50 +195,53 @@ const Pair = optional(tuple(Node, Node));
  */
 const RIVAL = Pair.values.find((pair) => equal(pair, [0, 1]));
 
-test.for<[string, boolean, (s: Untyped) => unknown]>([
-  ["a field", true, (s) => (s.count = Number(s.held === RIVAL))],
-  ["a set", true, (s) => s.seen.add(Number(s.held === RIVAL))],
-  ["a shift", true, (s) => (s.held === RIVAL ? s.list.shift() : s.list.pop())],
-  [
-    "a list's callback",
-    true,
-    (s) => s.list.some((candidate: unknown) => candidate === RIVAL) && s.count++,
-  ],
-  ["a shifted element", true, (s) => s.list.shift() === RIVAL && s.count++],
-  ["an error", true, (s) => (s.count = s.held === RIVAL ? 9 : 0)],
-  ["equal", false, (s) => equal(s.held, RIVAL) && s.seen.add(s.count++)],
-  [
-    "other writes",
-    false,
-    (s) => (s.held === RIVAL ? s.list.pop() : (s.list = s.list.slice(0, -1))),
-  ],
-])("a comparison with a rival is judged as in the reference engine: %s", ([, isError, write]) => {
-  const definition: Untyped = {
-    name: "rivals",
-    state: { held: Pair, list: listOf(Pair, { atMost: 3 }), seen: setOf(Node), count: Value },
-    init: { held: null, list: [], seen: [], count: 0 },
-    actions: {
-      take: {
-        params: { pair: [[0, 1]] },
-        effect: (s: Untyped, { pair }: Untyped) => {
-          s.held = pair;
-          s.list.push(pair, null);
-          write(s);
+const COMPARISONS: Record<string, { isError: boolean; write: (s: Untyped) => unknown }> = {
+  "a field": { isError: true, write: (s) => (s.count = Number(s.held === RIVAL)) },
+  "a set": { isError: true, write: (s) => s.seen.add(Number(s.held === RIVAL)) },
+  "a shift": { isError: true, write: (s) => (s.held === RIVAL ? s.list.shift() : s.list.pop()) },
+  "a list's callback": {
+    isError: true,
+    write: (s) => s.list.some((candidate: unknown) => candidate === RIVAL) && s.count++,
+  },
+  "a shifted element": { isError: true, write: (s) => s.list.shift() === RIVAL && s.count++ },
+  "an error": { isError: true, write: (s) => (s.count = s.held === RIVAL ? 9 : 0) },
+  equal: { isError: false, write: (s) => equal(s.held, RIVAL) && s.seen.add(s.count++) },
+  "other writes": {
+    isError: false,
+    write: (s) => (s.held === RIVAL ? s.list.pop() : (s.list = s.list.slice(0, -1))),
+  },
+};
+
+test.for(Object.entries(COMPARISONS))(
+  "a comparison with a rival is judged as in the reference engine: %s",
+  ([, { isError, write }]) => {
+    const definition: Untyped = {
+      name: "rivals",
+      state: { held: Pair, list: listOf(Pair, { atMost: 3 }), seen: setOf(Node), count: Value },
+      init: { held: null, list: [], seen: [], count: 0 },
+      actions: {
+        take: {
+          params: { pair: [[0, 1]] },
+          effect: (s: Untyped, { pair }: Untyped) => {
+            s.held = pair;
+            s.list.push(pair, null);
+            write(s);
+          },
         },
       },
-    },
-  };
-  const model = buildModel(
-    instance(() => spec(definition), {}),
-    [],
-  );
-  const [action] = model.actions;
-  const start = buildState(model.variables, model.initials[0], "init");
-  const [args] = listArguments(model, action, start);
-  const inPlace = new InPlaceState(model, start);
-  const expected = attempt(() => applyAction(model, action, start, args));
-  expect(action.rivals).toBeDefined();
-  expect(expected.message ?? "").toMatch(isError ? /is compared by identity/ : /^$/);
-  expect(attempt(() => inPlace.apply(action, args)).message).toBe(expected.message);
-  expect(inPlace.snapshot()).toStrictEqual(expected.value ?? start);
-});
+    };
+    const model = buildModel(
+      instance(() => spec(definition), {}),
+      [],
+    );
+    const [action] = model.actions;
+    const start = buildState(model.variables, model.initials[0], "init");
+    const [args] = listArguments(model, action, start);
+    const inPlace = new InPlaceState(model, start);
+    const expected = attempt(() => applyAction(model, action, start, args));
+    expect(action.rivals).toBeDefined();
+    expect(expected.message ?? "").toMatch(isError ? /is compared by identity/ : /^$/);
+    expect(attempt(() => inPlace.apply(action, args)).message).toBe(expected.message);
+    expect(inPlace.snapshot()).toStrictEqual(expected.value ?? start);
+  },
+);

@@ -102,29 +102,37 @@ describe("the JSON form of a state", () => {
     expect(getStateKey(variables, restored)).toBe(getStateKey(variables, plain));
   });
 
+  // Each case replaces one variable of the valid JSON.
   test.each([
-    [{ words: { x: 4, y: 0 } }, "words[x]: expected range(0, 3), got 4."],
-    [{ words: { x: 1 } }, "words[y]: expected range(0, 3), got undefined."],
-    [
-      { node: { ...json.node, p2: { role: "c", next: json.node.p2.next } } },
-      'node[p2].role: expected oneOf(a, b), got "c".',
-    ],
-    [{ up: "p1" }, 'up: expected a set of a record of p, n, got "p1".'],
-    [{ quorum: ["p1"] }, 'quorum: expected optional majorities(p), got ["p1"].'],
-    [{ sent: [{ type: "C" }] }, 'sent: expected the types B, A, got {"type":"C"}.'],
-  ])("%#: a value of the wrong type is rejected with its path", (change, message) => {
+    { change: { words: { x: 4, y: 0 } }, message: "words[x]: expected range(0, 3), got 4." },
+    { change: { words: { x: 1 } }, message: "words[y]: expected range(0, 3), got undefined." },
+    {
+      change: { node: { ...json.node, p2: { role: "c", next: json.node.p2.next } } },
+      message: 'node[p2].role: expected oneOf(a, b), got "c".',
+    },
+    { change: { up: "p1" }, message: 'up: expected a set of a record of p, n, got "p1".' },
+    { change: { quorum: ["p1"] }, message: 'quorum: expected optional majorities(p), got ["p1"].' },
+    {
+      change: { sent: [{ type: "C" }] },
+      message: 'sent: expected the types B, A, got {"type":"C"}.',
+    },
+  ])("%#: a value of the wrong type is rejected with its path", ({ change, message }) => {
     expect(() => stateFromJson(variables, { ...json, ...change } as never)).toThrow(message);
   });
 });
 
 describe("getStateKey", () => {
-  const key = (change: object) =>
+  /** The key of `init` with some variables replaced. */
+  const keyWith = (change: object) =>
     getStateKey(variables, buildState(variables, { ...init, ...change }, "init"));
 
   test("does not depend on the order in which members were added", () => {
-    expect(
-      key({ up: [...init.up].reverse(), bag: [vote, ping, ping], sent: [...init.sent].reverse() }),
-    ).toBe(key({}));
+    const reordered = {
+      up: [...init.up].reverse(),
+      bag: [vote, ping, ping],
+      sent: [...init.sent].reverse(),
+    };
+    expect(keyWith(reordered)).toBe(keyWith({}));
   });
 
   test.each([
@@ -140,11 +148,12 @@ describe("getStateKey", () => {
     [{ queues: [ping, { ...vote, list: [] }] }],
     [{ node: { role: "a", next: null } }],
   ])("%#: differs when the state does", (change) => {
-    expect(key(change)).not.toBe(key({}));
+    expect(keyWith(change)).not.toBe(keyWith({}));
   });
 });
 
 describe("hashStateKeys", () => {
+  // Distinct but similar strings, shaped like real keys.
   const keys = Array.from({ length: 3_000 }, (_, i) => `${i},(${i % 7},)`);
 
   test("returns 16 hex digits that do not depend on the order of the keys", () => {
@@ -154,11 +163,13 @@ describe("hashStateKeys", () => {
   });
 
   test("differs when one key does, in both halves", () => {
-    const hashes = keys.map((_, i) => hashStateKeys(keys.slice(i, i + 1)));
+    const hashes = keys.map((key) => hashStateKeys([key]));
     expect(new Set(hashes).size).toBe(keys.length);
     // Each half has only 32 bits, so a few collisions are tolerated.
-    expect(new Set(hashes.map((hash) => hash.slice(0, 8))).size).toBeGreaterThan(keys.length - 5);
-    expect(new Set(hashes.map((hash) => hash.slice(8))).size).toBeGreaterThan(keys.length - 5);
+    const highHalves = new Set(hashes.map((hash) => hash.slice(0, 8)));
+    const lowHalves = new Set(hashes.map((hash) => hash.slice(8)));
+    expect(highHalves.size).toBeGreaterThan(keys.length - 5);
+    expect(lowHalves.size).toBeGreaterThan(keys.length - 5);
     expect(hashStateKeys(keys.slice(1))).not.toBe(hashStateKeys(keys));
   });
 

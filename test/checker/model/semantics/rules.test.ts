@@ -13,188 +13,175 @@ import { type ActionFunction, getErrorMessage, prepareStep } from "./sample-step
 
 describe("an invalid effect throws an error that names the step and the problem", () => {
   const prefix = "raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)): ";
-  let leakedDraft: Untyped;
-  test.each<[string, ActionFunction, string]>([
-    [
-      "a value outside its domain",
-      (s) => void (s.node[1].term = 5),
-      "node[p2].term was set to 5, outside range(0, 2). Widen the domain, or limit the value in the guard or with the within option.",
-    ],
-    [
-      "a string in place of an id",
-      (s) => void (s.leader = "none"),
-      'leader was set to "none", outside optional p (p1 to p2).',
-    ],
-    [
-      "a deleted field",
-      (s) => void delete s.node[0].term,
-      "node[p1].term was set to undefined, outside range(0, 2).",
-    ],
-    [
-      "a misspelt field",
-      (s) => void (s.node[0].trem = 1),
-      "node[p1].trem was assigned, but there is no such field; the fields are term, log, next, votes.",
-    ],
-    [
-      "a misspelt variable",
-      (s) => void (s.laeder = 1),
-      "laeder was assigned, but there is no such variable; the variables are node, leader",
-    ],
-    ["an unknown key", (s) => void (s.node[0].next[2] = 1), "node[p1].next was given the key 2."],
-    [
-      "a map that lacks a key",
-      (s) => void (s.mode = { a: true }),
-      'mode is a map with a value for each of oneOf(a, b), and was set to {"a":true}.',
-    ],
-    [
-      "a long list",
-      (s) => void s.node[0].log.push({ term: 1 }, { term: 1 }),
-      "node[p1].log was set to a list of 3, outside a list of a record of term, at most 2. Raise atMost, or limit the length",
-    ],
-    [
-      "an element outside its domain",
-      (s) => void s.node[0].log.push({ term: 7 }),
-      "node[p1].log[1].term was set to 7, outside range(0, 2).",
-    ],
-    [
-      "a number in place of a list",
-      (s) => void (s.node[0].log = 3),
-      "node[p1].log was set to 3, outside a list of a record of term, at most 2.",
-    ],
-    [
-      "a member outside its domain",
-      (s) => void s.node[0].votes.add(2),
-      "setOf(p) was given 2, outside p (p1 to p2).",
-    ],
-    [
-      "a message outside its domain",
-      (s) => void s.network.send({ type: "Vote", from: 0, to: 1, term: 3 }),
-      "network was given Vote(from=p1, to=p2, term=3), where Vote.term is 3, outside range(0, 2).",
-    ],
-    [
-      "a list that aliases another part of the state",
-      (s) => void (s.node[0].log = s.node[1].log),
-      "node[p1].log was assigned another part of the state. Copy it: [...list]",
-    ],
-    [
-      "a changed list in two places",
-      (s) => {
+  const cases: Record<string, { effect: ActionFunction; message: string }> = {
+    "a value outside its domain": {
+      effect: (s) => void (s.node[1].term = 5),
+      message:
+        "node[p2].term was set to 5, outside range(0, 2). Widen the domain, or limit the value in the guard or with the within option.",
+    },
+    "a string in place of an id": {
+      effect: (s) => void (s.leader = "none"),
+      message: 'leader was set to "none", outside optional p (p1 to p2).',
+    },
+    "a deleted field": {
+      effect: (s) => void delete s.node[0].term,
+      message: "node[p1].term was set to undefined, outside range(0, 2).",
+    },
+    "a misspelt field": {
+      effect: (s) => void (s.node[0].trem = 1),
+      message:
+        "node[p1].trem was assigned, but there is no such field; the fields are term, log, next, votes.",
+    },
+    "a misspelt variable": {
+      effect: (s) => void (s.laeder = 1),
+      message: "laeder was assigned, but there is no such variable; the variables are node, leader",
+    },
+    "an unknown key": {
+      effect: (s) => void (s.node[0].next[2] = 1),
+      message: "node[p1].next was given the key 2.",
+    },
+    "a map that lacks a key": {
+      effect: (s) => void (s.mode = { a: true }),
+      message: 'mode is a map with a value for each of oneOf(a, b), and was set to {"a":true}.',
+    },
+    "a long list": {
+      effect: (s) => void s.node[0].log.push({ term: 1 }, { term: 1 }),
+      message:
+        "node[p1].log was set to a list of 3, outside a list of a record of term, at most 2. Raise atMost, or limit the length",
+    },
+    "an element outside its domain": {
+      effect: (s) => void s.node[0].log.push({ term: 7 }),
+      message: "node[p1].log[1].term was set to 7, outside range(0, 2).",
+    },
+    "a number in place of a list": {
+      effect: (s) => void (s.node[0].log = 3),
+      message: "node[p1].log was set to 3, outside a list of a record of term, at most 2.",
+    },
+    "a member outside its domain": {
+      effect: (s) => void s.node[0].votes.add(2),
+      message: "setOf(p) was given 2, outside p (p1 to p2).",
+    },
+    "a message outside its domain": {
+      effect: (s) => void s.network.send({ type: "Vote", from: 0, to: 1, term: 3 }),
+      message:
+        "network was given Vote(from=p1, to=p2, term=3), where Vote.term is 3, outside range(0, 2).",
+    },
+    "a list that aliases another part of the state": {
+      effect: (s) => void (s.node[0].log = s.node[1].log),
+      message: "node[p1].log was assigned another part of the state. Copy it: [...list]",
+    },
+    "a changed list in two places": {
+      effect: (s) => {
         s.node[0].log.push({ term: 0 });
         s.node[1].log = s.node[0].log;
       },
-      "node[p2].log was assigned another part of the state.",
-    ],
-    [
-      "a scalar map that aliases another part of the state",
-      (s) => void (s.node[0].next = s.node[1].next),
-      "node[p1].next was assigned another part of the state.",
-    ],
-    [
-      "records swapped",
-      (s) => void s.node.reverse(),
-      "the effect uses the old node[p1] after it assigned node[p1].",
-    ],
-    [
-      "a record replaced and put back",
-      (s) => {
+      message: "node[p2].log was assigned another part of the state.",
+    },
+    "a scalar map that aliases another part of the state": {
+      effect: (s) => void (s.node[0].next = s.node[1].next),
+      message: "node[p1].next was assigned another part of the state.",
+    },
+    "records swapped": {
+      effect: (s) => void s.node.reverse(),
+      message: "the effect uses the old node[p1] after it assigned node[p1].",
+    },
+    "a record replaced and put back": {
+      effect: (s) => {
         const [first] = s.node;
         s.node[0] = { ...first, term: 2 };
         s.node[0] = first;
       },
-      "the effect uses the old node[p1] after it assigned node[p1].",
-    ],
-    [
-      "a map of records",
-      (s) => void (s.node = s.node.map((node: Untyped) => node)),
-      "node was replaced. A map is edited in place: edit its entries one by one.",
-    ],
-    [
-      "a set assigned to itself",
-      (s) => void Object.assign(s.node[0], { votes: s.node[0].votes }),
-      "node[p1].votes was replaced.",
-    ],
-    [
-      "a set that aliases another part of the state",
-      (s) => void (s.node[0].votes = s.node[1].votes),
-      "node[p1].votes was assigned another part of the state.",
-    ],
-    [
-      "a record frozen",
-      (s) => void Object.freeze(s.node[0]),
-      "the effect freezes node[p1], which must stay writable. Freeze a copy instead.",
-    ],
-    [
-      "an array for a set",
-      (s) => void (s.node[0].votes = [1]),
-      "node[p1].votes was replaced. A set is edited in place: use add, remove, clear or assign.",
-    ],
-    [
-      "an array for a network",
-      (s) => void (s.network = []),
-      "network was replaced. A network is edited in place: use its methods, such as send or add.",
-    ],
-    [
-      "a write to a message",
-      (_s, { m }) => void (m.term = 2),
-      "the effect modifies an immutable value (TypeError: Cannot assign to read only property 'term'",
-    ],
-    [
-      "a write to an element",
-      (s) => void (s.node[0].log[0].term = 2),
-      "the effect modifies an immutable value",
-    ],
-    [
-      "a write to its arguments",
-      (_s, args) => void (args.i = 1),
-      "the effect modifies an immutable value",
-    ],
-    [
-      "a returned value",
-      (s) => s.node[0].term,
-      "expected the effect to return nothing, got 0. Change the state in place: (s) => { s.count = 1; }.",
-    ],
-    [
-      "a promise",
-      async (s) => void (s.leader = 1),
-      "the effect is asynchronous. A step is atomic: remove async and await.",
-    ],
-    [
-      "a promise that fails",
-      async () => Promise.reject(new Error("late")),
-      "the effect is asynchronous.",
-    ],
-    [
-      "a part of the draft, returned",
-      (s) => ({ ...s.node }),
-      "expected the effect to return nothing, got an object.",
-    ],
-    [
-      "a clone",
-      (s) => void structuredClone(s.node[0]),
-      "the effect clones a part of the state (DataCloneError: ",
-    ],
-    [
-      "a method that sets do not have",
-      (s) => void s.node[0].votes.delete(1),
-      "the effect threw TypeError: s.node[0].votes.delete is not a function. Sets have add, remove, clear and assign.",
-    ],
-    [
-      "a message without a field",
-      (s) => void s.network.send({ type: "Vote", from: 0, to: 1 }),
-      "network was given Vote(from=p1, to=p2, term=undefined): Vote needs term: give every field.",
-    ],
-    [
-      "a message of an unknown type",
-      (s) => void s.network.send({ type: "Vite", from: 0, to: 1, term: 0 }),
-      'network was given one of type "Vite": there is no such type; did you mean Vote? The only type is Vote.',
-    ],
-    ["an unknown variable", (s) => void s.nothing.there, "the state has no variable nothing"],
-  ])("%s", (_name, effect, message) => {
+      message: "the effect uses the old node[p1] after it assigned node[p1].",
+    },
+    "a map of records": {
+      effect: (s) => void (s.node = s.node.map((node: Untyped) => node)),
+      message: "node was replaced. A map is edited in place: edit its entries one by one.",
+    },
+    "a set assigned to itself": {
+      effect: (s) => void Object.assign(s.node[0], { votes: s.node[0].votes }),
+      message: "node[p1].votes was replaced.",
+    },
+    "a set that aliases another part of the state": {
+      effect: (s) => void (s.node[0].votes = s.node[1].votes),
+      message: "node[p1].votes was assigned another part of the state.",
+    },
+    "a record frozen": {
+      effect: (s) => void Object.freeze(s.node[0]),
+      message: "the effect freezes node[p1], which must stay writable. Freeze a copy instead.",
+    },
+    "an array for a set": {
+      effect: (s) => void (s.node[0].votes = [1]),
+      message:
+        "node[p1].votes was replaced. A set is edited in place: use add, remove, clear or assign.",
+    },
+    "an array for a network": {
+      effect: (s) => void (s.network = []),
+      message:
+        "network was replaced. A network is edited in place: use its methods, such as send or add.",
+    },
+    "a write to a message": {
+      effect: (_s, { m }) => void (m.term = 2),
+      message:
+        "the effect modifies an immutable value (TypeError: Cannot assign to read only property 'term'",
+    },
+    "a write to an element": {
+      effect: (s) => void (s.node[0].log[0].term = 2),
+      message: "the effect modifies an immutable value",
+    },
+    "a write to its arguments": {
+      effect: (_s, args) => void (args.i = 1),
+      message: "the effect modifies an immutable value",
+    },
+    "a returned value": {
+      effect: (s) => s.node[0].term,
+      message:
+        "expected the effect to return nothing, got 0. Change the state in place: (s) => { s.count = 1; }.",
+    },
+    "a promise": {
+      effect: async (s) => void (s.leader = 1),
+      message: "the effect is asynchronous. A step is atomic: remove async and await.",
+    },
+    "a promise that fails": {
+      effect: async () => Promise.reject(new Error("late")),
+      message: "the effect is asynchronous.",
+    },
+    "a part of the draft, returned": {
+      effect: (s) => ({ ...s.node }),
+      message: "expected the effect to return nothing, got an object.",
+    },
+    "a clone": {
+      effect: (s) => void structuredClone(s.node[0]),
+      message: "the effect clones a part of the state (DataCloneError: ",
+    },
+    "a method that sets do not have": {
+      effect: (s) => void s.node[0].votes.delete(1),
+      message:
+        "the effect threw TypeError: s.node[0].votes.delete is not a function. Sets have add, remove, clear and assign.",
+    },
+    "a message without a field": {
+      effect: (s) => void s.network.send({ type: "Vote", from: 0, to: 1 }),
+      message:
+        "network was given Vote(from=p1, to=p2, term=undefined): Vote needs term: give every field.",
+    },
+    "a message of an unknown type": {
+      effect: (s) => void s.network.send({ type: "Vite", from: 0, to: 1, term: 0 }),
+      message:
+        'network was given one of type "Vite": there is no such type; did you mean Vote? The only type is Vote.',
+    },
+    "an unknown variable": {
+      effect: (s) => void s.nothing.there,
+      message: "the state has no variable nothing",
+    },
+  };
+
+  test.each(Object.entries(cases))("%s", (_name, { effect, message }) => {
     const actual = getErrorMessage(prepareStep(effect).take);
     expect(actual.slice(0, prefix.length + message.length)).toBe(prefix + message);
   });
 
   test("a draft that outlives its effect", () => {
+    // The first step keeps a part of its draft, and the second writes to it.
+    let leakedDraft: Untyped;
     const { take } = prepareStep((s) => {
       if (leakedDraft) leakedDraft.term = 1;
       leakedDraft = s.node[0];
@@ -206,38 +193,27 @@ describe("an invalid effect throws an error that names the step and the problem"
   });
 
   test("a nondeterministic effect or guard", () => {
-    let n = 0;
-    const unstableEffect = prepareStep((s) => void (s.node[0].term = n++ % 2));
-    expect(
-      getErrorMessage(() =>
-        assertDeterministicStep(
-          unstableEffect.model,
-          unstableEffect.action,
-          unstableEffect.before,
-          unstableEffect.args,
-          unstableEffect.take(),
-        ),
-      ),
-    ).toContain(
+    const getDeterminismError = ({
+      model,
+      action,
+      before,
+      args,
+      take,
+    }: ReturnType<typeof prepareStep>) =>
+      getErrorMessage(() => assertDeterministicStep(model, action, before, args, take()));
+
+    // This effect writes 0 and 1 in turn.
+    let effectCalls = 0;
+    const unstableEffect = prepareStep((s) => void (s.node[0].term = effectCalls++ % 2));
+    expect(getDeterminismError(unstableEffect)).toContain(
       "is not deterministic: when run twice on the same state, the effect led to two different states",
     );
-    // The effect above ran twice, so n is 2, and this guard is true only on its first call.
-    const unstableGuard = prepareStep(
-      () => undefined,
-      () => n++ < 3,
-    );
+
+    let guardCalls = 0;
+    const isFirstCall = () => guardCalls++ === 0;
+    const unstableGuard = prepareStep(() => undefined, isFirstCall);
     expect(unstableGuard.isEnabled()).toBe(true);
-    expect(
-      getErrorMessage(() =>
-        assertDeterministicStep(
-          unstableGuard.model,
-          unstableGuard.action,
-          unstableGuard.before,
-          unstableGuard.args,
-          unstableGuard.take(),
-        ),
-      ),
-    ).toContain("the guard was first true and then false");
+    expect(getDeterminismError(unstableGuard)).toContain("the guard was first true and then false");
   });
 });
 

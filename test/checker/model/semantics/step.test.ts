@@ -16,73 +16,75 @@ import { type ActionFunction, init, prepareStep, state } from "./sample-step.ts"
 const applyEffect = (effect: ActionFunction): Untyped => prepareStep(effect).take();
 
 describe("an effect", () => {
-  // Each row has a title, the effect, a function that reads the next state, and its expected
-  // result.
-  test.each<[string, ActionFunction, (s: Untyped) => unknown, unknown]>([
-    [
-      "edits fields in place",
-      (s) => void (s.node[0].term += 2),
-      (s) => [s.node[0].term, s.node[1].term],
-      [2, 0],
-    ],
-    [
-      "pushes onto a list",
-      (s) => void s.node[0].log.push({ term: 2 }),
-      (s) => s.node[0].log,
-      [{ term: 1 }, { term: 2 }],
-    ],
-    [
-      "assigns a fresh list",
-      (s) => void (s.node[0].log = [...s.node[1].log, { term: 0 }]),
-      (s) => s.node[0].log,
-      [{ term: 1 }, { term: 0 }],
-    ],
-    ["cuts a list", (s) => void (s.node[0].log.length = 0), (s) => s.node[0].log, []],
-    [
-      "replaces an element",
-      (s) => void (s.node[0].log[0] = { term: 2, extra: 1 }),
-      (s) => s.node[0].log,
-      [{ term: 2 }],
-    ],
-    [
-      "assigns a scalar map",
-      (s) => void (s.node[0].next = s.node[0].next.map(() => 2)),
-      (s) => s.node[0].next,
-      [2, 2],
-    ],
-    [
-      "assigns a map with string keys",
-      (s) => void (s.mode = { b: true, a: false }),
-      (s) => s.mode,
-      { a: false, b: true },
-    ],
-    [
-      "assigns values",
-      (s, { i, m }) =>
+  // `read` picks the part of the next state that must equal `expected`.
+  const cases: Record<
+    string,
+    { effect: ActionFunction; read: (s: Untyped) => unknown; expected: unknown }
+  > = {
+    "edits fields in place": {
+      effect: (s) => void (s.node[0].term += 2),
+      read: (s) => [s.node[0].term, s.node[1].term],
+      expected: [2, 0],
+    },
+    "pushes onto a list": {
+      effect: (s) => void s.node[0].log.push({ term: 2 }),
+      read: (s) => s.node[0].log,
+      expected: [{ term: 1 }, { term: 2 }],
+    },
+    "assigns a fresh list": {
+      effect: (s) => void (s.node[0].log = [...s.node[1].log, { term: 0 }]),
+      read: (s) => s.node[0].log,
+      expected: [{ term: 1 }, { term: 0 }],
+    },
+    "cuts a list": {
+      effect: (s) => void (s.node[0].log.length = 0),
+      read: (s) => s.node[0].log,
+      expected: [],
+    },
+    "replaces an element": {
+      effect: (s) => void (s.node[0].log[0] = { term: 2, extra: 1 }),
+      read: (s) => s.node[0].log,
+      expected: [{ term: 2 }],
+    },
+    "assigns a scalar map": {
+      effect: (s) => void (s.node[0].next = s.node[0].next.map(() => 2)),
+      read: (s) => s.node[0].next,
+      expected: [2, 2],
+    },
+    "assigns a map with string keys": {
+      effect: (s) => void (s.mode = { b: true, a: false }),
+      read: (s) => s.mode,
+      expected: { a: false, b: true },
+    },
+    "assigns values": {
+      effect: (s, { i, m }) =>
         void Object.assign(s, { leader: i, last: { term: m.term, type: "At" }, pair: [1, true] }),
-      (s) => [s.leader, s.last, s.pair],
-      [0, { type: "At", term: 1 }, [1, true]],
-    ],
-    [
-      "copies values that are immutable",
-      (s) => void (s.last = { type: "At", term: s.node[0].log[0].term }),
-      (s) => s.last,
-      { type: "At", term: 1 },
-    ],
-    ["refills a set", (s) => void s.node[0].votes.assign([1]), (s) => [...s.node[0].votes], [1]],
-    [
-      "consumes what it received",
-      (s, { m }) => void s.network.consume(m),
-      (s) => s.network.size,
-      0,
-    ],
-    [
-      "reorders a list",
-      (s) => void s.node[0].log.unshift({ term: 2 }),
-      (s) => s.node[0].log,
-      [{ term: 2 }, { term: 1 }],
-    ],
-  ])("%s", (_name, effect, read, expected) => {
+      read: (s) => [s.leader, s.last, s.pair],
+      expected: [0, { type: "At", term: 1 }, [1, true]],
+    },
+    "copies values that are immutable": {
+      effect: (s) => void (s.last = { type: "At", term: s.node[0].log[0].term }),
+      read: (s) => s.last,
+      expected: { type: "At", term: 1 },
+    },
+    "refills a set": {
+      effect: (s) => void s.node[0].votes.assign([1]),
+      read: (s) => [...s.node[0].votes],
+      expected: [1],
+    },
+    "consumes what it received": {
+      effect: (s, { m }) => void s.network.consume(m),
+      read: (s) => s.network.size,
+      expected: 0,
+    },
+    "reorders a list": {
+      effect: (s) => void s.node[0].log.unshift({ term: 2 }),
+      read: (s) => s.node[0].log,
+      expected: [{ term: 2 }, { term: 1 }],
+    },
+  };
+
+  test.each(Object.entries(cases))("%s", (_name, { effect, read, expected }) => {
     expect(read(applyEffect(effect))).toEqual(expected);
   });
 
@@ -98,13 +100,14 @@ describe("an effect", () => {
 
   test("may assign the same constant array in several steps", () => {
     const EMPTY: unknown[] = [];
+
+    // The first step empties the log of node 0, and the second that of node 1.
     const { model, action, args, take } = prepareStep(
       (s) => void (s.node[s.node[0].log.length === 0 ? 1 : 0].log = EMPTY),
     );
     const once = take();
-    expect(getStateKey(model.variables, applyAction(model, action, once, args))).not.toBe(
-      getStateKey(model.variables, once),
-    );
+    const twice = applyAction(model, action, once, args);
+    expect(getStateKey(model.variables, twice)).not.toBe(getStateKey(model.variables, once));
   });
 
   test("sees separate lists, even if init uses one array for all of them", () => {

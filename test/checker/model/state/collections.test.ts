@@ -34,16 +34,19 @@ import {
 const { produce } = new Immer();
 const P = ids("p", 3);
 const shapes = { Vote: { term: range(0, 3) }, Ping: {} };
-const set = (atMost?: number) =>
+
+// Schemas, the checker's view of declared types. A member of the set is a pair of an id and a
+// letter. Letters sort in declared order, so "b" comes before "a".
+const setSchema = ({ atMost }: { atMost?: number } = {}) =>
   asSchema(setOf(tuple(P, oneOf("b", "a")), atMost === undefined ? {} : { atMost })) as SetSchema;
-const sent = asSchema(
+const sentSchema = asSchema(
   sentMessages({ Prepared: { p: P }, Commit: {} }, { atMost: 2 }),
 ) as NetworkSchema;
-const bag = (whenFull?: "loseNewest") =>
+const bagSchema = (whenFull?: "loseNewest") =>
   asSchema(
     unordered({ between: P, messages: shapes, atMost: 3, ...(whenFull ? { whenFull } : {}) }),
   ) as NetworkSchema;
-const queues = (whenFull?: "loseNewest") =>
+const queuesSchema = (whenFull?: "loseNewest") =>
   asSchema(
     ordered({ between: P, messages: shapes, atMost: 2, ...(whenFull ? { whenFull } : {}) }),
   ) as NetworkSchema;
@@ -56,18 +59,18 @@ const applyEdit = <T>(collection: T, edit: (draft: T) => void): T =>
 
 describe("a set", () => {
   test("keeps its members sorted and unique, in whatever order they were added", () => {
-    const one = createPlainSet(set(), [
+    const created = createPlainSet(setSchema(), [
       [2, "b"],
       [0, "a"],
       [0, "b"],
       [2, "b"],
     ]);
-    expect([...one]).toEqual([
+    expect([...created]).toEqual([
       [0, "b"],
       [0, "a"],
       [2, "b"],
     ]);
-    const other = applyEdit(createPlainSet(set(), []), (draft) => {
+    const filled = applyEdit(createPlainSet(setSchema(), []), (draft) => {
       for (const member of [
         [0, "a"],
         [2, "b"],
@@ -76,17 +79,16 @@ describe("a set", () => {
       ])
         draft.add(member);
     });
-    expect([...other]).toEqual([...one]);
-    expect([one.size, one.has([0, "a"]), one.has([1, "a"]), one.has([9, "a"])]).toEqual([
-      3,
-      true,
-      false,
-      false,
-    ]);
+    expect([...filled]).toEqual([...created]);
+
+    expect(created.size).toBe(3);
+    expect(created.has([0, "a"])).toBe(true);
+    expect(created.has([1, "a"])).toBe(false);
+    expect(created.has([9, "a"])).toBe(false);
   });
 
   test("can be edited only through a draft, which leaves the original unchanged", () => {
-    const before = createPlainSet(set(), [
+    const before = createPlainSet(setSchema(), [
       [0, "b"],
       [1, "b"],
     ]);
@@ -94,24 +96,25 @@ describe("a set", () => {
       draft.remove([0, "b"]);
       draft.remove([2, "b"]);
     });
-    expect([[...before], [...after]]).toEqual([
-      [
-        [0, "b"],
-        [1, "b"],
-      ],
-      [[1, "b"]],
-    ]);
-    expect(applyEdit(before, (draft) => draft.add([1, "b"]))).toBe(before);
-    expect([...applyEdit(before, (draft) => draft.assign([[2, "a"]]))]).toEqual([[2, "a"]]);
-    expect([...applyEdit(before, (draft) => draft.assign(draft.filter(([p]) => p > 0)))]).toEqual([
+    expect([...before]).toEqual([
+      [0, "b"],
       [1, "b"],
     ]);
+    expect([...after]).toEqual([[1, "b"]]);
+
+    // An edit that changes nothing returns the same object.
+    expect(applyEdit(before, (draft) => draft.add([1, "b"]))).toBe(before);
+
+    const replaced = applyEdit(before, (draft) => draft.assign([[2, "a"]]));
+    expect([...replaced]).toEqual([[2, "a"]]);
+    const filtered = applyEdit(before, (draft) => draft.assign(draft.filter(([id]) => id > 0)));
+    expect([...filtered]).toEqual([[1, "b"]]);
     expect(applyEdit(before, (draft) => draft.clear()).size).toBe(0);
     expect(() => before.add([2, "a"])).toThrow(TypeError);
   });
 
   test("rejects a member outside its domain, and more members than atMost", () => {
-    const full = createPlainSet(set(1), [[0, "b"]]);
+    const full = createPlainSet(setSchema({ atMost: 1 }), [[0, "b"]]);
     expect(() => applyEdit(full, (draft) => draft.add([0, "c"]))).toThrow(
       /setOf\(.*\) was given .*\[1\] is "c", outside oneOf\(b, a\)\. Widen the domain/,
     );
@@ -119,18 +122,20 @@ describe("a set", () => {
       /is full: \(p2, b\) would be one more than its 1 members\. Raise atMost/,
     );
     expect(() =>
-      createPlainSet(set(1), [
+      createPlainSet(setSchema({ atMost: 1 }), [
         [0, "b"],
         [1, "b"],
       ]),
     ).toThrow("is full");
+
+    // A member that is already there needs no room.
     expect(applyEdit(full, (draft) => draft.add([0, "b"]))).toBe(full);
   });
 });
 
 describe("sent messages", () => {
   test("are sorted, unique, bounded, and can be queried by field", () => {
-    const messages = applyEdit(createPlainSent(sent, []), (draft) => {
+    const messages = applyEdit(createPlainSent(sentSchema, []), (draft) => {
       draft.add({ type: "Commit" });
       draft.add({ type: "Prepared", p: 1 });
       draft.add({ type: "Commit" });
@@ -154,40 +159,42 @@ describe("sent messages", () => {
 });
 
 describe("a bag", () => {
+  const request = vote(0, 1, 2);
   // A bag is created from pairs of a message and its number of copies.
-  const twoCopies = createPlainBag(bag(), [[vote(0, 1, 2), 2]], "network");
+  const twoCopies = createPlainBag(bagSchema(), [[request, 2]], "network");
 
   test("counts copies, and iterates each message once", () => {
-    expect([
-      twoCopies.size,
-      twoCopies.copies(vote(0, 1, 2)),
-      twoCopies.copies(vote(0, 1, 1)),
-      [...twoCopies].length,
-    ]).toEqual([2, 2, 0, 1]);
+    expect(twoCopies.size).toBe(2);
+    expect(twoCopies.copies(request)).toBe(2);
+    expect(twoCopies.copies({ ...request, term: 1 })).toBe(0);
+    expect([...twoCopies]).toHaveLength(1);
+
+    // Consuming removes one copy, and the entry goes with its last copy.
     const after = applyEdit(twoCopies, (draft) => {
       draft.send(ping(2, 0));
-      draft.consume(vote(0, 1, 2));
+      draft.consume(request);
     });
     expect([...after.entries()]).toEqual([
-      [vote(0, 1, 2), 1],
+      [request, 1],
       [ping(2, 0), 1],
     ]);
     expect([...applyEdit(after, (draft) => draft.consume(ping(2, 0))).entries()]).toEqual([
-      [vote(0, 1, 2), 1],
+      [request, 1],
     ]);
   });
 
   test("sends a reply to the sender of the request", () => {
-    const after = applyEdit(twoCopies, (draft) => draft.reply(vote(0, 1, 2), { type: "Ping" }));
+    const after = applyEdit(twoCopies, (draft) => draft.reply(request, { type: "Ping" }));
     expect([...after.entries()]).toEqual([
-      [vote(0, 1, 2), 1],
+      [request, 1],
       [ping(1, 0), 1],
     ]);
   });
 
   test("rejects overflow unless it is loseNewest, and rejects absent or invalid messages", () => {
+    // The bag has room for three messages, so the second send overflows it.
     const fill = (whenFull?: "loseNewest") =>
-      applyEdit(createPlainBag(bag(whenFull), [[ping(0, 1), 2]], "network"), (draft) => {
+      applyEdit(createPlainBag(bagSchema(whenFull), [[ping(0, 1), 2]], "network"), (draft) => {
         draft.send(ping(1, 0));
         draft.send(ping(2, 0));
       });
@@ -209,7 +216,7 @@ describe("a bag", () => {
 
 describe("channels", () => {
   const channels = createPlainChannels(
-    queues(),
+    queuesSchema(),
     [vote(1, 0, 2), ping(0, 1), vote(1, 0, 1)],
     "network",
   );
@@ -218,21 +225,17 @@ describe("channels", () => {
     expect([...channels]).toEqual([ping(0, 1), vote(1, 0, 2), vote(1, 0, 1)]);
     expect(channels.receivable()).toEqual([ping(0, 1), vote(1, 0, 2)]);
     expect(channels.receivable("Vote")).toEqual([vote(1, 0, 2)]);
-    expect([
-      channels.has(vote(1, 0, 1)),
-      channels.has(vote(0, 1, 1)),
-      channels.copies(vote(1, 0, 2)),
-    ]).toEqual([true, false, 1]);
+    expect(channels.has(vote(1, 0, 1))).toBe(true);
+    expect(channels.has(vote(0, 1, 1))).toBe(false);
+    expect(channels.copies(vote(1, 0, 2))).toBe(1);
   });
 
   test("keep duplicates, which where() returns only once", () => {
-    const twice = createPlainChannels(queues(), [ping(0, 1), ping(0, 1)], "network");
-    expect([
-      [...twice].length,
-      twice.copies(ping(0, 1)),
-      twice.where({ type: "Ping" }).length,
-      twice.size,
-    ]).toEqual([2, 2, 1, 2]);
+    const twice = createPlainChannels(queuesSchema(), [ping(0, 1), ping(0, 1)], "network");
+    expect([...twice]).toHaveLength(2);
+    expect(twice.copies(ping(0, 1))).toBe(2);
+    expect(twice.where({ type: "Ping" })).toHaveLength(1);
+    expect(twice.size).toBe(2);
     expect([...applyEdit(twice, (draft) => draft.consume(ping(0, 1)))]).toEqual([ping(0, 1)]);
   });
 
@@ -245,6 +248,8 @@ describe("channels", () => {
     expect(() => applyEdit(channels, (draft) => draft.consume(ping(2, 2)))).toThrow(
       "which is not first in its queue",
     );
+
+    // The queue from p2 to p1 is full, while the opposite one has room.
     expect(() => applyEdit(channels, (draft) => draft.send(ping(1, 0)))).toThrow(
       "one more than the 2 of the queue from p2 to p1",
     );
@@ -254,7 +259,13 @@ describe("channels", () => {
       vote(1, 0, 2),
       vote(1, 0, 1),
     ]);
-    const lossy = createPlainChannels(queues("loseNewest"), [ping(0, 1), ping(0, 1)], "network");
+
+    // With "loseNewest", a full queue drops the message instead.
+    const lossy = createPlainChannels(
+      queuesSchema("loseNewest"),
+      [ping(0, 1), ping(0, 1)],
+      "network",
+    );
     expect(applyEdit(lossy, (draft) => draft.send(vote(0, 1, 0)))).toBe(lossy);
   });
 });
@@ -264,8 +275,8 @@ test("a quantifier reports its result to the listener, with the name of its coll
   withQuantifierListener(
     (quantified) => void reports.push(quantified),
     () => {
-      createPlainSet(set(), [[0, "a"]]).some(() => true);
-      createPlainBag(bag(), [[ping(0, 1), 1]], "network").every((m) => m.from > 0);
+      createPlainSet(setSchema(), [[0, "a"]]).some(() => true);
+      createPlainBag(bagSchema(), [[ping(0, 1), 1]], "network").every((m) => m.from > 0);
     },
   );
   expect(

@@ -25,6 +25,8 @@ test("a sequence behaves like an array, stays balanced, and keeps its old versio
     fc.property(fc.nat(40), edits, (length, choices) => {
       let items = Array.from({ length }, (_, i) => i);
       let sequence = createSequence(items);
+
+      // Make the same random edits to the sequence and to an array, and keep every version.
       const versions = [];
       for (const [isInsertion, choice] of choices) {
         const index = choice % (items.length + 1);
@@ -32,13 +34,14 @@ test("a sequence behaves like an array, stays balanced, and keeps its old versio
         items = isInsertion ? items.toSpliced(index, 0, choice) : items.toSpliced(index, 1);
         versions.push({ sequence, items, index });
       }
+
+      // Compare only now, so that an edit which damaged an older version is noticed.
       for (const { sequence, items, index } of versions) {
         expect(isBalanced(sequence)).toBe(true);
         expect(getItem(sequence, index)).toBe(items[index]);
         expect(listItems(sequence, 0, Infinity).join()).toBe(items.join());
-        expect(listItems(sequence, index, index + 5).join()).toBe(
-          items.slice(index, index + 5).join(),
-        );
+        const end = index + 5;
+        expect(listItems(sequence, index, end).join()).toBe(items.slice(index, end).join());
       }
     }),
     { numRuns: 15 },
@@ -65,7 +68,9 @@ test("countLeading visits at most one item on each level of the tree", () => {
 
 test("areSameTrees tells equal edits of a sequence from different ones", () => {
   const sequence = createAscending();
-  expect(areSameTrees(insertItem(sequence, 7, -1), insertItem(sequence, 7, -1))).toBe(true);
-  expect(areSameTrees(insertItem(sequence, 7, -1), insertItem(sequence, 7, -2))).toBe(false);
-  expect(areSameTrees(removeItem(sequence, 7), removeItem(sequence, 8))).toBe(false);
+  const index = 7;
+  const insert = (item: number) => insertItem(sequence, index, item);
+  expect(areSameTrees(insert(-1), insert(-1))).toBe(true);
+  expect(areSameTrees(insert(-1), insert(-2))).toBe(false);
+  expect(areSameTrees(removeItem(sequence, index), removeItem(sequence, index + 1))).toBe(false);
 });

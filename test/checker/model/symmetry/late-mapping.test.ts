@@ -21,6 +21,7 @@ import {
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 
+/** Where an id is favored: in the mapping, in the abstract spec, or nowhere. */
 type Bias = "mapping" | "other" | "none";
 
 const abstractSpec = (bias: Bias, favoredIndex: number) => () => {
@@ -93,11 +94,12 @@ const createInstance = (bias: Bias, favoredIndex: number): Instance<AnySpec> =>
     }) as unknown as AnySpec;
   }, {});
 
-test.each(
-  (["mapping", "other"] as const).flatMap((bias) =>
-    (isLarge ? [0, 1, 2] : [1]).map((favoredIndex) => [bias, favoredIndex] as const),
-  ),
-)(
+const favoredIndexes = isLarge ? [0, 1, 2] : [1];
+const cases = (["mapping", "other"] as const).flatMap((bias) =>
+  favoredIndexes.map((favoredIndex) => [bias, favoredIndex] as const),
+);
+
+test.each(cases)(
   "symmetry is rejected if a refinement (%s) favors id %i in a late state",
   async (bias, favoredIndex) => {
     const result = await check(createInstance(bias, favoredIndex), { symmetry: true });
@@ -106,12 +108,16 @@ test.each(
       other: "leading.work",
     }[bias];
     expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
+
+    // Without symmetry, the search finds the violation that the reduction could have hidden.
     expect((await check(createInstance(bias, favoredIndex))).verdict).toBe("violated");
   },
 );
+
 test("a refinement that favors no id is verified with symmetry", async () => {
   expect(await check(createInstance("none", 0), { symmetry: true })).toMatchObject({
     verdict: "verified",
+    // 1,771 unordered triples of counts from 0 to 20, then an idle and a busy leader.
     states: 1_773,
   });
 });

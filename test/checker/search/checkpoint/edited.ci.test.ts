@@ -110,20 +110,37 @@ const gauge = (edit: Partial<typeof ORIGINAL> = {}) => {
   return instance(lower, {}, { within: (s) => isWithin(s.x) });
 };
 
-const EDITS: [part: string, edit: Partial<typeof ORIGINAL>, verdict: string][] = [
-  ["the action turn", { next: (x) => (x === 500 ? 3 : x + 1) }, "violated"],
-  ["the action turn", { offered: (x) => (x === 500 ? [] : [true]) }, "deadlocked"],
-  ["the invariant safe", { isSafe: (x) => x !== 500 }, "violated"],
-  ["the invariant limited", { limit: 500 }, "violated"],
-  ["the invariant implied", { concluded: (x) => x !== 500 }, "violated"],
-  ["the invariant optional", { optional: (x) => x !== 500 }, "violated"],
-  ["the step property forward", { isForward: (before) => before !== 500 }, "violated"],
-  ["the witness seen", { isSeen: (x) => x < 0 }, "unwitnessed"],
-  ["the bound within", { isWithin: (x) => x < 350 }, "unwitnessed"],
-  ["the refinement upper", { image: (x) => (x === 500 ? 3 : x) }, "violated"],
-  ["the refinement upper", { abstractNext: (x) => (x === 500 ? 3 : x + 1) }, "violated"],
-  ["terminal", { isOver: (x) => x === 0 }, "deadlocked"],
-  ["the type of the state", { top: 550 }, "error"],
+// Most edits misbehave only when x is 500. `part` is what the result must name as changed.
+const EDITS: { part: string; edit: Partial<typeof ORIGINAL>; verdict: string }[] = [
+  { part: "the action turn", edit: { next: (x) => (x === 500 ? 3 : x + 1) }, verdict: "violated" },
+  {
+    part: "the action turn",
+    edit: { offered: (x) => (x === 500 ? [] : [true]) },
+    verdict: "deadlocked",
+  },
+  { part: "the invariant safe", edit: { isSafe: (x) => x !== 500 }, verdict: "violated" },
+  { part: "the invariant limited", edit: { limit: 500 }, verdict: "violated" },
+  { part: "the invariant implied", edit: { concluded: (x) => x !== 500 }, verdict: "violated" },
+  { part: "the invariant optional", edit: { optional: (x) => x !== 500 }, verdict: "violated" },
+  {
+    part: "the step property forward",
+    edit: { isForward: (before) => before !== 500 },
+    verdict: "violated",
+  },
+  { part: "the witness seen", edit: { isSeen: (x) => x < 0 }, verdict: "unwitnessed" },
+  { part: "the bound within", edit: { isWithin: (x) => x < 350 }, verdict: "unwitnessed" },
+  {
+    part: "the refinement upper",
+    edit: { image: (x) => (x === 500 ? 3 : x) },
+    verdict: "violated",
+  },
+  {
+    part: "the refinement upper",
+    edit: { abstractNext: (x) => (x === 500 ? 3 : x + 1) },
+    verdict: "violated",
+  },
+  { part: "terminal", edit: { isOver: (x) => x === 0 }, verdict: "deadlocked" },
+  { part: "the type of the state", edit: { top: 550 }, verdict: "error" },
 ];
 
 describe.for(isLarge ? [{}, { symmetry: true }, { compress: true }] : [{}])(
@@ -135,8 +152,8 @@ describe.for(isLarge ? [{}, { symmetry: true }, { compress: true }] : [{}])(
     });
 
     test.for(EDITS)(
-      "an edit that reaches %s gets the verdict of the edited spec",
-      async ([part, edit, verdict]) => {
+      "an edit that reaches $part gets the verdict of the edited spec",
+      async ({ part, edit, verdict }) => {
         const checkpoint = newFolder();
         cpSync(original, checkpoint, { recursive: true });
         expect(await check(gauge(edit), { ...options, checkpoint })).toMatchObject({
@@ -151,6 +168,8 @@ describe.for(isLarge ? [{}, { symmetry: true }, { compress: true }] : [{}])(
 test("an unfinished checkpoint survives a restart that ends early, and resumes when the edit is undone", async () => {
   const checkpoint = newFolder();
   await check(gauge(), { checkpoint, states: 550, symmetry: true });
+
+  // The edited spec fails at x = 401, before it gets as far as the 550 saved states.
   const edited = await check(gauge({ limit: 400 }), { checkpoint, symmetry: true });
   expect(edited).toMatchObject({ verdict: "violated", checkpoint: { staleStates: 550 } });
   expect(resultText(edited)).toContain("not used, so the search restarted: the invariant limited");
@@ -163,6 +182,8 @@ test("an unfinished checkpoint survives a restart that ends early, and resumes w
 test("a restart that gets further replaces the checkpoint", async () => {
   const checkpoint = newFolder();
   await check(gauge(), { checkpoint, states: 300 });
+
+  // The edited spec restarts, and passes the 300 saved states. The third run resumes from it.
   await check(gauge({ limit: 700 }), { checkpoint, states: 400 });
   const result = await check(gauge({ limit: 700 }), { checkpoint });
   expect(result).toMatchObject({ verdict: "verified", states: LAST + 1 });
@@ -171,6 +192,8 @@ test("a restart that gets further replaces the checkpoint", async () => {
 
 test("a spec that reads outside state never resumes, and the first result says so", async () => {
   const checkpoint = newFolder();
+
+  // `existsSync` reads the file system, which could change between runs.
   const reading = () => gauge({ isSafe: (x) => x !== 500 || existsSync(base) });
   expect(resultText(await check(reading(), { checkpoint }))).toContain(
     "cannot be resumed, because the invariant safe uses",
