@@ -12,6 +12,7 @@ import { instance, range, spec } from "../../specs/language/index.ts";
 import { counting } from "./counter.ts";
 
 test("both engines give the same result, including the state hash and the counterexamples", async () => {
+  // Leaves out the fields that may differ, such as time and memory.
   const summarize = ({
     verdict,
     states,
@@ -41,22 +42,22 @@ test("both engines give the same result, including the state hash and the counte
     within: { low: (s) => s.n < 5 },
     allow: { single: (before, after) => after.n !== before.n + 2 },
   });
-  for (const subject of [
+  const subjects = [
     transactionCommit.three,
     twoPhaseCommit.three,
     twoPhaseCommit.commitsEarly,
     counting(6),
     bounded,
-  ]) {
-    for (const options of [
-      { hash: true, all: true },
-      { hash: true, properties: ["deadlock"] },
-    ]) {
+  ];
+  const everyProperty = { hash: true, all: true };
+  const onlyDeadlock = { hash: true, properties: ["deadlock"] };
+
+  for (const subject of subjects) {
+    for (const options of [everyProperty, onlyDeadlock]) {
       const compiled = await check(subject, options);
       expect(compiled.engine).toBe("compiled");
-      expect(summarize(compiled)).toEqual(
-        summarize(await check(subject, { ...options, engine: "reference" })),
-      );
+      const reference = await check(subject, { ...options, engine: "reference" });
+      expect(summarize(compiled)).toEqual(summarize(reference));
     }
   }
 });
@@ -76,6 +77,8 @@ test("both engines stop evaluating a witness once it is reached", async () => {
       },
     });
   const subject = instance(climbing, {}, { deadlockAllowed: "it ends at the top" });
+
+  // The witness is reached in the third state (n = 2), and would throw in any later one.
   for (const engine of ["compiled", "reference"] as const)
     expect((await check(subject, { engine })).properties.halfway).toEqual({
       kind: "witness",

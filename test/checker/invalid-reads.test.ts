@@ -47,41 +47,44 @@ const lamps = (parts: object) => () =>
 const createInstance = (parts: object, options: object = {}): Instance<AnySpec> =>
   instance(lamps(parts), {}, { name: "three", ...options }) as unknown as Instance<AnySpec>;
 
+/** Reads the lamp after each lamp, so it reaches lamp 4, which does not exist. */
 const next = (s: Loose) => Lamp.every((l) => s.on[l + 1] !== 2);
+
+// `location` is how the error must name the part that made the read.
 const INVALID_READS = {
-  "an invariant": [createInstance({ invariants: { next } }), "invariant next"],
-  "a witness": [
-    createInstance({ witnesses: { next: (s: Loose) => s.on[0] === 1 } }),
-    "witness next",
-  ],
-  "a property of steps": [
-    createInstance({ steps: { next: (_: Loose, s: Loose) => next(s) } }),
-    "step property next",
-  ],
-  "the terminal predicate": [createInstance({ terminal: next }), "terminal"],
-  "a bound": [createInstance({}, { within: { next } }), "within next"],
-  "a bound of steps": [
-    createInstance({}, { allow: { next: (_: Loose, s: Loose) => next(s) } }),
-    "allow next",
-  ],
-  "a liveness property": [
-    createInstance({ liveness: { next: eventually(next) }, fairness: { light: "weak" } }),
-    "liveness property next",
-  ],
-  "a mapping": [
-    createInstance({
+  "an invariant": { subject: createInstance({ invariants: { next } }), location: "invariant next" },
+  "a witness": {
+    subject: createInstance({ witnesses: { next: (s: Loose) => s.on[0] === 1 } }),
+    location: "witness next",
+  },
+  "a property of steps": {
+    subject: createInstance({ steps: { next: (_: Loose, s: Loose) => next(s) } }),
+    location: "step property next",
+  },
+  "the terminal predicate": { subject: createInstance({ terminal: next }), location: "terminal" },
+  "a bound": { subject: createInstance({}, { within: { next } }), location: "within next" },
+  "a bound of steps": {
+    subject: createInstance({}, { allow: { next: (_: Loose, s: Loose) => next(s) } }),
+    location: "allow next",
+  },
+  "a liveness property": {
+    subject: createInstance({ liveness: { next: eventually(next) }, fairness: { light: "weak" } }),
+    location: "liveness property next",
+  },
+  "a mapping": {
+    subject: createInstance({
       refines: {
         other: refinement(createInstance({}) as Loose, (s: Loose) => ({ ...s.room, on: s.on[4] })),
       },
     }),
-    "refinement other",
-  ],
+    location: "refinement other",
+  },
 } as const;
 
 describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) => {
   test.for(Object.entries(INVALID_READS))(
     "%s that reads outside a map is an error",
-    async ([, [subject, location]]) => {
+    async ([, { subject, location }]) => {
       const { verdict, message } = await check(subject, { engine });
       expect([verdict, message]).toEqual([
         "error",
@@ -98,6 +101,7 @@ describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) 
     });
   });
 
+  // These have `size`. `undefined > 3` is false, so the mistake would otherwise pass silently.
   test.for([
     ["a set", (s: Loose) => !(s.room.seen.length > 3), /seen has no length/],
     ["a network", (s: Loose) => !(s.said.length > 3), /said has no length/],

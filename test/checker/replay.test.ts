@@ -28,6 +28,7 @@ const findTrace = async (
   return JSON.parse(JSON.stringify(violations[0]));
 };
 
+/** Claims to refine the counter by n², which fails at the jump from 1 to 4. */
 const squares = () =>
   spec({
     name: "squares",
@@ -40,41 +41,53 @@ const squares = () =>
   });
 
 describe("replay confirms a trace", () => {
-  test.each<[string, Instance<AnySpec>, readonly string[] | undefined, string]>([
-    ["an invariant", counting(6), ["small"], "replayed 2 actions: small of counter does not hold"],
-    ["a step", counting(6), ["upwards"], "replayed 2 actions: upwards of counter does not hold"],
-    ["a deadlock", counting(3), ["deadlock"], "replayed 2 actions: no action is enabled"],
-    [
-      "a refinement",
-      instance(squares, {}),
-      ["counter"],
-      "replayed 2 actions: counter of squares does not hold",
-    ],
-    [
-      "a violation in an initial state",
-      counting(9, { init: { n: 5 } }),
-      ["small"],
-      "replayed 0 actions: small of counter does not hold",
-    ],
-    [
-      "a mutant",
-      twoPhaseCommit.commitsEarly,
-      ["consistent"],
-      "replayed 5 actions: consistent of two-phase-commit does not hold",
-    ],
-    [
-      "a witness out of reach",
-      counting(3, { outOfReach: ["three"] }),
-      ["three"],
-      "replayed 2 actions: three is reached",
-    ],
-    [
-      "an error",
-      counting(6, { within: (s) => (s.n === 3 ? (undefined as never) : true) }),
-      [],
-      "replayed 1 action: counter: within within returned nothing.",
-    ],
-  ])("of %s", async (_name, subject, properties, message) => {
+  const cases: Record<
+    string,
+    { subject: Instance<AnySpec>; properties: readonly string[]; message: string }
+  > = {
+    "an invariant": {
+      subject: counting(6),
+      properties: ["small"],
+      message: "replayed 2 actions: small of counter does not hold",
+    },
+    "a step": {
+      subject: counting(6),
+      properties: ["upwards"],
+      message: "replayed 2 actions: upwards of counter does not hold",
+    },
+    "a deadlock": {
+      subject: counting(3),
+      properties: ["deadlock"],
+      message: "replayed 2 actions: no action is enabled",
+    },
+    "a refinement": {
+      subject: instance(squares, {}),
+      properties: ["counter"],
+      message: "replayed 2 actions: counter of squares does not hold",
+    },
+    "a violation in an initial state": {
+      subject: counting(9, { init: { n: 5 } }),
+      properties: ["small"],
+      message: "replayed 0 actions: small of counter does not hold",
+    },
+    "a mutant": {
+      subject: twoPhaseCommit.commitsEarly,
+      properties: ["consistent"],
+      message: "replayed 5 actions: consistent of two-phase-commit does not hold",
+    },
+    "a witness out of reach": {
+      subject: counting(3, { outOfReach: ["three"] }),
+      properties: ["three"],
+      message: "replayed 2 actions: three is reached",
+    },
+    "an error": {
+      subject: counting(6, { within: (s) => (s.n === 3 ? (undefined as never) : true) }),
+      properties: [],
+      message: "replayed 1 action: counter: within within returned nothing.",
+    },
+  };
+
+  test.each(Object.entries(cases))("of %s", async (_name, { subject, properties, message }) => {
     const result = replay(await findTrace(subject, properties), subject);
     expect(result).toMatchObject({ confirmed: true });
     expect(result.message).toContain(message);
@@ -95,102 +108,87 @@ test("replay reports the current error message instead of the recorded one", asy
 
 describe("replay does not confirm a trace", () => {
   const subject = counting(6);
-  const replayChanged = async (
-    change: (trace: { -readonly [K in keyof Trace]: Trace[K] }) => void,
-  ) => {
+  type Change = (trace: { -readonly [K in keyof Trace]: Trace[K] }) => void;
+  /** Edits a valid trace, in which n goes 0, 2, 4, and replays it. */
+  const replayChanged = async (change: Change) => {
     const trace = await findTrace(subject, ["small"]);
     change(trace);
     return replay(trace, subject);
   };
+  /** A step of a trace, with the value of `n` after it. */
   const step = (action: string, args: object, n: unknown) =>
     ({ action, args, state: { n } }) as Trace["steps"][number];
 
-  test.each<
-    [
-      string,
-      (trace: { -readonly [K in keyof Trace]: Trace[K] }) => void,
-      number | undefined,
-      string,
-    ]
-  >([
-    [
-      "of another target",
-      (t) => void (t.target = "counter/7"),
-      undefined,
-      "the trace belongs to counter/7, not to counter/6.",
-    ],
-    [
-      "of a mutant",
-      (t) => void (t.mutant = "it jumps"),
-      undefined,
-      'the trace belongs to counter/6 (mutant "it jumps"), not to counter/6.',
-    ],
-    ["of no steps", (t) => void (t.steps = []), undefined, "the trace has no steps."],
-    [
-      "of an unknown property",
-      (t) => void (t.property = "tiny"),
-      undefined,
-      'counter: unknown property "tiny"; the properties are small, even, slow, upwards, three, top, deadlock.',
-    ],
-    [
-      "that starts elsewhere",
-      (t) => void (t.steps = [step("init", {}, 1)]),
-      0,
-      "step 0: the state is not an initial state.",
-    ],
-    [
-      "with a state of another type",
-      (t) => void (t.steps = [step("init", {}, "zero")]),
-      0,
-      'step 0: n: expected range(0, 6), got "zero".',
-    ],
-    [
-      "with an unknown action",
-      (t) => void (t.steps = [t.steps[0], step("jump", {}, 4)]),
-      1,
-      "step 1: unknown action jump. The actions are up, down.",
-    ],
-    [
-      "with arguments of another type",
-      (t) => void (t.steps = [t.steps[0], step("up", { by: 3 }, 3)]),
-      1,
-      "step 1: by: expected range(1, 2), got 3.",
-    ],
-    [
-      "with a step that is not enabled",
-      (t) => void (t.steps = [t.steps[0], step("down", {}, 0)]),
-      1,
-      "step 1: counter.down() is not enabled.",
-    ],
-    [
-      "that leads elsewhere",
-      (t) => void (t.steps = [t.steps[0], step("up", { by: 1 }, 2)]),
-      1,
-      "step 1: up leads to a different state: n is 1, but the trace has 2.",
-    ],
-    [
-      "where the property holds",
-      (t) => void (t.steps = t.steps.slice(0, 2)),
-      1,
-      "step 1: the recorded result for small no longer occurs.",
-    ],
-    [
-      "of a deadlock in a state that has successors",
-      (t) => void Object.assign(t, { kind: "deadlock", property: "deadlock" }),
-      2,
-      "step 2: the state is not a deadlock.",
-    ],
-    [
-      "of an error that no longer occurs",
-      (t) => void (t.why = { because: [], error: "it broke" }),
-      2,
-      "step 2: the recorded error no longer occurs.",
-    ],
-  ])("%s", async (_name, change, stepIndex, message) => {
+  const cases: Record<string, { change: Change; failingStep?: number; message: string }> = {
+    "of another target": {
+      change: (trace) => void (trace.target = "counter/7"),
+      message: "the trace belongs to counter/7, not to counter/6.",
+    },
+    "of a mutant": {
+      change: (trace) => void (trace.mutant = "it jumps"),
+      message: 'the trace belongs to counter/6 (mutant "it jumps"), not to counter/6.',
+    },
+    "of no steps": {
+      change: (trace) => void (trace.steps = []),
+      message: "the trace has no steps.",
+    },
+    "of an unknown property": {
+      change: (trace) => void (trace.property = "tiny"),
+      message:
+        'counter: unknown property "tiny"; the properties are small, even, slow, upwards, three, top, deadlock.',
+    },
+    "that starts elsewhere": {
+      change: (trace) => void (trace.steps = [step("init", {}, 1)]),
+      failingStep: 0,
+      message: "step 0: the state is not an initial state.",
+    },
+    "with a state of another type": {
+      change: (trace) => void (trace.steps = [step("init", {}, "zero")]),
+      failingStep: 0,
+      message: 'step 0: n: expected range(0, 6), got "zero".',
+    },
+    "with an unknown action": {
+      change: (trace) => void (trace.steps = [trace.steps[0], step("jump", {}, 4)]),
+      failingStep: 1,
+      message: "step 1: unknown action jump. The actions are up, down.",
+    },
+    "with arguments of another type": {
+      change: (trace) => void (trace.steps = [trace.steps[0], step("up", { by: 3 }, 3)]),
+      failingStep: 1,
+      message: "step 1: by: expected range(1, 2), got 3.",
+    },
+    "with a step that is not enabled": {
+      change: (trace) => void (trace.steps = [trace.steps[0], step("down", {}, 0)]),
+      failingStep: 1,
+      message: "step 1: counter.down() is not enabled.",
+    },
+    "that leads elsewhere": {
+      change: (trace) => void (trace.steps = [trace.steps[0], step("up", { by: 1 }, 2)]),
+      failingStep: 1,
+      message: "step 1: up leads to a different state: n is 1, but the trace has 2.",
+    },
+    "where the property holds": {
+      change: (trace) => void (trace.steps = trace.steps.slice(0, 2)),
+      failingStep: 1,
+      message: "step 1: the recorded result for small no longer occurs.",
+    },
+    "of a deadlock in a state that has successors": {
+      change: (trace) => void Object.assign(trace, { kind: "deadlock", property: "deadlock" }),
+      failingStep: 2,
+      message: "step 2: the state is not a deadlock.",
+    },
+    "of an error that no longer occurs": {
+      change: (trace) => void (trace.why = { because: [], error: "it broke" }),
+      failingStep: 2,
+      message: "step 2: the recorded error no longer occurs.",
+    },
+  };
+
+  test.each(Object.entries(cases))("%s", async (_name, { change, failingStep, message }) => {
     const result = await replayChanged(change);
     expect(result).toMatchObject({ confirmed: false });
     expect(result.message).toContain(message);
-    expect(result.step).toBe(stepIndex);
+    expect(result.step).toBe(failingStep);
   });
 
   test("when the bounds cut it", async () => {
@@ -232,11 +230,15 @@ describe("replay does not confirm a trace", () => {
     };
     expect(replayAs("deadlock", "deadlock")).toEqual(outside);
     expect(replayAs("witness", "top")).toEqual(outside);
+
+    // Invariants are still checked in the first state outside the bounds.
     expect(replayAs("invariant", "small")).toMatchObject({ confirmed: true });
   });
 
   test("with a disabled step, and names the false condition", async () => {
     const trace = await findTrace(twoPhaseCommit.commitsEarly, ["consistent"]);
+
+    // Replay the buggy variant's trace against the correct spec.
     const { mutant: _mutant, ...withoutMutant } = trace;
     expect(replay(withoutMutant, twoPhaseCommit.two)).toMatchObject({
       confirmed: false,

@@ -23,6 +23,7 @@ const flip = {
     s.x = 1 - s.x;
   },
 };
+/** A valid instance, with `changes` to its spec and the given instance options. */
 const build = (changes: object = {}, options: object = {}) =>
   instance(
     () =>
@@ -48,8 +49,9 @@ const withFairness = (fair: unknown) =>
 const asyncCallback = (async () => {
   throw new Error("too late");
 }) as never;
-const yes = () => true;
+const alwaysTrue = () => true;
 
+// Each entry puts the async callback in a different place. `simulate` is tried only on these.
 const SAFETY = {
   "the spec function": () => instance(asyncCallback, {}),
   "a guard": () => withAction({ guard: asyncCallback }),
@@ -58,8 +60,8 @@ const SAFETY = {
   from: () => withAction({ params: { n: { of: Node, from: asyncCallback } } }),
   "an invariant": () => build({ invariants: { late: asyncCallback } }),
   "an invariant under when": () => build({ invariants: { late: when(true, asyncCallback) } }),
-  "a premise": () => build({ invariants: { late: implies(asyncCallback, yes) } }),
-  "a conclusion": () => build({ invariants: { late: implies(yes, asyncCallback) } }),
+  "a premise": () => build({ invariants: { late: implies(asyncCallback, alwaysTrue) } }),
+  "a conclusion": () => build({ invariants: { late: implies(alwaysTrue, asyncCallback) } }),
   "a step property": () => build({ steps: { late: asyncCallback } }),
   "a witness": () => build({ witnesses: { late: asyncCallback } }),
   terminal: () =>
@@ -78,11 +80,12 @@ const SAFETY = {
 };
 const LIVENESS = {
   eventually: () => build({ liveness: { late: eventually(asyncCallback) } }),
-  leadsTo: () => build({ liveness: { late: leadsTo(asyncCallback, yes) } }),
+  leadsTo: () => build({ liveness: { late: leadsTo(asyncCallback, alwaysTrue) } }),
   forEach: () => build({ liveness: { late: forEach(Node, asyncCallback) } }),
   "the filter of fairness": () => withFairness({ weak: [], where: asyncCallback }),
 };
 
+/** Gives the same text whether an error is thrown or returned as a verdict. */
 const describeOutcome = async (run: () => Promise<{ verdict: string; message?: string }>) => {
   try {
     const { verdict, message } = await run();

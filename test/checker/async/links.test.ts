@@ -38,6 +38,7 @@ describe("followSpec", () => {
 
   type Coordinator = (sites: Remote<Site>[], log: Remote<Log>) => Promise<void>;
 
+  // The bug: an error after the decision to commit still tells the sites to abort.
   const abortsOnAnyError: Coordinator = async (sites, log) => {
     try {
       for (const site of sites) await site.prepare();
@@ -55,12 +56,15 @@ describe("followSpec", () => {
     for (const site of sites) await site.finish(decision);
   };
 
+  // Runs a coordinator with two sites. `hidden` is an action of the spec that is never reported.
   const commit =
     (coordinate: Coordinator, hidden = "tmReceivePrepared"): Scenario =>
     (world) => {
       const report = followSpec(world, two, { hidden: [hidden as "tmReceivePrepared"] });
       const sites = two.spec.state.rm.keys.values.map((rm, index) => {
         const site = new Site();
+
+        // Reports that the site took one of these actions, or none, and its state afterwards.
         const reportSite = (...actions: ("rmPrepare" | "rmReceiveCommit" | "rmReceiveAbort")[]) =>
           report([...actions.map((action) => ({ action, args: { rm } })), "stutter"], {
             rm: (other) => (other === rm ? { state: site.state } : {}),
@@ -99,9 +103,8 @@ describe("followSpec", () => {
   );
 
   test("verifies a coordinator that conforms", async () => {
-    expect((await explore(commit(obeysTheLog), { ...options, reduce: true })).verdict).toBe(
-      "verified",
-    );
+    const result = await explore(commit(obeysTheLog), { ...options, reduce: true });
+    expect(result.verdict).toBe("verified");
   });
 
   test("reports an unknown action as an error in the scenario", async () => {
@@ -111,8 +114,9 @@ describe("followSpec", () => {
 });
 
 describe("recordHistory", () => {
+  // One client reads twice while another writes. With a cache, the second read can be stale.
   const register =
-    (isCached: boolean): Scenario =>
+    ({ isCached }: { isCached: boolean }): Scenario =>
     (world) => {
       let value = 0;
       const table = { read: () => value, write: (next: number) => void (value = next) };
@@ -120,8 +124,10 @@ describe("recordHistory", () => {
       const record = recordHistory(world, { initial: 0 });
       world.process("reader", async () => {
         let cached: number | undefined;
-        const read = async () =>
-          (cached = isCached && cached !== undefined ? cached : await db.read());
+        const read = async () => {
+          if (!isCached || cached === undefined) cached = await db.read();
+          return cached;
+        };
         for (let i = 0; i < 2; i++) await record({ f: "read" }, read).catch(() => {});
       });
       world.process("writer", () =>
@@ -130,13 +136,13 @@ describe("recordHistory", () => {
     };
 
   test.each([false, true])("finds a stale read (reduce: %s)", async (reduce) => {
-    const result = await explore(register(true), { reduce, randomSchedules: 0 });
+    const result = await explore(register({ isCached: true }), { reduce, randomSchedules: 0 });
     expect(result.verdict).toBe("violated");
     expect(result.message).toMatch(/^the history is not linearizable\n/);
   });
 
   test("verifies a register whose failed writes may or may not have happened", async () => {
-    const result = await explore(register(false), {
+    const result = await explore(register({ isCached: false }), {
       faults: { lose: 1 },
       reduce: true,
       randomSchedules: 0,

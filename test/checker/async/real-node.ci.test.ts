@@ -30,7 +30,8 @@ afterAll(async () => {
 const startProxy = async (targetPort: number, seed: number) => {
   const proxy = new FaultyProxy(targetPort);
   const random = seededRandom(seed);
-  proxy.drawDelayMs = () => [0, 0, 1, 4][random(4)];
+  const delaysMs = [0, 0, 1, 4];
+  proxy.drawDelayMs = () => delaysMs[random(delaysMs.length)];
   onTestFinished(() => proxy.close());
   return { proxy, address: await proxy.listen() };
 };
@@ -52,13 +53,15 @@ const runCallbackTree = (seed: number, client: UntypedClient) =>
     const nodes = Array.from({ length: CALLBACKS }, (_, id) => ({
       id,
       kind: kinds[random(kinds.length)],
+      // The parent is the root (-1), or an earlier one of the callbacks 0 and 1.
       parent: random(Math.min(id + 1, 3)) - 1,
     }));
     const order: string[] = [];
     const startChildren = (parentId: number) => {
       for (const { id, kind } of nodes.filter(({ parent }) => parent === parentId))
         CALLBACK_SOURCES[kind](() => {
-          if (order.push(`${kind}${id}`) === CALLBACKS) resolve(order.join());
+          order.push(`${kind}${id}`);
+          if (order.length === CALLBACKS) resolve(order.join());
           startChildren(id);
         }, client);
     };
@@ -78,6 +81,7 @@ test.each(SEEDS)("the search finds each real order of callbacks (seed %i)", asyn
   onTestFinished(() => client.disconnect());
   await client.ping();
   for (let run = 0; run < REAL_RUNS; run++) {
+    // Start every other run from a different phase of the event loop.
     if (run % 2 === 1) await new Promise((resolve) => setImmediate(resolve));
     expect(explored).toContain(await runCallbackTree(seed, client));
   }
@@ -134,6 +138,8 @@ test.each(redisCases)(
   "the search finds each real outcome of two $library clients (seed $seed)",
   async ({ seed, library }) => {
     const operations = [...REDIS_OPERATIONS, ...(library === "ioredis" ? IOREDIS_OPERATIONS : [])];
+
+    // Each client runs one operation. An outcome is their two results and the final value of n.
     const picks = [seed % operations.length, seededRandom(seed)(operations.length)];
     const run = (client: UntypedClient, index: number) =>
       operations[picks[index]](client).then(JSON.stringify, () => "failed");
@@ -146,12 +152,16 @@ test.each(redisCases)(
               `p${index}`,
               async () => (log[index] = await run(redis[library](), index)),
             );
+
+          // The log becomes text when a schedule ends, so this reads the final value.
           log[2] = { toString: () => redis.peek("n") ?? "" };
         },
         { faults: { lose }, reduce: true },
       );
-    const explored = [await exploreWith(0), await exploreWith(1)];
+    const withoutLoss = await exploreWith(0);
+    const withOneLoss = await exploreWith(1);
 
+    // Now run the real clients. Each run breaks a connection one packet later than the last.
     const { proxy, address } = await startProxy(redisServer.address.port, seed);
     const clients: UntypedClient[] = [
       await connectRedis(library, address),
@@ -167,12 +177,13 @@ test.each(redisCases)(
       const { hasDropped } = proxy;
       proxy.packetsUntilDrop = Infinity;
       await until("the connections", areConnected);
-      expect(explored[Number(hasDropped)]).toContain([...results, await admin.get("n")].join(" "));
+      const outcome = [...results, await admin.get("n")].join(" ");
+      expect(hasDropped ? withOneLoss : withoutLoss).toContain(outcome);
     }
   },
 );
 
-/** Returns how far a request got. */
+/** Fetches with a random timeout. Returns the body, or the stage that failed and its error. */
 const requestOnce = async (seed: number, origin: string): Promise<string> => {
   const random = seededRandom(seed);
   const controller = new AbortController();

@@ -13,6 +13,8 @@ for (const name of ["vitest", "jest"])
 symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
 writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
 
+// The source of a file with four tests. Only "a race", in which two processes read and then write a
+// counter, should fail. `fakeTimers` is the runner's call that turns its fake timers on.
 const createTests = (imports: string, fakeTimers: string) => `${imports}
 import assert from "node:assert/strict";
 import { assertVerified, explore } from "quorate/async";
@@ -66,11 +68,14 @@ test.each([
   writeFileSync(join(cwd, file), row.tests);
   const { status, stdout, stderr } = spawnSync(process.execPath, [...row.args, file], {
     cwd,
+    // Hide from the child that it runs inside another test runner.
     env: { ...process.env, VITEST: undefined, NODE_TEST_CONTEXT: undefined, NO_COLOR: "1" },
     encoding: "utf8",
   });
   const text = stdout + stderr;
   expect(text).toMatch(row.summary);
+
+  // Line 13 of the generated file calls db.set.
   expect(text).toMatch(new RegExp(`a → db\\.set\\(1\\) +${file}:13\\n`));
   expect(text).toContain("× test threw: an update is lost");
   expect(status).toBe(1);

@@ -13,6 +13,8 @@ import { collectOutcomes } from "./outcomes.ts";
 const check = (scenario: Scenario) => explore(scenario, { randomSchedules: 0, seconds: 600 });
 const report = async (scenario: Scenario) => scenarioText(await check(scenario));
 
+// A background timer fails the scenario after 100 ms, which shows whether it ran. `settled(ms)`
+// waits for the processes to finish, for at most `ms` of virtual time.
 const sweepUntil =
   (ms?: number): Scenario =>
   async (world) => {
@@ -49,17 +51,23 @@ test("a replay line from before settled(ms) ran unreferenced timers still fails"
     await sweepUntil(100)(world);
     world.fail("settled");
   };
+
+  // A replay line is a saved schedule. This one starts `a` and settles without firing the timer.
   expect((await explore(scenario, { replay: "1 a :settled" })).message).toBe("settled");
 });
 
 test("the methods of a callable member are remote", async () => {
   const outcomes = await collectOutcomes((world, log) => {
     let count = 0;
+
+    // `counter` is a function that also has a method.
     const counter = Object.assign(async () => count, { set: async (n: number) => (count = n) });
     const db = world.remote("db", { counter });
     for (const name of ["a", "b"])
       world.process(name, async () => log.push(await db.counter.set((await db.counter()) + 1)));
   });
+
+  // "1 1" is a lost update, which is possible only if the calls can interleave.
   expect(outcomes).toEqual(["1 1", "1 2", "2 1"]);
 });
 
@@ -103,6 +111,8 @@ test.each([true, false])("fakeTables warns of an open transaction: %s", async (i
 test("assertVerified prints a verified result only if it has warnings", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
+
+  // Only the second scenario gets a warning, because it never calls `save`.
   await assertVerified((world) => world.remote("db", { save() {} }).save());
   await assertVerified((world) => void world.remote("db", { save() {} }));
   expect(warn.mock.calls).toEqual([[expect.stringContaining("never called: db.save")]]);

@@ -16,6 +16,7 @@ import { collectOutcomes, sleep } from "./outcomes.ts";
 const check = (scenario: Scenario, options: ExploreOptions = {}) =>
   explore(scenario, { randomSchedules: 0, ...options });
 
+/** A process calls the fake bank's `charge`, and swallows any error. */
 const callAndCatch =
   (charge: () => unknown): Scenario =>
   (world) => {
@@ -61,6 +62,7 @@ test.each<[string, Scenario]>([
   expect(scenarioText(result)).toContain(text);
 });
 
+// `Object(...)` only hides a mistake from the compiler.
 test.each<[string, Scenario]>([
   ["was not awaited", (world) => void world.settled()],
   [
@@ -117,6 +119,8 @@ test("methods of nested objects and arrays are remote, and have hooks", async ()
     },
     { reduce: true },
   );
+
+  // The hook logs each update. "1 1" is a lost update, so the nested calls did interleave.
   expect(outcomes).toEqual(["1 1", "1 2"]);
 });
 
@@ -168,6 +172,8 @@ class Box {
   }
 }
 
+// Two processes write 1 and 2, and `wrap` hides the stored value from a simple comparison. If the
+// two final states were merged, one outcome would be missing.
 test.each<[string, (value: number) => unknown]>([
   ["a private field", (value) => new Box(value)],
   ["a closure", (value) => ({ read: () => value })],

@@ -1,5 +1,5 @@
 // Tests the usage errors of `quorate query`, which runs SQL on tables that are spread over sites.
-// Each case has a title, the flags, the content of people.json and the expected message.
+// A case's `text` is the content of people.json.
 //
 // These errors are found before a database starts. docs/reference/services/queries.md tests normal
 // output.
@@ -14,60 +14,58 @@ const cwd = temporaryFolder("suite");
 const table = (more: object) =>
   JSON.stringify({ tables: { people: { columns: { id: "integer" }, key: "id", ...more } } });
 
-test.each([
-  [
-    "a missing --tables",
-    [],
-    undefined,
-    "--tables is missing; pass the file that declares the tables",
-  ],
-  [
-    "a file that is not there",
-    ["--tables", "none.json"],
-    undefined,
-    /^quorate: cannot read .*none\.json: ENOENT/,
-  ],
-  ["invalid JSON", ["--tables", "people.json"], "{", /people\.json is not JSON: /],
-  [
-    "an unknown field",
-    ["--tables", "people.json"],
-    table({ sites: "a" }),
-    /invalid table declarations: tables\.people: .*"sites"/,
-  ],
-  [
-    "an invalid table after a byte order mark",
-    ["--tables", "people.json"],
-    `\uFEFF${table({})}`,
-    "people needs either a site",
-  ],
-  [
-    "a table without a site",
-    ["--tables", "people.json"],
-    table({}),
-    "people needs either a site or fragments",
-  ],
-  [
-    "a key that is not a column",
-    ["--tables", "people.json"],
-    table({ key: "nr", site: "a" }),
-    "people has no column nr, which is its key; it has id",
-  ],
-  [
-    "a table like itself",
-    ["--tables", "people.json"],
-    table({ fragments: { like: "people", by: "id" } }),
-    "people is stored like people: one of them needs fragments",
-  ],
-  [
-    "an unknown strategy",
-    ["--strategy", "guess"],
-    undefined,
-    "Allowed choices are ship-whole, push-down, semi-join, bloom, broadcast, collocated.",
-  ],
-])("query exits with 2 for %s", async (_, flags, text, message) => {
-  if (text !== undefined) writeFileSync(join(cwd, "people.json"), text);
-  const { status, stdout, stderr } = await runCli(cwd, "query", "select 1", ...flags);
-  expect([status, stdout]).toEqual([2, ""]);
-  if (typeof message === "string") expect(stderr).toContain(message);
-  else expect(stderr).toMatch(message);
-});
+const CASES: Record<string, { flags: string[]; text?: string; message: string | RegExp }> = {
+  "a missing --tables": {
+    flags: [],
+    message: "--tables is missing; pass the file that declares the tables",
+  },
+  "a file that is not there": {
+    flags: ["--tables", "none.json"],
+    message: /^quorate: cannot read .*none\.json: ENOENT/,
+  },
+  "invalid JSON": {
+    flags: ["--tables", "people.json"],
+    text: "{",
+    message: /people\.json is not JSON: /,
+  },
+  "an unknown field": {
+    flags: ["--tables", "people.json"],
+    text: table({ sites: "a" }),
+    message: /invalid table declarations: tables\.people: .*"sites"/,
+  },
+  "an invalid table after a byte order mark": {
+    flags: ["--tables", "people.json"],
+    text: `\uFEFF${table({})}`,
+    message: "people needs either a site",
+  },
+  "a table without a site": {
+    flags: ["--tables", "people.json"],
+    text: table({}),
+    message: "people needs either a site or fragments",
+  },
+  "a key that is not a column": {
+    flags: ["--tables", "people.json"],
+    text: table({ key: "nr", site: "a" }),
+    message: "people has no column nr, which is its key; it has id",
+  },
+  "a table like itself": {
+    flags: ["--tables", "people.json"],
+    text: table({ fragments: { like: "people", by: "id" } }),
+    message: "people is stored like people: one of them needs fragments",
+  },
+  "an unknown strategy": {
+    flags: ["--strategy", "guess"],
+    message: "Allowed choices are ship-whole, push-down, semi-join, bloom, broadcast, collocated.",
+  },
+};
+
+test.each(Object.entries(CASES))(
+  "query exits with 2 for %s",
+  async (_, { flags, text, message }) => {
+    if (text !== undefined) writeFileSync(join(cwd, "people.json"), text);
+    const { status, stdout, stderr } = await runCli(cwd, "query", "select 1", ...flags);
+    expect([status, stdout]).toEqual([2, ""]);
+    if (typeof message === "string") expect(stderr).toContain(message);
+    else expect(stderr).toMatch(message);
+  },
+);

@@ -34,6 +34,7 @@ const listen = (child: ChildProcess) => {
 };
 
 test("--watch rechecks only the targets that depend on the saved file", async () => {
+  // Set up a project with two targets: lamp/3 in lamp.ts, and lamp/2 in other.ts, which imports it.
   mkdirSync(join(cwd, "node_modules"));
   symlinkSync(join(dirname(builtCommand), "../../.."), join(cwd, "node_modules/quorate"));
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
@@ -51,6 +52,7 @@ test("--watch rechecks only the targets that depend on the saved file", async ()
   const READY = /^watching 2 files; press Ctrl-C to stop$/m;
   expect(await waitForOutput(READY)).toMatch(/^verified lamp\/3 [\s\S]*^verified lamp\/2 /m);
 
+  // Saving other.ts rechecks only its own target.
   writeFileSync(join(cwd, "other.ts"), `${readFileSync(join(cwd, "other.ts"), "utf8")}// saved\n`);
   const afterSave = await waitForOutput(READY);
   expect(afterSave).toMatch(/^other.ts saved\n[\s\S]*^verified lamp\/2 /m);
@@ -77,6 +79,9 @@ test.each(["module", "commonjs"])(
     const write = (file: string, text: string) => writeFileSync(join(project, file), text);
     const mapFloorTo = (file: string) =>
       write("tsconfig.json", JSON.stringify({ compilerOptions: { paths: { "@floor": [file] } } }));
+
+    // The spec counts from 0 to 9, and must stay between `floor` and `limit`. It imports one
+    // through the paths of tsconfig.json, and the other through the imports of package.json.
     write("package.json", JSON.stringify({ type, imports: { "#limit": "./lib/limit.ts" } }));
     mapFloorTo("./lib/floor.ts");
     write("lib/limit.ts", "export const limit = 100;");
@@ -95,25 +100,25 @@ test.each(["module", "commonjs"])(
     );
     const { child, ended } = spawnCli(project, "check", "./gauge.ts", "--watch");
     const waitForOutput = listen(child);
+    /** Makes a change, and returns the output of the check that follows. */
     const after = (change: () => void) => {
       change();
       return waitForOutput(/^watching \d+ files?;/m);
     };
+    const save = (file: string, text: string) => after(() => write(file, text));
+
     expect(await after(() => {})).toMatch(/^verified [\s\S]*^watching 3 files/m);
-    expect(await after(() => write("lib/limit.ts", "export const limit = 5;"))).toMatch(
-      /^violated /m,
-    );
+    expect(await save("lib/limit.ts", "export const limit = 5;")).toMatch(/^violated /m);
+
     // A new import is missing at first, then broken, and then right.
-    expect(await after(() => write("lib/limit.ts", 'export { limit } from "./new.ts";'))).toContain(
+    expect(await save("lib/limit.ts", 'export { limit } from "./new.ts";')).toContain(
       "cannot load",
     );
-    expect(await after(() => write("lib/new.ts", "export const {"))).toContain("cannot load");
-    expect(await after(() => write("lib/new.ts", "export const limit = 100;"))).toMatch(
-      /^verified /m,
-    );
-    expect(await after(() => write("lib/floor.ts", "export const floor = -1;"))).toMatch(
-      /^verified /m,
-    );
+    expect(await save("lib/new.ts", "export const {")).toContain("cannot load");
+    expect(await save("lib/new.ts", "export const limit = 100;")).toMatch(/^verified /m);
+
+    // The aliased file, the alias itself and a deleted import each trigger a check.
+    expect(await save("lib/floor.ts", "export const floor = -1;")).toMatch(/^verified /m);
     expect(await after(() => mapFloorTo("./lib/high-floor.ts"))).toMatch(/^violated /m);
     expect(await after(() => rmSync(join(project, "lib/new.ts")))).toContain("cannot load");
     child.kill("SIGINT");

@@ -10,7 +10,7 @@ import {
 } from "../../../checker/index.ts";
 import { isLarge } from "../../large.ts";
 
-const NAMES = {
+const OPERATIONS_BY_MODEL = {
   register: ["read", "write"],
   "key-value": ["get", "put", "delete", "cas"],
   "compare-and-set": ["read", "write", "cas"],
@@ -26,7 +26,9 @@ const NAMES = {
 } as const satisfies Record<HistoryModel, readonly string[]>;
 
 const scalar = fc.constantFrom<unknown>(null, 0, 1, 2, "a", "", true, false);
-const step = fc.tuple(
+
+// An operation, a key and a value. "x" is not a valid operation.
+const transactionStep = fc.tuple(
   fc.constantFrom("r", "w", "append", "x"),
   scalar,
   fc.oneof(scalar, fc.array(scalar, { maxLength: 3 })),
@@ -34,15 +36,16 @@ const step = fc.tuple(
 const value = fc.oneof(
   scalar,
   fc.array(scalar, { maxLength: 3 }),
-  fc.array(step, { maxLength: 3 }),
+  fc.array(transactionStep, { maxLength: 3 }),
   fc.constant({ a: 1 }),
 );
+/** An event with a valid operation name (`f`), whose key and value may be anything or missing. */
 const arbitraryEvent = (model: HistoryModel) =>
   fc
     .record(
       {
         process: fc.nat(2),
-        f: fc.constantFrom<string>(...NAMES[model]),
+        f: fc.constantFrom<string>(...OPERATIONS_BY_MODEL[model]),
         key: scalar,
         value,
         type: fc.constantFrom("ok", "fail", "info"),
@@ -76,11 +79,12 @@ test("random events of every model get a verdict or a SpecError", () => {
 });
 
 test("a timed-out read of a set with removals is not a violation", () => {
-  const at = { start: 0, end: 0 };
+  const sameTime = { start: 0, end: 0 };
   const events: HistoryEvent[] = [
-    { process: 0, f: "read", value: [], ...at },
-    { process: 1, f: "read", type: "info", ...at },
-    { process: 2, f: "remove", value: 1, ...at },
+    { process: 0, f: "read", value: [], ...sameTime },
+    // The type "info" means that the outcome is unknown, so this read has no value.
+    { process: 1, f: "read", type: "info", ...sameTime },
+    { process: 2, f: "remove", value: 1, ...sameTime },
   ];
   expect(checkHistory(events, { model: "set" }).verdict).not.toBe("violated");
 });

@@ -11,6 +11,7 @@ import {
 } from "../../../checker/index.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
+/** A history in which one client runs the operations one after the other. */
 const sequential = (...operations: (readonly [f: string, value?: Json])[]): HistoryEvent[] =>
   operations.map(([f, value = null], i) => ({
     process: 0,
@@ -21,7 +22,7 @@ const sequential = (...operations: (readonly [f: string, value?: Json])[]): Hist
   }));
 
 const transfer = ["transfer", { from: 0, to: 1, amount: 3 }] as const;
-const rewrite = ["txn", [["write", "x", 1]]] as const;
+const writeX = ["txn", [["write", "x", 1]]] as const;
 
 test.each([
   ["mutex", "holds", sequential(["acquire"], ["release"], ["acquire"])],
@@ -30,7 +31,9 @@ test.each([
   ["counter", "violated", sequential(["add", 2], ["add", 2], ["read", 2])],
   ["set", "holds", sequential(["add", 2], ["add", 2], ["read", [2]])],
   ["bank", "holds", sequential(["read", [5, 5]], transfer, ["read", { 0: 2, 1: 8 }])],
+  // The money leaves one account, but never reaches the other.
   ["bank", "violated", sequential(["read", [5, 5]], transfer, ["read", [2, 5]])],
+  // The transfer overdraws the account.
   ["bank", "violated", sequential(["read", [2, 5]], transfer, ["read", [-1, 8]])],
   [
     "string-append",
@@ -40,8 +43,8 @@ test.each([
   ["string-append", "violated", sequential(["append", "a"], ["append", "b"], ["get", "ba"])],
   ["queue", "violated", sequential(["enqueue", 1], ["enqueue", 2], ["drain", [1]])],
   ["queue", "violated", sequential(["enqueue", 1], ["enqueue", 2], ["drain", [2, 1]])],
-  ["multi-register", "holds", sequential(["txn", [["read", "x", 0]]], rewrite, rewrite)],
-  ["multi-register", "violated", sequential(rewrite, rewrite, ["txn", [["read", "x", 0]]])],
+  ["multi-register", "holds", sequential(["txn", [["read", "x", 0]]], writeX, writeX)],
+  ["multi-register", "violated", sequential(writeX, writeX, ["txn", [["read", "x", 0]]])],
 ])("checkHistory infers the model %s and gives the verdict %s", (model, verdict, history) => {
   expect(checkHistory(history)).toMatchObject({ model, verdict });
 });
@@ -71,10 +74,12 @@ test("values that JSON would merge stay apart, or are rejected", () => {
 const stack: CustomModel<readonly Json[]> = {
   name: "stack",
   initial: [],
-  step: (state, { f, input, output }) =>
-    f === "push"
-      ? [true, [...state, input]]
-      : [output === undefined || output === (state.at(-1) ?? null), state.slice(0, -1)],
+  // Returns whether the operation is legal, and the next state.
+  step: (state, { f, input, output }) => {
+    if (f === "push") return [true, [...state, input]];
+    const top = state.at(-1) ?? null;
+    return [output === undefined || output === top, state.slice(0, -1)];
+  },
 };
 
 test("a custom model decides the verdict", () => {
@@ -115,6 +120,8 @@ test.each([
 });
 
 test("a part that cannot be decided does not hide a violation in another", () => {
+  // The parts share a budget of steps. The first uses all that it is given, and the second needs
+  // just one step to find its violation.
   const found = findViolation(
     ["endless", "wrong"],
     Budget.unlimited().limitSteps(1_000_000),
@@ -129,6 +136,8 @@ test("a part that cannot be decided does not hide a violation in another", () =>
 
 test("many transfers of unknown outcome are not tried in every combination", () => {
   const random = seededRandom(1);
+
+  // These 40 transfers never end. Their amounts are powers of two, so all 2^40 subsets differ.
   const lost = Array.from({ length: 40 }, (_, i) => ({
     process: `lost${i}`,
     f: "transfer",

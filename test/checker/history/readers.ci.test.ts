@@ -22,8 +22,9 @@ test.for(["\n", "\r\n", "\r"])(
   async (lineBreak) => {
     // The first line break starts at the last byte of a 256 KiB chunk.
     const lengths = [2 ** 18 - 1, 0, 2 ** 20, 3];
+    const input = save(lengths.map((length) => "x".repeat(length)).join(lineBreak));
     const found: number[] = [];
-    for await (const lines of readLines(...save(lengths.map((n) => "x".repeat(n)).join(lineBreak))))
+    for await (const lines of readLines(...input))
       found.push(...lines.map(({ text }) => text.length));
     expect(found).toEqual(lengths);
   },
@@ -52,13 +53,17 @@ test.for([
   ["EDN", "{:process 0, :type :invoke, :f :write, :value VALUE}"],
   ["JSON", '{"process":0,"type":"invoke","f":"write","value":VALUE,"time":17000000000000001}'],
 ])("readHistory accepts a string with six million escapes in %s", async ([, template]) => {
+  // The brackets and digits are inside the string, and must not count as nesting or as a number.
   const value = `${'"'.repeat(6_000_000)}${"[".repeat(300)}12345678901234567\\`;
   const { operations } = await readHistory(
     ...save(template.replace("VALUE", JSON.stringify(value))),
   );
+
+  // `toBe(value)` would print megabytes on a failure.
   expect(operations[0].value === value).toBe(true);
 });
 
+// One read spans two writes. Each value could be a [key, value] pair, or a plain list.
 const EVENTS = [
   { process: 2, type: "invoke", f: "read" },
   { process: 0, type: "invoke", f: "write", value: [1, 5] },
@@ -80,7 +85,8 @@ test.for(
   }),
 )("a Jepsen history with %s is the same in JSON and EDN", async ([, getFields]) => {
   const json = toJson(EVENTS.map((event, i) => ({ ...event, ...getFields(i) })));
-  const { operations, notes } = await readHistory(...save(json.replace(/"(\w+)":?/g, ":$1 ")));
+  const edn = json.replace(/"(\w+)":?/g, ":$1 ");
+  const { operations, notes } = await readHistory(...save(edn));
   expect(await readHistory(...save(json))).toMatchObject({ operations, notes });
 });
 
@@ -94,6 +100,9 @@ test("history requires --keys only if the verdict depends on whether values are 
     const [file, cwd] = save(toJson(events));
     return runCliProcess(cwd, "history", file, ...flags);
   };
+
+  // Move the read after both writes. As pairs, it correctly reads key 1 (status 0). As plain
+  // values, it is stale (status 1). Without the flag, that is a usage error (status 2).
   const lateRead = [...EVENTS.slice(1, -1), EVENTS[0], EVENTS[5]];
   expect(await run(lateRead)).toMatchObject({
     status: 2,
@@ -101,6 +110,8 @@ test("history requires --keys only if the verdict depends on whether values are 
   });
   expect((await run(lateRead, "--keys", "pairs")).status).toBe(0);
   expect((await run(lateRead, "--keys", "field")).status).toBe(1);
+
+  // The original history is valid either way.
   expect((await run(EVENTS)).status).toBe(0);
 });
 

@@ -55,6 +55,9 @@ describe("a partial map", () => {
     "has each key absent or with a value (%#)",
     async (Key) => {
       const result = await checkWithAllEngines(cache(Key));
+
+      // Each of 3 keys is absent, 0 or 1: 27 states. A key is absent in 9 of them, with two values
+      // to put, and present in 18, so each action has 3 × 18 steps.
       expect(result, result.message).toMatchObject({ verdict: "verified", states: 27 });
       expect(result.actions).toEqual({ put: 54, evict: 54 });
     },
@@ -76,6 +79,8 @@ describe("a partial map", () => {
           see: { params: { v: Verb }, effect: (s, { v }) => void (s.seen[v] = !s.seen[v]) },
         },
       });
+
+    // Two booleans give four states, although their keys are the names of a partial map's methods.
     expect((await checkWithAllEngines(instance(counts, {}))).states).toBe(4);
   });
 });
@@ -94,21 +99,23 @@ describe("a union", () => {
           effect: (s, { owner }) => {
             s.seen.add(s.owner);
             s.owner = owner;
-            s.reply = typeof owner === "string" ? (owner === "all" ? 1 : false) : { by: owner };
+            // Store a value of each member of `Reply`.
+            if (typeof owner !== "string") s.reply = { by: owner };
+            else s.reply = owner === "all" ? 1 : false;
           },
         },
       },
       invariants: { unshared: (s) => s.owner !== "all" || !Node.some((n) => s.seen.has(n)) },
       symmetric: [Node],
     });
-  const all = instance(owners, {});
+  const target = instance(owners, {});
 
   test("lists the values of its members in order", () => {
     expect(Owner.values.map(Owner.nameOf)).toEqual(["none", "node1", "node2", "node3", "all"]);
   });
 
   test("is shown by its members' names in a trace that can be replayed", async () => {
-    const result = await checkWithAllEngines(all);
+    const result = await checkWithAllEngines(target);
     const [trace] = result.violations;
     expect(trace.steps[1].state).toEqual({
       owner: "node1",
@@ -116,15 +123,15 @@ describe("a union", () => {
       reply: { by: "node1" },
     });
     expect(resultText(result)).toContain("node1 -> all");
-    expect(replay(JSON.parse(JSON.stringify(trace)), all).confirmed).toBe(true);
+    expect(replay(JSON.parse(JSON.stringify(trace)), target).confirmed).toBe(true);
   });
 
   test.each(["compiled", "reference"] as const)("has symmetric ids (%s)", async (engine) => {
     const options = { engine, properties: ["deadlock"] };
     // After the first step: 5 owners, and any of 16 sets that contain "none".
-    expect((await check(all, options)).states).toBe(1 + 5 * 16);
+    expect((await check(target, options)).states).toBe(1 + 5 * 16);
     // A set has "all" or not, and 0 to 3 nodes. If the owner is a node, it has that one or not.
-    const reduced = await check(all, { ...options, symmetry: true });
+    const reduced = await check(target, { ...options, symmetry: true });
     expect(reduced.states, reduced.message).toBe(1 + 2 * (2 * 4) + 2 * (2 * 3));
   });
 

@@ -57,11 +57,11 @@ test.each(engines)(
   "the %s engine names the function that hangs, and gives a trace to it",
   async (_, engine) => {
     // `last` is the count in the final state of the trace.
-    for (const [where, location, last] of [
-      ["guard", /^counting\.count\b/, 4],
-      ["effect", /^counting\.count\b/, 3],
-      ["invariant", /^counting\b/, 3],
-      ["bound", /^counting\b/, 3],
+    for (const { where, location, last } of [
+      { where: "guard", location: /^counting\.count\b/, last: 4 },
+      { where: "effect", location: /^counting\.count\b/, last: 3 },
+      { where: "invariant", location: /^counting\b/, last: 3 },
+      { where: "bound", location: /^counting\b/, last: 3 },
     ] as const) {
       const search = engine(buildModel(createCounter(where)));
       const { ending, seconds } = await runSearch(search, {}, TIMEOUT_MS);
@@ -74,9 +74,10 @@ test.each(engines)(
       );
       expect(search.failure?.run().at(-1)).toEqual({ n: last });
     }
-    expect(
-      (await runSearch(engine(buildModel(createCounter("nowhere"))), {}, TIMEOUT_MS)).ending,
-    ).toBe("exhausted");
+
+    // Without a hang, the search visits every state.
+    const healthy = engine(buildModel(createCounter("nowhere")));
+    expect((await runSearch(healthy, {}, TIMEOUT_MS)).ending).toBe("exhausted");
   },
 );
 
@@ -96,6 +97,7 @@ test.each(engines)("the %s engine reports a liveness property that hangs", async
 
 // Atomics.wait uses no CPU time, so it looks like a suspended process.
 test.each(engines)("the %s engine continues after the process was suspended", async (_, engine) => {
+  // Searches a 10 × 10 grid, and sleeps past the timeout once at each of the named calls.
   const runWithSuspensions = async (suspendedAt: readonly string[]) => {
     const pending = new Set(suspendedAt);
     const visit = (where: string) => {
@@ -128,10 +130,13 @@ test.each(engines)("the %s engine continues after the process was suspended", as
       corner: search.witnessed.get("corner")?.run().length,
     };
   };
-  expect(await runWithSuspensions(["guard 0", "invariant 7", "effect 5"])).toEqual(
-    await runWithSuspensions([]),
-  );
-  expect(await runWithSuspensions([])).toMatchObject({
+
+  const suspended = await runWithSuspensions(["guard 0", "invariant 7", "effect 5"]);
+  const undisturbed = await runWithSuspensions([]);
+  expect(suspended).toEqual(undisturbed);
+
+  // The initial state, 90 steps right and 90 steps up are generated.
+  expect(undisturbed).toMatchObject({
     ending: "exhausted",
     states: 100,
     generated: 181,
@@ -157,6 +162,8 @@ test("a simulation reports a function that hangs", async () => {
       verdict: "error",
       message: expect.stringMatching(/^counting.*has run for 0\.4 seconds/),
     });
+
+  // Random runs prove nothing, so "incomplete" is their normal verdict.
   expect(
     await simulateWithWatchdog(createCounter("nowhere"), { runs: 5 }, TIMEOUT_MS),
   ).toMatchObject({
@@ -171,6 +178,7 @@ test("runWithWatchdog passes on results and errors, and times out even when nest
       throw new TypeError("its own");
     }),
   ).toThrow(new TypeError("its own"));
-  expect(() => runWithWatchdog(hang, 50)).toThrow(WatchdogTimeout);
-  expect(() => runWithWatchdog(() => runWithWatchdog(hang, 50))).toThrow(WatchdogTimeout);
+  const timeoutMs = 50;
+  expect(() => runWithWatchdog(hang, timeoutMs)).toThrow(WatchdogTimeout);
+  expect(() => runWithWatchdog(() => runWithWatchdog(hang, timeoutMs))).toThrow(WatchdogTimeout);
 });

@@ -35,7 +35,9 @@ describe("simulate finds a catalogue mutant, and shrinks the trace to the shorte
     "a follower acknowledges its whole log, not what it was sent",
     "a server votes though it has promised not to",
   ];
-  test.for(isLarge ? names : names.filter((_, i) => i % 3 === 0))("%s", async (name) => {
+  const everyThirdName = names.filter((_, i) => i % 3 === 0);
+
+  test.for(isLarge ? names : everyThirdName)("%s", async (name) => {
     const mutant = mutants.find((candidate) => candidate.mutant === name)!;
     const result = await simulate(mutant, { seed: 1, runs: 20_000, properties: [mutant.breaks] });
     expect(result).toMatchObject({ verdict: "violated", mutant: name });
@@ -49,6 +51,7 @@ describe("simulate finds a catalogue mutant, and shrinks the trace to the shorte
 });
 
 test("the trace to a witness that throws is shrunk to the shortest, for every seed", async () => {
+  // The witness throws at n = 6. A random run may wander there, but a leap and one step suffice.
   const leaping = () =>
     spec({
       name: "leaping",
@@ -105,6 +108,8 @@ describe("simulate finds the same violations as check in a small spec", () => {
       expect(message).toBeTruthy();
       return;
     }
+
+    // The search's traces are the shortest possible, so a simulation can at best match them.
     for (const { property, kind, verdict, steps } of exhaustive.violations) {
       const simulated = await simulate(instance, { seed: 1, properties: [property!] });
       expect(simulated).toMatchObject({ verdict, violations: [{ property, kind, verdict }] });
@@ -113,6 +118,8 @@ describe("simulate finds the same violations as check in a small spec", () => {
       if (simulated.found!.isShortest) expect(found.steps.length).toBe(steps.length);
       expect(replay(found, instance)).toMatchObject({ confirmed: true });
     }
+
+    // A simulation must not report a violation where the search found none.
     if (exhaustive.violations.length === 0) {
       const { violations: found } = await simulate(instance, { ...selection, seed: 1 });
       expect(found).toEqual([]);

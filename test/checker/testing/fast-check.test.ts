@@ -29,7 +29,7 @@ const account = () =>
 const small = instance(account, {}, { within: (s) => s.balance <= 3 });
 
 /** With a bug, the last coin cannot be withdrawn. */
-const createDriver = (hasBug: boolean): AsyncDriver<typeof small.spec> => {
+const createDriver = ({ hasBug }: { hasBug: boolean }): AsyncDriver<typeof small.spec> => {
   let balance = 0;
   const later = async (change: () => unknown) => {
     await setImmediate();
@@ -46,35 +46,41 @@ const createDriver = (hasBug: boolean): AsyncDriver<typeof small.spec> => {
 };
 
 test("tours await an asynchronous driver", async () => {
-  expect(await replayToursAsync(tours(small), createDriver(false))).toMatchObject({
+  // Each of the 4 balances has a step to the other 3, which makes 12 edges.
+  expect(await replayToursAsync(tours(small), createDriver({ hasBug: false }))).toMatchObject({
     verdict: "conforms",
     replayed: 12,
   });
-  expect(await replayToursAsync(tours(small), createDriver(true))).toMatchObject({
+  expect(await replayToursAsync(tours(small), createDriver({ hasBug: true }))).toMatchObject({
     verdict: "diverges",
     divergence: { differences: [{ path: "balance", observed: 1, spec: 0 }] },
   });
 });
 
 test("traces are runs of the spec within its bounds", () => {
-  const all = fc.sample(traces(small, { maxSteps: 8 }), 50);
-  for (const { steps } of all) {
+  const samples = fc.sample(traces(small, { maxSteps: 8 }), 50);
+
+  // A `Matcher` checks reported steps against the spec.
+  for (const { steps } of samples) {
     const matcher = new Matcher(small);
     matcher.start();
     for (const { name, args, state } of steps)
       matcher.step({ does: { action: name, args }, after: { balance: state.balance } });
     expect(matcher.report(0).outcome.verdict).toBe("conforms");
   }
-  expect(Math.max(...all.map(({ steps }) => steps.length))).toBe(8);
+  expect(Math.max(...samples.map(({ steps }) => steps.length))).toBe(8);
+
+  // `without` leaves an action out.
   const deposits = fc.sample(traces(small, { without: ["withdraw"] }), 20);
-  expect(new Set(deposits.flatMap(({ steps }) => steps.map(({ name }) => name)))).toEqual(
-    new Set(["deposit"]),
-  );
+  const actionNames = deposits.flatMap(({ steps }) => steps.map(({ name }) => name));
+  expect(new Set(actionNames)).toEqual(new Set(["deposit"]));
 });
 
 test("fast-check shrinks a failure to a short run, and shows what differs", async () => {
   const check = (hasBug: boolean) =>
-    fc.check(fc.asyncProperty(traces(small), (trace) => driveTrace(trace, createDriver(hasBug))));
+    fc.check(
+      fc.asyncProperty(traces(small), (trace) => driveTrace(trace, createDriver({ hasBug }))),
+    );
   expect((await check(false)).failed).toBe(false);
   const { counterexample, errorInstance } = await check(true);
   expect(counterexample?.[0].steps.length).toBeLessThanOrEqual(4);
@@ -84,7 +90,7 @@ test("fast-check shrinks a failure to a short run, and shows what differs", asyn
 
 test("driveTrace rejects a step that is not offered, and a view that observes nothing", async () => {
   const [trace] = fc.sample(traces(small), 1);
-  const driver = createDriver(false);
+  const driver = createDriver({ hasBug: false });
   await expect(
     driveTrace(trace, { ...driver, actions: { ...driver.actions, deposit: "not offered" } }),
   ).rejects.toThrow("deposit is not offered");
@@ -99,9 +105,13 @@ test("a matcher that is reset follows a new run, and forgets the old one's outco
   const withdraw = { does: { action: "withdraw", args: { amount: 1 } } } as const;
   matcher.start();
   matcher.step({ does: { action: "deposit", args: { amount: 1 } } });
+
+  // The reset forgets the deposit, so there is nothing to withdraw.
   matcher.reset();
   matcher.start();
   expect(matcher.step(withdraw).verdict).toBe("diverges");
+
+  // The next reset forgets that divergence.
   matcher.reset();
   matcher.start();
   matcher.step({ does: "deposit" });

@@ -59,6 +59,8 @@ test.each(["compiled", "reference"] as const)(
   async (engine) => {
     const target = instance(locked, {});
     const result = await check(target, { engine });
+
+    // node1 holds the lock. It cannot take it as it is not idle, nor node2 as the lock is not free.
     expect(result.violations[0].why).toEqual({
       because: [],
       environment: [{ action: "crash", args: { n: "node1" } }],
@@ -75,8 +77,9 @@ test.each(["compiled", "reference"] as const)(
       ],
     });
     const lines = resultText(result, target).split("\n");
-    const at = lines.indexOf("    each action is disabled by");
-    expect(lines.slice(at - 1, at + 5)).toEqual([
+    const heading = lines.indexOf("    each action is disabled by");
+    // The line before the heading, the heading, and its four rows.
+    expect(lines.slice(heading - 1, heading + 5)).toEqual([
       "    only environment actions are enabled: crash(node1)",
       "    each action is disabled by",
       '      take     idle: s.node[n] === "idle"',

@@ -51,31 +51,38 @@ describe("the loop of an ITF trace", () => {
         }),
       {},
     );
+  const neverArrives = ring(3);
+  const arrives = ring(2);
+  /** ITF states, each from its value of x and, optionally, the node whose turn led to it. */
   const buildStates = (...steps: [x: number, node?: string][]) =>
     steps.map(([x, n]) => ({ x, ...(n && { "#meta": { action: formatAction("turn", { n }) } }) }));
 
   test("survives export and import, with the arguments that make it fair", async () => {
-    const [found] = (await check(ring(3))).violations;
-    const itf = JSON.parse(exportTrace("itf", found, ring(3)));
-    const trace = read(itf, ring(3));
+    const [found] = (await check(neverArrives)).violations;
+    const itf = JSON.parse(exportTrace("itf", found, neverArrives));
+    const trace = read(itf, neverArrives);
     expect(trace).toMatchObject({
       verdict: "violated",
       property: "arrives",
       loop: found.loop,
       steps: found.steps,
     });
-    expect(replay(trace, ring(3)).confirmed).toBe(true);
-    expect(replay(read(itf, ring(2)), ring(2)).confirmed).toBe(false);
+    expect(replay(trace, neverArrives).confirmed).toBe(true);
+    expect(replay(read(itf, arrives), arrives).confirmed).toBe(false);
   });
 
   test("is closed if its last step is implicit, and skips stuttering", () => {
-    const trace = read({ states: buildStates([0], [0], [1, "n1"], [2, "n2"]), loop: 2 }, ring(3));
+    // The repeated first state is dropped, which moves the loop's start from index 2 to 1.
+    const trace = read(
+      { states: buildStates([0], [0], [1, "n1"], [2, "n2"]), loop: 2 },
+      neverArrives,
+    );
     expect(trace.steps.map(({ state }) => state.x)).toEqual([0, 1, 2, 1]);
     expect(trace).toMatchObject({ verdict: "violated", kind: "liveness", loop: 1 });
   });
 
   test("is not a violation if it is unfair", () =>
-    expect(read({ states: buildStates([0], [1]), loop: 1 }, ring(3))).toMatchObject({
+    expect(read({ states: buildStates([0], [1]), loop: 1 }, neverArrives)).toMatchObject({
       verdict: "incomplete",
       loop: 1,
     }));
@@ -85,7 +92,7 @@ describe("the loop of an ITF trace", () => {
     [3, "loop is 3, but it must be the index of a state, from 0 to 2."],
     ["1", 'loop is "1"'],
   ])("is rejected if it returns to %j", (loop, message) =>
-    expect(() => read({ states: buildStates([0], [1], [2]), loop }, ring(3))).toThrow(message),
+    expect(() => read({ states: buildStates([0], [1], [2]), loop }, neverArrives)).toThrow(message),
   );
 });
 
@@ -118,50 +125,68 @@ describe("variables of instantiated modules", () => {
 
 /** A variant of a sum type, as ITF writes it. */
 const tag = (tag: string, value: unknown = { "#tup": [] }) => ({ tag, value });
-const big = (n: number) => ({ "#bigint": String(n) });
+const bigint = (n: number) => ({ "#bigint": String(n) });
 const Phase = oneOf("idle", "busy");
 const Digit = range(0, 9);
 const Message = variants({ Ping: {}, Ack: { n: Digit }, Vote: { from: Node, phase: Phase } });
 
-// Each row has a title, the type in the spec, the ITF value, and the decoded value.
-test.each<[string, unknown, unknown, unknown]>([
-  ["an enum", oneOf("Idle", "idle"), tag("Idle"), "Idle"],
-  ["an enum in lower case", Phase, tag("Busy"), "busy"],
-  ["an enum of an older Quint", Phase, tag("Busy", {}), "busy"],
-  ["an enum with the case None", oneOf("None", "Some"), tag("None"), "None"],
-  ["an option", optional(Phase), tag("Some", tag("Idle")), "idle"],
-  ["an empty option", optional(Digit), tag("None", {}), null],
-  ["enums as keys", mapOf(Phase, Digit), { "#map": [[tag("Idle"), big(1)]] }, { idle: 1 }],
-  ["subsets of enums", subsets(Phase), { "#set": [tag("Busy"), tag("Idle")] }, ["idle", "busy"]],
-  ["a constructor without arguments", Message, tag("Ping"), { type: "Ping" }],
-  ["a constructor with one argument", Message, tag("Ack", big(4)), { type: "Ack", n: 4 }],
-  [
-    "a constructor with a tuple",
-    Message,
-    tag("Vote", { "#tup": ["n1", tag("Idle")] }),
-    { type: "Vote", from: "n1", phase: "idle" },
-  ],
-  [
-    "a record with an enum as its type",
-    Message,
-    { type: tag("Ack"), n: big(1) },
-    { type: "Ack", n: 1 },
-  ],
-  [
-    "a sequence as a function",
-    listOf(Digit, { atMost: 2 }),
-    {
+const VALUES: Record<string, { type: unknown; itf: unknown; decoded: unknown }> = {
+  "an enum": { type: oneOf("Idle", "idle"), itf: tag("Idle"), decoded: "Idle" },
+  "an enum in lower case": { type: Phase, itf: tag("Busy"), decoded: "busy" },
+  "an enum of an older Quint": { type: Phase, itf: tag("Busy", {}), decoded: "busy" },
+  "an enum with the case None": { type: oneOf("None", "Some"), itf: tag("None"), decoded: "None" },
+  "an option": { type: optional(Phase), itf: tag("Some", tag("Idle")), decoded: "idle" },
+  "an empty option": { type: optional(Digit), itf: tag("None", {}), decoded: null },
+  "enums as keys": {
+    type: mapOf(Phase, Digit),
+    itf: { "#map": [[tag("Idle"), bigint(1)]] },
+    decoded: { idle: 1 },
+  },
+  "subsets of enums": {
+    type: subsets(Phase),
+    itf: { "#set": [tag("Busy"), tag("Idle")] },
+    decoded: ["idle", "busy"],
+  },
+  "a constructor without arguments": { type: Message, itf: tag("Ping"), decoded: { type: "Ping" } },
+  "a constructor with one argument": {
+    type: Message,
+    itf: tag("Ack", bigint(4)),
+    decoded: { type: "Ack", n: 4 },
+  },
+  "a constructor with a tuple": {
+    type: Message,
+    itf: tag("Vote", { "#tup": ["n1", tag("Idle")] }),
+    decoded: { type: "Vote", from: "n1", phase: "idle" },
+  },
+  "a record with an enum as its type": {
+    type: Message,
+    itf: { type: tag("Ack"), n: bigint(1) },
+    decoded: { type: "Ack", n: 1 },
+  },
+  "a sequence as a function": {
+    type: listOf(Digit, { atMost: 2 }),
+    itf: {
       "#map": [
-        [big(2), big(7)],
-        [big(1), big(5)],
+        [bigint(2), bigint(7)],
+        [bigint(1), bigint(5)],
       ],
     },
-    [5, 7],
-  ],
-  ["a name that looks typed", oneOf("OUT_OF_ORDER", "OUT"), "OUT_OF_ORDER", "OUT_OF_ORDER"],
-  ["a wrong value, which must not become an empty set", setOf(Digit), "five", "five"],
-])("%s is decoded", (_, type, value, expected) =>
-  expect(decodeItfValue(value, type as never, "v")).toEqual(expected),
+    decoded: [5, 7],
+  },
+  "a name that looks typed": {
+    type: oneOf("OUT_OF_ORDER", "OUT"),
+    itf: "OUT_OF_ORDER",
+    decoded: "OUT_OF_ORDER",
+  },
+  "a wrong value, which must not become an empty set": {
+    type: setOf(Digit),
+    itf: "five",
+    decoded: "five",
+  },
+};
+
+test.each(Object.entries(VALUES))("%s is decoded", (_, { type, itf, decoded }) =>
+  expect(decodeItfValue(itf, type as never, "v")).toEqual(decoded),
 );
 
 test("a key that the spec lacks is an error", () =>

@@ -117,6 +117,8 @@ describe("explainQuantifiers", () => {
       P.some(() => true);
       throw new Error("too far");
     };
-    expect(explain(failing)).toEqual([["some", "p", true, ["p1"]]]);
+    expect(explain(failing)).toEqual([
+      { quantifier: "some", over: "p", result: true, values: ["p1"] },
+    ]);
   });
 });

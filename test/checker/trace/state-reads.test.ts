@@ -58,10 +58,12 @@ const ledger = instance(
   {},
 );
 
+/** Returns the report's "because" section without its indentation, and the same as data (`why`). */
 const explain = async (property: string) => {
   const result = await check(ledger, { properties: [property] });
-  const [, because] = /^ {4}because\n((?: {6}.*\n)+)/m.exec(resultText(result)) ?? [];
-  return { because: because.replace(/^ {6}/gm, "").trimEnd(), why: result.violations[0].why };
+  const [, indented] = /^ {4}because\n((?: {6}.*\n)+)/m.exec(resultText(result)) ?? [];
+  const because = indented.replace(/^ {6}/gm, "").trimEnd();
+  return { because, why: result.violations[0].why };
 };
 
 test("an explanation shows the values that were read inside and outside a quantifier", async () => {
@@ -88,5 +90,7 @@ test.each([
 ])("the explanation of %s shows only the values that it read", async (property, expected) => {
   const { because } = await explain(property);
   expect(because).toContain(expected);
+
+  // None of these properties reads `unread` or `keys`.
   expect(because).not.toMatch(/unread|keys/);
 });

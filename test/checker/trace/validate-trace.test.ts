@@ -65,9 +65,9 @@ describe("an edited trace", () => {
       { message: "the trace's loop must be the index of one of its steps." },
     ],
     ...[null, { ...step, state: null }, { ...step, args: [] }, { ...step, action: 1 }].map(
-      (one): [string, object, { message: string; step: number }] => [
-        `the step ${JSON.stringify(one)?.slice(0, 40)}`,
-        { steps: [trace.steps[0], one] },
+      (malformedStep): [string, object, { message: string; step: number }] => [
+        `the step ${JSON.stringify(malformedStep)?.slice(0, 40)}`,
+        { steps: [trace.steps[0], malformedStep] },
         { message: "a step must have the fields action, args and state.", step: 1 },
       ],
     ),
@@ -106,21 +106,27 @@ describe("an edited trace", () => {
     );
     fc.assert(
       fc.property(
+        // Choose a trace, a path into its JSON, and the value to put there.
         fc.nat(traces.length - 1),
         fc.array(fc.nat(50), { maxLength: 6 }),
         replacements,
-        (which, path, value) => {
-          const [target, saved] = traces[which];
+        (traceIndex, path, value) => {
+          const [target, saved] = traces[traceIndex];
           const changed = replaceAt(saved, path, value);
           const result = replay(changed, target);
+
+          // These are the phrases of JavaScript's own TypeErrors.
           expect(result.message).not.toMatch(
             /Cannot|not a function|not iterable|is not an(?! initial state)/,
           );
-          if (findFormatError(changed) === undefined)
-            expect(
-              formatReplayResult(changed, result, { ...context, spec: target.spec } as Untyped)
-                .length,
-            ).toBeGreaterThan(2);
+
+          // A trace that is still well-formed must also be printable.
+          if (findFormatError(changed) !== undefined) return;
+          const report = formatReplayResult(changed, result, {
+            ...context,
+            spec: target.spec,
+          } as Untyped);
+          expect(report.length).toBeGreaterThan(2);
         },
       ),
       { numRuns: 3_000, seed: 1 },

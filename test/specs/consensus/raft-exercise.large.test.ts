@@ -1,46 +1,56 @@
 // A textbook exercise on Raft with five servers, A to E, answered by the checker.
 //
 // Most questions are invariants that deny something, so a counterexample shows that it can happen.
-// `notB` says that B never becomes the next leader, and the result 1 that it can in one step.
+// For example, `notB` says that B never becomes the next leader. The instances `aStaysDown` and
+// `aComesBack` differ in whether the crashed leader A can restart.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { aComesBack, aStaysDown } from "../../../specs/consensus/raft/exercise.ts";
 
 type Property = (typeof aStaysDown.spec.properties)[number];
 
-/** Returns the length of the counterexample if the property is violated, and otherwise the verdict. */
+/** Returns the number of steps that violate the property, or else the verdict. */
 const checkProperty = async (property: Property, target = aStaysDown) => {
   const { verdict, violations } = await check(target, { properties: [property] });
-  return verdict === "violated" ? violations[0].steps.length - 1 : verdict;
+  return verdict === "violated" ? { violatedAfterSteps: violations[0].steps.length - 1 } : verdict;
 };
 
 describe("leader A replicates an entry of term 3 to B and C, and then crashes permanently", () => {
   test("a new leader can be elected and commit an entry", async () => {
-    expect([await checkProperty("succeeded"), await checkProperty("committed")]).toEqual([
-      "verified",
-      "verified",
-    ]);
+    // These two are witnesses: "verified" means that some run reaches them.
+    const electsNewLeader = await checkProperty("succeeded");
+    const commitsNewEntry = await checkProperty("committed");
+    expect(electsNewLeader).toBe("verified");
+    expect(commitsNewEntry).toBe("verified");
   });
 
-  test.each([
-    ["notA", "verified"],
-    ["notB", 1],
-    ["notC", 1],
-    ["notD", "verified"],
-    ["notE", "verified"],
-    ["notDWithoutTheEntry", "verified"],
-  ] as const)(
-    "only a live server with the entry can be elected: %s gives %s",
-    async (property, expected) => {
-      expect(await checkProperty(property)).toBe(expected);
-    },
-  );
+  test("the crashed A cannot be the next leader", async () => {
+    expect(await checkProperty("notA")).toBe("verified");
+  });
+
+  test("B and C, which have the entry, can be the next leader", async () => {
+    // In this spec, a whole election is one step.
+    expect(await checkProperty("notB")).toEqual({ violatedAfterSteps: 1 });
+    expect(await checkProperty("notC")).toEqual({ violatedAfterSteps: 1 });
+  });
+
+  test("D and E, which lack the entry, cannot be the next leader", async () => {
+    expect(await checkProperty("notD")).toBe("verified");
+    expect(await checkProperty("notE")).toBe("verified");
+  });
+
+  test("D cannot lead a later term either until it has received the entry", async () => {
+    expect(await checkProperty("notDWithoutTheEntry")).toBe("verified");
+  });
 
   test("the entry is committed only with one of the new term, and is never overwritten", async () => {
-    // The entry can be known as committed after six steps, but never alone, and no other entry
-    // takes its place.
-    expect(await checkProperty("neverKnown")).toBe(6);
+    // A live server can learn that the entry is committed.
+    expect(await checkProperty("neverKnown")).toEqual({ violatedAfterSteps: 6 });
+
+    // That happens only together with an entry of the new leader's own term.
     expect(await checkProperty("neverKnownAlone")).toBe("verified");
+
+    // No other entry is ever committed in its place.
     expect(await checkProperty("neverReplaced")).toBe("verified");
   });
 
@@ -50,6 +60,6 @@ describe("leader A replicates an entry of term 3 to B and C, and then crashes pe
 });
 
 test("if A restarts it can be reelected, and the entry still survives", async () => {
-  expect(await checkProperty("notA", aComesBack)).toBe(1);
+  expect(await checkProperty("notA", aComesBack)).toEqual({ violatedAfterSteps: 1 });
   expect(await checkProperty("kept", aComesBack)).toBe("verified");
 });

@@ -14,17 +14,24 @@ test("FNV-1a gives the hashes that its authors list", () => {
 });
 
 test("byRemainder and bySlots spread 10,000 consecutive keys evenly over 10 nodes", () => {
+  const nodes = 10;
   for (const nodeOf of [byRemainder, bySlots]) {
-    const counts = Array.from({ length: 10 }, () => 0);
-    for (let key = 0; key < 10_000; key++) counts[nodeOf(hashOf(String(key)), 10)] += 1;
+    const counts = Array.from({ length: nodes }, () => 0);
+    for (let key = 0; key < 10_000; key++) {
+      const hash = hashOf(String(key));
+      counts[nodeOf(hash, nodes)] += 1;
+    }
+
+    // Each node is within 10% of its fair share of 1,000.
     expect(Math.min(...counts)).toBeGreaterThan(900);
     expect(Math.max(...counts)).toBeLessThan(1_100);
   }
 });
 
 test("the least hash is in the first slot and the greatest in the last", () => {
-  expect([0, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1].map((hash) => bySlots(hash, 2))).toEqual([
-    0, 0, 1, 1,
-  ]);
-  expect([0, 2 ** 30, 2 ** 31].map(toDegrees)).toEqual([0, 90, 180]);
+  const HASHES = 2 ** 32;
+  const slotOfTwo = (hash: number) => bySlots(hash, 2);
+  expect([0, HASHES / 2 - 1].map(slotOfTwo)).toEqual([0, 0]);
+  expect([HASHES / 2, HASHES - 1].map(slotOfTwo)).toEqual([1, 1]);
+  expect([0, HASHES / 4, HASHES / 2].map(toDegrees)).toEqual([0, 90, 180]);
 });

@@ -16,6 +16,7 @@ interface Locks {
   readonly lock: Readonly<Record<string, string | null>>;
 }
 
+// `programs` has the writes of each transaction, and `sites` the keys of each node.
 const { programs, sites } = circle.constants as DeadlockDetection;
 const nodeOf = (key: string) => sites.findIndex((keys) => keys.includes(key)) + 1;
 
@@ -26,9 +27,10 @@ const keysOf = (program: string) => [...program.matchAll(/w\((.)\)/g)].map(([, k
 const findWaits = async () => {
   const { violations } = await check(circle);
   const { txn, lock } = violations[0].steps.at(-1)!.state as unknown as Locks;
-  return Object.entries(txn).map(([t, { done }], i) => {
+  return Object.entries(txn).map(([waiter, { done }], i) => {
+    // A transaction has finished `done` writes, and waits for the key of the next one.
     const key = keysOf(programs[i])[done];
-    return { t, key, node: nodeOf(key), holder: lock[key] };
+    return { waiter, key, node: nodeOf(key), holder: lock[key] };
   });
 };
 
@@ -40,19 +42,24 @@ const outcomeOf = ({ verdict, properties }: Result) => ({
 
 test("t1, t2 and t3 wait for one another in a cycle", async () => {
   expect(await findWaits()).toEqual([
-    { t: "t1", key: "y", node: 1, holder: "t2" },
-    { t: "t2", key: "z", node: 1, holder: "t3" },
-    { t: "t3", key: "x", node: 2, holder: "t1" },
+    { waiter: "t1", key: "y", node: 1, holder: "t2" },
+    { waiter: "t2", key: "z", node: 1, holder: "t3" },
+    { waiter: "t3", key: "x", node: 2, holder: "t1" },
   ]);
 });
 
 test("aborting any of the three ends the deadlock, and the manual's page is up to date", async () => {
   const edges = await findWaits();
+
+  // Each of these instances aborts a different transaction.
   const victims = [victim1, victim2, victim3];
   const outcomes = await Promise.all(victims.map(async (victim) => outcomeOf(await check(victim))));
   for (const outcome of outcomes)
     expect(outcome).toMatchObject({ verdict: "verified", deadlocksEnd: "verified" });
 
+  const cycle = edges.map(({ waiter }) => waiter).join(" → ");
+  const edgesAtNode1 = edges.filter(({ node }) => node === 1).length;
+  // `expectTable` compares this text with the page in the manual.
   expectTable(
     "deadlock",
     `# A deadlock across two nodes
@@ -73,9 +80,9 @@ Once each transaction has locked its first key, none of them can continue:
 
 ${markdownTable(
   ["transaction", "waits for", "which holds", "at node"],
-  edges.map(({ t, holder, key, node }) => [t, String(holder), key, String(node)]),
+  edges.map(({ waiter, holder, key, node }) => [waiter, String(holder), key, String(node)]),
 )}
-The cycle is ${edges.map(({ t }) => t).join(" → ")} → t1. Node 1 sees ${edges.filter(({ node }) => node === 1).length} of its edges and node 2 the other, so neither node can detect it alone.
+The cycle is ${cycle} → t1. Node 1 sees ${edgesAtNode1} of its edges and node 2 the other, so neither node can detect it alone.
 This command prints the trace: \`npx quorate check deadlock-detection/circle\`.
 
 Any of the three can be aborted as the victim. In every trace the deadlock then ends, and the other two can commit:
@@ -85,8 +92,8 @@ ${markdownTable(
   victims.map((victim, i) => [
     `t${i + 1}`,
     edges
-      .map(({ t }) => t)
-      .filter((t) => t !== `t${i + 1}`)
+      .map(({ waiter }) => waiter)
+      .filter((waiter) => waiter !== `t${i + 1}`)
       .join(" and "),
     `\`${victim.name}\``,
   ]),

@@ -20,21 +20,30 @@ afterAll(() => pglite.close());
 
 const setup = "CREATE TABLE counter (n int); INSERT INTO counter VALUES (0)";
 
-// Runs `work` in two processes, or in one if `faults` is given. Returns the possible final values
-// of the counter, or the failure as text.
-const race = async (
+interface RunOptions extends ExploreOptions {
+  readonly clients: 1 | 2;
+  readonly overlap?: "error" | "wait";
+}
+
+/**
+ * Runs `work` in each client, in every order of events (every schedule). Returns the possible final
+ * values of the counter, or the failure as text.
+ */
+const listFinalCounts = async (
   work: (db: SqlPool) => Promise<unknown>,
-  overlap: "error" | "wait",
-  options: ExploreOptions = {},
+  { clients, overlap = "error", ...options }: RunOptions,
 ) => {
   const counts = new Set<unknown>();
   const { verdict, message } = await explore(
     async (world) => {
       const db = await remotePGlite(world, pglite, { setup, overlap });
+
+      // The first client tolerates errors and may crash, for the tests that inject faults.
       world.process("a", () => work(db).catch(() => {}), { crash: "stop" });
-      if (!options.faults) world.process("b", () => work(db));
+      if (clients === 2) world.process("b", () => work(db));
       await world.settled();
-      counts.add((await db.query("SELECT n FROM counter")).rows[0].n);
+      const { rows } = await db.query("SELECT n FROM counter");
+      counts.add(rows[0].n);
     },
     { reduce: true, randomSchedules: 0, seconds: 600, ...options },
   );
@@ -45,21 +54,27 @@ const increment = async (db: SqlQueryable) => {
   const { rows } = await db.query<{ n: number }>("SELECT n FROM counter");
   await db.query("UPDATE counter SET n = $1", [rows[0].n + 1]);
 };
-const inTransaction = (db: SqlPool) => db.transaction(increment);
+const incrementInTransaction = (db: SqlPool) => db.transaction(increment);
 
 test("statements race, and every schedule starts from the setup", async () => {
-  expect(await race(increment, "error")).toEqual([1, 2]);
+  // The count is 1 if an update is lost. It would exceed 2 if rows survived between schedules.
+  expect(await listFinalCounts(increment, { clients: 2 })).toEqual([1, 2]);
 });
 
 test("overlapping transactions end the check, unless they may wait", async () => {
-  expect(await race(inTransaction, "error")).toMatch(/^error: .*PGlite has one connection/);
-  expect(await race(inTransaction, "wait")).toEqual([2]);
+  const refused = await listFinalCounts(incrementInTransaction, { clients: 2, overlap: "error" });
+  expect(refused).toMatch(/^error: .*PGlite has one connection/);
+
+  const queued = await listFinalCounts(incrementInTransaction, { clients: 2, overlap: "wait" });
+  expect(queued).toEqual([2]);
 });
 
 test.each(["lose", "crash"])(
   "an open transaction is rolled back after a fault: %s",
   async (fault) => {
-    expect(await race(inTransaction, "error", { faults: { [fault]: 1 } })).toEqual([0, 1]);
+    // At most one lost message or crash. The transaction rolls back (0) or commits (1).
+    const faults = { [fault]: 1 };
+    expect(await listFinalCounts(incrementInTransaction, { clients: 1, faults })).toEqual([0, 1]);
   },
 );
 
@@ -70,12 +85,15 @@ test.each([
   ["SELECT pg_try_advisory_lock(1)", "state of a session"],
   ["SET timezone TO 'UTC'", "state of a session"],
 ])("an unsupported use ends the check with an error: %s", async (sql, message) => {
-  expect(
-    await findRefusal(async (world) => (await remotePGlite(world, pglite, { setup })).query(sql)),
-  ).toContain(message);
+  const refusal = await findRefusal(async (world) => {
+    const db = await remotePGlite(world, pglite, { setup });
+    return db.query(sql);
+  });
+  expect(refusal).toContain(message);
 });
 
 test("tables that the database already has are refused and kept", async () => {
+  // ROLLBACK ends any transaction that an earlier test left open on the shared connection.
   await pglite.exec("ROLLBACK; CREATE TABLE public.mine AS SELECT 1 AS n");
   expect(await findRefusal((world) => remotePGlite(world, pglite, { setup }))).toContain(
     "public.mine would keep its rows",
@@ -85,16 +103,21 @@ test("tables that the database already has are refused and kept", async () => {
 });
 
 test("releasing a connection in a transaction is a violation, unless it is destroyed", async () => {
-  const abandon = (destroy: boolean) => async (db: SqlPool) => {
-    const connection = await db.connect();
-    await connection.query("BEGIN");
-    await increment(connection);
-    connection.release(destroy);
-  };
-  expect(await race(abandon(false), "error", { faults: {} })).toMatch(
-    /^violated: .*released in a transaction/,
-  );
-  expect(await race(abandon(true), "error", { faults: {} })).toEqual([0]);
+  const abandon =
+    ({ destroy }: { destroy: boolean }) =>
+    async (db: SqlPool) => {
+      const connection = await db.connect();
+      await connection.query("BEGIN");
+      await increment(connection);
+      connection.release(destroy);
+    };
+
+  const released = await listFinalCounts(abandon({ destroy: false }), { clients: 1 });
+  expect(released).toMatch(/^violated: .*released in a transaction/);
+
+  // Destroying the connection rolls the increment back.
+  const destroyed = await listFinalCounts(abandon({ destroy: true }), { clients: 1 });
+  expect(destroyed).toEqual([0]);
 });
 
 test("column defaults use the virtual time, and waiting is a printed assumption", async () => {
@@ -102,6 +125,8 @@ test("column defaults use the virtual time, and waiting is a printed assumption"
   const result = await explore(
     async (world) => {
       const db = await remotePGlite(world, pglite, { setup, overlap: "wait" });
+
+      // Virtual time starts at midnight on 1 January 2030.
       await new Promise((resolve) => setTimeout(resolve, 5000));
       const { rows } = await db.query("INSERT INTO t DEFAULT VALUES RETURNING *");
       expect(rows[0].at).toEqual(new Date("2030-01-01T00:00:05Z"));

@@ -11,7 +11,8 @@ import { explore, fakeRedis, type World } from "../../../../checker/async/index.
 import { collectOutcomes, sleep } from "../outcomes.ts";
 import { findRefusal, runOnce } from "./run-once.ts";
 
-const raceIncrements = (increment: (client: Redis) => Promise<unknown>, reduce = false) =>
+/** Runs `increment` in two clients, and returns the possible final values of the key n. */
+const raceIncrements = (increment: (client: Redis) => Promise<unknown>, { reduce = false } = {}) =>
   collectOutcomes(
     (world, log) => {
       const redis = fakeRedis(world);
@@ -23,29 +24,30 @@ const raceIncrements = (increment: (client: Redis) => Promise<unknown>, reduce =
   );
 
 test("a read and a write can lose an update, and a script cannot", async () => {
-  expect(
-    await raceIncrements(async (client) => client.set("n", Number(await client.get("n")) + 1)),
-  ).toEqual(["1", "2"]);
+  const readThenWrite = async (client: Redis) => client.set("n", Number(await client.get("n")) + 1);
+  expect(await raceIncrements(readThenWrite)).toEqual(["1", "2"]);
+
   const script = "redis.call('set', KEYS[1], (redis.call('get', KEYS[1]) or 0) + 1)";
   expect(await raceIncrements((client) => client.eval(script, 1, "n"))).toEqual(["2"]);
 });
 
 test("WATCH makes a transaction retry", async () => {
   const increment = async (client: Redis) => {
-    do await client.watch("n");
-    while (
-      !(await client
-        .multi()
-        .set("n", Number(await client.get("n")) + 1)
-        .exec())
-    );
+    for (;;) {
+      await client.watch("n");
+      const next = Number(await client.get("n")) + 1;
+      // EXEC returns null if the watched key has changed.
+      if (await client.multi().set("n", next).exec()) return;
+    }
   };
-  expect(await raceIncrements(increment, true)).toEqual(["2"]);
+  expect(await raceIncrements(increment, { reduce: true })).toEqual(["2"]);
 });
 
 test("other clients run inside a pipeline, but not inside a transaction", async () => {
   const race = (kind: "pipeline" | "multi") =>
-    raceIncrements((client) => client[kind]().set("n", 0).incr("n").exec(), true);
+    raceIncrements((client) => client[kind]().set("n", 0).incr("n").exec(), { reduce: true });
+
+  // The value 2 needs both clients to set 0 before either increments.
   expect(await race("pipeline")).toEqual(["1", "2"]);
   expect(await race("multi")).toEqual(["1"]);
 });
@@ -61,26 +63,35 @@ test("a key expires in virtual time, and races with a request at that moment", a
       }),
     );
   // PTTL gives the milliseconds that are left, or -2 if the key is gone.
-  expect([await read(99), await read(100), await read(101)]).toEqual([["1"], ["-2", "0"], ["-2"]]);
+  expect(await read(99)).toEqual(["1"]);
+  expect(await read(100)).toEqual(["-2", "0"]);
+  expect(await read(101)).toEqual(["-2"]);
 });
 
 test("an expiry can be longer than the longest timer", async () => {
+  // Node's timers hold at most about 25 days.
+  const expirySeconds = 30 * 86_400;
   const ttl = await runOnce(async (world) => {
     const client = fakeRedis(world).ioredis(Redis);
-    await client.set("k", "v", "EX", 30 * 86_400);
+    await client.set("k", "v", "EX", expirySeconds);
     await sleep(1000);
     return client.ttl("k");
   });
-  expect(ttl).toBe(30 * 86_400 - 1);
+  expect(ttl).toBe(expirySeconds - 1);
 });
 
-test("a message reaches only those who have subscribed, and a crash ends a subscription", async () => {
+test("a message reaches only those who have subscribed", async () => {
   const outcomes = await collectOutcomes((world, log) => {
     const redis = fakeRedis(world);
     world.process("a", () => redis.nodeRedis().subscribe("news", (text: string) => log.push(text)));
     world.process("b", async () => log.push(await redis.ioredis().publish("news", "é")));
   });
+
+  // PUBLISH returns the number of receivers. Its reply races with the delivery.
   expect(outcomes).toEqual(["0", "1 é", "é 1"]);
+});
+
+test("a crash ends a subscription", async () => {
   const counts = new Set<number>();
   const { verdict, unusedFaults } = await explore(
     async (world) => {
@@ -96,7 +107,10 @@ test("a message reaches only those who have subscribed, and a crash ends a subsc
     },
     { faults: { crash: 1 }, seconds: 600 },
   );
-  expect([verdict, unusedFaults, [...counts]]).toEqual(["verified", [], [1]]);
+  expect(verdict).toBe("verified");
+  expect(unusedFaults).toEqual([]);
+  // After a restart, only the new subscription receives the message.
+  expect([...counts]).toEqual([1]);
 });
 
 test("a client can pass for an instance of ioredis", async () => {
@@ -105,6 +119,7 @@ test("a client can pass for an instance of ioredis", async () => {
   );
 });
 
+// ioredis resends a command whose reply was lost, so INCR can run twice.
 test.each([
   ["ioredis", ["1", "2", "failed"]],
   ["nodeRedis", ["1", "failed"]],
@@ -131,45 +146,45 @@ test.each(["ioredis", "nodeRedis"] as const)(
   },
 );
 
-const io = (world: World) => fakeRedis(world).ioredis();
-const node = (world: World) => fakeRedis(world).nodeRedis();
+const ioredis = (world: World) => fakeRedis(world).ioredis();
+const nodeRedis = (world: World) => fakeRedis(world).nodeRedis();
 
 test.each<[string, (world: World) => unknown]>([
-  ["xadd of ioredis", (world) => io(world).xadd("s", "*", "a", "b")],
-  ["scanStream of ioredis", (world) => io(world).scanStream()],
-  ["client of ioredis", (world) => io(world).client("id")],
-  ["the command BLPOP", (world) => io(world).call("blpop", "k", 0)],
-  ["blpop of a pipeline", (world) => io(world).multi().blpop("k", 0)],
-  ["the option IFEQ of SET", (world) => io(world).set("k", "v", "IFEQ", "w")],
-  ["the option BYLEX of ZRANGE", (world) => io(world).zrange("k", "-", "+", "BYLEX")],
-  ["integers beyond 2^53", (world) => io(world).incrby("k", "9007199254740993")],
-  ["the command XADD", (world) => io(world).eval("pcall(redis.pcall, 'xadd')", 0)],
-  ["cjson in a script", (world) => io(world).eval("pcall(function() return cjson end)", 0)],
-  ["math.random in a script", (world) => io(world).eval("return math.random()", 0)],
-  ["json of redis", (world) => node(world).json.get("k")],
-  ["the option IFEQ of set", (world) => node(world).set("k", "v", { IFEQ: "w" })],
-  ["2 arguments of del", (world) => node(world).del("a", "b")],
-  ["undefined as an argument", (world) => node(world).set("k", undefined)],
-  ["HGETALL as a raw command", (world) => node(world).sendCommand(["HGETALL", "k"])],
-  ['unknown member "keyPrefix"', (world) => io(world).duplicate({ keyPrefix: "a" })],
-  ["5 as an argument of setEx", (world) => node(world).setEx("k", 10, 5)],
-  ["5 as an argument of EVAL", (world) => node(world).eval("return 1", { arguments: [5] })],
-  ["changing the option keyPrefix", (world) => (io(world).options.keyPrefix = "a")],
+  ["xadd of ioredis", (world) => ioredis(world).xadd("s", "*", "a", "b")],
+  ["scanStream of ioredis", (world) => ioredis(world).scanStream()],
+  ["client of ioredis", (world) => ioredis(world).client("id")],
+  ["the command BLPOP", (world) => ioredis(world).call("blpop", "k", 0)],
+  ["blpop of a pipeline", (world) => ioredis(world).multi().blpop("k", 0)],
+  ["the option IFEQ of SET", (world) => ioredis(world).set("k", "v", "IFEQ", "w")],
+  ["the option BYLEX of ZRANGE", (world) => ioredis(world).zrange("k", "-", "+", "BYLEX")],
+  ["integers beyond 2^53", (world) => ioredis(world).incrby("k", "9007199254740993")],
+  ["the command XADD", (world) => ioredis(world).eval("pcall(redis.pcall, 'xadd')", 0)],
+  ["cjson in a script", (world) => ioredis(world).eval("pcall(function() return cjson end)", 0)],
+  ["math.random in a script", (world) => ioredis(world).eval("return math.random()", 0)],
+  ["json of redis", (world) => nodeRedis(world).json.get("k")],
+  ["the option IFEQ of set", (world) => nodeRedis(world).set("k", "v", { IFEQ: "w" })],
+  ["2 arguments of del", (world) => nodeRedis(world).del("a", "b")],
+  ["undefined as an argument", (world) => nodeRedis(world).set("k", undefined)],
+  ["HGETALL as a raw command", (world) => nodeRedis(world).sendCommand(["HGETALL", "k"])],
+  ['unknown member "keyPrefix"', (world) => ioredis(world).duplicate({ keyPrefix: "a" })],
+  ["5 as an argument of setEx", (world) => nodeRedis(world).setEx("k", 10, 5)],
+  ["5 as an argument of EVAL", (world) => nodeRedis(world).eval("return 1", { arguments: [5] })],
+  ["changing the option keyPrefix", (world) => (ioredis(world).options.keyPrefix = "a")],
   [
     "a second exec()",
     (world) => {
-      const pipeline = io(world).pipeline();
+      const pipeline = ioredis(world).pipeline();
       return [pipeline.exec(), pipeline.exec()];
     },
   ],
   [
     "with pending commands",
     (world) => {
-      const client = node(world);
+      const client = nodeRedis(world);
       return [client.incr("n"), client.destroy()];
     },
   ],
-  ["already a fake named redis", (world) => [io(world), io(world)]],
+  ["already a fake named redis", (world) => [ioredis(world), ioredis(world)]],
 ])("an unsupported use ends the check with an error: %s", async (message, scenario) => {
   expect(await findRefusal(scenario)).toContain(message);
 });

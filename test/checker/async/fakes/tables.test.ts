@@ -18,22 +18,37 @@ import { ANOMALIES, createFakeDriver, LEVELS, runSteps } from "./anomalies.ts";
 import { findRefusal } from "./run-once.ts";
 
 /** The outcome of one step under read committed, snapshot and serializable isolation. */
-test.each<[string, number, string[]]>([
-  ["aborted read (G1a)", 1, ["1=10a,2=20", "1=10a,2=20", "1=10a,2=20"]],
-  ["phantom read", 3, ["3=30", "", ""]],
-  ["lost update (P4)", 3, ["waits, 1=11a", "waits, 40001", "waits, 40001"]],
-  ["read skew (G-single)", 4, ["2=18", "2=20", "2=20"]],
-  ["write skew (G2-item)", 5, ["COMMIT", "COMMIT", "40001"]],
-  ["read-only anomaly", 5, ["1=0a", "1=0a", "40001"]],
-  ["duplicate key after a read", 3, ["waits, 23505", "waits, 23505", "waits, 40001"]],
-  ["a commit that endangers two transactions", 7, ["1=10a,2=20,3=30", "1=10a,2=20,3=30", "40001"]],
-  ["SKIP LOCKED", 1, ["2=20", "2=20", "2=20"]],
-])("each isolation level gives its own outcome for: %s", async (name, step, expected) => {
-  const outcomes = [];
-  for (const level of LEVELS)
-    outcomes.push((await runSteps(createFakeDriver([level, level, level]), ANOMALIES[name]))[step]);
-  expect(outcomes).toEqual(expected);
-});
+const OUTCOMES = {
+  "aborted read (G1a)": { step: 1, expected: ["1=10a,2=20", "1=10a,2=20", "1=10a,2=20"] },
+  "phantom read": { step: 3, expected: ["3=30", "", ""] },
+  "lost update (P4)": { step: 3, expected: ["waits, 1=11a", "waits, 40001", "waits, 40001"] },
+  "read skew (G-single)": { step: 4, expected: ["2=18", "2=20", "2=20"] },
+  "write skew (G2-item)": { step: 5, expected: ["COMMIT", "COMMIT", "40001"] },
+  "read-only anomaly": { step: 5, expected: ["1=0a", "1=0a", "40001"] },
+  "duplicate key after a read": {
+    step: 3,
+    expected: ["waits, 23505", "waits, 23505", "waits, 40001"],
+  },
+  "a commit that endangers two transactions": {
+    step: 7,
+    expected: ["1=10a,2=20,3=30", "1=10a,2=20,3=30", "40001"],
+  },
+  "SKIP LOCKED": { step: 1, expected: ["2=20", "2=20", "2=20"] },
+};
+
+test.each(Object.entries(OUTCOMES))(
+  "each isolation level gives its own outcome for: %s",
+  async (name, { step, expected }) => {
+    const outcomes = [];
+    for (const level of LEVELS) {
+      // Up to three transactions take part, all at the same level.
+      const driver = createFakeDriver([level, level, level]);
+      const results = await runSteps(driver, ANOMALIES[name]);
+      outcomes.push(results[step]);
+    }
+    expect(outcomes).toEqual(expected);
+  },
+);
 
 const SCHEMAS = {
   accounts: {
@@ -46,7 +61,10 @@ const SCHEMAS = {
   },
 } as const;
 
-/** Returns the final balances and error codes of every schedule of two processes. */
+/**
+ * Returns the final balances and error codes of every schedule of two processes. "0,1 2:40001" means
+ * that the sorted balances are 0 and 1, and that process 2 got the error 40001.
+ */
 const race = (
   work: (db: FakeTables<typeof SCHEMAS>, id: number) => Promise<unknown>,
   options: ExploreOptions = {},
@@ -54,15 +72,11 @@ const race = (
   collectOutcomes(
     (world, log) => {
       const db = fakeTables(world, SCHEMAS);
-      log.push({
-        toString: () =>
-          db
-            .peek("accounts")
-            .map(({ balance }) => balance)
-            .sort()
-            .join(),
-      });
+      const listBalances = () => db.peek("accounts").map(({ balance }) => balance);
+      // The log becomes text when a schedule ends, so this gives the final balances.
+      log.push({ toString: () => listBalances().sort().join() });
       for (const id of [1, 2]) {
+        // Errors are expected when faults are injected, and are then left out.
         const report = ({ code }: { code: string }) => options.faults || log.push(`${id}:${code}`);
         world.process(
           `p${id}`,
@@ -91,7 +105,9 @@ test("the search finds the lost update, which a lock or a snapshot prevents", as
 test("either transaction can be the victim of a deadlock", async () => {
   const outcomes = await race((db, first) =>
     db.transaction(async (tx) => {
-      for (const id of [first, 3 - first])
+      // The two processes lock the accounts in opposite orders.
+      const second = first === 1 ? 2 : 1;
+      for (const id of [first, second])
         await tx.update("accounts", { id }, { balance: { increment: 1 } });
     }),
   );

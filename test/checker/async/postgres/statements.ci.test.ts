@@ -1,4 +1,9 @@
 // The outcomes of overlapping statements on a real server, and invariants in SQL.
+//
+// Each client runs a program: a list of SQL statements and pauses. An outcome lists the values and
+// error codes that each client saw, with " | " between clients. 40P01 is a deadlock, 23503 a
+// violated foreign key, and 22012 a division by zero. `append(text, row = 1)` updates, and so locks,
+// a row.
 import { expect, test } from "vitest";
 import { explore, realPostgres } from "../../../../checker/async/index.ts";
 import {
@@ -18,62 +23,65 @@ const INSERT_IF_EMPTY =
   "insert into users (key) select null where not exists (table users) returning 'new'";
 const CLAIM = "insert into users (key) values (1) on conflict do nothing returning 'won'";
 
-test.each<[string, Program[], string[]]>([
-  [
-    "two single statements can miss each other's rows",
-    [[INSERT_IF_EMPTY], [INSERT_IF_EMPTY]],
-    [" | new", "new | ", "new | new"],
-  ],
-  [
-    "either transaction can be the victim of a deadlock",
-    [
-      inTransaction(append("a"), 5, append("a", 2)),
-      [1, ...inTransaction(append("b", 2), 4, append("b"))],
+/** In a program, a number is a pause in virtual time. */
+const pauseMs = (ms: number) => ms;
+
+const CASES: Record<string, { programs: Program[]; outcomes: string[] }> = {
+  "two single statements can miss each other's rows": {
+    programs: [[INSERT_IF_EMPTY], [INSERT_IF_EMPTY]],
+    outcomes: [" | new", "new | ", "new | new"],
+  },
+  "either transaction can be the victim of a deadlock": {
+    programs: [
+      inTransaction(append("a"), pauseMs(5), append("a", 2)),
+      [pauseMs(1), ...inTransaction(append("b", 2), pauseMs(4), append("b"))],
     ],
-    ["a,40P01 | b,b", "a,a | b,40P01"],
-  ],
-  [
-    "either waiter can win after a rollback",
-    [
-      ["begin", CLAIM, 9, "rollback", 9],
-      [1, CLAIM],
-      [2, CLAIM],
+    outcomes: ["a,40P01 | b,b", "a,a | b,40P01"],
+  },
+  "either waiter can win after a rollback": {
+    programs: [
+      ["begin", CLAIM, pauseMs(9), "rollback", pauseMs(9)],
+      [pauseMs(1), CLAIM],
+      [pauseMs(2), CLAIM],
     ],
-    ["won |  | won", "won | won | "],
-  ],
-  [
-    "a deferred constraint fails at the commit",
-    [["insert into children values (9)", "table children"]],
-    ["23503"],
-  ],
-  ["a failed batch is rolled back", [[`${INSERT}; select 1 / 0; select 2`, COUNT]], ["22012,0"]],
-  [
-    "a notification reaches only an earlier listener",
-    [["listen news", 1], ["notify news, 'hello'"]],
-    [" | ", "hello | "],
-  ],
-  [
-    "the clock is virtual",
-    [[5000, `${INSERT} returning at::text, current_date::text, today()`]],
-    ["2030-01-01 00:00:05+00,2030-01-01,2030-01-01"],
-  ],
-  [
-    "UUIDs repeat",
-    [["select gen_random_uuid(), uuid_generate_v4()"]],
-    [expect.stringMatching(/^[-\da-f]{36},[-\da-f]{36}$/)],
-  ],
-  ["the settings of the database apply", [["show application.setting"]], ["kept"]],
-  [
-    "a materialized view is reset",
-    [["table user_count", INSERT, "refresh materialized view user_count"]],
-    ["0"],
-  ],
-])("%s", async (_, programs, outcomes) => {
+    outcomes: ["won |  | won", "won | won | "],
+  },
+  "a deferred constraint fails at the commit": {
+    programs: [["insert into children values (9)", "table children"]],
+    outcomes: ["23503"],
+  },
+  "a failed batch is rolled back": {
+    programs: [[`${INSERT}; select 1 / 0; select 2`, COUNT]],
+    outcomes: ["22012,0"],
+  },
+  "a notification reaches only an earlier listener": {
+    programs: [["listen news", pauseMs(1)], ["notify news, 'hello'"]],
+    outcomes: [" | ", "hello | "],
+  },
+  "the clock is virtual": {
+    programs: [[pauseMs(5000), `${INSERT} returning at::text, current_date::text, today()`]],
+    outcomes: ["2030-01-01 00:00:05+00,2030-01-01,2030-01-01"],
+  },
+  "UUIDs repeat": {
+    programs: [["select gen_random_uuid(), uuid_generate_v4()"]],
+    outcomes: [expect.stringMatching(/^[-\da-f]{36},[-\da-f]{36}$/)],
+  },
+  "the settings of the database apply": {
+    programs: [["show application.setting"]],
+    outcomes: ["kept"],
+  },
+  "a materialized view is reset": {
+    programs: [["table user_count", INSERT, "refresh materialized view user_count"]],
+    outcomes: ["0"],
+  },
+};
+
+test.each(Object.entries(CASES))("%s", async (_, { programs, outcomes }) => {
   expect(await listOutcomes(postgres, programs)).toEqual(outcomes);
 });
 
 test("a broken connection may or may not have committed", async () => {
-  const outcomes = await listOutcomes(postgres, [inTransaction(INSERT), [1, COUNT]], {
+  const outcomes = await listOutcomes(postgres, [inTransaction(INSERT), [pauseMs(1), COUNT]], {
     faults: { lose: 1 },
   });
   expect(outcomes).toEqual(expect.arrayContaining(["ECONNRESET | 0", "ECONNRESET | 1"]));
@@ -99,7 +107,8 @@ const checkInvariant = (sql: string, program: Program) =>
   );
 
 test("an invariant sees every commit, and nothing uncommitted", async () => {
-  const [isEmpty, steps] = ["select count(*) = 0 from users;", [INSERT, "delete from users"]];
+  const isEmpty = "select count(*) = 0 from users;";
+  const steps = [INSERT, "delete from users"];
   expect((await checkInvariant(isEmpty, steps)).verdict).toBe("violated");
   expect((await checkInvariant(isEmpty, inTransaction(...steps))).verdict).toBe("verified");
 });

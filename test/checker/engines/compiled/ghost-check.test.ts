@@ -67,48 +67,49 @@ const getSearchStatus = (action: ActionUnderTest) =>
     UNCOMPARED,
   ).status;
 
-const DEPENDS: readonly (readonly [name: string, message: string, action: ActionUnderTest])[] = [
-  ["a guard", "whether it is enabled", { guard: (s) => s.past.ups.size < 2 }],
-  [
-    "a guard, of a ghost in a record",
-    "whether it is enabled",
-    { guard: (s, { node }) => s.node[node].kept.starts > 1 },
-  ],
-  ["a value", "what it does", { effect: (s, { node }) => void (s.n = s.node[node].kept.starts) }],
-  [
-    "a choice",
-    "what it does",
-    { effect: (s, { node }) => void (s.past.ups.has(node) && (s.node[node].up = true)) },
-  ],
-  ["a skipped write", "what it does", { effect: (s) => void (s.past.ups.size > 0 || (s.n = 1)) }],
-  [
-    "a write that changes nothing when it is first made",
-    "what it does",
-    { effect: (s) => void (s.past.ups.has(0) && (s.node[1].up = false)) },
-  ],
-  [
-    "an effect that throws with the initial history",
-    "what it does",
-    {
+// The ghosts are `past` and each node's `kept`.
+const DEPENDS: Record<string, { message: string; action: ActionUnderTest }> = {
+  "a guard": { message: "whether it is enabled", action: { guard: (s) => s.past.ups.size < 2 } },
+  "a guard, of a ghost in a record": {
+    message: "whether it is enabled",
+    action: { guard: (s, { node }) => s.node[node].kept.starts > 1 },
+  },
+  "a value": {
+    message: "what it does",
+    action: { effect: (s, { node }) => void (s.n = s.node[node].kept.starts) },
+  },
+  "a choice": {
+    message: "what it does",
+    action: { effect: (s, { node }) => void (s.past.ups.has(node) && (s.node[node].up = true)) },
+  },
+  "a skipped write": {
+    message: "what it does",
+    action: { effect: (s) => void (s.past.ups.size > 0 || (s.n = 1)) },
+  },
+  "a write that changes nothing when it is first made": {
+    message: "what it does",
+    action: { effect: (s) => void (s.past.ups.has(0) && (s.node[1].up = false)) },
+  },
+  "an effect that throws with the initial history": {
+    message: "what it does",
+    action: {
       guard: (s) => s.node[0].up,
       effect: (s) => void (s.n = [...s.past.ups].reduce((a, b) => a + b)),
     },
-  ],
-  [
-    "an effect with too many choices to be traced",
-    "what it does",
-    {
+  },
+  "an effect with too many choices to be traced": {
+    message: "what it does",
+    action: {
       params: { k: range(0, 2_100) },
       guard: (_, { k }) => k === 0,
       effect: (s) => void (s.n = s.past.ups.size),
     },
-  ],
-  [
-    "a parameter",
-    "which arguments it can take",
-    { params: { other: { of: NODE, from: (s: Loose) => s.past.ups } } },
-  ],
-];
+  },
+  "a parameter": {
+    message: "which arguments it can take",
+    action: { params: { other: { of: NODE, from: (s: Loose) => s.past.ups } } },
+  },
+};
 
 const INDEPENDENT: readonly (readonly [name: string, action: ActionUnderTest])[] = [
   ["an empty action", {}],
@@ -134,12 +135,15 @@ const INDEPENDENT: readonly (readonly [name: string, action: ActionUnderTest])[]
 ];
 
 describe("the ghost check", () => {
-  test.for(DEPENDS)("rejects a dependency on a ghost through %s", ([, message, action]) => {
-    expect(getSearchStatus(action)).toMatch(
-      /^SpecError: toggles\.test(\(node=node[12].*\))?: .* depends on a ghost\. /,
-    );
-    expect(getSearchStatus(action)).toContain(message);
-  });
+  test.for(Object.entries(DEPENDS))(
+    "rejects a dependency on a ghost through %s",
+    ([, { message, action }]) => {
+      expect(getSearchStatus(action)).toMatch(
+        /^SpecError: toggles\.test(\(node=node[12].*\))?: .* depends on a ghost\. /,
+      );
+      expect(getSearchStatus(action)).toContain(message);
+    },
+  );
 
   test.for(INDEPENDENT)("accepts %s", ([, action]) => {
     const model = buildModel(

@@ -46,16 +46,16 @@ const createInstance = (guardCalls: { times: number }) =>
   }, {});
 
 test("the compiled engine matches the reference engine with fewer guard evaluations", async () => {
-  const [compiledCalls, referenceCalls] = [{ times: 0 }, { times: 0 }];
-  const result = await check(createInstance(compiledCalls), { hash: true });
-  const { states, generated, depth, actions, strength, stateHash } = await check(
-    createInstance(referenceCalls),
-    {
-      hash: true,
-      engine: "reference",
-    },
-  );
-  expect(result).toMatchObject({ states, generated, depth, actions, strength, stateHash });
+  const compiledCalls = { times: 0 };
+  const referenceCalls = { times: 0 };
+  const compiled = await check(createInstance(compiledCalls), { hash: true });
+  const reference = await check(createInstance(referenceCalls), {
+    hash: true,
+    engine: "reference",
+  });
+
+  const { states, generated, depth, actions, strength, stateHash } = reference;
+  expect(compiled).toMatchObject({ states, generated, depth, actions, strength, stateHash });
   // The initial state, and 2 nodes × 10 values of `to`, each before and after `end`.
   expect(states).toBe(41);
   expect(compiledCalls.times).toBeLessThan(referenceCalls.times);

@@ -60,65 +60,62 @@ const [first, second] = NODE.values;
 const isStoredInPlace = (latest: object) =>
   "value" in Object.getOwnPropertyDescriptor(latest, "n")!;
 
-test.each<[string, string, object]>([
-  [
-    "a list before and after a step",
-    "kept compares a list, a set or a record before and after a step by identity",
-    {
+const REJECTED: Record<string, { expected: string; properties: object }> = {
+  "a list before and after a step": {
+    expected: "kept compares a list, a set or a record before and after a step by identity",
+    properties: {
       steps: {
         kept: (before: Untyped, after: Untyped, { name }: Untyped) =>
           name !== "tick" || before.node[first].log === after.node[first].log,
       },
     },
-  ],
-  [
-    "a record before and after a step",
-    "kept compares a list, a set or a record before and after a step by identity",
-    {
+  },
+  "a record before and after a step": {
+    expected: "kept compares a list, a set or a record before and after a step by identity",
+    properties: {
       steps: {
         kept: (before: Untyped, after: Untyped) =>
           before.node[second].latest === after.node[second].latest,
       },
     },
-  ],
-  [
-    "a set before and after a step",
-    "kept compares a list, a set or a record before and after a step by identity",
-    {
+  },
+  "a set before and after a step": {
+    expected: "kept compares a list, a set or a record before and after a step by identity",
+    properties: {
       steps: {
         kept: (before: Untyped, after: Untyped, { name }: Untyped) =>
           name !== "tick" || before.heard === after.heard,
       },
     },
-  ],
-  [
-    "a set that is expected to differ after each step",
-    "renewed compares a list, a set or a record before and after a step by identity",
-    {
+  },
+  "a set that is expected to differ after each step": {
+    expected: "renewed compares a list, a set or a record before and after a step by identity",
+    properties: {
       steps: {
         renewed: (before: Untyped, after: Untyped, { name }: Untyped) =>
           name === "write" || before.heard !== after.heard,
       },
     },
-  ],
-  [
-    "how a record stores a field",
-    "named returned both true and false for the same values at the end of a run",
-    { invariants: { named: (s: Untyped) => isStoredInPlace(s.node[first].latest) } },
-  ],
-  [
-    "how a record stores a field, in a liveness property",
-    "named returned both true and false for the same values of a state",
-    { liveness: { named: eventually((s: Untyped) => isStoredInPlace(s.node[first].latest)) } },
-  ],
-  [
-    "how a record stores a field, in a witness",
-    "named returned both true and false for the same values of a state",
-    { witnesses: { named: (s: Untyped) => isStoredInPlace(s.node[first].latest) } },
-  ],
-])(
+  },
+  "how a record stores a field": {
+    expected: "named returned both true and false for the same values at the end of a run",
+    properties: { invariants: { named: (s: Untyped) => isStoredInPlace(s.node[first].latest) } },
+  },
+  "how a record stores a field, in a liveness property": {
+    expected: "named returned both true and false for the same values of a state",
+    properties: {
+      liveness: { named: eventually((s: Untyped) => isStoredInPlace(s.node[first].latest)) },
+    },
+  },
+  "how a record stores a field, in a witness": {
+    expected: "named returned both true and false for the same values of a state",
+    properties: { witnesses: { named: (s: Untyped) => isStoredInPlace(s.node[first].latest) } },
+  },
+};
+
+test.each(Object.entries(REJECTED))(
   "check rejects a property that depends on identity or representation: %s",
-  async (_, expected, properties) => {
+  async (_, { expected, properties }) => {
     const { verdict, message } = await check(instanceWith(properties));
     expect(verdict).toBe("error");
     expect(message).toContain(`logs: ${expected}`);
@@ -134,8 +131,10 @@ test.each([false, true])(
       init: { lit: 0 },
       actions: { stay: { effect: (s) => void (s.lit = 0) } },
     });
-    const named = (s: Untyped) => ({ lit: isStoredInPlace(s.node[first].latest) ? 1 : 0 });
-    const refines = { lamp: refinement(instance(() => lamp, {}) as Untyped, named as Untyped) };
+
+    // The lamp never changes in either engine, but they disagree on whether it is lit.
+    const mapping = (s: Untyped) => ({ lit: isStoredInPlace(s.node[first].latest) ? 1 : 0 });
+    const refines = { lamp: refinement(instance(() => lamp, {}) as Untyped, mapping as Untyped) };
     const { verdict, message } = await check(instanceWith({ symmetric: [NODE], refines }), {
       symmetry,
     });

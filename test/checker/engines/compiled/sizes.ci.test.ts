@@ -117,6 +117,7 @@ const list = (constants: { most: number }) =>
 
 describe("the engines agree at the boundary size", () => {
   const instances = [
+    // Around the ends of the first two words, and the largest bit set.
     ...[1, 2, 31, 32, 33, 63, 64, 65, 512].map((n) => instance(bits, { bits: n })),
     ...[255, 256, 257, 1_100].map((n) => instance(fan, { wide: n })),
     instance(chain, { long: 300 }),
@@ -132,21 +133,26 @@ describe("the engines agree at the boundary size", () => {
 });
 
 test("a search stays correct when it outgrows its memos", () => {
+  const steps = 60_000;
+  const states = steps + 1;
   const search = createCompiledSearch(
-    buildModel(instance(chain, { long: 60_000 })),
+    buildModel(instance(chain, { long: steps })),
     TUNINGS["never compared"],
   );
   expect(runToEnd(search)).toBe("exhausted");
-  expect([search.states, search.generated, search.depth, search.taken.up]).toEqual([
-    60_001, 60_001, 60_001, 60_000,
-  ]);
-  expect(search.witnessed.get("end")?.depth).toBe(60_001);
+  expect(search.states).toBe(states);
+  expect(search.generated).toBe(states);
+  expect(search.depth).toBe(states);
+  expect(search.taken.up).toBe(steps);
+  expect(search.witnessed.get("end")?.depth).toBe(states);
 });
 
 test("an action with too many arguments to list is not cross-checked excessively", () => {
   const search = createCompiledSearch(buildModel(instance(fan, { wide: 5_000 })));
   effects = 0;
   expect(runToEnd(search)).toBe("exhausted");
+
+  // A state for each value from 0 to 5,000. The step to 0 generates the initial state again.
   expect([search.states, search.generated]).toEqual([5_001, 5_002]);
   // The calls must grow linearly with the 5,000 arguments. The factor 20 is a generous margin.
   expect(effects).toBeLessThan(20 * 5_000);

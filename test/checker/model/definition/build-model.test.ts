@@ -29,6 +29,10 @@ import { buildSampleModel, createNetwork, P, sampleSpec } from "./sample.ts";
 describe("buildModel", () => {
   test("leaves out the actions and properties whose when is false", () => {
     const inner = instance(sampleSpec() as Untyped, {} as Untyped) as Untyped;
+    const holds = () => true;
+    const isAboveOne = (s: Untyped) => s.n > 1;
+    const identity = refinement(inner, (s: Untyped) => s);
+
     const { actions, invariants, steps, refinements, witnesses } = buildSampleModel({
       actions: {
         no: { when: false, effect: () => undefined },
@@ -37,51 +41,35 @@ describe("buildModel", () => {
       },
       more: {
         invariants: {
-          no: when(false, () => true),
-          implied: when(
-            true,
-            implies(
-              (s: Untyped) => s.n > 1,
-              () => true,
-            ),
-          ),
+          no: when(false, holds),
+          implied: when(true, implies(isAboveOne, holds)),
         },
         steps: {
-          never: when(false, () => true),
-          neverWithin: when(
-            true,
-            when(false, () => true),
-          ),
-          slow: when(
-            true,
-            when(true, () => true),
-          ),
+          never: when(false, holds),
+          neverWithin: when(true, when(false, holds)),
+          slow: when(true, when(true, holds)),
         },
         refines: {
-          twin: when(
-            true,
-            refinement(inner, (s: Untyped) => s),
-          ),
-          none: when(
-            false,
-            refinement(inner, (s: Untyped) => s),
-          ),
+          twin: when(true, identity),
+          none: when(false, identity),
         },
-        witnesses: { seen: () => true },
+        witnesses: { seen: holds },
       },
     });
+
+    // The remaining actions are numbered without gaps.
     expect(actions.map(({ name, index }) => [name, index])).toEqual([
       ["yes", 0],
       ["plain", 1],
     ]);
-    expect(
-      invariants.map(({ name, premise }) => [name, premise?.({ n: 2 }), premise?.({ n: 1 })]),
-    ).toEqual([["implied", true, false]]);
-    expect([steps, witnesses, refinements].map((named) => named.map(({ name }) => name))).toEqual([
-      ["slow"],
-      ["seen"],
-      ["twin"],
-    ]);
+    expect(invariants).toMatchObject([{ name: "implied" }]);
+    expect(steps).toMatchObject([{ name: "slow" }]);
+    expect(witnesses).toMatchObject([{ name: "seen" }]);
+    expect(refinements).toMatchObject([{ name: "twin" }]);
+
+    // `when(true, ...)` keeps the premise of an implication, and the parts of a refinement.
+    expect(invariants[0].premise?.({ n: 2 })).toBe(true);
+    expect(invariants[0].premise?.({ n: 1 })).toBe(false);
     expect(refinements[0].of).toBe(inner);
     expect(refinements[0].mapping({ n: 1 })).toEqual({ n: 1 });
   });
@@ -110,11 +98,11 @@ describe("buildModel", () => {
     ] as const) {
       const { actions } = buildModel(target as Untyped);
       // `upon` is the variable that a fault acts on. A "drawn" parameter is a message of a network.
-      expect(actions.map(({ upon, environment }) => [upon, environment])).toEqual([
-        [undefined, false],
-        ["net", true],
-        ["nodes", true],
-        ["nodes", true],
+      expect(actions.map(({ upon, environment }) => ({ upon, environment }))).toEqual([
+        { upon: undefined, environment: false },
+        { upon: "net", environment: true },
+        { upon: "nodes", environment: true },
+        { upon: "nodes", environment: true },
       ]);
       expect(actions[0].parameters[0].source).toMatchObject({
         kind: "drawn",
@@ -134,6 +122,7 @@ describe("buildModel", () => {
   test("builds an initial state for each choice of parameters, unless the instance overrides init", () => {
     const choice = {
       params: { a: oneOf("y", "x"), b: range(0, 1) },
+      // Numbers the four combinations in the order in which they should be listed.
       state: ({ a, b }: Untyped) => ({ n: (a === "x" ? 2 : 0) + b }),
     };
     expect(buildSampleModel({ more: { init: choice } }).initials).toEqual([
@@ -153,11 +142,11 @@ describe("buildModel", () => {
       within: [{ name: "within", holds: low }],
       allow: [{ name: "rarely" }],
     });
-    expect([
-      buildSampleModel().deadlock,
-      buildSampleModel({}, { deadlockAllowed: "it is over" }).deadlock,
-      buildSampleModel({}, {}, []).deadlock,
-    ]).toEqual([true, false, false]);
+
+    const noProperties: string[] = [];
+    expect(buildSampleModel().deadlock).toBe(true);
+    expect(buildSampleModel({}, { deadlockAllowed: "it is over" }).deadlock).toBe(false);
+    expect(buildSampleModel({}, {}, noProperties).deadlock).toBe(false);
   });
 
   test("keeps the names of a guard's conditions", () => {
@@ -176,11 +165,10 @@ describe("buildModel", () => {
 
   test("accepts ordered ids, and a set over a large domain if it has atMost", () => {
     const many = setOf(record({ a: range(0, 999) }), { atMost: 2 });
-    expect(
-      buildSampleModel({
-        state: { ring: orderedIds("node", 3), many },
-        init: { ring: 2, many: [] },
-      }).variables.map(({ name }) => name),
-    ).toEqual(["n", "ring", "many"]);
+    const { variables } = buildSampleModel({
+      state: { ring: orderedIds("node", 3), many },
+      init: { ring: 2, many: [] },
+    });
+    expect(variables.map(({ name }) => name)).toEqual(["n", "ring", "many"]);
   });
 });

@@ -12,52 +12,42 @@ const effect = () => undefined;
 const holds = () => true;
 
 describe("buildModel rejects a misspelled member", () => {
-  // Each row has a title, the parts of the spec, the options of the instance, and the expected
-  // error.
-  test.each<[string, Untyped, Untyped, string]>([
-    [
-      "of a spec",
-      { more: { invariant: { good: holds } } },
-      {},
-      'sample: unknown member "invariant"; did you mean invariants? The members are name, state, init, actions, invariants, steps, witnesses, refines, liveness, fairness, fairTogether, symmetric, terminal.',
-    ],
-    [
-      "of an action",
-      { actions: { act: { gaurd: holds, effect } } },
-      {},
-      'sample.act: unknown member "gaurd"; did you mean guard? The members are when, by, environment, clock, params, guard, effect.',
-    ],
-    [
-      "of an action that is left out",
-      { actions: { act: { effect }, not: { when: false, effect, evironment: true } } },
-      {},
-      'sample.not: unknown member "evironment"; did you mean environment?',
-    ],
-    [
-      "of an instance",
-      {},
-      { whithin: holds },
-      'sample/1: options: unknown member "whithin"; did you mean within? The members are name, default, init, within, allow, deadlockAllowed, bounds, outOfReach, symmetry, fairRefinement, engine, expect.',
-    ],
-    [
-      "of an instance, in the plural",
-      {},
-      { expects: { states: 4 } },
-      'options: unknown member "expects"; did you mean expect?',
-    ],
-    [
-      "of options.expect",
-      {},
-      { expect: { state: 4 } },
-      'sample/1: options.expect: unknown member "state"; did you mean states? The members are verdict, breaks, states, generated, depth.',
-    ],
-    [
-      "that resembles no known member",
-      { more: { assumptions: [] } },
-      {},
-      'sample: unknown member "assumptions"; the members are name, ',
-    ],
-  ])("%s", (_name, parts, options, message) => {
+  const cases: Record<string, { parts?: Untyped; options?: Untyped; message: string }> = {
+    "of a spec": {
+      parts: { more: { invariant: { good: holds } } },
+      message:
+        'sample: unknown member "invariant"; did you mean invariants? The members are name, state, init, actions, invariants, steps, witnesses, refines, liveness, fairness, fairTogether, symmetric, terminal.',
+    },
+    "of an action": {
+      parts: { actions: { act: { gaurd: holds, effect } } },
+      message:
+        'sample.act: unknown member "gaurd"; did you mean guard? The members are when, by, environment, clock, params, guard, effect.',
+    },
+    "of an action that is left out": {
+      parts: { actions: { act: { effect }, not: { when: false, effect, evironment: true } } },
+      message: 'sample.not: unknown member "evironment"; did you mean environment?',
+    },
+    "of an instance": {
+      options: { whithin: holds },
+      message:
+        'sample/1: options: unknown member "whithin"; did you mean within? The members are name, default, init, within, allow, deadlockAllowed, bounds, outOfReach, symmetry, fairRefinement, engine, expect.',
+    },
+    "of an instance, in the plural": {
+      options: { expects: { states: 4 } },
+      message: 'options: unknown member "expects"; did you mean expect?',
+    },
+    "of options.expect": {
+      options: { expect: { state: 4 } },
+      message:
+        'sample/1: options.expect: unknown member "state"; did you mean states? The members are verdict, breaks, states, generated, depth.',
+    },
+    "that resembles no known member": {
+      parts: { more: { assumptions: [] } },
+      message: 'sample: unknown member "assumptions"; the members are name, ',
+    },
+  };
+
+  test.each(Object.entries(cases))("%s", (_name, { parts = {}, options = {}, message }) => {
     expect(() => buildSampleModel(parts, options)).toThrow(message);
   });
 });

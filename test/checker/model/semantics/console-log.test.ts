@@ -23,6 +23,7 @@ const Node = ids("node", 2);
 const Count = range(0, 7);
 const Row = record({ n: Count });
 
+/** Logs the whole state, and then each variable except the ghost. */
 const logAll = (s: Record<string, unknown>): boolean => {
   console.log(s);
   for (const name of Object.keys(s)) if (name !== "past") console.log(s[name]);
@@ -67,9 +68,11 @@ const logging = () =>
 test.each(["compiled", "reference"] as const)(
   "console.log prints the state and its parts in the %s engine",
   async (engine) => {
+    // Collect the distinct lines. The guard, the effect and the invariant must all print the same.
     const lines = new Set<string>();
     const log = vi.spyOn(console, "log").mockImplementation((value) => {
-      lines.add(inspect(value).replace(/\s+/g, " ").replace("[ghost]", "{ n: 5 }"));
+      const oneLine = inspect(value).replace(/\s+/g, " ");
+      lines.add(oneLine.replace("[ghost]", "{ n: 5 }"));
     });
     const result = await check(instance(logging, {}), { engine }).finally(() => log.mockRestore());
     expect(result.verdict, result.message).toBe("verified");

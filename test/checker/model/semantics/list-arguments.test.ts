@@ -20,6 +20,7 @@ import {
 import { init, P, state } from "./sample-step.ts";
 
 describe("listArguments", () => {
+  /** Lists the arguments for `params` in the initial state. `extra` adds variables to the spec. */
   const listFor = (params: Untyped, extra: Untyped = {}) => {
     const sample = () =>
       spec({
@@ -40,6 +41,8 @@ describe("listArguments", () => {
       { a: "x", b: false },
       { a: "x", b: true },
     ]);
+
+    // No parameters give one empty combination, and an empty domain gives none.
     expect(listFor(undefined)).toEqual([{}]);
     expect(listFor({ a: boolean, none: ids("none", 0) })).toEqual([]);
   });
@@ -73,11 +76,15 @@ describe("listArguments", () => {
         sent: [{ type: "A" }, { type: "Z", n: 2 }, { type: "Z", n: 1 }],
       },
     };
+
+    // There are two queues, 0 → 1 and 1 → 0. The second message of each must wait.
     expect(listFor({ m: queues.any() }, extra)).toEqual([
       { m: { type: "B", from: 0, to: 1, n: 2 } },
       { m: { type: "A", from: 1, to: 0 } },
     ]);
     expect(listFor({ m: queues.any("A") }, extra)).toEqual([{ m: { type: "A", from: 1, to: 0 } }]);
+
+    // Every sent message can be received. Types sort in declared order, so Z comes first.
     expect(listFor({ m: sent.any() }, extra)).toEqual([
       { m: { type: "Z", n: 1 } },
       { m: { type: "Z", n: 2 } },

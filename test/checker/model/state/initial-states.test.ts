@@ -59,6 +59,7 @@ const canBuild = (initial: unknown): boolean => {
 };
 
 test("createInitMatcher accepts exactly the values that buildState accepts", () => {
+  // Try each of these values, valid or not, in each variable and in one that does not exist.
   const scalars = [undefined, null, 0, 3, "0", true, Promise.resolve(0)];
   const lists = [[], [0], [3], [0, 1], [0, 1, 2], new Array(1), [ping], [ping, ping], [{}]];
   const records = [{}, { up: true }, { up: 1 }, { up: true, extra: 1 }, { down: true }];
@@ -76,6 +77,8 @@ test("findInitialState finds every initial state, and no other state", () => {
     const state = buildState(variables, initial, "init");
     const found = findInitialState(variables, initials, state)!;
     expect(getStateKey(variables, found)).toBe(getStateKey(variables, state));
+
+    // No initial state has an item in its list, or all nodes up.
     for (const change of [{ list: [0] }, { node: { up: true } }]) {
       const other = buildState(variables, { ...initial, ...change }, "init");
       expect(findInitialState(variables, initials, other)).toBeUndefined();
@@ -84,6 +87,7 @@ test("findInitialState finds every initial state, and no other state", () => {
 });
 
 test("both engines agree on a spec with many initial states", () => {
+  // Three parameters with three values each.
   expect(initials).toHaveLength(27);
   expect(runCompiled(model, undefined)).toEqual(runReference(model));
 });

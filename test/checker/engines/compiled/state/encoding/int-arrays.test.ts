@@ -12,10 +12,10 @@ const fillAscending = (array: Int32Array) => {
 };
 
 describe.each([
-  ["an unshared array", allocateInts, false],
-  ["a shared array", allocateSharedInts, false],
-  ["a growable shared array", allocateGrowableInts, true],
-])("growInts on %s", (_, allocate, isInPlace) => {
+  ["an unshared array", allocateInts, { isInPlace: false }],
+  ["a shared array", allocateSharedInts, { isInPlace: false }],
+  ["a growable shared array", allocateGrowableInts, { isInPlace: true }],
+])("growInts on %s", (_, allocate, { isInPlace }) => {
   test("keeps the contents, and fills the rest with zeros", () => {
     const array = fillAscending(allocate(3));
     const longer = growInts(array, 10_000);
@@ -34,6 +34,7 @@ test("a large unshared array grows in place", () => {
 });
 
 test("a shared array that outgrows its reservation is copied to a shared buffer", () => {
+  // The buffer holds two 4-byte integers, and reserves room for four.
   const buffer = new SharedArrayBuffer(8, { maxByteLength: 16 });
   const array = fillAscending(new Int32Array(buffer, 0, 2));
   expect([...growInts(array, 4)]).toEqual([1, 2, 0, 0]);
@@ -53,7 +54,8 @@ test("a growable array still works if memory cannot be reserved", () => {
   };
   vi.stubGlobal("SharedArrayBuffer", WithoutReservation);
   try {
-    expect([...growInts(fillAscending(allocateGrowableInts(2)), 3)]).toEqual([1, 2, 0]);
+    const array = fillAscending(allocateGrowableInts(2));
+    expect([...growInts(array, 3)]).toEqual([1, 2, 0]);
   } finally {
     vi.unstubAllGlobals();
   }

@@ -17,6 +17,8 @@ import { runToEnd, UNCOMPARED } from "../../summary.ts";
 test("unpackRow restores every row that packBlock packed", () => {
   const ROW_WORDS = 6;
   const extremes = fc.constantFrom(-(2 ** 31), -1, 0, 2 ** 31 - 1);
+
+  // The columns span different ranges: narrow, full, constant, extreme, non-negative and zero.
   const row = fc.tuple(
     fc.integer({ min: -3, max: 3 }),
     fc.integer(),
@@ -29,23 +31,24 @@ test("unpackRow restores every row that packBlock packed", () => {
     fc.property(fc.array(row, { minLength: 1, maxLength: 70, size: "max" }), (rows) => {
       const words = Int32Array.from(rows.flat());
       const block = packBlock(words, ROW_WORDS);
-      const read = new Int32Array(words.length);
-      for (let i = 0; i < rows.length; i++) unpackRow(block, i, ROW_WORDS, read, ROW_WORDS * i);
-      expect(read).toEqual(words);
+      const unpacked = new Int32Array(words.length);
+      for (let i = 0; i < rows.length; i++) unpackRow(block, i, ROW_WORDS, unpacked, ROW_WORDS * i);
+      expect(unpacked).toEqual(words);
     }),
     { seed: 1 },
   );
 });
 
-const five = instance(twoPhaseCommit, { resourceManagers: 5 });
+const fiveManagers = instance(twoPhaseCommit, { resourceManagers: 5 });
 
 test("a compressed search stores the same states with the same parents, in less memory", () => {
   const [plain, compressed] = [false, true].map((isCompressed) => {
-    const search = createCompiledSearch(buildModel(five), { ...UNCOMPARED, isCompressed });
+    const search = createCompiledSearch(buildModel(fiveManagers), { ...UNCOMPARED, isCompressed });
     const status = runToEnd(search);
+    const rows = search.checkpoint!()!.rows(0, search.states).join();
     return {
       bytes: search.bytes,
-      summary: [status, search.checkpoint!()!.rows(0, search.states).join(), search.coverage()],
+      summary: { status, rows, coverage: search.coverage() },
     };
   });
   expect(compressed.summary).toEqual(plain.summary);
@@ -53,17 +56,15 @@ test("a compressed search stores the same states with the same parents, in less 
 });
 
 test("check accepts compress, except with several workers", async () => {
-  const [plain, compressed] = [
-    await check(five, { hash: true }),
-    await check(five, { hash: true, compress: true }),
-  ];
+  const plain = await check(fiveManagers, { hash: true });
+  const compressed = await check(fiveManagers, { hash: true, compress: true });
   expect(compressed).toMatchObject({
     verdict: "verified",
     states: 8_832,
     stateHash: plain.stateHash,
   });
   expect(compressed.bytesPerState).toBeLessThan(plain.bytesPerState);
-  expect((await check(five, { compress: true, workers: 2 })).message).toMatch(
+  expect((await check(fiveManagers, { compress: true, workers: 2 })).message).toMatch(
     /compress does not work with several workers/,
   );
 });
