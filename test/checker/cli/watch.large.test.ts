@@ -69,7 +69,7 @@ test("--watch rechecks only the targets that depend on the saved file", async ()
 
   child.kill("SIGINT");
   expect((await ended).status).toBe(0);
-}, 120_000);
+});
 
 test.each(["module", "commonjs"])(
   "imports are followed as the loader resolves them, in a package of type %s",
@@ -124,5 +124,4 @@ test.each(["module", "commonjs"])(
     child.kill("SIGINT");
     expect((await ended).status).toBe(0);
   },
-  240_000,
 );

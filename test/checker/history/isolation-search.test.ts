@@ -106,7 +106,7 @@ test.each<[name: string, weakestBroken: Isolation, anomaly: string | undefined, 
   expect((decide(weakestBroken) as { anomaly?: string }).anomaly).toBe(anomaly);
 });
 
-test.each(MODELS)("%s agrees with brute force at every level", { timeout: 600_000 }, (model) => {
+test.each(MODELS)("%s agrees with brute force at every level", (model) => {
   const counts = new Map<string, number>();
   for (let seed = 0; seed < (isLarge ? 3_000 : 400); seed++) {
     const txns = smallHistory(seed, model, (isLarge ? 5 : 4) + (seed % 5 === 0 ? 1 : 0));
@@ -128,7 +128,7 @@ test.each(MODELS)("%s agrees with brute force at every level", { timeout: 600_00
 });
 
 // Small histories rarely need more than one decision, so backjumping is tested on random graphs.
-test("the solver finds acyclic choices exactly when enumeration does", { timeout: 600_000 }, () => {
+test("the solver finds acyclic choices exactly when enumeration does", () => {
   const [nodes, keys] = [[...Array(9).keys()], [...Array(10).keys()]];
   type Arc = { from: number; to: number };
   const isAcyclic = (arcs: Arc[]): boolean => {
@@ -167,7 +167,7 @@ test("the solver finds acyclic choices exactly when enumeration does", { timeout
 
 const workload = { transactions: isLarge ? 5_000 : 500, clients: 20, keys: 5 };
 
-test.each(MODELS)("%s histories of a correct database hold", { timeout: 600_000 }, (model) => {
+test.each(MODELS)("%s histories of a correct database hold", (model) => {
   const serial = createChecker(
     simulateDatabase(1, { ...workload, model, hasSnapshots: false }),
     model,

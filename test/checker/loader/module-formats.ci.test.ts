@@ -32,7 +32,6 @@ const createProject = (file: string, text: string): string => {
 
 test.for(["seats.ts", "seats.cts"])(
   "check sees a record edit in the CommonJS file %s",
-  { timeout: 120_000 },
   async (file) => {
     const { stdout, stderr } = await runCliProcess(createProject(file, SPEC), "check", `./${file}`);
     expect(stdout, stderr).toMatch(/^violated seats/m);
@@ -53,4 +52,4 @@ test("check works in a bundle for ES2020", async () => {
     external: ["tsx", "esbuild", "bullmq", "ioredis", "@duckdb/node-api"],
   });
   expect(execFileSync(process.execPath, [outfile], { encoding: "utf8" })).toBe("violated\n");
-}, 120_000);
+});

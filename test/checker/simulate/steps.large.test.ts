@@ -53,7 +53,6 @@ describe("the simulator agrees with the reference engine on each language featur
   const samples = [...values, ...sets, ...nested, ...networks, ...wideNetworks, ...parameters];
   test.for(samples.map((subject) => [subject.target, subject] as const))(
     "%s",
-    { timeout: 60_000 },
     async ([, subject]) => {
       const { failingRun, sampler } = simulateAndCompare(subject, 20, 20);
       expect(String(failingRun?.failure.thrown ?? "")).not.toMatch(DISAGREE);
@@ -70,7 +69,6 @@ describe("the simulator agrees with the reference engine on the catalogue, with 
     .filter((value): value is Instance<AnySpec> => value !== undefined);
   test.for(sampleEvenly(instances, 12).map((subject) => [subject.target, subject] as const))(
     "%s",
-    { timeout: 120_000 },
     ([, subject]) => {
       const { failingRun, sampler } = simulateAndCompare(subject, 200, 25, COMPARE_SOME);
       expect(failingRun?.failure).toBeUndefined();

@@ -53,7 +53,7 @@ test("vitest shows a broken property at its line", () => {
   expect(text).toMatch(/✓ .*lamp\/3 low/);
   expect(text).toMatch(/× .*lamp\/9 low/);
   expect(text).toMatch(/❯ low lamp\.ts:12:5\n/);
-}, 120_000);
+});
 
 test("Jest works with the assertions and the matchers", () => {
   writeFileSync(
@@ -76,36 +76,29 @@ test("fails", () => expect(commitsEarly).toHold());
   expect(status, text).toBe(1);
   expect(text).toContain("1 failed, 3 passed, 4 total");
   expect(text).toContain("× the invariant commitNeedsAll does not hold");
-}, 120_000);
+});
 
 test.each([
   ["node", ["--import", "tsx", "--test", "run.test.ts"]],
   ["vitest", ["node_modules/vitest/vitest.mjs", "run", "--root", ".", "run.test.ts"]],
-])(
-  "a counterexample runs as a test in %s",
-  (runner, runnerArgs) => {
-    const checked = run([command, "check", "./lamp.ts#nine"]);
-    const [, saved] = /quorate replay (\S+)/.exec(checked.text)!;
-    const { stdout } = spawnSync(
-      process.execPath,
-      [command, "replay", saved, "--emit-test", runner],
-      {
-        cwd,
-        encoding: "utf8",
-      },
-    );
-    writeFileSync(join(cwd, "run.test.ts"), stdout);
-    const broken = run(runnerArgs);
-    expect(broken.status).toBe(1);
-    expect(broken.text).toContain("× the invariant low does not hold ");
-    const lamp = readFileSync(join(cwd, "lamp.ts"), "utf8");
-    writeFileSync(
-      join(cwd, "lamp.ts"),
-      lamp.replace("low: (s) => s.n <= 3", "low: (s) => s.n <= 9"),
-    );
-    const fixed = run(runnerArgs);
-    writeFileSync(join(cwd, "lamp.ts"), lamp);
-    expect(fixed.status, fixed.text).toBe(0);
-  },
-  120_000,
-);
+])("a counterexample runs as a test in %s", (runner, runnerArgs) => {
+  const checked = run([command, "check", "./lamp.ts#nine"]);
+  const [, saved] = /quorate replay (\S+)/.exec(checked.text)!;
+  const { stdout } = spawnSync(
+    process.execPath,
+    [command, "replay", saved, "--emit-test", runner],
+    {
+      cwd,
+      encoding: "utf8",
+    },
+  );
+  writeFileSync(join(cwd, "run.test.ts"), stdout);
+  const broken = run(runnerArgs);
+  expect(broken.status).toBe(1);
+  expect(broken.text).toContain("× the invariant low does not hold ");
+  const lamp = readFileSync(join(cwd, "lamp.ts"), "utf8");
+  writeFileSync(join(cwd, "lamp.ts"), lamp.replace("low: (s) => s.n <= 3", "low: (s) => s.n <= 9"));
+  const fixed = run(runnerArgs);
+  writeFileSync(join(cwd, "lamp.ts"), lamp);
+  expect(fixed.status, fixed.text).toBe(0);
+});

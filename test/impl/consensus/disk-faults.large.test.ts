@@ -110,7 +110,7 @@ const startCluster = async (protocol: Log, role: string) => {
 const logs = { raft: raft(counter) as unknown as Log, "multi-paxos": multiPaxos(counter) };
 
 for (const [name, protocol] of Object.entries(logs))
-  describe.for(["leader", "follower"])(`${name}: a %s`, { timeout: 300_000 }, (role) => {
+  describe.for(["leader", "follower"])(`${name}: a %s`, (role) => {
     test("stops when its disk is full, and catches up under load after a restart", async () => {
       const cluster = await startCluster(protocol, role);
       await cluster.add(100);

@@ -58,17 +58,13 @@ const mutations: Readonly<
     },
   },
 };
-test.each(Object.entries(mutations))(
-  "linearizability breaks if %s",
-  { timeout: 600_000 },
-  (_, mutation) => {
-    const mutant = mutate(protocol, mutation);
-    const seeds = Array.from({ length: 5_000 }, (_each, seed) => seed);
-    expect(
-      seeds.some((seed) => !isLinearizable(simulateDiskLoss(mutant, seed, plan).history, model)),
-    ).toBe(true);
-  },
-);
+test.each(Object.entries(mutations))("linearizability breaks if %s", (_, mutation) => {
+  const mutant = mutate(protocol, mutation);
+  const seeds = Array.from({ length: 5_000 }, (_each, seed) => seed);
+  expect(
+    seeds.some((seed) => !isLinearizable(simulateDiskLoss(mutant, seed, plan).history, model)),
+  ).toBe(true);
+});
 
 test("a replacement logs the other nodes' votes before it joins", () => {
   // Drives node b by hand. A log with only a Joining record marks it as a replacement.

@@ -29,7 +29,6 @@ const LONG_FAULT_MS = 7_000;
 
 test.each(Object.keys(services))(
   `%s stays linearizable through ${FAULT_COUNT} faults`,
-  { timeout: 3_600_000 },
   async (name) => {
     // Five nodes of Raft, with a change of members, are in raft.large.test.ts.
     const cluster = await startProxiedCluster(

@@ -26,7 +26,7 @@ const drawSpan = (draw: Tape): Span =>
 const asSet = (list: readonly object[]): string =>
   [...new Set(list.map((one) => JSON.stringify(one)))].sort().join();
 
-test("indexed locks are granted and queued like plain ones", { timeout: 600_000 }, () => {
+test("indexed locks are granted and queued like plain ones", () => {
   for (const seed of seeds) {
     const draw = new Tape({ seed });
     const plain: LockTable = [];
@@ -51,7 +51,7 @@ test("indexed locks are granted and queued like plain ones", { timeout: 600_000 
   }
 });
 
-test("indexed rows read like plain ones in every retained snapshot", { timeout: 600_000 }, () => {
+test("indexed rows read like plain ones in every retained snapshot", () => {
   for (const seed of seeds) {
     const draw = new Tape({ seed });
     const plain: VersionedStore = [];

@@ -63,7 +63,7 @@ test("presumed nothing needs 4N messages with four participants too", {
   });
 });
 
-test("the cost table matches its golden file", { timeout: 300_000 }, async () => {
+test("the cost table matches its golden file", async () => {
   const all: CostRow[] = [];
   for (const row of rows) all.push(await costOf(row));
   expectGolden("two-phase-commit-recovery-costs", costTable(all));

@@ -44,7 +44,6 @@ test.each([
   recovery.oneTakesOver,
 ])(
   "$target: both engines find the same states, and the counts that are recorded",
-  { timeout: 120_000 },
   async (instance) => {
     const compiled = summarize(await check(instance, { hash: true }));
     expect(compiled).toMatchObject({ verdict: "verified", mismatches: [] });

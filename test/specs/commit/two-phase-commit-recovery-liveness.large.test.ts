@@ -61,16 +61,12 @@ describe("if all sites eventually stay up", () => {
     ["liveAbort", "participantReceivesAnswer", ["decidesWithoutCoordinator"]],
     ["liveAbort1", "coordinatorFlushes", ["decides", "forgets"]],
     ["liveAbort1", "participantFlushes", ["decides", "forgets", "decidesWithoutCoordinator"]],
-  ])(
-    "%s without fairness for %s violates %j",
-    { timeout: 120_000 },
-    async (name, action, expected) => {
-      const instance = instances[name];
-      expect(await findViolated(instance, fairnessWithout(instance, action), properties)).toEqual(
-        expected,
-      );
-    },
-  );
+  ])("%s without fairness for %s violates %j", async (name, action, expected) => {
+    const instance = instances[name];
+    expect(await findViolated(instance, fairnessWithout(instance, action), properties)).toEqual(
+      expected,
+    );
+  });
 });
 
 describe("if sites crash infinitely often", () => {
@@ -105,7 +101,7 @@ describe("if sites crash infinitely often", () => {
   });
 });
 
-test("both engines give the same liveness verdicts", { timeout: 120_000 }, async () => {
+test("both engines give the same liveness verdicts", async () => {
   for (const instance of [recovery.liveAbort1, recovery.despiteCommit1]) {
     const { verdict, properties } = await check(instance);
     expect(verdict).toBe("verified");

@@ -12,13 +12,9 @@ import * as stable from "../../../specs/consensus/raft-stable/raft-stable.instan
 import { expectGolden } from "../../golden.ts";
 
 describe("the spec with numbered terms refines the spec with ranks", () => {
-  test.each([numbered.two, numbered.three, numbered.threeEntries])(
-    "$target",
-    { timeout: 120_000 },
-    async (instance) => {
-      expect(await check(instance)).toMatchObject({ verdict: "verified", mismatches: [], cut: {} });
-    },
-  );
+  test.each([numbered.two, numbered.three, numbered.threeEntries])("$target", async (instance) => {
+    expect(await check(instance)).toMatchObject({ verdict: "verified", mismatches: [], cut: {} });
+  });
 
   test("a mutant that breaks the refinement is detected", async () => {
     expect(await checkMutant(numbered.staysInItsTerm)).toMatchObject({
@@ -28,7 +24,7 @@ describe("the spec with numbered terms refines the spec with ranks", () => {
   });
 });
 
-test("both engines give the same result", { timeout: 120_000 }, async () => {
+test("both engines give the same result", async () => {
   const { verdict, states, cut, properties } = await check(stable.two);
   expect({ verdict, cut }).toEqual({ verdict: "verified", cut: {} });
   expect(await check(stable.two, { engine: "reference" })).toMatchObject({
@@ -46,7 +42,7 @@ test.each([
   ["append", ["commits"]],
   ["replicate", ["commits"]],
   ["commit", ["commits"]],
-])("dropping fairness for %s violates %j", { timeout: 120_000 }, async (action, expected) => {
+])("dropping fairness for %s violates %j", async (action, expected) => {
   const { two } = stable;
   const { [action]: removed, ...fairness } = two.spec.fairness as Record<string, "weak">;
   expect(removed).toBeDefined();

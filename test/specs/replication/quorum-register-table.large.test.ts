@@ -37,7 +37,7 @@ test.each(all)(
   },
 );
 
-test("the quorum table matches its golden file", { timeout: 300_000 }, async () => {
+test("the quorum table matches its golden file", async () => {
   const rows: QuorumRow[] = [];
   for (const sizes of all) rows.push(await rowOf(sizes));
   expectGolden("quorum-table", quorumTable(rows));

@@ -225,7 +225,6 @@ test.each([
     await fc.assert(agrees, { numRuns });
     expect(accepted / numRuns).toBeGreaterThan(0.6);
   },
-  900_000,
 );
 
 describe("in every engine and mode", () => {

@@ -116,4 +116,4 @@ test("the catalogue keeps the hashes that its checkpoints store", async () => {
     }
   }
   expectGolden("checkpoint-hashes", text);
-}, 120_000);
+});

@@ -83,7 +83,7 @@ test("the audit of a large checkpoint obeys limits, reports progress and keeps i
   const last = await check(grid, { checkpoint });
   expect(last.verdict).toBe("verified");
   expect(last.checkpoint).toEqual({ from: 2_250_000 });
-}, 120_000);
+});
 
 test("the audit finds a truth test in one stored state, also after an interruption", async () => {
   const checkpoint = await writeOldCheckpoint(createGrid({ canTake: isRare }));

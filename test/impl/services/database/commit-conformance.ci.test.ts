@@ -18,7 +18,6 @@ const ALL_ACTIONS = ["client", "home", "key"].flatMap((manager) =>
 
 test.each(["serializable", "snapshot"] as const)(
   "%s transactions conform to transaction-commit under faults",
-  { timeout: 3_600_000 },
   async (isolation) => {
     const taken: string[] = [];
     for (let seed = 0; seed < RUNS_PER_SIZE * SIZES.length; seed++) {

@@ -180,7 +180,6 @@ const cases = [
 
 test.each(isLarge ? cases : cases.slice(0, 1))(
   "a backup from a lagging node is consistent: %s isolation, %s compaction",
-  { timeout: 3_600_000 },
   async (isolation, compaction) => {
     let [taken, refused, required] = [0, 0, 0];
     for (const seed of seeds) {

@@ -37,7 +37,6 @@ const seeds = Array.from({ length: isLarge ? seedCount(10) : 1 }, (_, seed) => s
 
 test.each(["serializable", "snapshot"] as const)(
   "%s isolation holds under faults and range moves",
-  { timeout: 3_600_000 },
   async (isolation) => {
     for (const seed of seeds) {
       const outcome = await run({ isolation, faults, moves: true }, seed);
@@ -48,7 +47,6 @@ test.each(["serializable", "snapshot"] as const)(
 
 test.each(["serializable", "snapshot"] as const)(
   "%s: bank transfers preserve the total",
-  { timeout: 3_600_000 },
   async (isolation) => {
     for (const seed of seeds) {
       const { totals, minBalance } = await runBank(virtualCluster({ seed, isolation, faults }), {
@@ -103,7 +101,6 @@ const chosen = Object.entries(mutants).filter(([, { large }]) => isLarge || !lar
 
 test.each(chosen)(
   "detects the seeded bug: %s",
-  { timeout: 600_000 },
   async (_, { isolation, mutation, moves = false }) => {
     const protocol = createDatabaseProtocol({
       directory,

@@ -16,7 +16,7 @@ test("keys and values have a limit", async () => {
   expect(writes()).toHaveLength(1);
 });
 
-test("a transaction writes at most 100,000 keys", { timeout: 60_000 }, async () => {
+test("a transaction writes at most 100,000 keys", async () => {
   const { transaction: tx, writes } = begin();
   for (let i = 0; i < 100_000; i++) await tx.delete(String(i));
   await tx.put("0", "again");

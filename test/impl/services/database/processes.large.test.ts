@@ -10,7 +10,6 @@ const SEED = 1;
 
 test.each(["serializable", "snapshot"] as const)(
   "%s isolation holds on real processes under kills, cut links and range moves",
-  { timeout: 600_000 },
   async (isolation) => {
     const cluster = await startProcessCluster(isolation, SEED);
     const outcome = await runRandomTransactions(cluster, {

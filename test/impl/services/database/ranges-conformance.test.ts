@@ -133,16 +133,12 @@ const checkConformance = (machine: typeof shard, [keys, instance]: Sized) =>
 const small: Sized = [1, oneKey];
 const sizes: readonly Sized[] = isLarge ? [small, [2, twoKeys]] : [small];
 
-test.each(sizes)(
-  "every interleaving conforms to the spec, with %i keys",
-  { timeout: 600_000 },
-  async (...size) => {
-    const result = await checkConformance(shard, size);
-    expect(result.divergence).toBeUndefined();
-    expect(result.verdict).toBe("conforms");
-    if (!isLarge) expectCoverage("database-ranges", oneKey, [result]);
-  },
-);
+test.each(sizes)("every interleaving conforms to the spec, with %i keys", async (...size) => {
+  const result = await checkConformance(shard, size);
+  expect(result.divergence).toBeUndefined();
+  expect(result.verdict).toBe("conforms");
+  if (!isLarge) expectCoverage("database-ranges", oneKey, [result]);
+});
 
 const { apply } = shard;
 const mutations: Readonly<Record<string, Partial<typeof apply>>> = {

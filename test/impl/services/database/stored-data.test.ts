@@ -18,7 +18,6 @@ const isolations = ["serializable", "snapshot"] as const;
 // "zoe". A move of a range and more commits follow it.
 test.each(isolations)(
   "a stored %s database opens with all its committed rows",
-  { timeout: 60_000 },
   async (isolation) => {
     const data = temporaryFolder();
     cpSync(join(stored, isolation), data, { recursive: true });

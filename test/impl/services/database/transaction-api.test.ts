@@ -73,7 +73,6 @@ const transaction = fc.record({
 
 test.each(["serializable", "snapshot"] as const)(
   "%s transactions behave like a sorted map",
-  { timeout: 600_000 },
   (isolation) =>
     fc.assert(
       fc.asyncProperty(

@@ -19,7 +19,7 @@ import { runJoin } from "../../../../specs/partitioning/run-join.ts";
 let database: PGlite;
 beforeAll(async () => {
   database = await PGlite.create();
-}, 120_000);
+});
 afterAll(() => database.close());
 
 const subsets = <T>(all: readonly T[]): T[][] =>
@@ -64,7 +64,7 @@ test("a fragmentation is accepted exactly if it obeys the spec's laws, and the s
   }
   // Whole, by rows, by columns, and four hybrids.
   expect(accepted).toBe(7);
-}, 600_000);
+});
 
 test("each strategy returns the orders that it returns in the spec, wherever the rows are", async () => {
   const [customers, orders] = [
@@ -124,4 +124,4 @@ test("each strategy returns the orders that it returns in the spec, wherever the
       await tables.close();
     }
   expect(ran).toEqual(new Set(STRATEGIES));
-}, 600_000);
+});

@@ -149,7 +149,7 @@ describe("a parallel search", () => {
   });
 });
 
-test("a parallel search matches one thread on random specs", { timeout: 3_600_000 }, () => {
+test("a parallel search matches one thread on random specs", () => {
   fc.assert(
     fc.property(
       plans,
