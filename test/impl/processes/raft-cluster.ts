@@ -8,11 +8,12 @@ import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { builtCommand } from "../../build.setup.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { type Cuttable, cuttable } from "./cuttable.ts";
-import { kill, type Process } from "./processes.ts";
-import { spawnQuorate, waitUntilReady } from "./quorate-run.ts";
+import { kill, type Process, spawnProcess } from "./processes.ts";
+import { waitUntilReady } from "./quorate-run.ts";
 
 const store = raft(keyValue);
 
@@ -22,6 +23,8 @@ export interface RaftCluster {
     typeof connect<typeof store.schema, ReturnType<typeof store.initial>>
   >;
   start(node: string, ...flags: string[]): Promise<void>;
+  /** Starts a stopped node with the current code. */
+  upgrade(node: string): Promise<void>;
   /** Kills the nodes with SIGKILL. */
   kill(...nodes: string[]): Promise<void>;
   suspend(node: string): void;
@@ -32,10 +35,11 @@ export interface RaftCluster {
   leader(): Promise<string>;
 }
 
-/** Starts the first `initial` nodes. The others can be started later. */
+/** Starts the first `initial` nodes with `command`. The others can be started later. */
 export const startRaftCluster = async (
   names: readonly string[],
   initial = names.length,
+  command = builtCommand,
 ): Promise<RaftCluster> => {
   const root = temporaryFolder();
   const addresses: Record<string, Address> = {};
@@ -51,6 +55,7 @@ export const startRaftCluster = async (
     [...links].flatMap(([ends, link]) => (ends.split(" ").includes(node) ? [link] : []));
 
   const nodes: Record<string, Process> = {};
+  const commands = Object.fromEntries(names.map((name) => [name, command]));
   const start = async (node: string, ...flags: string[]): Promise<void> => {
     const known = [...new Set([...names.slice(0, initial), node])];
     const peers = known
@@ -67,7 +72,10 @@ export const startRaftCluster = async (
       "--data",
       join(root, node),
     ];
-    nodes[node] = spawnQuorate("run", "raft", ...nodeArgs, "--keep", "200", ...flags);
+    const args = [commands[node], "run", "raft", ...nodeArgs, "--keep", "200", ...flags];
+    const running = spawnProcess(process.execPath, args);
+    onTestFinished(async () => void (await kill(running)));
+    nodes[node] = running;
     await waitUntilReady(nodes[node]);
   };
   await Promise.all(names.slice(0, initial).map((name) => start(name, "--initialise")));
@@ -77,6 +85,10 @@ export const startRaftCluster = async (
     addresses,
     client,
     start,
+    upgrade: (node) => {
+      commands[node] = builtCommand;
+      return start(node);
+    },
     kill: async (...killed) => {
       await Promise.all(killed.map((node) => kill(nodes[node])));
     },
