@@ -133,6 +133,13 @@ export const compaction = instance(
   },
 );
 
+/** A single node is its own quorum. */
+export const alone = instance(
+  multiPaxosOnDisk,
+  { nodes: 1, ballots: 2, slots: 2, values: 1, restarts: true, snapshots: true, refines: true },
+  { name: "alone", default: false, bounds, outOfReach: ["caughtUp"], expect: { states: 4_041, generated: 29_233, depth: 22 } },
+);
+
 const always = () => true;
 
 export const ignoresVotes = mutant(twoNodes, "a new leader ignores the reported votes", {
@@ -207,4 +214,10 @@ export const acknowledgesWithoutVote = mutant(compaction, "a node acknowledges a
   breaks: "replicatedLog",
   after: 12,
   also: ["logAgreement"],
+});
+
+export const savesAhead = mutant(refined, "a node saves progress that it has not made", {
+  actions: { saveProgress: { guard: { executed: always } } },
+  breaks: "savedIsExecuted",
+  after: 1,
 });

@@ -54,6 +54,13 @@ export const failback = instance(
   },
 );
 
+/** A new backup can lack more than the next operation. */
+export const lateBackup = instance(
+  primaryBackupOnDisk,
+  { servers: 2, views: 2, operations: 2, values: 1, refines: true },
+  { name: "late-backup", default: false, symmetry: true, expect: { states: 3_698, generated: 16_476, depth: 21 } },
+);
+
 const always = () => true;
 
 export const promotesSpare = mutant(twoServers, "a server without the state becomes the primary", {

@@ -331,6 +331,65 @@ export const oldEntry = instance(
   },
 );
 
+/** A single server is its own majority, so nothing but its own guards holds a read back. */
+export const alone = instance(
+  "alone",
+  { servers: 1, terms: 1, entries: 2, lag: 1, reads: 1, refines: true },
+  { default: false, expect: { states: 120, generated: 338, depth: 13 } },
+);
+
+/** The first server shrinks the cluster to one in two changes, which each server applies when it likes. */
+export const appliedRemovals = instance(
+  "applied-removals",
+  { servers: 3, terms: 2, entries: 3, lag: 0, voters: 3, changesOnApply: true, refines: true },
+  {
+    default: false,
+    init: elected,
+    allow: {
+      noCrashes,
+      candidate: onlyCandidate(s2),
+      partition: isolated(s1),
+      proposals: (before, _after, { name, args }) => {
+        const { length } = before.server[s1].log;
+        if (name === "changeVoters") return args.i === s1 && args.voters.length === 2 - length && !args.voters.includes(s3);
+        return name !== "appendEntry" || (args.i === s1 && length === 2);
+      },
+      noLaterReplication: (before, _after, { name, args }) =>
+        name !== "acceptEntries" || before.server[args.i].currentTerm === 1,
+    },
+    expect: { states: 5_969, generated: 242_049, depth: 18 },
+  },
+);
+
+/** Like `competingChanges`, but the changes are the first entries, and take effect when they are applied. */
+export const competingOnApply = instance(
+  "competing-on-apply",
+  { servers: 4, terms: 3, entries: 1, lag: 0, voters: 4, changesOnApply: true, refines: true },
+  {
+    default: false,
+    init: stateAfter(
+      { leader: s1, votes: servers, log: logOf(three, 1), commitIndex: 0 },
+      { leader: s2, votes: [s2, s3, s4], log: [], commitIndex: 0 },
+    ),
+    allow: {
+      noCrashes,
+      candidate: onlyCandidate(s1),
+      partition: isolated(s2),
+      proposals: (_before, _after, { name, args }) =>
+        name === "changeVoters" ? !args.voters.includes(s3) : name !== "appendEntry",
+    },
+    outOfReach: ["twoChangesCommitted"],
+    expect: { states: 1_812, generated: 35_718, depth: 19 },
+  },
+);
+
+/** The leader can commit an entry that its own disk lacks, and then crash. */
+export const slowDisks = instance(
+  "slow-disks",
+  { servers: 3, terms: 1, entries: 1, lag: 1, refines: true },
+  { default: false, init: elected, expect: { states: 829, generated: 7_016, depth: 14 } },
+);
+
 // Mutants.
 
 const always = () => true;
@@ -478,4 +537,10 @@ export const commitsOldEntry = mutant(oldEntry, "a leader commits an old entry t
   breaks: "replicatedLog",
   after: 9,
   also: ["leaderCompleteness", "stateMachineSafety"],
+});
+
+export const appliesOldChange = mutant(competingOnApply, "a server goes back to earlier voters", {
+  actions: { applyChange: { guard: { laterChange: always } } },
+  breaks: "changesApplyInOrder",
+  after: 6,
 });

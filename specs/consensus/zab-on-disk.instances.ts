@@ -122,6 +122,24 @@ export const shorterHistory = instance(
   },
 );
 
+/** The first server joins the third's epoch with a transaction that the third lacks, and gets the history in parts. */
+export const conflict = instance(
+  zabOnDisk,
+  { servers: 3, epochs: 3, transactions: 2, refines: true },
+  {
+    name: "conflict",
+    default: false,
+    init: stateAfter(s1, s3),
+    allow: {
+      candidate: (_before, _after, { name, args }) => name !== "newEpoch" || args.p === s3,
+      idleSecond: (_before, _after, { args }) => args.p !== s2,
+    },
+    bounds,
+    outOfReach: ["everyoneDelivers"],
+    expect: { states: 3_123, generated: 18_403, depth: 19 },
+  },
+);
+
 const always = () => true;
 
 export const anyLeader = mutant(succession, "a leader does not compare its history with those of its followers", {
@@ -186,4 +204,16 @@ export const ignoresLength = mutant(shorterHistory, "recency ignores the length 
   breaks: "replicatedLog",
   after: 16,
   also: ["totalOrder", "leaderHasCommitted"],
+});
+
+export const savesAhead = mutant(refined, "a server saves a snapshot of more than it has delivered", {
+  actions: { saveSnapshot: { guard: { delivered: always } } },
+  breaks: "savedIsDelivered",
+  after: 1,
+});
+
+export const dropsAcknowledged = mutant(refined, "a late part of a history removes an acknowledged transaction", {
+  actions: { writeHistory: { guard: { keepsAcknowledged: always } } },
+  breaks: "acknowledgedIsKept",
+  after: 11,
 });

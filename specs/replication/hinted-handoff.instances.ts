@@ -83,6 +83,20 @@ export const everyLevel = instance(
   { ...options, name: "every-level", expect: { states: 4_985, generated: 24_091, depth: 13 } },
 );
 
+/** A replica that keeps a hint for another must not count twice. */
+export const replicaHints = instance(
+  hintedHandoff,
+  { centres: [2], fallbacks: 1, sloppy: true, levels: ["quorum"], operations: 1, versions: 1, refines: true },
+  { ...options, name: "replica-hints", default: false, expect: { states: 318, generated: 1_542, depth: 12 } },
+);
+
+/** A strict quorum keeps hints too, but must not count them. */
+export const strictHints = instance(
+  hintedHandoff,
+  { ...quorums, centres: [1], fallbacks: 1, sloppy: false, operations: 2, versions: 2, refines: true },
+  { ...options, name: "strict-hints", default: false, expect: { states: 566, generated: 1_409, depth: 14 } },
+);
+
 const always = () => true;
 
 export const dropsEarly = mutant(oneWrite, "a hint is dropped before its replica has the copy", {

@@ -115,6 +115,19 @@ export const claimingRead = instance(
   },
 );
 
+/** Any two operations on one replica, with a version to spare for a second claim. */
+export const spareVersion = instance(
+  quorumCas,
+  { ...observed, replicas: 1, read: 1, write: 1, operations: 2, versions: 3 },
+  {
+    ...options,
+    name: "spare-version",
+    default: false,
+    allow: { firstSetsOne: (_before, _after, { args }) => !("value" in args) || args.value === args.op % 2 },
+    expect: { states: 10_441, generated: 25_184, depth: 15 },
+  },
+);
+
 const always = () => true;
 
 export const readsOne = mutant(putGetGet, "a read returns the first answer", {
@@ -210,4 +223,10 @@ export const givesUpAfterWriting = mutant(refined, "a client is told that nothin
   actions: { coordinatorGivesUp: { guard: { notWritten: always } } },
   breaks: "linearizableRegister",
   after: 10,
+});
+
+export const inventsCopy = mutant(refined, "a replica stores a version that nobody has sent", {
+  actions: { replicaStores: { guard: { sent: always } } },
+  breaks: "copiesWereSent",
+  after: 1,
 });

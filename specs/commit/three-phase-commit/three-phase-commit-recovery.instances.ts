@@ -42,6 +42,22 @@ export const termination = instance(
 
 const { keys: Site } = two.spec.state.site;
 
+/** Like `termination`, but the first site may come back with a state that its successors have overruled. */
+export const firstReturns = instance(
+  threePhaseCommitRecovery,
+  { sites: 3, refines: true },
+  {
+    name: "first-returns",
+    default: false,
+    allow: {
+      ...termination.options.allow,
+      noRestarts: (_before, _after, { name, args }) => name !== "restart" || args.site === Site.values[0],
+    },
+    outOfReach: ["commitsAfterTotalFailure"],
+    expect: { states: 5_137, generated: 27_371, depth: 29 },
+  },
+);
+
 /** The first site restarts without a record, and counts a vote whose sender has taken over in the meantime. */
 export const unconfirmed = mutant(two, "the coordinator pre-commits without having the votes confirmed", {
   actions: { preCommit: { guard: { everyoneConfirmed: (s) => Site.every((from) => s.messages.has({ type: "Yes", from })) } } },

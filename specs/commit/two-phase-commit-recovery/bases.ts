@@ -51,3 +51,13 @@ export const oneTakesOver = instance(
     },
   },
 );
+
+/** The first participant takes over from a coordinator that is only slow, so the other must keep its promise not to vote. */
+const slowCoordinator = (name: string, readers: number, counts: readonly [number, number, number]) =>
+  instance(name, { participants: 2, presumed: "abort", readers, transfer: true }, counts, {
+    default: false,
+    outOfReach: ["inDoubtThenCommits", "toldBoth", "transferred", ...(readers > 0 ? ["agreesAgain" as const] : [])],
+    allow: { ...oneTakesOver.options.allow, patient: (_before, _after, step) => step.name !== "coordinatorTimesOut" },
+  });
+export const fencedWriter = slowCoordinator("fenced-writer", 0, [2_959, 11_293, 29]);
+export const fencedReader = slowCoordinator("fenced-reader", 1, [2_922, 10_898, 22]);
