@@ -35,6 +35,8 @@ export const replicatedLog = ({ replicas, entries, commands, reads = 0, idName =
     symmetric: [Replica],
     init: { log: [], applied: [], reads: [] },
 
+    boundConditions: ["room"],
+
     actions: {
       /** A batch of commands is committed. The replica that commits it may apply it in the same step. */
       commit: {

@@ -78,6 +78,8 @@ export const zabEpoch = ({ fixed, epochs }: ZabEpoch) => {
       history: { committed: [1] },
     },
 
+    boundConditions: ["room"],
+
     actions: {
       /** A server that is at least as up to date as every member of a quorum becomes the leader of a new epoch. */
       elect: {

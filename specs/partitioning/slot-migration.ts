@@ -108,6 +108,8 @@ export const slotMigration = ({ nodes, keys, values, moves }: SlotMigration) => 
       history: { latest: ABSENT },
     },
 
+    boundConditions: ["room"],
+
     actions: {
       // The old owner.
 

@@ -82,6 +82,8 @@ export const multiLeaderAsync = ({ conflicts, replicas, writes, maxClock }: Mult
       history: { replaces: () => [] },
     },
 
+    boundConditions: ["room"],
+
     actions: {
       /** A client writes at replica `r`. It has read the state of replica `from` with `count` writes. */
       write: {
