@@ -15,16 +15,21 @@ const defineKeyword = ([name, type]: [string, string]): string => `
   create function pg_catalog."${name}"(digits int default 6) returns ${type} stable
     return pg_catalog.timestamptz(now(), digits)::${type};`;
 
+const replaceAge = (type: string): string => `
+  create or replace function pg_catalog.age(${type}) returns interval stable strict
+    return age(now()::date::${type}, $1);`;
+
 /** Runs before the user's schema. */
 export const PREPARE_SQL: string = `
   ${["now", "transaction_timestamp", "statement_timestamp", "clock_timestamp"].map(replaceClock).join("")}
   ${Object.entries(CLOCK_KEYWORDS).map(defineKeyword).join("")}
+  ${["timestamp", "timestamptz"].map(replaceAge).join("")}
   alter function pg_catalog.gen_random_uuid rename to real_gen_random_uuid;
   create function pg_catalog.gen_random_uuid() returns uuid
     return overlay(overlay(md5(random()::text) placing '4' from 13) placing '8' from 17)::uuid;
   select setseed(0)`;
 
-/** Defaults, triggers and extensions that migrations created still use the real clock and UUIDs. */
+/** The objects that migrations created still use the real clock and UUIDs. */
 const REDIRECT_SQL = String.raw`
   create function quorate.use_virtual_clock(sql text) returns text language plpgsql as $$
   declare keyword text; begin
@@ -43,8 +48,20 @@ const REDIRECT_SQL = String.raw`
       select format('alter table %s alter %I set default ', adrelid::regclass, attname) as head,
           pg_get_expr(adbin, adrelid) as body
         from pg_attrdef join pg_attribute on (attrelid, attnum) = (adrelid, adnum)
-      union all select format('create or replace view %s as ', oid::regclass), pg_get_viewdef(oid)
-        from pg_class where oid >= 16384 and relkind = 'v' and reloptions is null
+      union all select format('create or replace view %s %s as ', oid::regclass,
+          'with (' || array_to_string(reloptions, ',') || ')'), pg_get_viewdef(oid)
+        from pg_class where oid >= 16384 and relkind = 'v'
+      union all select format('alter domain %s set default ', oid::regtype), pg_get_expr(typdefaultbin, 0)
+        from pg_type where oid >= 16384 and typdefaultbin is not null
+      union all select format('alter %1$s drop constraint %2$I; alter %1$s add constraint %2$I ',
+          case conrelid when 0 then 'domain ' || contypid::regtype else 'table ' || conrelid::regclass end,
+          conname), pg_get_constraintdef(oid) || ' not valid'
+        from pg_constraint where oid >= 16384 and contype = 'c' and coninhcount = 0
+      union all select format('alter policy %I on %I.%I ', policyname, schemaname, tablename),
+          concat('using (' || qual || ') ', 'with check (' || with_check || ')')
+        from pg_policies
+      union all select '', pg_get_functiondef(oid)
+        from pg_proc where oid >= 16384 and prosqlbody is not null
     loop
       continue when r.body = quorate.use_virtual_clock(r.body);
       execute r.head || quorate.use_virtual_clock(r.body);

@@ -55,6 +55,8 @@ const rewriteClock = (frame: Buffer): Buffer => {
 };
 
 export class Framer {
+  /** Whether the latest reply left a transaction open. */
+  isInTransaction = false;
   private readonly reader = new FrameReader();
   private readonly frames: Buffer[] = [];
   private parameters: string | undefined;
@@ -79,6 +81,7 @@ export class Framer {
     for (const frame of frames.filter((each) => getType(each) === SERVER.ready)) {
       this.unanswered--;
       this.isIdle = frame.equals(READY_IDLE);
+      this.isInTransaction = !this.isIdle;
     }
   }
 

@@ -76,4 +76,8 @@ export const useVirtualClock = (sql: string): string => {
   );
 };
 
+/** PostgreSQL's parser of dates resolves these words, and it cannot be given the virtual clock. */
+export const findRelativeTime = (text: string): string | undefined =>
+  /(?:'|[[,]")(now|today|tomorrow|yesterday)(?:\(\)| [\d:]+)?['"]/i.exec(text)?.[1].toLowerCase();
+
 export const quoteLiteral = (text: string): string => `E'${text.replace(/['\\]/g, "$&$&")}'`;

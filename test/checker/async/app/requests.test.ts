@@ -83,6 +83,15 @@ test("work after a response is checked, unless settleMs bounds it", async () => 
   });
 });
 
+test("a request that is never answered is reported with its application", async () => {
+  expect(await explore(sendTwice("const answer = () => new Promise(() => {})"), FEW)).toMatchObject(
+    {
+      verdict: "deadlocked",
+      message: expect.stringContaining("a never answers 2 requests"),
+    },
+  );
+});
+
 test("a periodic job gives a warning instead of an endless schedule", async () => {
   const result = await explore(
     sendTwice("setInterval(() => {}, 100); const answer = () => 1"),
