@@ -1,12 +1,14 @@
 // Names the actions of specs/replication/hinted-handoff.ts that the store's steps stand for, for one
 // key. A node stores a copy or a hint when its record becomes durable, because it confirms nothing
 // before. A coordinator's actions are read from how its operations change.
+
 import type { Id, Mismatch } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../specs/language/mapping.ts";
 import type { hintedHandoff } from "../../../specs/replication/hinted-handoff.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { requestKey } from "../../kit/log/sessions.ts";
+import { listOwnMessages } from "../../kit/own-messages.mapping.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { listNewlyDurable, type NodeStep } from "../step-io.mapping.ts";
 import { VersionNumbers } from "../version-numbers.mapping.ts";
@@ -106,7 +108,7 @@ export class HandoffActions {
     this.requests.set(id, { op, value, now, phase: "querying", answered: new Set(), version: 0 });
     const centre = this.layout.centreOf(node);
     yield { action: "clientAsks", args: { op, writes, level: command.level, centre } };
-    // A node's messages to itself cannot be observed. Its answer is no older than its copy is now.
+    // The node's own answer is no older than its copy is now.
     if (this.layout.replicas.includes(node)) yield* this.answer(node, id);
   }
 
@@ -163,8 +165,12 @@ export class HandoffActions {
     return { action: "coordinatorWrites", args: { op, version, timedOut } };
   }
 
-  /** Returns the answers of a read that has finished in its first phase, with the newest copy. */
+  /** Returns the copy and the answers of an operation that ended in the same step as its query. */
   private completeQuery({ node, before, step }: NodeStep<Types>, id: string) {
+    // The only replica confirms its own write at once, if it already has a newer copy on disk.
+    for (const { message } of listOwnMessages<typeof sloppyQuorumSchema, SloppyQuorumState>(step))
+      if (message.type === "Store" && message.id === id)
+        return { copy: message.copy, answered: [node] };
     const memory = before.nodes[node].core;
     const { copy = NO_COPY, answered = [] } = memory?.state.operations[id] ?? {};
     const ownMessages = memory?.toItself.map(({ message }) => message as Types["message"]) ?? [];

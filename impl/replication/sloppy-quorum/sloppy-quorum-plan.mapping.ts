@@ -1,4 +1,5 @@
 // The random runs in which the sloppy quorum store is compared with its spec, key by key.
+
 import { instance } from "../../../specs/language/index.ts";
 import { hintedHandoff } from "../../../specs/replication/hinted-handoff.ts";
 import { resolveConfig } from "../../kit/config.ts";
@@ -9,6 +10,7 @@ import {
   kitSimulation,
   nameNodes,
 } from "../../kit/conformance-plan.mapping.ts";
+import { recordOwnMessages } from "../../kit/own-messages.mapping.ts";
 import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { MAX_VERSION } from "../version-numbers.mapping.ts";
 import { createHandoffMapping } from "./handoff.mapping.ts";
@@ -66,7 +68,12 @@ const createSetup =
       instance: target,
       invariants: true,
       simulation: () =>
-        kitSimulation(protocol, { nodes, config: settings, next: drawCommand, seconds: 5 }),
+        kitSimulation(recordOwnMessages(protocol), {
+          nodes,
+          config: settings,
+          next: drawCommand,
+          seconds: 5,
+        }),
       subjects: ({ action, args }) => (action === "request" ? [args.command.key] : []),
       mapping: (key) => createHandoffMapping(target, protocol, config, key),
     });
