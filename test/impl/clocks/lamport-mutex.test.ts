@@ -25,6 +25,7 @@ const countHolders = (states: readonly LamportMutexState[]) =>
   states.filter(({ process }) => process.critical).length;
 const { receive, apply } = lamportMutex;
 
+/** A faulty handler that skips all letters of a message but the last. */
 const deliverOnlyLast: typeof receive.Letters = (node, { letters }, from) =>
   receive.Letters(
     node,
@@ -71,18 +72,25 @@ recordedConformance("lamport-mutex", {
         ["a", release],
       ],
       script: (run) => {
-        run.ask(0);
+        const [acquireAtA, acquireAtB, laterAcquireAtA, releaseAtA] = [0, 1, 2, 3];
+        run.ask(acquireAtA);
         run.settle(["a", "b"]);
-        run.requireAnswer(0);
+        run.requireAnswer(acquireAtA);
+
+        // a still holds the lock after a restart.
         run.crash("a");
         run.restart("a");
-        run.ask(1);
-        run.ask(2);
+        run.ask(acquireAtB);
+        run.ask(laterAcquireAtA);
         run.settle(["a", "b"]);
-        run.require("the others wait", !run.isAnswered(1) && !run.isAnswered(2));
-        run.ask(3);
+        run.require(
+          "the others wait",
+          !run.isAnswered(acquireAtB) && !run.isAnswered(laterAcquireAtA),
+        );
+
+        run.ask(releaseAtA);
         run.settle(["a", "b"]);
-        run.require("b is next", run.isAnswered(1) && !run.isAnswered(2));
+        run.require("b is next", run.isAnswered(acquireAtB) && !run.isAnswered(laterAcquireAtA));
       },
     },
   },

@@ -60,6 +60,7 @@ conformance(paxosCommit, {
     nodes: 3,
     seeds: 20,
     next: (draw, count) => {
+      // Nine commands in a row concern the same transaction. One command in ten is an abort.
       const transaction = `t${Math.floor(count / 9)}`;
       return { type: draw.choose(10) === 0 ? "abort" : "prepare", transaction };
     },
@@ -83,10 +84,9 @@ conformance(paxosCommit, {
       mistake: {
         receive: {
           Phase2b: (node, message, from) => {
-            const all = Object.fromEntries(
-              node.config.nodes.map((site) => [site, Object.values(message.values)[0]]),
-            );
-            receive.Phase2b(node, { ...message, values: all }, from);
+            const [firstVote] = Object.values(message.values);
+            const values = Object.fromEntries(node.config.nodes.map((site) => [site, firstVote]));
+            receive.Phase2b(node, { ...message, values }, from);
           },
         },
       },

@@ -23,6 +23,8 @@ import { conformance } from "../kit/conformance.ts";
 
 const target = instance(twoPhaseCommit, { resourceManagers: 2 });
 const RMS = target.spec.state.rm.keys.values;
+/** The coordinator's number for the only transaction of a run. */
+const TRANSACTION = 1;
 
 interface ObservedState {
   readonly rm: Record<string, "working" | "prepared" | "committed" | "aborted">;
@@ -38,6 +40,8 @@ const simulateTransaction = async (
   const draw = new Tape({ seed });
   const state = coordinator.initial();
   const observed: ObservedState = { rm: { rm1: "working", rm2: "working" }, tm: "init" };
+
+  // The watcher checks that the spec allows each change of `observed`.
   const watched = watchConformance(target, {
     view: ({ rm, tm }: ObservedState) => ({
       rm: (id) => ({ state: rm[`rm${RMS.indexOf(id) + 1}`] }),
@@ -59,6 +63,8 @@ const simulateTransaction = async (
         if (!isFaulty || !draw.chance(0.1)) resolve(result);
       }),
     );
+
+  // The coordinator and the resource managers are reached only through scheduled calls.
   const createMethod = (type: string) => (fields: object) =>
     scheduleCall(() =>
       apply[type](state, {
@@ -79,15 +85,15 @@ const simulateTransaction = async (
       });
     return {
       prepare: async () => {
-        if (
-          (await scheduleCall(
-            () => (observed.rm[id] = draw.chance(0.1) ? "aborted" : "prepared"),
-          )) === "aborted"
-        )
-          throw new Error("no");
+        const vote = await scheduleCall(() => {
+          observed.rm[id] = draw.chance(0.1) ? "aborted" : "prepared";
+          return observed.rm[id];
+        });
+        if (vote === "aborted") throw new Error("no");
       },
       commit: end("committed"),
       abort: end("aborted"),
+      // Lists the prepared transactions: ours, and one that recovery must leave alone.
       recover: () =>
         scheduleCall(() => (observed.rm[id] === "prepared" ? ["quorate-1", "another's"] : [])),
     };
@@ -96,33 +102,36 @@ const simulateTransaction = async (
     rm1: createResourceManager("rm1"),
     rm2: createResourceManager("rm2"),
   });
+  /** Runs all calls in random order. Returns false if a step diverges from the spec. */
   const runPendingCalls = async (): Promise<boolean> => {
     for (await setImmediate(); calls.length > 0; await setImmediate()) {
-      calls.splice(draw.choose(calls.length), 1)[0]();
-      const { outcome } = state.transactions[1] ?? {};
+      const [call] = calls.splice(draw.choose(calls.length), 1);
+      call();
+      const { outcome } = state.transactions[TRANSACTION] ?? {};
       if (outcome !== undefined) observed.tm = outcome === "undecided" ? "init" : outcome;
-      if (
-        watched.step({ action: "call", args: {} }, structuredClone(observed)).verdict === "diverges"
-      )
-        return false;
+      const { verdict } = watched.step({ action: "call", args: {} }, structuredClone(observed));
+      if (verdict === "diverges") return false;
     }
     return true;
   };
 
+  // The client races with two rounds of recovery, under faults.
   let clientOutcome: string | undefined;
   void client.transaction({ rm1: "", rm2: "" }).then(({ type }) => (clientOutcome = type));
   void client.recover().then(client.recover);
   if (!(await runPendingCalls())) return "diverges";
+
+  // One more recovery, without faults, must finish the transaction.
   isFaulty = false;
   void client.recover();
   if (!(await runPendingCalls())) return "diverges";
   reports?.push(watched.report(0));
-  if (Object.values(observed.rm).includes("prepared") || 1 in state.transactions) return "blocked";
-  return clientOutcome === undefined
-    ? `${observed.tm} without its client`
-    : clientOutcome === observed.tm
-      ? clientOutcome
-      : "the client got the wrong outcome";
+
+  const isUnfinished =
+    Object.values(observed.rm).includes("prepared") || TRANSACTION in state.transactions;
+  if (isUnfinished) return "blocked";
+  if (clientOutcome === undefined) return `${observed.tm} without its client`;
+  return clientOutcome === observed.tm ? clientOutcome : "the client got the wrong outcome";
 };
 
 const collectOutcomes = async (
@@ -174,6 +183,7 @@ conformance(raft(coordinator), {
     nodes: 3,
     seeds: 1,
     next: (draw, count) => {
+      // Every eighth command begins a transaction, and the next seven act on it.
       if (count % 8 === 0) return { type: "begin", participants: ["p0", "p1"], patience: 1 };
       const transaction = 1 + Math.floor(count / 8);
       if (draw.chance(0.1)) return { type: "abort", transaction };

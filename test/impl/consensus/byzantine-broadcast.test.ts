@@ -42,6 +42,7 @@ const withLiar = mutate(byzantineBroadcast, {
   },
 });
 
+/** Each broadcast delivers at most one value. Only the liar's own may deliver "x" or "y". */
 const findViolation = (states: readonly ByzantineBroadcastState[]): string | undefined => {
   for (const id of new Set(states.flatMap((state) => Object.keys(state)))) {
     const delivered = new Set(states.flatMap((state) => state[id]?.delivered ?? []));
@@ -71,6 +72,7 @@ conformance(withLiar, {
   simulated: {
     nodes: 4,
     seeds: 20,
+    // A third of the commands are reads. Six commands in a row use the same broadcast name.
     next: (draw, count) =>
       draw.choose(3) === 0
         ? { type: "read", sender: "a", name: `${draw.choose(3)}` }
@@ -81,7 +83,8 @@ conformance(withLiar, {
       mistake: {
         receive: {
           Ready: (node, message, from) => {
-            for (const one of node.config.nodes) receive.Ready(node, message, one);
+            // Count one Ready as if every node had sent it.
+            for (const peer of node.config.nodes) receive.Ready(node, message, peer);
             receive.Ready(node, message, from);
           },
         },
@@ -92,8 +95,9 @@ conformance(withLiar, {
       mistake: {
         receive: {
           Ready: (node, message, from) => {
-            for (const one of node.config.nodes)
-              receive.Echo(node, { ...message, type: "Echo" }, one);
+            // Count one Ready as an Echo from every node.
+            for (const peer of node.config.nodes)
+              receive.Echo(node, { ...message, type: "Echo" }, peer);
             receive.Ready(node, message, from);
           },
         },

@@ -18,7 +18,9 @@ const requests = [
   [0, { type: "put", key: "k", value: "a" }],
   [1, { type: "cas", key: "k", expected: null, value: "b" }],
 ] as const;
+/** Tells the mapping to the spec which client writes which value. */
 const plan = requests.map(([, { value }], i) => ({ session: `client${i}`, value }));
+/** The two requests race on `nodes` nodes. `constants` describes the same race to the spec. */
 const race = (nodes: number) =>
   ({
     nodes,
@@ -33,15 +35,16 @@ testTable({
   mapping: (target, { nodes }) => casPaxosMapping(nodes, ["a", "b"], plan)(target),
   model: register,
   findViolation: (states) => {
-    const all = states.flatMap(({ registers }) => Object.entries(registers));
-    const votes = all.map(
-      ([key, { accepted, value }]) =>
-        [`${key} ${accepted.round} ${accepted.proposer}`, value] as const,
-    );
-    const values = new Map(votes);
-    return votes.some(([ballot, value]) => values.get(ballot) !== value)
-      ? "two values were accepted in one ballot"
-      : undefined;
+    const valueByBallot = new Map<string, unknown>();
+    for (const { registers } of states) {
+      for (const [key, { accepted, value }] of Object.entries(registers)) {
+        const ballot = `${key} ${accepted.round} ${accepted.proposer}`;
+        if (valueByBallot.has(ballot) && valueByBallot.get(ballot) !== value)
+          return "two values were accepted in one ballot";
+        valueByBallot.set(ballot, value);
+      }
+    }
+    return undefined;
   },
   explored: {
     "2 nodes": { ...race(2), states: 567 },
@@ -54,8 +57,10 @@ testTable({
   simulated: {
     nodes: 3,
     seeds: 100,
+    // Move on to a fresh key after every six commands.
     next: (draw, count) => registerCommand(draw, count, `k${Math.floor(count / 6)}`),
   },
+  // Real processes load the protocol from `module`. Their commands cycle through eight keys.
   processes: {
     module,
     nodes: 3,

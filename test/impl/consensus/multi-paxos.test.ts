@@ -28,20 +28,18 @@ const key = "k";
 const batchingScript = "requests that arrive together share their messages";
 const protocol = multiPaxos(keyValue);
 
+const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+
 /** Checks that nodes agree on the executed slots, and that a ballot has one entry per slot. */
 const findViolation = (states: readonly MultiPaxosState[]): string | undefined => {
   for (const one of states) {
     for (const other of states) {
       for (const [slot, { ballot, entry }] of Object.entries(one.votes)) {
         const vote = other.votes[Number(slot)];
-        if (vote === undefined || JSON.stringify(vote.entry) === JSON.stringify(entry)) continue;
-        if (JSON.stringify(vote.ballot) === JSON.stringify(ballot))
-          return `two entries in slot ${slot} in one ballot`;
+        if (vote === undefined || isSame(vote.entry, entry)) continue;
+        if (isSame(vote.ballot, ballot)) return `two entries in slot ${slot} in one ballot`;
       }
-      if (
-        one.executed === other.executed &&
-        JSON.stringify(one.machine) !== JSON.stringify(other.machine)
-      )
+      if (one.executed === other.executed && !isSame(one.machine, other.machine))
         return `state machines differ after ${one.executed} slots`;
     }
   }
@@ -86,6 +84,7 @@ conformance(protocol, {
     next: anyCommand,
   },
   scripted: {
+    // Scenarios shared with the other replicated logs, adapted to this protocol's state.
     ...logScripts<MultiPaxosState>({
       isLeader: (state) => state?.role === "leader",
       done: (state) => state?.executed,
@@ -109,6 +108,8 @@ conformance(protocol, {
         );
         run.settle(["a", "b"]);
         run.require("each has a slot of its own", run.stateOf("a")?.chosen === 3);
+
+        // a crashes, and its announcement of the chosen slots is lost. c must recover them from b.
         run.fire("a", "chosen");
         run.crash("a");
         run.lose(({ from }) => from === "a");
@@ -146,6 +147,7 @@ conformance(protocol, {
       mistake: {
         receive: {
           Chosen: (node, message, from) => {
+            // Pretend that every old vote was cast in the new leader's ballot.
             const { votes } = node.state;
             for (const slot of Object.keys(votes).map(Number))
               votes[slot] = { ...votes[slot], ballot: message.ballot as Ballot };

@@ -27,16 +27,17 @@ const protocol = primaryBackup(keyValue);
 
 /** Checks that at most one primary serves, and that its backup has applied all of its operations. */
 const findViolation = (states: readonly ServerState[]): string | undefined => {
-  const serving = states.filter((one) => {
-    const backup = states.find(({ self }) => self === one.view.backup);
-    return (
-      isServingPrimary(one) && (one.view.backup === null || backup?.view.number === one.view.number)
-    );
-  });
+  // A view is a numbered choice of primary and backup. A primary needs its backup in the same view.
+  const backupOf = ({ view }: ServerState) => states.find(({ self }) => self === view.backup);
+  const hasCurrentView = (server: ServerState) =>
+    server.view.backup === null || backupOf(server)?.view.number === server.view.number;
+  const serving = states.filter((server) => isServingPrimary(server) && hasCurrentView(server));
   if (serving.length > 1) return "two primaries serve";
   for (const primary of serving) {
-    const backup = states.find(({ self }) => self === primary.view.backup);
+    const backup = backupOf(primary);
     if (backup === undefined) continue;
+
+    // `done` counts the operations that a server has applied.
     if (backup.done < primary.done) return "the backup lacks what the primary has done";
     if (
       backup.done === primary.done &&

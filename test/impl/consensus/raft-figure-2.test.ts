@@ -88,6 +88,7 @@ class Server {
 
 const entriesWithTerms = (...terms: number[]) => terms.map((term) => ({ term }));
 const put = (value: string) => ({ type: "put", key: "k", value });
+// The first argument of each message builder is the sender's term.
 const appendEntries = (term: number, fields = {}) => ({
   type: "AppendEntriesRequest",
   term,
@@ -98,7 +99,7 @@ const appendEntries = (term: number, fields = {}) => ({
   commitIndex: 0,
   ...fields,
 });
-const appendResponse = (term: number, matchIndex: number, success = true) => ({
+const appendResponse = (term: number, { matchIndex = 0, success = true }) => ({
   type: "AppendEntriesResponse",
   term,
   round: 1,
@@ -112,7 +113,11 @@ const requestVote = (term: number, fields = {}) => ({
   lastLogIndex: 2,
   ...fields,
 });
-const vote = (term: number, granted = true) => ({ type: "RequestVoteResponse", term, granted });
+const vote = (term: number, { granted = true } = {}) => ({
+  type: "RequestVoteResponse",
+  term,
+  granted,
+});
 
 /** This implementation holds a pre-vote before each election. Server b grants it. */
 const startElection = (server: Server) =>
@@ -149,7 +154,10 @@ describe("Raft's state", () => {
   });
 
   test("resets nextIndex to the end of the log and matchIndex to 0 after an election", () => {
-    const server = createLeader().receive("b", appendResponse(3, 3)).receive("c", appendEntries(4));
+    // a replicates its log to b in term 3, is deposed in term 4, and wins term 5.
+    const server = createLeader()
+      .receive("b", appendResponse(3, { matchIndex: 3 }))
+      .receive("c", appendEntries(4));
     startElection(server).receive("b", vote(5));
     expect(server.sentTo("b")).toMatchObject([{ prevLogIndex: 3 }]);
     expect(server.state.peers.b.matchIndex).toBe(0);
@@ -213,16 +221,19 @@ describe("the receiver of AppendEntries", () => {
 
 describe("the receiver of RequestVote", () => {
   test("1. rejects a candidate from an earlier term", () => {
-    expect(createFollower().receive("c", requestVote(1)).sentTo("c")).toEqual([vote(2, false)]);
+    expect(createFollower().receive("c", requestVote(1)).sentTo("c")).toEqual([
+      vote(2, { granted: false }),
+    ]);
   });
 
   test("2. votes for only one candidate in a term, and repeats that vote", () => {
     const server = createFollower();
     expect(server.receive("c", requestVote(3)).sentTo("c")).toEqual([vote(3)]);
-    expect(server.receive("b", requestVote(3)).sentTo("b")).toEqual([vote(3, false)]);
+    expect(server.receive("b", requestVote(3)).sentTo("b")).toEqual([vote(3, { granted: false })]);
     expect(server.receive("c", requestVote(3)).sentTo("c")).toEqual([vote(3)]);
   });
 
+  // The columns are the candidate's last term and index, and the vote. The voter has 2 and 2.
   test.each([
     ["votes for a shorter log with a later last term", 3, 1, true],
     ["votes for a longer log with the same last term", 2, 3, true],
@@ -233,7 +244,7 @@ describe("the receiver of RequestVote", () => {
     const server = createFollower();
     expect(isUpToDate(server.state, { lastLogTerm, lastLogIndex })).toBe(granted);
     server.receive("c", requestVote(4, { lastLogTerm, lastLogIndex }));
-    expect(server.sentTo("c")).toEqual([vote(4, granted)]);
+    expect(server.sentTo("c")).toEqual([vote(4, { granted })]);
   });
 });
 
@@ -252,9 +263,9 @@ describe("every server", () => {
 
   test.each([
     appendEntries(9),
-    appendResponse(9, 0, false),
+    appendResponse(9, { matchIndex: 0, success: false }),
     requestVote(9, { lastLogTerm: 0 }),
-    vote(9, false),
+    vote(9, { granted: false }),
   ])("adopts a higher term from $type, and becomes a follower", (message) => {
     for (const server of [createFollower(), createCandidate(), createLeader()])
       expect(server.receive("c", message).state).toMatchObject({
@@ -268,7 +279,7 @@ describe("every server", () => {
 describe("a follower", () => {
   test("responds to leaders and candidates", () => {
     const server = createFollower();
-    expect(server.sentTo("b")).toEqual([appendResponse(2, 2)]);
+    expect(server.sentTo("b")).toEqual([appendResponse(2, { matchIndex: 2 })]);
     expect(server.receive("c", requestVote(3)).sentTo("c")).toEqual([vote(3)]);
   });
 
@@ -298,7 +309,7 @@ describe("a candidate", () => {
 
   test("becomes the leader only with a majority of votes from its term", () => {
     const server = createCandidate();
-    expect(server.receive("b", vote(3, false)).state.role).toBe("candidate");
+    expect(server.receive("b", vote(3, { granted: false })).state.role).toBe("candidate");
     expect(server.receive("c", vote(2)).state.role).toBe("candidate");
     expect(server.receive("c", vote(3)).state.role).toBe("leader");
   });
@@ -334,26 +345,37 @@ describe("a leader", () => {
     const server = createLeader().request(put("x"));
     expect(server.state.log.entries[3]).toMatchObject({ term: 3, command: put("x") });
     expect(server.replies).toEqual([]);
-    expect(server.receive("b", appendResponse(3, 3)).replies).toEqual([]);
-    expect(server.receive("b", appendResponse(3, 4)).replies).toMatchObject([{ value: "x" }]);
+
+    // The command is at index 4.
+    expect(server.receive("b", appendResponse(3, { matchIndex: 3 })).replies).toEqual([]);
+    expect(server.receive("b", appendResponse(3, { matchIndex: 4 })).replies).toMatchObject([
+      { value: "x" },
+    ]);
   });
 
   test("sends a follower the entries from its nextIndex", () => {
-    const server = createLeader().receive("b", appendResponse(3, 3)).request(put("x"));
+    const server = createLeader()
+      .receive("b", appendResponse(3, { matchIndex: 3 }))
+      .request(put("x"));
     expect(server.sentTo("b")).toMatchObject([
       { prevLogIndex: 3, prevLogTerm: 3, entries: [{ command: put("x") }] },
     ]);
   });
 
   test("updates nextIndex and matchIndex after a success", () => {
-    expect(createLeader().receive("b", appendResponse(3, 3)).state.peers.b).toMatchObject({
+    expect(
+      createLeader().receive("b", appendResponse(3, { matchIndex: 3 })).state.peers.b,
+    ).toMatchObject({
       nextIndex: 4,
       matchIndex: 3,
     });
   });
 
   test("lowers nextIndex and retries after a rejection", () => {
-    const server = createLeader().receive("b", appendResponse(3, 1, false));
+    const server = createLeader().receive(
+      "b",
+      appendResponse(3, { matchIndex: 1, success: false }),
+    );
     expect(server.sentTo("b")).toMatchObject([
       { prevLogIndex: 1, prevLogTerm: 1, entries: entriesWithTerms(2, 3) },
     ]);
@@ -362,10 +384,12 @@ describe("a leader", () => {
   test("commits an entry of its term once a majority has it", () => {
     const server = createLeader();
     expect(server.state.commitIndex).toBe(0);
-    expect(server.receive("b", appendResponse(3, 3)).state.commitIndex).toBe(3);
+    expect(server.receive("b", appendResponse(3, { matchIndex: 3 })).state.commitIndex).toBe(3);
   });
 
   test("does not commit an entry of an earlier term by counting replicas", () => {
-    expect(createLeader().receive("b", appendResponse(3, 2)).state.commitIndex).toBe(0);
+    expect(
+      createLeader().receive("b", appendResponse(3, { matchIndex: 2 })).state.commitIndex,
+    ).toBe(0);
   });
 });

@@ -12,7 +12,6 @@ import { type RingState, ringElection } from "../../../impl/consensus/leader-ele
 import { ringElection as spec } from "../../../specs/consensus/leader-election/ring.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
 
-const highestOf = (nodes: number) => ["a", "b", "c", "d", "e"][nodes - 1];
 const findViolation = (states: readonly RingState[]): string | undefined => {
   const leaders = new Set(states.flatMap(({ leader }) => leader ?? []));
   return leaders.size > 1 ? `${[...leaders].join(" and ")} lead` : undefined;
@@ -20,6 +19,7 @@ const findViolation = (states: readonly RingState[]): string | undefined => {
 
 const elect = { type: "elect" } as const;
 const { receive } = ringElection;
+/** Every node starts an election. The spec numbers the nodes from 1, in the order of the ring. */
 const allNodesElect = (nodes: readonly string[]) => ({
   constants: { algorithm: "ring", order: nodes.map((_, i) => i + 1) } as const,
   nodes: nodes.length,
@@ -31,9 +31,10 @@ recordedConformance("ring-election", {
   protocol: ringElection,
   spec,
   mapping: (target, { nodes }) => ringMapping(target, nodes),
+  // Every election among a, b and c must return the highest name.
   model: {
     initial: null,
-    apply: () => ({ state: null, result: { type: "leader", node: highestOf(3) } }),
+    apply: () => ({ state: null, result: { type: "leader", node: "c" } }),
     open: [],
     partOf: () => "",
   },
@@ -70,12 +71,11 @@ recordedConformance("ring-election", {
     "a node that is asked itself takes its own name for the highest": {
       mistake: {
         receive: {
-          Election: (node, message, from) =>
-            receive.Election(
-              node,
-              { ...message, highest: node.state.waiting.length > 0 ? node.self : message.highest },
-              from,
-            ),
+          Election: (node, message, from) => {
+            const hasWaitingClient = node.state.waiting.length > 0;
+            const highest = hasWaitingClient ? node.self : message.highest;
+            receive.Election(node, { ...message, highest }, from);
+          },
         },
       },
       foundBy: "3 nodes, all ask",

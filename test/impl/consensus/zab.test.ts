@@ -23,34 +23,26 @@ import { scripts } from "./zab.scripts.ts";
 const key = "k";
 const protocol = zab(keyValue);
 
+const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+const transactionAt = ({ history }: ZabState, position: number) =>
+  history.transactions[position - history.base.at - 1];
+
 /** Checks that nodes agree on delivered transactions, and that a broadcasting leader has them all. */
 const findViolation = (states: readonly ZabState[]): string | undefined => {
   for (const one of states) {
     for (const other of states) {
       const deliveredByBoth = Math.min(one.delivered, other.delivered);
       // Transactions up to `base.at` have been replaced by a snapshot.
-      for (
-        let at = Math.max(one.history.base.at, other.history.base.at) + 1;
-        at <= deliveredByBoth;
-        at++
-      ) {
-        const [a, b] = [one, other].map(
-          ({ history }) => history.transactions[at - history.base.at - 1],
-        );
-        if (JSON.stringify(a) !== JSON.stringify(b))
-          return `two transactions are delivered as number ${at}`;
+      const firstKeptByBoth = Math.max(one.history.base.at, other.history.base.at) + 1;
+      for (let position = firstKeptByBoth; position <= deliveredByBoth; position++) {
+        if (!isSame(transactionAt(one, position), transactionAt(other, position)))
+          return `two transactions are delivered as number ${position}`;
       }
-      if (
-        one.delivered === other.delivered &&
-        JSON.stringify(one.machine) !== JSON.stringify(other.machine)
-      )
+      if (one.delivered === other.delivered && !isSame(one.machine, other.machine))
         return `state machines differ after ${one.delivered} transactions`;
       const isLeader = one.phase === "broadcast" && Object.keys(one.followers).length > 0;
-      if (
-        isLeader &&
-        one.currentEpoch.round >= other.acceptedEpoch.round &&
-        lastZxid(one.history).at < other.delivered
-      )
+      const isCurrent = one.currentEpoch.round >= other.acceptedEpoch.round;
+      if (isLeader && isCurrent && lastZxid(one.history).at < other.delivered)
         return "a leader lacks what was delivered before";
     }
   }
@@ -103,7 +95,7 @@ conformance(protocol, {
           NewLeader: (node, message, from) => {
             const { state } = node;
             const { epoch, after, transactions } = message;
-            if (JSON.stringify(epoch) !== JSON.stringify(state.acceptedEpoch)) return;
+            if (!isSame(epoch, state.acceptedEpoch)) return;
             node.append({ type: "CurrentEpoch", epoch });
             node.append({ type: "History", after, transactions });
             protocol.receive.NewLeader(node, message, from);
@@ -119,6 +111,7 @@ conformance(protocol, {
     "nobody compares histories": {
       mistake: {
         receive: {
+          // Vote for any candidate, and make every follower's history look out of date.
           Looking: (node, _, from) => {
             if (node.state.phase === "election") node.send(from, { type: "Vote" });
           },
@@ -141,8 +134,13 @@ conformance(protocol, {
       mistake: {
         apply: {
           History: ({ history }, { after, transactions }) => {
-            const all = transactions as typeof history.transactions;
-            history.transactions.splice((after as number) - history.base.at, all.length, ...all);
+            // Overwrite the received range, without truncating what comes after it.
+            const received = transactions as typeof history.transactions;
+            history.transactions.splice(
+              (after as number) - history.base.at,
+              received.length,
+              ...received,
+            );
           },
         },
       },

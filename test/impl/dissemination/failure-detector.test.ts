@@ -39,6 +39,8 @@ conformance<typeof failureDetector.schema, FailureDetectorState, null>(failureDe
         run.crash("b");
         run.fire("a", "silence");
         run.require("a suspects b", run.stateOf("a")?.suspects.join() === "b");
+
+        // b's heartbeat clears the suspicion, and raises a's timeout for b to 1,500 ms.
         run.restart("b");
         run.deliver("b", "a");
         run.require("a trusts b again", run.stateOf("a")?.suspects.length === 0);
@@ -59,7 +61,7 @@ conformance<typeof failureDetector.schema, FailureDetectorState, null>(failureDe
       mistake: {
         receive: {
           Heartbeat: (node, _, from) => {
-            node.state.suspects = node.state.suspects.filter((one) => one !== from);
+            node.state.suspects = node.state.suspects.filter((suspect) => suspect !== from);
           },
         },
       },

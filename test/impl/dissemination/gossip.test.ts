@@ -19,6 +19,8 @@ import { noObject } from "../kit/no-object.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 type GossipSchema = typeof gossip.schema;
+
+// "constructor" would break a store that confused its keys with inherited properties.
 const KEYS = ["x", "y", "constructor"];
 const put = (key: string, now = 1) => ({ type: "put", key, value: `v${now}`, now }) as const;
 const next = (draw: Chooser, count: number) => {
@@ -30,10 +32,10 @@ const next = (draw: Chooser, count: number) => {
 const knows = (run: Script<GossipSchema, GossipState>, node: string, key: string) =>
   getItem(run.stateOf(node)!, key) !== undefined;
 
+/** a knows only x, and b only y. Then a starts one anti-entropy exchange with b. */
 const antiEntropyScript = (
   antiEntropy: string,
-  pushes: boolean,
-  pulls: boolean,
+  { pushes, pulls }: { pushes: boolean; pulls: boolean },
 ): Scripted<GossipSchema, GossipState> => ({
   nodes: 2,
   config: { antiEntropy },
@@ -56,25 +58,28 @@ const antiEntropyScript = (
 recordedConformance("gossip", {
   protocol: gossip,
   model: noObject,
-  unsettled: (states) =>
-    KEYS.some((key) => new Set(states.map((state) => getItem(state, key)?.value)).size > 1)
-      ? "nodes differ"
-      : undefined,
+  unsettled: (states) => {
+    const valuesOf = (key: string) => new Set(states.map((state) => getItem(state, key)?.value));
+    return KEYS.some((key) => valuesOf(key).size > 1) ? "nodes differ" : undefined;
+  },
   simulated: { nodes: 4, seeds: 1, next },
   alsoSimulated: {
+    // `rumour: 0` turns rumours off, so anti-entropy must do all the work.
     push: { nodes: 3, seeds: 1, next, config: { antiEntropy: "push", rumour: 0 } },
     pull: { nodes: 3, seeds: 1, next, config: { antiEntropy: "pull", rumour: 0 } },
   },
   scripted: {
-    push: antiEntropyScript("push", true, false),
-    pull: antiEntropyScript("pull", false, true),
-    "push and pull": antiEntropyScript("push-pull", true, true),
+    push: antiEntropyScript("push", { pushes: true, pulls: false }),
+    pull: antiEntropyScript("pull", { pushes: false, pulls: true }),
+    "push and pull": antiEntropyScript("push-pull", { pushes: true, pulls: true }),
     "a rumour stops before all know": {
       nodes: 3,
       config: { rumour: 1 },
       requests: [["a", put("x")]],
       script: (run) => {
         run.ask(0);
+
+        // a and b take turns to gossip until they lose interest. All messages to c are lost.
         for (const node of "abababababab") {
           run.fire(node, "round");
           run.settle(["a", "b"]);

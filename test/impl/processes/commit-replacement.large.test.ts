@@ -18,6 +18,7 @@ import { runCommand, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 
 const program = built("test/impl/processes/commit-node.ts");
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000 });
+const EXIT = { success: 0, failure: 1, usage: 2, unknownOutcome: 3 };
 type Name = "till" | "bank" | "shop";
 
 const startShop = async () => {
@@ -35,15 +36,15 @@ const startShop = async () => {
   };
   const nodes = {} as Record<Name, Process>;
   const at = (id: Name) => ["--at", formatAddress(peers[id])];
-  const launch = (id: Name, data: string, replace = false): Process => {
+  const launch = (id: Name, data: string, { replace = false } = {}): Process => {
     const options = { id, peers, coordinator: "till", data: join(home, data), config, replace };
     const node = spawnProcess(process.execPath, [program, JSON.stringify(options), orders]);
     onTestFinished(async () => void (await kill(node)));
     nodes[id] = node;
     return node;
   };
-  const start = (id: Name, data: string = id, replace = false) =>
-    launch(id, data, replace).waitFor(({ stdout }) => stdout || undefined);
+  const start = (id: Name, data: string = id, { replace = false } = {}) =>
+    launch(id, data, { replace }).waitFor(({ stdout }) => stdout || undefined);
   const run = (id: Name, data: string, ...flags: string[]): Process => {
     const all = Object.entries(peers).map(([name, address]) => `${name}=${formatAddress(address)}`);
     nodes[id] = spawnQuorate(
@@ -57,6 +58,8 @@ const startShop = async () => {
     );
     return nodes[id];
   };
+
+  // Start the cluster, and open the accounts.
   await Promise.all([start("till"), start("bank"), start("shop")]);
   for (const account of ["ann", "bob"])
     await runCommand("account", "open", account, "--amount", "100", ...at("bank"));
@@ -98,6 +101,8 @@ test.each([
   "a transaction whose coordinator lost its disk stays in doubt until the operator chooses %s",
   async (outcome, balance) => {
     const { nodes, at, start, run, buy, pay, balanceOfAnn, orders, hold } = await startShop();
+
+    // Kill the coordinator before the shop's vote reaches it. Both stores end up prepared.
     const release = hold("prepare");
     const bought = buy("lamp");
     await eventually(orders).toEqual(["1.1.prepared"]);
@@ -108,33 +113,40 @@ test.each([
       async () => (await runCommand("status", "--json", ...at("shop")))[1],
     ).toContain('"transactions":1');
 
+    // On an empty folder, the coordinator starts only with --replace.
     const empty = run("till", "new");
-    expect((await empty.ended).status).toBe(2);
+    expect((await empty.ended).status).toBe(EXIT.usage);
     expect(empty.stderr()).toMatch(/--replace.*quorate in-doubt list/);
     await waitUntilReady(run("till", "new", "--replace"));
     expect(await bought).toMatchObject({ type: "refused", outcome: "unknown" });
+
+    // The replacement lists the transaction as in doubt.
     const inDoubt = (...args: string[]) => runCommand("in-doubt", ...args, ...at("till"));
     const line =
       '1.1  id "lamp"  prepared at bank, shop  "bank/ann" -30  "bank/bob" +30\nids of new transfers must begin with r';
-    await eventually(() => inDoubt("list")).toEqual([0, expect.stringContaining(line)]);
+    await eventually(() => inDoubt("list")).toEqual([EXIT.success, expect.stringContaining(line)]);
+
+    // Even after a restart, the operator can resolve it, given a valid outcome and number.
     await kill(nodes.till);
     await start("till", "new");
     expect(await inDoubt("resolve", "1.1", "maybe")).toEqual([
-      2,
+      EXIT.usage,
       expect.stringContaining("expected commit or abort"),
     ]);
     expect(await inDoubt("resolve", "1.2", outcome)).toEqual([
-      1,
+      EXIT.failure,
       expect.stringContaining("is not in doubt"),
     ]);
-    expect(await inDoubt("resolve", "1.1", outcome)).toEqual([0, "resolved"]);
+    expect(await inDoubt("resolve", "1.1", outcome)).toEqual([EXIT.success, "resolved"]);
     await eventually(orders).toEqual([`1.1.${outcome}`]);
     await eventually(balanceOfAnn).toBe(`${balance}`);
+
+    // The old id cannot be retried, but a new payment of 1 commits.
     expect(await pay("--id=lamp")).toEqual([
-      3,
+      EXIT.unknownOutcome,
       expect.stringContaining("before the coordinator was replaced"),
     ]);
-    expect(await pay()).toEqual([0, expect.stringContaining("committed")]);
+    expect(await pay()).toEqual([EXIT.success, expect.stringContaining("committed")]);
     await eventually(balanceOfAnn).toBe(`${balance - 1}`);
   },
 );
@@ -143,15 +155,19 @@ test.each<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]])(
   "a committed transaction completes after the disks of %j are lost",
   async (lost) => {
     const { nodes, at, start, till, buy, balanceOfAnn, orders, hold } = await startShop();
+
+    // The purchase commits, but the shop has not carried it out yet.
     const release = hold("commit");
     expect(await buy("lamp")).toEqual({ type: "committed" });
     await eventually(balanceOfAnn).toBe("70");
+
+    // Replace the nodes, and wait until they serve. New ids must begin with `prefix`.
     for (const id of lost) await kill(nodes[id]);
-    for (const id of lost) await start(id, `new-${id}`, true);
+    for (const id of lost) await start(id, `new-${id}`, { replace: true });
     await eventually(till.inDoubt).toMatchObject({ transactions: [] });
     const { prefix } = (await till.inDoubt()) as { prefix: string };
     await eventually(() => runCommand("account", "open", "x", "--amount=0", ...at("shop"))).toEqual(
-      [0, "opened x"],
+      [EXIT.success, "opened x"],
     );
     // Neither a later transaction nor a restart may make the store forget the first.
     expect(await buy(`${prefix}sofa`)).toEqual({ type: "committed" });
@@ -159,6 +175,8 @@ test.each<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]])(
     release();
     await start("shop", lost.includes("shop") ? "new-shop" : "shop");
     await eventually(orders).toEqual(["1.1.commit", expect.stringMatching(/commit$/)]);
+
+    // A retry charges nothing: ann has paid for one lamp and one sofa.
     await buy("lamp");
     await eventually(balanceOfAnn).toBe("40");
   },
@@ -168,6 +186,8 @@ test.each<Name>(["till", "bank", "shop"])(
   "an older copy of %s stops, names --replace and undoes nothing",
   async (id) => {
     const { home, nodes, launch, start, run, buy, orders, hold } = await startShop();
+
+    // Copy the node's folder, and then make the copy stale with a purchase.
     await kill(nodes[id]);
     cpSync(join(home, id), join(home, "backup"), {
       recursive: true,
@@ -176,13 +196,17 @@ test.each<Name>(["till", "bank", "shop"])(
     await start(id);
     hold("commit");
     expect(await buy("lamp")).toEqual({ type: "committed" });
-    const reached = () =>
-      JSON.parse(
-        readFileSync(join(home, id === "till" ? "bank" : "till", ".reached.json"), "utf8"),
-      )[id][1];
+    const peer = id === "till" ? "bank" : "till";
+    const lastRecordSeenByPeer = () => {
+      const progress = JSON.parse(readFileSync(join(home, peer, ".reached.json"), "utf8"));
+      const [, lastRecord] = progress[id];
+      return lastRecord;
+    };
     // Wait until a peer has seen a record that the copy lacks. The bank's copy has two records, and
     // the others none.
-    await eventually(reached).toBeGreaterThan(id === "bank" ? 2 : 0);
+    await eventually(lastRecordSeenByPeer).toBeGreaterThan(id === "bank" ? 2 : 0);
+
+    // Restart the node from the copy.
     await kill(nodes[id]);
     const older = id === "shop" ? launch(id, "backup") : run(id, "backup");
     expect((await older.ended).status).toBeGreaterThan(0);

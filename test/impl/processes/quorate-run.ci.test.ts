@@ -15,6 +15,8 @@ import { readDecisions } from "./decisions.ts";
 import { kill } from "./processes.ts";
 import { runCommand, startCliCluster } from "./quorate-run.ts";
 
+const EXIT = { success: 0, failure: 1, noAnswer: 3 };
+
 test("the quorum store serves with one of three replicas killed, which catches up after a restart", async () => {
   const { nodes, addresses, folderOf, start } = await startCliCluster(
     ["a", "b", "c"],
@@ -22,59 +24,71 @@ test("the quorum store serves with one of three replicas killed, which catches u
     "--max-value",
     "70000",
   );
-  const all = ["--at", Object.values(addresses).map(formatAddress).join()];
+  const allNodes = ["--at", Object.values(addresses).map(formatAddress).join()];
   const onlyC = ["--at", formatAddress(addresses.c)];
-  expect(await runCommand("put", "colour", "blue", ...all)).toEqual([
-    0,
+
+  // With all replicas up, writes succeed unless they exceed --max-value.
+  expect(await runCommand("put", "colour", "blue", ...allNodes)).toEqual([
+    EXIT.success,
     expect.stringMatching(/^written, as version 1 by [abc]$/),
   ]);
-  expect(await runCommand("put", "long", "x".repeat(70_000), ...all)).toEqual([
-    0,
+  expect(await runCommand("put", "long", "x".repeat(70_000), ...allNodes)).toEqual([
+    EXIT.success,
     expect.stringMatching(/^written/),
   ]);
-  expect(await runCommand("put", "long", "x".repeat(70_001), ...all)).toEqual([
-    1,
+  expect(await runCommand("put", "long", "x".repeat(70_001), ...allNodes)).toEqual([
+    EXIT.failure,
     expect.stringContaining("at most 70000"),
   ]);
+
+  // The majority of a and b goes on without c.
   await kill(nodes.c);
-  expect(await runCommand("get", "colour", ...all)).toEqual([0, "blue"]);
-  expect(await runCommand("put", "colour", "green", ...all)).toEqual([
-    0,
+  expect(await runCommand("get", "colour", ...allNodes)).toEqual([EXIT.success, "blue"]);
+  expect(await runCommand("put", "colour", "green", ...allNodes)).toEqual([
+    EXIT.success,
     expect.stringMatching(/^written, as version 2 by [ab]$/),
   ]);
-  expect(await runCommand("put", "shape", "round", ...all)).toEqual([
-    0,
+  expect(await runCommand("put", "shape", "round", ...allNodes)).toEqual([
+    EXIT.success,
     expect.stringMatching(/^written, as version 1 by [ab]$/),
   ]);
 
+  // c returns. `status` reports on it, although nothing listens at the second address.
   await start("c");
-  expect(await runCommand("get", "colour", ...onlyC)).toEqual([0, "green"]);
+  expect(await runCommand("get", "colour", ...onlyC)).toEqual([EXIT.success, "green"]);
   const status = [
     "status",
     "--at",
     `${formatAddress(addresses.c)},${formatAddress(await findFreeAddress())}`,
   ];
   expect(await runCommand(...status)).toEqual([
-    3,
+    EXIT.noAnswer,
     expect.stringMatching(/^c at .*: quorum-store 2, cluster quorate\n {2}role +replica/),
   ]);
-  const log = () =>
+
+  // c fetches both writes that it missed.
+  const readLogOfC = () =>
     readdirSync(folderOf("c"))
       .filter((name) => name.endsWith(".wal"))
       .map((name) => readFileSync(join(folderOf("c"), name), "latin1"))
       .join();
-  await until("c has caught up on disk", () => log().includes("green") && log().includes("round"));
+  await until(
+    "c has caught up on disk",
+    () => readLogOfC().includes("green") && readLogOfC().includes("round"),
+  );
+
+  // On its own, c serves reads with a quorum of 1, but nothing that needs a majority.
   await kill(nodes.a);
   await kill(nodes.b);
   const localRead = [...onlyC, "--read", "1", "--no-write-back"];
-  expect(await runCommand("get", "colour", ...localRead)).toEqual([0, "green"]);
-  expect(await runCommand("get", "shape", ...localRead)).toEqual([0, "round"]);
+  expect(await runCommand("get", "colour", ...localRead)).toEqual([EXIT.success, "green"]);
+  expect(await runCommand("get", "shape", ...localRead)).toEqual([EXIT.success, "round"]);
   expect(await runCommand("get", "colour", ...onlyC)).toEqual([
-    3,
+    EXIT.noAnswer,
     expect.stringContaining("1 of the 2 replicas"),
   ]);
   expect(await runCommand("put", "colour", "red", ...onlyC)).toEqual([
-    1,
+    EXIT.failure,
     expect.stringContaining("not written: 1 of the 2"),
   ]);
 });
@@ -87,31 +101,40 @@ test("transfers go on while the coordinator and the stores are killed in turn; n
     "bank",
   );
   const bank = await openBank(addresses);
+
+  // Three clients keep transferring an amount of 1.
   let isDone = false;
   const clients = [1, 2, 3].map(async (client) => {
     for (let i = 1; !isDone; i++) await bank.transfer(`${client}.${i}`, 1);
   });
-  const committed = () =>
+  const countCommitted = () =>
     [...bank.outcomes.values()].filter(({ outcome }) => outcome.type === "committed").length;
+
+  // Kill and restart one site at a time, with some commits in between.
   const killed = [
     "bank",
     "east",
     ...(isLarge ? (["west", "west", "bank", "east"] as const) : []),
   ] as const;
   for (const site of killed) {
-    const before = committed();
-    await until("more is committed", () => committed() > before + 5);
+    const before = countCommitted();
+    await until("more is committed", () => countCommitted() > before + 5);
     await kill(nodes[site]);
     await start(site);
   }
   isDone = true;
   await Promise.all(clients);
   await bank.check();
+
+  // Either signal shuts a node down cleanly.
   for (const site of SITES) {
     nodes[site].child.kill(site === "bank" ? "SIGINT" : "SIGTERM");
     expect(await nodes[site].ended).toEqual({ status: 0, signal: null });
   }
-  const sites = Object.values(await readDecisions(folderOf));
-  expect(sites.filter((one) => new Set(Object.values(one)).size !== 1)).toEqual([]);
-  expect(sites.filter(({ bank: decision }) => decision === "commit")).toHaveLength(committed());
+
+  // The logs of the sites agree on each transaction, with each other and with the clients.
+  const decisions = Object.values(await readDecisions(folderOf));
+  const disagreements = decisions.filter((bySite) => new Set(Object.values(bySite)).size !== 1);
+  expect(disagreements).toEqual([]);
+  expect(decisions.filter((bySite) => bySite.bank === "commit")).toHaveLength(countCommitted());
 });

@@ -22,6 +22,8 @@ interface Service {
 const commitScenario = async ({ askAll, ask, restartAll }: Service): Promise<void> => {
   await askAll("prepare --transaction t", "committed");
   await restartAll();
+
+  // The outcome is durable, so a later abort cannot change it.
   await ask("b", "abort --transaction t", "committed");
 };
 
@@ -31,6 +33,7 @@ const replicationScenario = async ({ ask, askUntil, restartAll }: Service): Prom
   await askUntil("c", "get --key k", "blue");
 };
 
+/** The highest node, c, must win before and after a restart. */
 const electionScenario =
   (line: string) =>
   async ({ askUntil, restartAll }: Service): Promise<void> => {
@@ -39,11 +42,14 @@ const electionScenario =
     await askUntil("b", line, '"c"');
   };
 
+/** Each key is what follows `quorate run`: a protocol and its flags. */
 const scenarios: Readonly<Record<string, (service: Service) => Promise<void>>> = {
   paxos: async ({ ask, restartAll, kill }) => {
     await ask("a", "propose --name n --value blue", "blue");
     await restartAll();
     await kill("a");
+
+    // The first value stays chosen.
     await ask("b", "propose --name n --value red", "blue");
   },
   "lamport-mutex --patience 200,200": async ({ ask, askUntil, restartAll }) => {
@@ -58,12 +64,16 @@ const scenarios: Readonly<Record<string, (service: Service) => Promise<void>>> =
     await ask("b", "lock --transaction t2 --key y", "granted");
     await ask("b", "lock --transaction t1 --key y", "waiting");
     await restartAll();
+
+    // This request closes a cycle with the wait from before the restart.
     await askUntil("a", "lock --transaction t2 --key x", "victim");
     await ask("b", "release --transaction t2", "released");
     await ask("b", "lock --transaction t1 --key y", "granted");
   },
   "hash-partitioning": async ({ ask, restartAll, kill }) => {
     for (const key of "uvwxyz") await ask("a", `put --key ${key} --sort 1 --value blue`, "written");
+
+    // Move all hash slots to c, which can then serve every key on its own.
     await ask("a", "move --first 0 --last 255 --to c", "arrived");
     await restartAll();
     await Promise.all([kill("a"), kill("b")]);
@@ -110,7 +120,7 @@ test.each(Object.entries(scenarios))(
   async (command, scenario) => {
     const [protocol, ...flags] = command.split(" ");
     const { nodes, addresses, start } = await startCliCluster(NAMES, protocol, ...flags);
-    const call = (at: Name, line: string) => [
+    const askArguments = (at: Name, line: string) => [
       "ask",
       protocol,
       ...line.split(" "),
@@ -119,18 +129,18 @@ test.each(Object.entries(scenarios))(
       "--timeout",
       "60",
     ];
-    const answer = (at: Name, line: string) => runCommand(...call(at, line));
+    const runAsk = (at: Name, line: string) => runCommand(...askArguments(at, line));
     await scenario({
       ask: async (at, line, text) =>
-        expect(await answer(at, line)).toEqual([0, expect.stringContaining(text)]),
+        expect(await runAsk(at, line)).toEqual([0, expect.stringContaining(text)]),
       askUntil: async (at, line, text) =>
         await expect
-          .poll(() => answer(at, line), { timeout: 60_000, interval: 250 })
+          .poll(() => runAsk(at, line), { timeout: 60_000, interval: 250 })
           .toEqual([0, expect.stringContaining(text)]),
       askAll: (line, text) =>
         Promise.all(
           NAMES.map((at) =>
-            spawnQuorate(...call(at, line)).waitFor(
+            spawnQuorate(...askArguments(at, line)).waitFor(
               ({ stdout }) => stdout.includes(text) || undefined,
             ),
           ),
@@ -141,6 +151,8 @@ test.each(Object.entries(scenarios))(
         await Promise.all(NAMES.map(start));
       },
     });
+
+    // No scenario leaves c down, so it must report its status.
     expect(await runCommand("status", "--at", formatAddress(addresses.c))).toEqual([
       0,
       expect.stringMatching(/role +\w/),

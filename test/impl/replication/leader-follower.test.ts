@@ -101,19 +101,24 @@ conformance<Schema, LeaderFollowerState, unknown>(protocol, {
         ["c", get],
       ],
       script: (run) => {
+        const [write, promoteC, read] = [0, 1, 2];
+
+        // The write reaches only b before the leader, a, crashes.
         run.settle(allNodes);
-        run.ask(0);
-        run.settle(["a", "b"], () => run.isAnswered(0));
-        run.requireAnswer(0);
+        run.ask(write);
+        run.settle(["a", "b"], () => run.isAnswered(write));
+        run.requireAnswer(write);
         run.crash("a");
         run.lose();
-        run.ask(1);
+
+        // c is promoted, and its read must see the write.
+        run.ask(promoteC);
         run.settle(["b", "c"]);
         run.fire("c", "claim");
-        run.settle(["b", "c"], () => run.isAnswered(1));
-        run.ask(2);
-        run.settle(["b", "c"], () => run.isAnswered(2));
-        run.requireAnswer(2);
+        run.settle(["b", "c"], () => run.isAnswered(promoteC));
+        run.ask(read);
+        run.settle(["b", "c"], () => run.isAnswered(read));
+        run.requireAnswer(read);
       },
     },
     "a follower keeps the entries that it shares with the next leader": {
@@ -125,26 +130,31 @@ conformance<Schema, LeaderFollowerState, unknown>(protocol, {
         ["c", get],
       ],
       script: (run) => {
+        const [write, promoteA, promoteC, read] = [0, 1, 2, 3];
         run.settle(allNodes);
-        run.ask(0);
-        run.settle(["a", "b"], () => run.isAnswered(0));
+        run.ask(write);
+        run.settle(["a", "b"], () => run.isAnswered(write));
         // b does not know yet that the write is acknowledged.
         run.lose();
-        run.ask(1);
+
+        // a starts a new epoch, and crashes after its first Append reaches b.
+        run.ask(promoteA);
         run.settle(["a", "b"]);
         run.fire("a", "claim");
-        run.settle(["a"], () => run.isAnswered(1));
+        run.settle(["a"], () => run.isAnswered(promoteA));
         run.deliver("a", "b", ({ type }) => type === "Append");
         run.sync("b");
         run.crash("a");
         run.lose();
-        run.ask(2);
+
+        // c is promoted. Its read sees the write only if b has kept it.
+        run.ask(promoteC);
         run.settle(["b", "c"]);
         run.fire("c", "claim");
-        run.settle(["b", "c"], () => run.isAnswered(2));
-        run.ask(3);
-        run.settle(["b", "c"], () => run.isAnswered(3));
-        run.requireAnswer(3);
+        run.settle(["b", "c"], () => run.isAnswered(promoteC));
+        run.ask(read);
+        run.settle(["b", "c"], () => run.isAnswered(read));
+        run.requireAnswer(read);
       },
     },
   },
@@ -156,6 +166,7 @@ conformance<Schema, LeaderFollowerState, unknown>(protocol, {
     "any follower takes over": {
       mistake: {
         receive: {
+          // Treat every other node's log as empty.
           Claimed: (node, message, from) =>
             receive.Claimed(node, { ...message, last: { index: 0, epoch: 0 } }, from),
         },

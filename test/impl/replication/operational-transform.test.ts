@@ -80,6 +80,8 @@ test("all sites converge on the server's text despite lost, late and repeated me
     fc.property(steps, (steps) => {
       let server = textServer.start("abc");
       const sites = ["a", "b", "c"].map((name) => textSite.join(server, name));
+
+      // Take the random steps. `old` selects the earlier message that is repeated.
       const sent = sites.flatMap(({ sent }) => sent ?? []);
       for (const { kind, site: i, edit, old } of steps) {
         const site = sites[i];
@@ -116,6 +118,7 @@ describe("textServer and textSite", () => {
   interface State {
     readonly server: TextServer;
     readonly sites: readonly TextSite[];
+    /** The number of edits so far. */
     readonly made: number;
   }
   type Step = {
@@ -136,8 +139,12 @@ describe("textServer and textSite", () => {
       for (const [i, site] of sites.entries()) {
         const args = { i };
         const { sent, text, revision } = site;
+
+        // The site submits its change, unless the server has it already.
         if (sent !== null && !server.changes.some(({ by }) => by === site.name))
           yield { action: "submit", args, state: { server: submit(server, sent), sites, made } };
+
+        // Or it receives the server's next change.
         const [next] = server.changes.slice(revision);
         if (next !== undefined) {
           const received = textSite.receive(site, { revision, changes: [next] });
@@ -147,12 +154,13 @@ describe("textServer and textSite", () => {
             state: { server, sites: sites.with(i, received), made },
           };
         }
+
+        // Or it makes its only edit.
         if (site.count > 0 || made === EDITS) continue;
         for (let at = 0; at <= text.length; at++) {
-          const edited = [
-            textSite.edit(site, at, 0, "xy"[i]),
-            ...(at < text.length ? [textSite.edit(site, at, 1)] : []),
-          ];
+          const ownLetter = "xy"[i];
+          const edited = [textSite.edit(site, at, 0, ownLetter)];
+          if (at < text.length) edited.push(textSite.edit(site, at, 1));
           for (const site of edited)
             yield {
               action: "edit",
@@ -164,6 +172,8 @@ describe("textServer and textSite", () => {
     },
     key: (state: State) => JSON.stringify(state),
   });
+
+  // Translates states and steps into the spec's. `unobserved` parts are not compared.
   const mapping: Mapping<typeof target.spec, State, Step> = {
     view: ({ server, sites, made }) => ({
       server: { edits: { length: server.changes.length } },
@@ -222,6 +232,7 @@ test.each([
     },
     "a site named a has already edited",
   ],
+  // The change [3] keeps three characters.
   ["a change of another text", () => apply("ab", [3]), "the change is for a text of 3 characters"],
   ["changes of different texts", () => transform([3], [2], true), "different lengths"],
   [

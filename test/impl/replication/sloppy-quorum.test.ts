@@ -68,6 +68,7 @@ describe("strict quorums", () => {
           ["a", { type: "get", key, level: "one" }],
         ],
         script: (run) => {
+          // With the west down, a local quorum can still write, but a global one cannot.
           run.crash("c");
           run.crash("d");
           for (const request of [0, 1]) {
@@ -76,6 +77,8 @@ describe("strict quorums", () => {
           }
           run.requireAnswer(0);
           run.require("two of four replicas are not a majority", !run.isAnswered(1));
+
+          // A read from one replica also works.
           run.ask(2);
           run.settle(["a", "b"]);
           run.requireAnswer(2);
@@ -106,6 +109,8 @@ describe("strict quorums", () => {
 });
 
 const nodes = ["a", "b", "c", "d", "e"];
+
+// Two of the key's three replicas will be down. The two nodes that are not replicas stay up.
 const [liveReplica, ...down] = hashRing(nodes).replicasOf(key, 3);
 const [coordinator, standIn] = nodes.filter((node) => node !== liveReplica && !down.includes(node));
 const up = [liveReplica, coordinator, standIn];
@@ -149,6 +154,8 @@ describe("sloppy quorums", () => {
             run.settle(up);
           }
           run.requireAnswer(0);
+
+          // The replicas return, and receive the value through the handoff alone.
           run.lose();
           for (const node of down) run.restart(node);
           for (const node of [coordinator, standIn]) run.fire(node, "handoff");

@@ -62,12 +62,12 @@ describe("messages and replies wait for the disk", () => {
       "do write": write,
       "durable 2": [send("b", "heard of it", 2)],
     });
-    const one = syncHost(driver, "a", request(booted, "write").host, 1);
-    expect(outgoingTexts(one)).toEqual(["after one"]);
-    const two = syncHost(driver, "a", one.host, 2);
-    expect(outgoingTexts(two)).toEqual(["after two", "heard of it"]);
-    expect(two.host.core.seen).toEqual(["do write", "durable 1", "durable 2"]);
-    expect(two.host.disk).toMatchObject({
+    const syncedTo1 = syncHost(driver, "a", request(booted, "write").host, 1);
+    expect(outgoingTexts(syncedTo1)).toEqual(["after one"]);
+    const syncedTo2 = syncHost(driver, "a", syncedTo1.host, 2);
+    expect(outgoingTexts(syncedTo2)).toEqual(["after two", "heard of it"]);
+    expect(syncedTo2.host.core.seen).toEqual(["do write", "durable 1", "durable 2"]);
+    expect(syncedTo2.host.disk).toMatchObject({
       lsn: 2,
       records: [{ text: "one" }, { text: "two" }],
       pending: [{ text: "three" }],
@@ -93,17 +93,20 @@ describe("messages and replies wait for the disk", () => {
 });
 
 describe("discarded records", () => {
+  // Record 3 replaces records 1 and 2.
   const discard: Effect<Scripted> = { kind: "discard", upTo: 2, after: 3 };
   const script = { "do write": [append(1, "one", "two", "all so far"), discard] };
 
   test("stay until the record that replaces them is durable", () => {
     const { driver, booted, request } = bootNode(script);
-    const two = syncHost(driver, "a", request(booted, "write").host, 2);
-    expect(two.host.disk.discarded).toBe(0);
-    const three = syncHost(driver, "a", two.host, 3);
-    expect(three.host.disk).toMatchObject({ lsn: 3, discarded: 2, records: [{}, {}, {}] });
-    expect(firstLsn(dropRecords(three.host.disk, 2))).toBe(3);
-    expect(lastLsn(dropRecords(three.host.disk, 2))).toBe(3);
+    const syncedTo2 = syncHost(driver, "a", request(booted, "write").host, 2);
+    expect(syncedTo2.host.disk.discarded).toBe(0);
+    const syncedTo3 = syncHost(driver, "a", syncedTo2.host, 3);
+    expect(syncedTo3.host.disk).toMatchObject({ lsn: 3, discarded: 2, records: [{}, {}, {}] });
+
+    // Once the discarded records are really dropped, only record 3 remains.
+    expect(firstLsn(dropRecords(syncedTo3.host.disk, 2))).toBe(3);
+    expect(lastLsn(dropRecords(syncedTo3.host.disk, 2))).toBe(3);
   });
 
   test.each([
@@ -112,7 +115,9 @@ describe("discarded records", () => {
     [2, ["all so far"]],
   ])("a boot without the first %i receives the remaining records", (forgotten, records) => {
     const { driver, booted, request } = bootNode(script);
-    const down = crashHost(syncHost(driver, "a", request(booted, "write").host, 3).host, 3);
+    const written = request(booted, "write");
+    const synced = syncHost(driver, "a", written.host, 3);
+    const down = crashHost(synced.host, 3);
     expect(bootHost(driver, "a", down.disk, forgotten).host.core.seen).toEqual(records);
     expect(() => bootHost(driver, "a", down.disk, 3)).toThrow(
       "Cannot boot without the records up to 3: only those up to 2 were discarded.",
@@ -138,11 +143,14 @@ test("timers can be set, reset and cancelled, and are removed when they fire", (
 });
 
 test("a pending choice blocks all other inputs", () => {
+  // A core gets randomness by asking its host to choose, here between options 0 and 1.
   const { driver, booted, request } = bootNode({
     "do toss": [{ kind: "choose", label: "coin", of: 2 }, append(1, "tossed")],
   });
   const { host } = request(booted, "toss");
   expect(host.choice).toEqual({ label: "coin", of: 2 });
+
+  // A request, a sync and an option out of range are all rejected.
   expect(() =>
     handleInput(driver, "a", host, { kind: "request", ...scriptRequest("toss") }),
   ).toThrow('is waiting for the choice "coin" among 2');
@@ -150,6 +158,8 @@ test("a pending choice blocks all other inputs", () => {
   expect(() => handleInput(driver, "a", host, { kind: "choice", label: "coin", index: 2 })).toThrow(
     "is waiting for the choice",
   );
+
+  // A valid option is accepted, but only once.
   const chosen = handleInput(driver, "a", host, { kind: "choice", label: "coin", index: 1 });
   expect(chosen.host).toMatchObject({ choice: undefined, core: { seen: ["do toss", "choice 1"] } });
   expect(() =>
@@ -224,6 +234,8 @@ describe("the host rejects invalid effects", () => {
     expect(() => syncHost(driver, "a", host, 2)).toThrow(
       "Node a cannot sync up to 2: the pending records are 1 to 1.",
     );
+
+    // A crash cannot lose a synced record.
     expect(() => crashHost(syncHost(driver, "a", host, 1).host, 0)).toThrow(
       "cannot keep the log up to 0",
     );

@@ -45,56 +45,54 @@ const ping: Core<Ping> = {
  * counters.
  */
 const countStates = (requests: number, losses: number, duplicates: number, crashes: number) => {
-  type State = Record<
-    | "made"
-    | "pings"
-    | "pongs"
-    | "a"
-    | "b"
-    | "losses"
-    | "duplicates"
-    | "crashes"
-    | "aDown"
-    | "bDown",
-    number
-  >;
-  const next = (s: State): State[] => [
-    ...(s.made < requests && !s.aDown ? [{ ...s, made: s.made + 1, pings: s.pings + 1 }] : []),
-    ...(s.pings > 0 && !s.bDown
-      ? [{ ...s, pings: s.pings - 1, b: s.b + 1, pongs: s.pongs + 1 }]
-      : []),
-    ...(s.pongs > 0 && !s.aDown ? [{ ...s, pongs: s.pongs - 1, a: s.a + 1 }] : []),
-    ...(s.losses > 0 && s.pings > 0 ? [{ ...s, pings: s.pings - 1, losses: s.losses - 1 }] : []),
-    ...(s.losses > 0 && s.pongs > 0 ? [{ ...s, pongs: s.pongs - 1, losses: s.losses - 1 }] : []),
-    ...(s.duplicates > 0 && s.pings > 0
-      ? [{ ...s, pings: s.pings + 1, duplicates: s.duplicates - 1 }]
-      : []),
-    ...(s.duplicates > 0 && s.pongs > 0
-      ? [{ ...s, pongs: s.pongs + 1, duplicates: s.duplicates - 1 }]
-      : []),
-    ...(s.crashes > 0 && !s.aDown ? [{ ...s, a: 0, aDown: 1, crashes: s.crashes - 1 }] : []),
-    ...(s.crashes > 0 && !s.bDown ? [{ ...s, b: 0, bDown: 1, crashes: s.crashes - 1 }] : []),
-    ...(s.aDown ? [{ ...s, aDown: 0 }] : []),
-    ...(s.bDown ? [{ ...s, bDown: 0 }] : []),
-  ];
-  const first: State = {
-    made: 0,
+  const initial = {
+    requestsMade: 0,
+    // Messages in flight.
     pings: 0,
     pongs: 0,
-    a: 0,
-    b: 0,
+    receivedByA: 0,
+    receivedByB: 0,
+    isAUp: true,
+    isBUp: true,
+    // Faults that may still occur.
     losses,
     duplicates,
     crashes,
-    aDown: 0,
-    bDown: 0,
   };
-  const seen = new Set([JSON.stringify(first)]);
+
+  /** Yields the fields that each possible step changes. */
+  function* possibleChanges(state: typeof initial): Generator<Partial<typeof initial>> {
+    const { requestsMade, pings, pongs, receivedByA, receivedByB, isAUp, isBUp } = state;
+    const { losses, duplicates, crashes } = state;
+
+    // a sends a ping, b answers one, or a receives a pong.
+    if (isAUp && requestsMade < requests)
+      yield { requestsMade: requestsMade + 1, pings: pings + 1 };
+    if (isBUp && pings > 0)
+      yield { pings: pings - 1, pongs: pongs + 1, receivedByB: receivedByB + 1 };
+    if (isAUp && pongs > 0) yield { pongs: pongs - 1, receivedByA: receivedByA + 1 };
+
+    // The network loses or duplicates a message.
+    if (losses > 0 && pings > 0) yield { pings: pings - 1, losses: losses - 1 };
+    if (losses > 0 && pongs > 0) yield { pongs: pongs - 1, losses: losses - 1 };
+    if (duplicates > 0 && pings > 0) yield { pings: pings + 1, duplicates: duplicates - 1 };
+    if (duplicates > 0 && pongs > 0) yield { pongs: pongs + 1, duplicates: duplicates - 1 };
+
+    // A node crashes and forgets its count, or restarts.
+    if (crashes > 0 && isAUp) yield { isAUp: false, receivedByA: 0, crashes: crashes - 1 };
+    if (crashes > 0 && isBUp) yield { isBUp: false, receivedByB: 0, crashes: crashes - 1 };
+    if (!isAUp) yield { isAUp: true };
+    if (!isBUp) yield { isBUp: true };
+  }
+
+  // A breadth-first search: the loop also visits the states that it adds.
+  const seen = new Set([JSON.stringify(initial)]);
   let generated = 1;
   for (const text of seen) {
-    for (const state of next(JSON.parse(text))) {
+    const state = JSON.parse(text);
+    for (const change of possibleChanges(state)) {
       generated++;
-      seen.add(JSON.stringify(state));
+      seen.add(JSON.stringify({ ...state, ...change }));
     }
   }
   return { states: seen.size, generated };
@@ -111,13 +109,9 @@ describe("createSystem has as many states and transitions as an independent mode
     "%i requests, %i losses, %i duplicates, %i crashes",
     (count, losses, duplicates, crashes) => {
       // The model does not distinguish requests, so use one request with several attempts.
-      const requests = Array.from({ length: 1 }, () => ({
-        session: "s",
-        seq: 1,
-        command: { type: "ping" } as const,
-        to: "a",
-        attempts: count,
-      }));
+      const requests = [
+        { session: "s", seq: 1, command: { type: "ping" } as const, to: "a", attempts: count },
+      ];
       const found = exploreAll({
         core: ping,
         nodes: { a: { peer: "b" }, b: { peer: "a" } },

@@ -8,6 +8,7 @@ import type { Disks } from "../../../impl/storage/disks.ts";
 import { createRaid, openRaid, type Raid } from "../../../impl/storage/raid.ts";
 import {
   countDataDisks,
+  HEADER_BYTES,
   locateBlock,
   type RaidLevel,
   recoveryDisks,
@@ -17,6 +18,7 @@ import { seededRandom } from "../../support/seeded-random.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { FakeDisks } from "./fake-disks.ts";
 
+/** Each row is a RAID level, the spec's name for its layout, and a number of disks. */
 const LEVELS = [
   [1, "mirrored", 4],
   [4, "fixed-parity", 3],
@@ -57,6 +59,8 @@ const crashAt = async (
       return path === "journal" && disk && !journal ? { ...disk, write: async () => {} } : disk;
     },
   });
+
+  // Create the array. With `losesFirst`, it loses a disk before any write.
   const first = new FakeDisks();
   await (
     await createRaid({ ...files, level, blocks: BLOCKS, blockSize }, wrapDisks(first))
@@ -64,28 +68,36 @@ const crashAt = async (
   const fake = losesFirst ? first.powerFailed(choose, "disk1") : first;
   fake.calls = 0;
   fake.dieAt = point;
-  const expected = Array.from({ length: BLOCKS }, () => new Set([filled(0).toString("hex")]));
+
+  // Write until the power fails, and track the values that each block may hold.
+  const allowed = Array.from({ length: BLOCKS }, () => new Set([filled(0).toString("hex")]));
   const work = async () => {
     const raid = await openRaid(files, wrapDisks(fake));
     const write = async (block: number, value: number) => {
-      expected[block].add(filled(value).toString("hex"));
+      allowed[block].add(filled(value).toString("hex"));
       await raid.write(block, filled(value));
-      expected[block] = new Set([filled(value).toString("hex")]);
+      allowed[block] = new Set([filled(value).toString("hex")]);
     };
-    for (const [i, block] of [0, 3, 1, 0].entries()) await write(block, 17 * (i + 1));
+    await write(0, 0x11);
+    await write(3, 0x22);
+    await write(1, 0x33);
+    await write(0, 0x44);
     await Promise.all([raid.rebuild(), write(5, 0x77), write(2, 0x88)]);
     return "done" as const;
   };
   const ended = await Promise.race([work(), fake.died]);
 
+  // After recovery, every block must hold an allowed value.
   const violations: string[] = [];
   const surviving = fake.powerFailed(choose);
   const raid = await openRaid(files, wrapDisks(surviving));
   const content = await contentOf(raid);
   for (const [block, found] of content.entries())
-    if (!expected[block].has(found)) violations.push(`block ${block} after the crash`);
+    if (!allowed[block].has(found)) violations.push(`block ${block} after the crash`);
   await raid.rebuild();
   await raid.close();
+
+  // The same content must be readable without any one disk.
   for (const lost of files.disks) {
     const degraded = await openRaid(files, wrapDisks(surviving.powerFailed(choose, lost)));
     expect(degraded.lost).toBe(lost);
@@ -108,6 +120,7 @@ describe.each(LEVELS)("RAID %i", (level, layout, disks) => {
   test.each([false, true])(
     "a crash at any call loses nothing, with a disk lost before: %s",
     async (losesFirst) => {
+      // Crash one call later each time, until the workload finishes first.
       let points = 0;
       for (let ended = ""; ended !== "done"; points++) {
         const result = await crashAt(level, disks, points, { losesFirst });
@@ -137,9 +150,13 @@ test("a disk that fails while the array is in use is left out, and does not come
     "disk0",
     [filled(2), ...Array(5).fill(filled(0))].map((each) => each.toString("hex")),
   ]);
+
+  // disk0 works again, but it has missed a write.
   fake.broken.clear();
   const reopened = await openRaid(files, fake);
   expect([reopened.lost, Buffer.from(await reopened.read(0))]).toEqual(["disk0", filled(2)]);
+
+  // A second failure is one too many.
   fake.broken.add("disk1");
   await expect(reopened.write(1, filled(3))).rejects.toThrow(
     "disk1 failed, and disk0 is already lost",
@@ -156,14 +173,18 @@ test("a deleted disk file is rebuilt with the same contents", async () => {
   for (let block = 0; block < 10; block++)
     await raid.write(block, Buffer.alloc(4096, `block ${block} `));
   await raid.close();
-  const before = readFileSync(files.disks[1]).subarray(4096);
+
+  // Delete disk b. Its blocks can still be read, and are rebuilt byte for byte.
+  const before = readFileSync(files.disks[1]).subarray(HEADER_BYTES);
   rmSync(files.disks[1]);
   const degraded = await openRaid(files);
   expect(Buffer.from(await degraded.read(7)).toString()).toMatch(/^block 7 block 7 /);
   await degraded.rebuild();
   expect(degraded.lost).toBeUndefined();
   await degraded.close();
-  expect(readFileSync(files.disks[1]).subarray(4096).equals(before)).toBe(true);
+  expect(readFileSync(files.disks[1]).subarray(HEADER_BYTES).equals(before)).toBe(true);
+
+  // The array can neither be created again nor be opened without two disks.
   await expect(createRaid({ ...files, level: 5, blocks: 10 })).rejects.toThrow(
     /a exists: open the array with openRaid, or use other files$/,
   );
@@ -181,33 +202,36 @@ describe("at the end of a rebuild", () => {
   const rebuildWith = async (
     trigger: "block" | "header",
     meanwhile: (raid: Raid) => Promise<void>,
-    failingWrite = 0,
+    { failingWrite = 0 } = {},
   ) => {
     const fake = new FakeDisks();
-    await (await createRaid({ ...filesOf(3), level: 4, blocks: 2, blockSize }, fake)).write(
-      0,
-      filled(1),
-    );
+    const original = await createRaid({ ...filesOf(3), level: 4, blocks: 2, blockSize }, fake);
+    await original.write(0, filled(1));
     fake.files.delete("disk0");
-    let other: Promise<void> | undefined;
+
+    // Intercept the writes to the replacement disk.
+    let concurrentCall: Promise<void> | undefined;
     let writes = 0;
     const create: Disks["create"] = async (path) => {
       const disk = await fake.create(path);
       const write: typeof disk.write = async (bytes, offset) => {
         if (++writes === failingWrite) throw new Error("EIO");
         const kind = bytes.length === blockSize ? "block" : "header";
-        if (kind === trigger) other ??= meanwhile(raid);
+        if (kind === trigger) concurrentCall ??= meanwhile(raid);
         await disk.write(bytes, offset);
       };
       return { ...disk, write };
     };
     const raid = await openRaid(filesOf(3), { create, open: (path) => fake.open(path) });
-    const outcomes = [await raid.rebuild().catch(String), await other?.catch(String)];
+    const outcomes = [await raid.rebuild().catch(String), await concurrentCall?.catch(String)];
     return { outcomes, lost: raid.lost, value: (await raid.read(0))[0] };
   };
 
   test("a disk that misses a write stays lost", async () => {
-    expect(await rebuildWith("block", (raid) => raid.write(0, filled(2)), 2)).toEqual({
+    const result = await rebuildWith("block", (raid) => raid.write(0, filled(2)), {
+      failingWrite: 2,
+    });
+    expect(result).toEqual({
       outcomes: [expect.stringContaining("failed again during the rebuild"), undefined],
       lost: "disk0",
       value: 2,

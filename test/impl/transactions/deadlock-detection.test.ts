@@ -59,7 +59,11 @@ const deadlockScript = (
     ["b", release("t3")],
   ],
   script: (run) => {
-    for (let i = 0; i < 7; i++) run.ask(i);
+    // Indexes into `requests`. All requests before the release are lock requests.
+    const [t2WaitsForT3, t3WaitsForT1, releaseT3] = [4, 5, 7];
+    for (let request = 0; request < releaseT3; request++) run.ask(request);
+
+    // Let the nodes search for deadlocks.
     for (const node of "aba") {
       run.fire(node, "search");
       run.settle(["a", "b"]);
@@ -70,11 +74,11 @@ const deadlockScript = (
     );
     run.require(
       "t3 is told, and keeps its lock",
-      run.history[5].result?.type === "victim" && !run.isAnswered(4),
+      run.history[t3WaitsForT1].result?.type === "victim" && !run.isAnswered(t2WaitsForT3),
     );
-    run.ask(7);
+    run.ask(releaseT3);
     run.settle(["a", "b"]);
-    run.require("t2 goes on", run.history[4].result?.type === "granted");
+    run.require("t2 goes on", run.history[t2WaitsForT3].result?.type === "granted");
   },
 });
 
@@ -83,12 +87,14 @@ testTable({
   config: { patience: [200, 200] },
   model: noObject,
   findViolation: (states) => {
-    const held = states.map(({ locks }) => locks.filter(({ isGranted }) => isGranted));
-    const isShared = held.some((all) =>
-      all.some(
+    const grantedByNode = states.map(({ locks }) => locks.filter(({ isGranted }) => isGranted));
+
+    // A lock's `from` is its key.
+    const isShared = grantedByNode.some((granted) =>
+      granted.some(
         (one) =>
           one.isExclusive &&
-          all.some((other) => other.from === one.from && other.transaction !== one.transaction),
+          granted.some((other) => other.from === one.from && other.transaction !== one.transaction),
       ),
     );
     return isShared ? "an exclusive lock is shared" : undefined;
@@ -117,6 +123,7 @@ testTable({
     "the centre keeps only the last report": {
       mistake: {
         receive: {
+          // Filing every report under node a overwrites the previous one.
           Report: (node, message) => deadlockDetection.receive.Report(node, message, "a"),
         },
       },

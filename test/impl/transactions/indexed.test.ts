@@ -33,12 +33,15 @@ test("indexed locks are granted and queued like plain ones", () => {
     const indexed = new IndexedLocks();
     let reloaded = new IndexedLocks();
     for (let step = 0; step < 100; step++) {
+      // One of five transactions releases its locks, or requests another.
       const name = `t${draw.choose(5)}`;
       if (draw.chance(0.2)) {
         lockManager.release(plain, name);
         for (const locks of [indexed, reloaded]) locks.release(name);
       } else {
-        const request = [name, drawSpan(draw), draw.chance(0.4)] as const;
+        const span = drawSpan(draw);
+        const isExclusive = draw.chance(0.4);
+        const request = [name, span, isExclusive] as const;
         const isGranted = lockManager.acquire(plain, ...request);
         for (const locks of [indexed, reloaded]) expect(locks.acquire(...request)).toBe(isGranted);
       }
@@ -58,6 +61,7 @@ test("indexed rows read like plain ones in every retained snapshot", () => {
     let indexed = new IndexedRows();
     let oldest = 0;
     for (let at = 1; at < 100; at++) {
+      // Commit a write or a deletion (null) at time `at`. The plain store keeps all versions.
       const version = { at, value: draw.chance(0.3) ? null : String(at) };
       const written = drawKey(draw);
       versionedStore.write(plain, written, version, 0);
@@ -65,6 +69,8 @@ test("indexed rows read like plain ones in every retained snapshot", () => {
       // Drop old versions by age (15 commits) and by a random size limit.
       oldest = Math.max(oldest, at - 15, indexed.shrinkHistory(100 + draw.choose(2_000)));
       indexed.collect(oldest);
+
+      // Sometimes remove a range of keys, or reload the indexed store from its rows.
       if (draw.chance(0.05)) {
         const span = drawSpan(draw);
         versionedStore.cut(plain, span);
@@ -72,17 +78,21 @@ test("indexed rows read like plain ones in every retained snapshot", () => {
       }
       if (draw.chance(0.05)) indexed = new IndexedRows([...indexed.rowsIn(ALL)]);
 
+      // Compare all keys in a random retained snapshot.
       const snapshot = oldest + draw.choose(at - oldest + 1);
-      const actual = KEYS.map((key) => [
-        [...indexed.rowsIn(onKey(key))].map((row) => readRow(row, snapshot))[0] ?? null,
-        indexed.isChanged(key, snapshot),
-      ]);
+      const actual = KEYS.map((key) => {
+        const [row] = indexed.rowsIn(onKey(key));
+        const value = row === undefined ? null : readRow(row, snapshot);
+        return [value, indexed.isChanged(key, snapshot)];
+      });
       const expected = KEYS.map((key) => [
         versionedStore.read(plain, key, snapshot),
         versionedStore.isChanged(plain, key, snapshot),
       ]);
       expect(JSON.stringify(actual)).toBe(JSON.stringify(expected));
     }
+
+    // With no room for history, only the latest version of each undeleted row remains.
     indexed.shrinkHistory(0);
     const live = plain.filter(({ versions }) => versions.at(-1)?.value !== null);
     expect([...indexed.rowsIn(ALL)]).toEqual(

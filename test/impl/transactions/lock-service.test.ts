@@ -47,6 +47,7 @@ conformance(raft(lockService), {
     nodes: 3,
     seeds: 5,
     next: (draw, count) => {
+      // Guess a token among those that may have been issued so far.
       const token = 1 + draw.choose(1 + Math.floor(count / 2));
       const commands = [
         acquire,
@@ -93,8 +94,12 @@ conformance(raft(lockService), {
 test("a client that waited out a lease gets the lock, unless the lease was renewed", () => {
   const service = lockService.initial();
   const { apply } = lockService;
+
+  // The first client gets the lock. The second is told to wait out lease 1.
   expect(apply.acquire(service, acquire)).toEqual({ type: "granted", token: 1, milliseconds });
   expect(apply.acquire(service, acquire)).toEqual({ type: "held", lease: 1, milliseconds });
+
+  // A renewal keeps the token but starts lease 2, so waiting out lease 1 is not enough.
   expect(apply.renew(service, { type: "renew", name, token: 1 })).toEqual({
     type: "granted",
     token: 1,
@@ -105,11 +110,15 @@ test("a client that waited out a lease gets the lock, unless the lease was renew
     lease: 2,
     milliseconds,
   });
+
+  // Waiting out lease 2 is. Tokens and leases share a counter, so the new token is 3.
   expect(apply.acquire(service, { ...acquire, waited: 2 })).toEqual({
     type: "granted",
     token: 3,
     milliseconds,
   });
+
+  // Only the new token works now.
   expect(apply.renew(service, { type: "renew", name, token: 1 })).toEqual({ type: "lost" });
   expect(apply.release(service, { type: "release", name, token: 1 })).toEqual({ type: "lost" });
   expect(apply.release(service, { type: "release", name, token: 3 })).toEqual({ type: "free" });

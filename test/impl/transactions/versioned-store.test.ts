@@ -9,32 +9,32 @@ import { randomHistory, type Scheduler, seeds } from "./random-histories.ts";
 
 const { read, write, isChanged, rowsIn, cut, paste } = versionedStore;
 
-/** Implements snapshot isolation on the versioned store. */
-const createScheduler = (firstCommitterWins = true): Scheduler => {
+/** Implements snapshot isolation on the store. A transaction writes its own name as the value. */
+const createScheduler = ({ firstCommitterWins = true } = {}): Scheduler => {
   const store: VersionedStore = [];
   const running = new Map<string, { readonly snapshot: number; readonly written: Set<string> }>();
   let now = 0;
   return {
-    begin: (t) => void running.set(t, { snapshot: now, written: new Set() }),
-    read: (t, key) => {
-      const { snapshot, written } = running.get(t)!;
-      return { value: written.has(key) ? t : read(store, key, snapshot) };
+    begin: (transaction) => void running.set(transaction, { snapshot: now, written: new Set() }),
+    read: (transaction, key) => {
+      const { snapshot, written } = running.get(transaction)!;
+      return { value: written.has(key) ? transaction : read(store, key, snapshot) };
     },
-    write: (t, key) => {
-      running.get(t)!.written.add(key);
+    write: (transaction, key) => {
+      running.get(transaction)!.written.add(key);
       return "done";
     },
-    commit: (t) => {
-      const { snapshot, written } = running.get(t)!;
+    commit: (transaction) => {
+      const { snapshot, written } = running.get(transaction)!;
       if (firstCommitterWins && [...written].some((key) => isChanged(store, key, snapshot)))
         return "late";
       now++;
-      running.delete(t);
+      running.delete(transaction);
       const oldest = Math.min(now, ...[...running.values()].map((one) => one.snapshot));
-      for (const key of written) write(store, key, { at: now, value: t }, oldest);
+      for (const key of written) write(store, key, { at: now, value: transaction }, oldest);
       return "done";
     },
-    abort: (t) => void running.delete(t),
+    abort: (transaction) => void running.delete(transaction),
   };
 };
 
@@ -47,9 +47,11 @@ test("random transactions keep snapshot isolation, and show write skew", () => {
 });
 
 test("updates are lost without first-committer-wins", () => {
-  expect(
-    seeds(80).some((seed) => !isFreeOf(randomHistory(createScheduler(false), seed), "lostUpdate")),
-  ).toBe(true);
+  const losesUpdate = (seed: number) => {
+    const history = randomHistory(createScheduler({ firstCommitterWins: false }), seed);
+    return !isFreeOf(history, "lostUpdate");
+  };
+  expect(seeds(80).some(losesUpdate)).toBe(true);
 });
 
 test("snapshots are stable, and versions that no snapshot can read are dropped", () => {
@@ -59,18 +61,24 @@ test("snapshots are stable, and versions that no snapshot can read are dropped",
   write(store, "b", { at: 3, value: "new" }, 1);
   expect([0, 1, 2, 3].map((at) => read(store, "b", at))).toEqual([null, "old", "old", "new"]);
   expect([2, 3].map((at) => isChanged(store, "b", at))).toEqual([true, false]);
+
+  // Writing null deletes b, but snapshot 3 still sees it.
   write(store, "b", { at: 4, value: null }, 3);
   expect([3, 4].map((at) => read(store, "b", at))).toEqual(["new", null]);
+
+  // Once no snapshot from before the deletion is needed, the row disappears.
   write(store, "b", { at: 5, value: null }, 5);
   expect(rowsIn(store, { from: "", until: null }).map(({ key }) => key)).toEqual(["a"]);
 });
 
 test("cut and paste move rows to another store", () => {
-  const [one, other]: VersionedStore[] = [[], []];
-  for (const key of ["a", "b", "c", "d"]) write(one, key, { at: 1, value: key });
-  paste(other, cut(one, { from: "b", until: "d" }));
-  paste(other, [{ key: "b", versions: [{ at: 1, value: "b" }] }]);
-  expect([one, other].map((store) => store.map(({ key }) => key))).toEqual([
+  const [source, destination]: VersionedStore[] = [[], []];
+  for (const key of ["a", "b", "c", "d"]) write(source, key, { at: 1, value: key });
+  paste(destination, cut(source, { from: "b", until: "d" }));
+
+  // Pasting a row again does not duplicate it.
+  paste(destination, [{ key: "b", versions: [{ at: 1, value: "b" }] }]);
+  expect([source, destination].map((store) => store.map(({ key }) => key))).toEqual([
     ["a", "d"],
     ["b", "c"],
   ]);

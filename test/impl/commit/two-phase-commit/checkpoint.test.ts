@@ -24,6 +24,8 @@ import {
 } from "./test-site.ts";
 
 const limits = { log: 3 };
+/** The position in the log of a store's checkpoint, which follows four records. */
+const STORE_CHECKPOINT_LSN = 5;
 const opened = { type: "opened", account: "x", amount: 8 } as const;
 
 /** Runs the inputs, and returns the checkpoint record that they cause. */
@@ -40,12 +42,16 @@ describe("a store's checkpoint", () => {
       { ...opened, account: "y" },
       { ...opened, account: "z" },
     ]);
+
+    // The fourth record exceeds the limit.
     const lines = site.receive("c", prepare());
     expect(lines.at(-1)).toBe("discard to 4 after 5");
     const checkpoint = JSON.parse(
       lines.find((line) => line.includes("Checkpoint"))!.slice("append 5: ".length),
     );
-    const restarted = new TestSite("a", { limits }, [checkpoint], 5);
+
+    // After a restart, the store asks for the outcome, and x stays locked.
+    const restarted = new TestSite("a", { limits }, [checkpoint], STORE_CHECKPOINT_LSN);
     expect(restarted.bootEffects).toEqual(["set transaction 1.1 300-600"]);
     expect(restarted.timeOut()).toEqual([
       "set transaction 1.1 300-600",
@@ -56,6 +62,8 @@ describe("a store's checkpoint", () => {
       ["s#1 after 0: locked"],
       ["s#2 after 0: balance 8"],
     ]);
+
+    // The commit takes 5 of x's 8.
     restarted.receive("c", decisionMessage("commit"));
     expect(restarted.request(3, balance("x"))).toEqual(["s#3 after 6: balance 3"]);
   });
@@ -66,7 +74,12 @@ describe("a store's checkpoint", () => {
     const checkpoint = captureCheckpoint(site, () => site.receive("c", decisionMessage("commit")));
     const carriedOut = { type: "carriedOut", tx: tx(), decision: "commit" } as const;
     for (const olderRecords of [[], [carriedOut]]) {
-      const restarted = new TestSite("a", { limits }, [...olderRecords, checkpoint], 5);
+      const restarted = new TestSite(
+        "a",
+        { limits },
+        [...olderRecords, checkpoint],
+        STORE_CHECKPOINT_LSN,
+      );
       expect(restarted.request(1, balance("x"))).toEqual(["s#1 after 0: balance 3"]);
       expect(restarted.receive("b", inquiry())).toEqual(["b after 0: Answer 1.1 commit"]);
     }
@@ -75,6 +88,8 @@ describe("a store's checkpoint", () => {
 
 test("a store restarted from a checkpoint ignores transactions that had ended", () => {
   const accounts = [{ account: "x", opened: 8, balance: 3 }];
+
+  // All transactions before `low` have ended. So 1.1 is ignored, and 1.2 is prepared.
   const site = new TestSite("a", {}, [
     { type: "participantCheckpoint", low: tx(2), accounts, transactions: [] },
   ]);
@@ -85,24 +100,35 @@ test("a store restarted from a checkpoint ignores transactions that had ended", 
 describe("the coordinator's checkpoint", () => {
   test("keeps unacknowledged decisions and the outcomes of transfers", () => {
     const site = new TestSite("c", { limits });
+
+    // Transfer t aborts.
     site.request(1, transfer("t"));
     site.syncTo(1);
     site.receive("a", noVote());
     site.syncTo(2);
+
+    // Transfer u commits, but only a acknowledges that.
     site.request(2, transfer("u"));
     site.receive("a", vote("yes", 2));
     site.receive("b", vote("yes", 2));
     site.syncTo(3);
     site.receive("a", ack(2));
+
+    // Transfer v aborts, and takes the log past its limit.
     const checkpoint = captureCheckpoint(site, () => [
       ...site.request(3, transfer("v")),
       ...site.receive("a", noVote(3)),
     ]);
-    const restarted = new TestSite("c", { limits }, [checkpoint], 6);
+
+    // After a restart, the coordinator resends the decision on u.
+    const checkpointLsn = 6;
+    const restarted = new TestSite("c", { limits }, [checkpoint], checkpointLsn);
     expect(restarted.bootEffects.filter((line) => line.includes("Decision"))).toEqual([
       "a after 0: Decision 1.2 commit",
       "b after 0: Decision 1.2 commit",
     ]);
+
+    // Retries get their original outcomes, and a new transfer belongs to the second start.
     const replies = ["t", "u", "v"].map((id, i) => restarted.request(i, transfer(id))[0]);
     const refused = (seq: number) => `s#${seq} after 0: aborted (insufficient funds at a)`;
     expect(replies).toEqual([refused(0), "s#1 after 0: committed", refused(2)]);
@@ -117,6 +143,8 @@ describe("the coordinator's checkpoint", () => {
         account: `z${i}`,
         amount: 1,
       }));
+
+      // Abort the transfer with the payees, and then two more to cause a checkpoint.
       site.request(1, transfer("t", { also }));
       site.syncTo(1);
       site.receive("a", noVote());

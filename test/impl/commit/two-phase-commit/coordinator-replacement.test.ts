@@ -18,9 +18,13 @@ import type { ParticipantStatus, Report } from "../../../../impl/commit/two-phas
 import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/store-replacement.ts";
 import { ack, decisionMessage, inquiry, prepare, TestSite, transfer, tx } from "./test-site.ts";
 
+const TERM = 9;
+const EARLIER_TERM = 8;
+
+/** A store's report, with its state in transaction 1.1 if it has one. */
 const report = (state?: ParticipantStatus, overrides: Partial<Report> = {}): Report => ({
   type: "Report",
-  tx: tx(9, 0),
+  tx: tx(TERM, 0),
   ended: tx(0, 0),
   since: tx(0, 0),
   entries:
@@ -30,6 +34,8 @@ const report = (state?: ParticipantStatus, overrides: Partial<Report> = {}): Rep
 const restartFromCheckpoint = ({ state }: TestSite) =>
   new TestSite(state.self, {}, [...checkpoint(state)]);
 
+// Columns: description, b's report, the outcome presumed of forgotten transactions, and the
+// inferred outcome (null if unknown).
 test.each([
   ["has committed", report("committed"), "abort", "commit"],
   ["has aborted", report("aborted"), "commit", "abort"],
@@ -46,23 +52,34 @@ test.each([
 );
 
 test("a replacement coordinator keeps its progress across a restart at each stage", () => {
-  let site = restartFromCheckpoint(new TestSite("c", {}, [createCoordinatorReplacementRecord(9)]));
+  let site = restartFromCheckpoint(
+    new TestSite("c", {}, [createCoordinatorReplacementRecord(TERM)]),
+  );
+
+  // b's report is for an earlier term, so the coordinator cannot serve yet.
   site.receive("a", report("prepared"));
-  site.receive("b", report(undefined, { tx: tx(8, 0) }));
+  site.receive("b", report(undefined, { tx: tx(EARLIER_TERM, 0) }));
   expect(site.receive("a", inquiry())).toEqual([]);
   expect(site.request(1, transfer("r9-u")).join()).toContain(
     "unavailable: this coordinator replaces a lost one, and waits for b",
   );
   expect(site.request(2, transfer("t")).join()).toContain("refused");
+
+  // With both reports, new transfers start, while 1.1 stays in doubt. `low` is the oldest
+  // unfinished transaction.
   site.receive("b", report("prepared"));
   site = restartFromCheckpoint(site);
   expect(site.receive("a", inquiry())).toEqual([]);
   expect(site.request(3, transfer("r9-u")).join()).toContain("Prepare 10.1 low 1.1");
+
+  // The operator resolves 1.1, and a restart resends the decision.
   const resolve = (decision: "commit" | "abort") =>
     site.request(4, { type: "resolve", transaction: "1.1", decision }).join();
   expect(resolve("commit")).toContain("a after 3: Decision 1.1 commit");
   site = restartFromCheckpoint(site);
   expect(site.bootEffects).toContain("b after 1: Decision 1.1 commit");
+
+  // Once both stores acknowledge, 1.1 is finished. Its outcome cannot be changed.
   for (const store of ["a", "b"]) site.receive(store, ack());
   expect(site.request(5, transfer("r9-v")).join()).toContain("Prepare 11.1 low 11.1");
   expect(resolve("commit")).toMatch(/resolved$/);
@@ -70,19 +87,27 @@ test("a replacement coordinator keeps its progress across a restart at each stag
 });
 
 test("a replacement store rejects the old coordinator, and keeps an inherited outcome across a restart", () => {
+  // The store inherits transaction 1.1, and hears from the replacement coordinator.
   let site = new TestSite("a", {}, [createStoreReplacementRecord(7, [tx()])]);
   site.receive("c", {
     type: "Decision",
     tx: tx(7, 0),
     decision: "abort",
     next: tx(1, 10),
-    term: 9,
+    term: TERM,
   });
   site = restartFromCheckpoint(site);
-  for (const message of [decisionMessage("abort"), { type: "Fence", tx: tx(8, 0) } as const])
+
+  // Messages with no term or an earlier one are rejected.
+  for (const message of [
+    decisionMessage("abort"),
+    { type: "Fence", tx: tx(EARLIER_TERM, 0) } as const,
+  ])
     expect(site.receive("c", message).join()).toContain("has been replaced");
-  expect(site.receive("c", prepare(-5, 1, { term: 9 }))).toEqual([]);
-  site.receive("c", { type: "Decision", tx: tx(), decision: "commit", term: 9 });
+
+  // The inherited transaction is not prepared again, but its decision is stored.
+  expect(site.receive("c", prepare(-5, 1, { term: TERM }))).toEqual([]);
+  site.receive("c", { type: "Decision", tx: tx(), decision: "commit", term: TERM });
   expect(restartFromCheckpoint(site).state.transactions).toMatchObject({
     "1.1": { state: "committed" },
   });

@@ -23,6 +23,8 @@ test("a coordinator that lost its data stops with advice, and stores still serve
   const [bank, till] = [await startNode("bank", "bank"), await startNode("till", "till")];
   await bank.open({ account: "ann", amount: 5 });
   await expect.poll(() => till.node.connected(), { timeout: 30_000 }).toEqual(["bank"]);
+
+  // The store has met the coordinator, which now comes back with an empty folder.
   await till.close();
   const { node } = await startNode("till", "empty");
   expect((await node.ended)?.message).toMatch(
@@ -64,16 +66,21 @@ test("a replacement store executes new transfers, but does not repeat earlier on
       to: { store: "west", account: "bob" },
       amount: 2,
     });
+
+  // ann pays bob 2 of her 5. Then bob's store is lost.
   await east.open({ account: "ann", amount: 5 });
   await west.open({ account: "bob", amount: 0 });
   expect(await pay("first")).toEqual({ type: "committed" });
   await west.close();
 
+  // The operator replaces the store, and restores bob's balance by hand.
   const replaceOptions = { data: join(home, "empty"), replace: true };
   const replacement = await startNode("west", replaceOptions);
   await expect
     .poll(() => replacement.open({ account: "bob", amount: 2 }), { timeout: 30_000 })
     .toEqual({ type: "opened" });
+
+  // The retry of "first" only reports its outcome. "second" moves another 2.
   expect([await pay("first"), await pay("second")]).toEqual([
     { type: "committed" },
     { type: "committed" },

@@ -21,10 +21,12 @@ const config = commitConfig({ coordinator: "c", participants: ["a", "b"], limits
 const accountRef = (store: string, account: string) => ({ store, account });
 
 test.each([
+  // Valid commands have no error. Names may have up to 4 characters here.
   [open("x", 0), null],
   [balance("anna"), null],
   [transfer("t", { provided: [{ ...accountRef("b", "z"), atLeast: 0 }] }), null],
   [transfer("t", { also: [{ ...accountRef("b", "z"), amount: 1 }] }), null],
+  // Invalid commands, each with a part of its error.
   [{ type: "close" }, "not a command: type: "],
   [
     transfer("t", { amount: "5" as never }),
@@ -90,9 +92,10 @@ test("isMessage, isCommand and isResult accept only well-formed values", () => {
     null,
   ];
   for (const message of invalid) expect(isMessage(message)).toBe(false);
-  expect([isCommand(transfer("t")), isCommand({ type: "transfer" })]).toEqual([true, false]);
-  expect([
-    isResult({ type: "aborted", reason: "locked", store: null }),
-    isResult({ type: "aborted" }),
-  ]).toEqual([true, false]);
+
+  expect(isCommand(transfer("t"))).toBe(true);
+  expect(isCommand({ type: "transfer" })).toBe(false);
+
+  expect(isResult({ type: "aborted", reason: "locked", store: null })).toBe(true);
+  expect(isResult({ type: "aborted" })).toBe(false);
 });

@@ -10,7 +10,10 @@ import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { serveMetrics } from "../../../../impl/runtime/server/metrics.ts";
 import { createCluster, eventually, testedLogs } from "./clusters.ts";
 
-const createBank = (fee: number) =>
+/** One more value than the largest state that is hashed. */
+const TOO_MANY_VALUES = 50_001;
+
+const createBank = ({ fee = 0 } = {}) =>
   replicated({
     name: "bank",
     commands: { deposit: { by: natural } },
@@ -28,11 +31,19 @@ test.for(testedLogs)(
   "%s stops the node whose state differs, and goes on without it",
   async (log) => {
     const { nodes, run, statusOf, logOf } = await createCluster(log);
-    await Promise.all([run("a", createBank(0)), run("b", createBank(1)), run("c", createBank(0))]);
+    await Promise.all([
+      run("a", createBank()),
+      run("b", createBank({ fee: 1 })),
+      run("c", createBank()),
+    ]);
     await nodes.a.deposit({ by: 100 });
+
+    // b's total differs from the majority's, so b stops serving.
     await eventually(async () => expect((await statusOf("b")).role).toBe("diverged"));
     expect(logOf("b")).toMatch(/ALARM: bank: this node's state has diverged .* at index \d+/);
     await expect(nodes.b.deposit({ by: 1 })).rejects.toThrow(/has stopped serving/);
+
+    // The alarm appears in a's status and in b's metrics, while the others go on.
     await eventually(async () =>
       expect((await statusOf("a")).alarms).toEqual([expect.stringMatching(/of node b differs/)]),
     );
@@ -44,7 +55,7 @@ test.for(testedLogs)(
     if (log === "primaryBackup") return;
 
     // With the right code, the replay gives the right state.
-    await run("b", createBank(0));
+    await run("b", createBank());
     await eventually(async () => expect((await statusOf("a")).alarms).toBeUndefined());
     expect(await nodes.b.deposit({ by: 1 })).toEqual({ type: "ok" });
   },
@@ -52,7 +63,11 @@ test.for(testedLogs)(
 
 test.for(testedLogs)("%s detects divergence under continuous writes", async (log) => {
   const { nodes, run, statusOf } = await createCluster(log);
-  await Promise.all([run("a", createBank(0)), run("b", createBank(1)), run("c", createBank(0))]);
+  await Promise.all([
+    run("a", createBank()),
+    run("b", createBank({ fee: 1 })),
+    run("c", createBank()),
+  ]);
   const load = setInterval(() => nodes.c.deposit({ by: 2 }).catch(() => {}), 20);
   onTestFinished(() => clearInterval(load));
   await eventually(async () => expect((await statusOf("b")).role).toBe("diverged"));
@@ -65,7 +80,7 @@ test("if the state is too large to hash, nodes compare results", async () => {
       name: "large",
       commands: { add: {} },
       results: { total: { total: natural } },
-      initial: () => ({ total: 0, ballast: Array.from({ length: 50_001 }, () => 0) }),
+      initial: () => ({ total: 0, ballast: Array.from({ length: TOO_MANY_VALUES }, () => 0) }),
       apply: { add: (state) => ({ type: "total", total: (state.total += step) }) },
     });
   const { nodes, run, statusOf, logOf } = await createCluster("multiPaxos");
@@ -80,15 +95,18 @@ test("if the state is too large to hash, nodes compare results", async () => {
 
 test("if all states differ, all nodes raise the alarm and none stops", async () => {
   const { nodes, run, statusOf } = await createCluster("raft");
-  await Promise.all(["a", "b", "c"].map((id, fee) => run(id, createBank(fee))));
+  await Promise.all(["a", "b", "c"].map((id, fee) => run(id, createBank({ fee }))));
   await nodes.a.deposit({ by: 100 });
+
+  // Each node has an alarm for each of its two peers.
   for (const id in nodes)
     await eventually(async () => expect((await statusOf(id)).alarms).toHaveLength(2));
   for (const id in nodes) expect(await nodes[id].deposit({ by: 5 })).toEqual({ type: "ok" });
 });
 
+/** Runs the incremental computation of a digest to its end. */
 const hash = (state: unknown) => {
-  const work = startDigest(createBank(0), state)?.work;
+  const work = startDigest(createBank(), state)?.work;
   for (let next = work?.next(); next !== undefined; next = work?.next())
     if (next.done) return next.value;
   return undefined;
@@ -96,6 +114,8 @@ const hash = (state: unknown) => {
 
 test("a digest ignores what JSON ignores, and nothing else", () => {
   expect(hash({ a: 1, b: [0], c: undefined })).toBe(hash({ b: [-0], a: 1 }));
+
+  // These states look alike, but must all have different digests.
   const states = [
     [1, 2],
     [12],
@@ -108,6 +128,5 @@ test("a digest ignores what JSON ignores, and nothing else", () => {
     [null],
   ];
   expect(new Set(states.map(hash)).size).toBe(states.length);
-  // A state of more than 50,000 values is not hashed.
-  expect(hash(Array.from({ length: 50_001 }, () => 0))).toBeUndefined();
+  expect(hash(Array.from({ length: TOO_MANY_VALUES }, () => 0))).toBeUndefined();
 });

@@ -37,6 +37,8 @@ const checkConformance = async <S, C>(
     readonly replicas: readonly Replica<S, C>[];
     readonly sent: readonly Operation<C>[];
   };
+
+  // In each step, replica `r` makes the update named `does`, or receives any sent operation.
   const system = {
     initial: (): State[] => [{ replicas: ["1", "2"].map(library.create), sent: [] }],
     key: (state: State) => JSON.stringify(state),
@@ -68,6 +70,7 @@ const checkConformance = async <S, C>(
     target,
     system,
     {
+      // Translates a state into the spec's, which numbers operations in the order of sending.
       view: ({ replicas, sent }) => ({
         replica: (r) => {
           const { state, executed } = replicas[r - 1];
@@ -91,6 +94,7 @@ const checkConformance = async <S, C>(
       }),
       actions: {
         update: ({ r, does }) => ({ action: "replicaUpdates", args: { r, does: does as "add" } }),
+        // A delivery may execute several buffered operations, so the spec's steps are inferred.
         receive: () => "stutter",
       },
       hidden: ["replicaExecutes"],
@@ -104,6 +108,7 @@ const checkConformance = async <S, C>(
 };
 
 test("opCounter conforms to the spec, and diverges if it executes an operation twice", async () => {
+  // The seeded bug forgets which operations were executed.
   const receive: typeof opCounter.receive = (counter, operation) =>
     opCounter.receive({ ...counter, executed: operation.after }, operation);
   expect(await checkConformance("counter", opCounter, { add: opCounter.add })).toBe("conforms");
@@ -117,6 +122,8 @@ test("opSet conforms to the spec, and diverges if a removal takes away what it h
     add: (set: OpSet) => opSet.add(set, "x"),
     remove: (set: OpSet) => opSet.remove(set, "x"),
   };
+
+  // The seeded bug empties the set on any removal.
   const receive: typeof opSet.receive = (set, operation) => ({
     ...opSet.receive(set, operation),
     ...(operation.change[0] === "remove" && { state: {} }),
@@ -133,20 +140,28 @@ const testConvergence = <S, C>(
   test(`three replicas converge: ${name}`, () => {
     for (let seed = 0; seed < (isLarge ? seedCount(300) : 10); seed++) {
       const draw = new Tape({ seed });
+
+      // Two of the names clash with properties that every object inherits.
       const replicas = ["a", "constructor", "__proto__"].map(type.create);
       const sent: Operation<C>[] = [];
       for (let step = 0; step < 40; step++) {
         const i = draw.choose(3);
         if (sent.length > 0 && draw.chance(0.7))
           replicas[i] = type.receive(replicas[i], sent[draw.choose(sent.length)]);
-        else
-          [replicas[i], sent[sent.length]] = JSON.parse(JSON.stringify(update(replicas[i], draw)));
+        else {
+          // Replicas and operations must survive serialization.
+          const [updated, operation] = JSON.parse(JSON.stringify(update(replicas[i], draw)));
+          replicas[i] = updated;
+          sent.push(operation);
+        }
       }
+
+      // Given all operations in reverse, each replica must equal a new one that got them in order.
       const inOrder = sent.reduce(type.receive, type.create("z"));
-      for (const replica of replicas)
-        expect(JSON.stringify({ ...sent.reduceRight(type.receive, replica), name: "z" })).toBe(
-          JSON.stringify(inOrder),
-        );
+      for (const replica of replicas) {
+        const caughtUp = sent.reduceRight(type.receive, replica);
+        expect(JSON.stringify({ ...caughtUp, name: inOrder.name })).toBe(JSON.stringify(inOrder));
+      }
     }
   });
 

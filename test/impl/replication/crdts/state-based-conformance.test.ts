@@ -36,6 +36,7 @@ interface Library<S> {
 }
 interface Copy<S> {
   readonly state: S;
+  /** The numbers of the updates that this state includes. */
   readonly seen: readonly number[];
 }
 interface State<S> {
@@ -48,6 +49,7 @@ type Step = {
   readonly args: { readonly r: number; readonly does?: string };
 };
 
+/** In each step, a replica updates and publishes its state, or merges any published state. */
 const createSystem = <S>({ empty, updates, merge }: Library<S>) => ({
   initial: (): State<S>[] => [
     { replicas: REPLICAS.map(() => ({ state: empty, seen: [], count: 0 })), sent: [] },
@@ -73,6 +75,7 @@ const createSystem = <S>({ empty, updates, merge }: Library<S>) => ({
   key: (state: State<S>) => JSON.stringify(state),
 });
 
+/** Translates the system's states and steps into the spec's. `unobserved` parts are not compared. */
 const createMapping = <S>({ entries }: Library<S>) => ({
   view: ({ replicas, sent }: State<S>) => ({
     replica: (r: number) => {
@@ -158,20 +161,14 @@ describe("the state-based CRDTs", () => {
   });
 
   test("sequence diverges if a merge brings back what was deleted", async () => {
-    const merge: typeof text.merge = (one, other) =>
-      sequence
-        .merge(one, other)
-        .map(
-          (item) =>
-            [...one, ...other].find(({ id, value }) => `${id}` === `${item.id}` && value) ?? item,
-        );
-    expect(
-      (
-        await checkConformance(instance(crdtSequence, { ...sizes, middle: true }), {
-          ...text,
-          merge,
-        })
-      ).verdict,
-    ).toBe("diverges");
+    const merge: typeof text.merge = (left, right) => {
+      const undeleted = [...left, ...right].filter(({ value }) => value);
+      return sequence
+        .merge(left, right)
+        .map((item) => undeleted.find(({ id }) => `${id}` === `${item.id}`) ?? item);
+    };
+    const target = instance(crdtSequence, { ...sizes, middle: true });
+    const { verdict } = await checkConformance(target, { ...text, merge });
+    expect(verdict).toBe("diverges");
   });
 });

@@ -17,6 +17,8 @@ test("a node writes a checkpoint at limits.log, and discards older records once 
     { limits: { log: 4 } },
     { lsn: 1, records: [{ type: "Started", start: 2 }] },
   );
+
+  // Records 2 to 4 fit the limit. Record 5 exceeds it, so records 6 and 7 are a checkpoint.
   for (const counter of [1, 2, 3]) expect(node.receive("b", repair(counter))).toHaveLength(1);
   expect(node.receive("b", repair(4))).toEqual([
     "append 5: Copy k=x@4:b.1.1",
@@ -24,6 +26,8 @@ test("a node writes a checkpoint at limits.log, and discards older records once 
     "append 7: Copy k=x@4:b.1.1",
     "discard to 5 after 7",
   ]);
+
+  // The checkpoint's two records and three new ones exceed the limit again.
   expect(node.receive("b", repair(5))).toEqual(["append 8: Copy k=x@5:b.1.1"]);
   expect(node.receive("b", repair(6))).toEqual(["append 9: Copy k=x@6:b.1.1"]);
   expect(node.receive("b", repair(7))).toContain("discard to 10 after 12");
@@ -31,11 +35,17 @@ test("a node writes a checkpoint at limits.log, and discards older records once 
 
 test("a node delays a checkpoint until the log is twice its size", () => {
   const node = new TestNode({ limits: { log: 1 } });
+
+  // With five keys, the log may have 2 × (5 + 1) = 12 records. These are records 1 to 5.
   const lines = [1, 2, 3, 4, 5].flatMap((i) => node.receive("b", repair(1, `k${i}`)));
   expect(lines.filter((line) => line.startsWith("discard"))).toEqual([]);
+
+  // Records 6 to 10 overwrite each key, and cause no checkpoint either.
   node.receive("b", repair(2, "k1"));
   const later = [2, 3, 4, 5].flatMap((i) => node.receive("b", repair(2, `k${i}`)));
   expect(later.filter((line) => !line.includes(": Copy"))).toEqual([]);
+
+  // Record 13 does, and the checkpoint takes records 14 to 18.
   expect([3, 4, 5].flatMap((i) => node.receive("b", repair(i, "k1")))).toContain(
     "discard to 13 after 18",
   );
@@ -44,6 +54,8 @@ test("a node delays a checkpoint until the log is twice its size", () => {
 test("a checkpoint is written one chunk per step, and keeps concurrent writes", () => {
   const node = new TestNode({ limits: { log: 5, chunk: { keys: 2, units: 100 } } });
   const keys = ["k1", "k2", "k3"];
+
+  // The ninth record starts a checkpoint, whose first chunk holds two of the three keys.
   for (const counter of [1, 2, 3]) for (const key of keys) node.receive("b", repair(counter, key));
   const [first, second, third] = listKeysAfter(node.state.copies, null, 3);
   expect(node.state.checkpoint).toEqual({ upTo: 9, after: second });
@@ -58,6 +70,8 @@ test("a checkpoint is written one chunk per step, and keeps concurrent writes", 
 test("an acknowledgment waits only for its own record, and not for the checkpoint", () => {
   const node = new TestNode({ limits: { log: 1 } });
   for (const counter of [1, 2, 3, 4]) node.receive("b", repair(counter));
+
+  // The fifth record causes a checkpoint, which is record 6.
   const lines = node.receive("b", {
     type: "Store",
     op: { start: 1, number: 1 },
@@ -74,6 +88,8 @@ test("an acknowledgment waits only for its own record, and not for the checkpoin
 
 test("a checkpoint includes the remembered writes", () => {
   const node = new TestNode({ nodes: ["a"], limits: { log: 1, writes: 1 } });
+
+  // A node remembers recent writes to recognize retries. "s#3" is the client's third request.
   const lines = [1, 2, 3, 4].flatMap((seq) => [
     ...node.request(seq, put("x")),
     ...node.syncTo(node.state.lsn),

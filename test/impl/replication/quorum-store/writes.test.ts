@@ -21,11 +21,16 @@ const write = (seq: number, session = "s"): Write => ({
   lsn: 0,
   isStored: false,
 });
-const createTable = (count: number) =>
-  Array.from({ length: count }, (_, i) => write(i + 1)).reduce(
-    (table, entry) => withWrite(table, entry, MAX_WRITES),
-    replayWrites([], MAX_WRITES),
-  );
+const tableOf = (writes: readonly Write[], limit: number) => {
+  let table = replayWrites([], limit);
+  for (const entry of writes) table = withWrite(table, entry, limit);
+  return table;
+};
+/** The table after writes 1 to `count` of session "s". */
+const createTable = (count: number) => {
+  const writes = Array.from({ length: count }, (_, i) => write(i + 1));
+  return tableOf(writes, MAX_WRITES);
+};
 const listSequenceNumbers = (count: number) => listWrites(createTable(count)).map(({ seq }) => seq);
 
 test.each([
@@ -60,10 +65,7 @@ test("replayWrites restores the table from its records", () => {
 
 test("the table keeps the latest writes of interleaved sessions", () => {
   const entries = Array.from({ length: 100 }, (_, i) => [write(i + 1), write(i + 1, "t")]).flat();
-  const writes = entries.reduce(
-    (table, entry) => withWrite(table, entry, 60),
-    replayWrites([], 60),
-  );
+  const writes = tableOf(entries, 60);
   // Of 200 writes in generations of 60, the last 80 remain: numbers 61 to 100 of both sessions.
   const isKnown = ({ seq }: Write) => seq > 60;
   expect(entries.filter((entry) => findWrite(writes, entry))).toEqual(entries.filter(isKnown));

@@ -34,6 +34,8 @@ test("status and metrics report a node's role, log, requests and peers", async (
     const found = await findLeader();
     return found !== undefined && Object.values(found.peers).every(({ behind }) => behind === 0);
   });
+
+  // The leader reports its log, and two peers that are up to date.
   const leader = (await findLeader())!;
   expect(leader).toMatchObject({
     schema: 1,
@@ -53,8 +55,11 @@ test("status and metrics report a node's role, log, requests and peers", async (
   expect(Object.values(leader.peers)).toEqual(
     Array(2).fill({ address: expect.any(String), ...peer }),
   );
+
+  // Only one request was made, at node a.
   expect((await requestAllStatuses())[0].requests).toEqual({ taken: 1, answered: 1, clients: 0 });
 
+  // The same figures are served as Prometheus metrics, on a free port.
   const metrics = await serveMetrics(nodes[0].node, 0);
   const text = await (await fetch(`http://127.0.0.1:${metrics.port}/metrics`)).text();
   expect(text).toContain("quorate_requests_taken 1");
@@ -64,6 +69,7 @@ test("status and metrics report a node's role, log, requests and peers", async (
   );
   await metrics.close();
 
+  // After c stops, a reports how long it has been silent.
   await nodes[2].close();
   await until(
     "c is missed",

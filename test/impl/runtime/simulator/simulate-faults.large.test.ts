@@ -8,6 +8,20 @@ import { recordRun, tallySimulation } from "./tally-simulation.ts";
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
+const NO_FAULTS = {
+  loss: 0,
+  duplication: 0,
+  delay: 0,
+  latency: 1,
+  crashes: 0,
+  pauses: 0,
+  partitions: 0,
+  fullDisks: 0,
+  crashesOnAppend: 0,
+  syncErrors: 0,
+  skew: 1,
+};
+
 describe("fault statistics", () => {
   const crowded = {
     ...tallySimulation(),
@@ -27,6 +41,8 @@ describe("fault statistics", () => {
         steps[kind] = (steps[kind] ?? 0) + count;
       expect(statistics.events).toBe(Object.values(statistics.steps).reduce((a, b) => a + b));
     }
+
+    // No kind is missing, and the fault counts agree with the steps that were taken.
     expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
     expect(steps.crash).toBe(total.crash);
     expect(steps.duplicate).toBe(total.duplication);
@@ -47,56 +63,36 @@ describe("fault statistics", () => {
     ["fullDisk", { fullDisks: 5 }],
     ["skew", { skew: 3 }],
   ])("%s occurs when its rate is set, and not otherwise", (kind, rate) => {
-    const none = {
-      loss: 0,
-      duplication: 0,
-      delay: 0,
-      latency: 1,
-      crashes: 0,
-      pauses: 0,
-      partitions: 0,
+    const countFaults = (rates: object) => {
+      const simulation = { ...crowded, faults: { ...NO_FAULTS, ...rates } };
+      let count = 0;
+      for (const seed of seeds(40)) count += simulate(simulation, { seed }).statistics.faults[kind];
+      return count;
     };
-    const faults = { ...none, fullDisks: 0, crashesOnAppend: 0, syncErrors: 0, skew: 1 };
-    const total = (rates: object) =>
-      seeds(40).reduce(
-        (sum, seed) =>
-          sum +
-          simulate({ ...crowded, faults: { ...faults, ...rates } }, { seed }).statistics.faults[
-            kind
-          ],
-        0,
-      );
-    expect(total(rate)).toBeGreaterThan(5);
-    expect(total({})).toBe(0);
+    expect(countFaults(rate)).toBeGreaterThan(5);
+    expect(countFaults({})).toBe(0);
   });
 });
 
 describe("effects of faults", () => {
-  const quiet = {
-    loss: 0,
-    duplication: 0,
-    delay: 0,
-    latency: 1,
-    crashes: 0,
-    pauses: 0,
-    partitions: 0,
-  };
-  const none = { ...quiet, fullDisks: 0, crashesOnAppend: 0, syncErrors: 0, skew: 1 };
+  /** The steps of 20 runs with only these faults. A step's `at` is its time in milliseconds. */
   const stepsWith = (faults: object) =>
     seeds(20).flatMap(
-      (seed) => recordRun({ ...tallySimulation(), faults: { ...none, ...faults } }, { seed }).steps,
+      (seed) =>
+        recordRun({ ...tallySimulation(), faults: { ...NO_FAULTS, ...faults } }, { seed }).steps,
     );
   /** The longest time for which a node has unsynced records. */
   const longestWrite = (steps: ReturnType<typeof stepsWith>) => {
     let longest = 0;
-    const since = new Map<string, number>();
+    const unsyncedSince = new Map<string, number>();
     for (const { at, before, after } of steps) {
       for (const node of ["p", "b"]) {
-        const [was, is] = [before.nodes[node].disk, after.nodes[node].disk];
-        const start = since.get(node);
-        if (start !== undefined && is.lsn > was.lsn) longest = Math.max(longest, at - start);
-        if (is.pending.length === 0 || is.lsn > was.lsn) since.delete(node);
-        if (is.pending.length > 0 && !since.has(node)) since.set(node, at);
+        const { lsn, pending } = after.nodes[node].disk;
+        const hasSynced = lsn > before.nodes[node].disk.lsn;
+        const start = unsyncedSince.get(node);
+        if (start !== undefined && hasSynced) longest = Math.max(longest, at - start);
+        if (pending.length === 0 || hasSynced) unsyncedSince.delete(node);
+        if (pending.length > 0 && !unsyncedSince.has(node)) unsyncedSince.set(node, at);
       }
     }
     return longest;
@@ -113,16 +109,16 @@ describe("effects of faults", () => {
     /** The shortest and longest actual delays of a timer that is set for 100 to 200 ms. */
     const waits = (faults: object) => {
       const found: number[] = [];
-      let set = 0;
+      let setAt = 0;
       for (const { at, effects, action } of stepsWith({ loss: 0.5, ...faults })) {
-        if (action === "timer") found.push(at - set);
-        if (effects.some(({ kind }) => kind === "setTimer")) set = at;
+        if (action === "timer") found.push(at - setAt);
+        if (effects.some(({ kind }) => kind === "setTimer")) setAt = at;
       }
       return [Math.min(...found), Math.max(...found)];
     };
-    const [shortest, maxMs] = waits({});
+    const [shortest, longest] = waits({});
     expect(shortest).toBeGreaterThanOrEqual(100);
-    expect(maxMs).toBeLessThanOrEqual(200);
+    expect(longest).toBeLessThanOrEqual(200);
     const [squeezed, stretched] = waits({ skew: 4 });
     expect(squeezed).toBeLessThan(90);
     expect(stretched).toBeGreaterThan(400);
@@ -130,7 +126,7 @@ describe("effects of faults", () => {
 
   test("pauses and delays postpone the delivery of messages", () => {
     /** The longest time between sending and delivering a message. */
-    const longest = (faults: object) => {
+    const longestDeliveryMs = (faults: object) => {
       const sent = new Map<object, number>();
       let maxMs = 0;
       for (const { at, action, args, after } of stepsWith(faults)) {
@@ -139,8 +135,8 @@ describe("effects of faults", () => {
       }
       return maxMs;
     };
-    expect(longest({})).toBe(1);
-    expect(longest({ pauses: 5 })).toBeGreaterThan(300);
-    expect(longest({ delay: 0.3, latency: 2 })).toBeGreaterThan(20);
+    expect(longestDeliveryMs({})).toBe(1);
+    expect(longestDeliveryMs({ pauses: 5 })).toBeGreaterThan(300);
+    expect(longestDeliveryMs({ delay: 0.3, latency: 2 })).toBeGreaterThan(20);
   });
 });

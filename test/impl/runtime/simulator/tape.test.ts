@@ -28,6 +28,8 @@ test("a seed determines all draws, and the recorded tape replays them", () => {
 test("a draw records one entry, unless it has only one option", () => {
   const tape = new Tape({ seed: 1 });
   drawEachKind(tape);
+
+  // The last two of the six draws have only one option.
   expect(tape.entries).toHaveLength(4);
 });
 
@@ -39,13 +41,16 @@ test("any list of natural numbers replays with draws in range", async () => {
   await fc.assert(
     fc.property(fc.array(fc.nat()), (entries) => {
       const tape = new Tape({ tape: entries });
-      for (const [ten, three, , five] of drawMany(tape)) {
-        expect([
-          Number(ten) < 10,
-          Number(three) < 3,
-          Number(five) >= 5 && Number(five) <= 9,
-        ]).toEqual([true, true, true]);
+      for (const [chosen, picked, , between] of drawMany(tape)) {
+        const isInRange = {
+          choose: Number(chosen) < 10,
+          pick: Number(picked) < 3,
+          between: Number(between) >= 5 && Number(between) <= 9,
+        };
+        expect(isInRange).toEqual({ choose: true, pick: true, between: true });
       }
+
+      // What the replay recorded gives the same draws again.
       expect(drawMany(new Tape({ tape: tape.entries }))).toEqual(
         drawMany(new Tape({ tape: entries })),
       );
@@ -61,7 +66,8 @@ test("a replay follows the tape even for an option of probability 0", () => {
 describe("draws have their stated probabilities", () => {
   const frequencyOf = (predicate: (draw: Chooser) => boolean) => {
     const tape = new Tape({ seed: 7 });
-    return Array.from({ length: 20_000 }, () => predicate(tape)).filter(Boolean).length / 20_000;
+    const outcomes = Array.from({ length: 20_000 }, () => predicate(tape));
+    return outcomes.filter(Boolean).length / outcomes.length;
   };
 
   test.each<[string, number, (draw: Chooser) => boolean]>([
@@ -86,11 +92,16 @@ describe("draws have their stated probabilities", () => {
 
 test("createRandom gives 32 evenly distributed bits, and different numbers for nearby seeds", () => {
   const numbers = (seed: number) => Array.from({ length: 1_000 }, createRandom(seed));
-  for (const seed of [0, 1, 2, 2 ** 32, 2 ** 40 + 1]) {
+  const seeds = [0, 1, 2, 2 ** 32, 2 ** 40 + 1];
+  for (const seed of seeds) {
     const drawn = numbers(seed);
     expect(drawn.every((n) => Number.isInteger(n) && n >= 0 && n < 2 ** 32)).toBe(true);
-    for (let bit = 0; bit < 32; bit++)
-      expect(drawn.filter((n) => (n >>> bit) & 1).length / 1_000).toBeCloseTo(0.5, 0.9);
+    for (let bit = 0; bit < 32; bit++) {
+      const withBitSet = drawn.filter((n) => (n >>> bit) & 1);
+      // A precision of 0.9 digits allows an error of about 0.06.
+      expect(withBitSet.length / drawn.length).toBeCloseTo(0.5, 0.9);
+    }
   }
-  expect(new Set([0, 1, 2, 2 ** 32, 2 ** 40 + 1].map((seed) => numbers(seed)[0])).size).toBe(5);
+  const firstNumbers = seeds.map((seed) => numbers(seed)[0]);
+  expect(new Set(firstNumbers).size).toBe(seeds.length);
 });

@@ -6,7 +6,7 @@ import { Malformed } from "../../../../impl/runtime/tcp/frame.ts";
 import { decodePayload, encodePayload, MAX_DEPTH } from "../../../../impl/runtime/tcp/payload.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 
-const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
+const nestedList = (depth: number): unknown => (depth === 0 ? 1 : [nestedList(depth - 1)]);
 
 test("JSON values round-trip, except that a __proto__ key is rejected", () => {
   fc.assert(
@@ -24,6 +24,7 @@ test("JSON values round-trip, except that a __proto__ key is rejected", () => {
 });
 
 test("large lists, maps, strings and numbers round-trip, and undefined fields are omitted", () => {
+  // MessagePack has several encodings for each type, depending on the size of the value.
   const values = [
     "x".repeat(31),
     "x".repeat(32),
@@ -52,8 +53,10 @@ test("a truncated value or trailing bytes are malformed", () => {
   fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 4 }), fc.nat(), (value, offset) => {
       const bytes = encode(value);
-      expect(() => decodePayload(bytes.subarray(0, offset % bytes.length))).toThrow(Malformed);
-      expect(() => decodePayload(Buffer.concat([bytes, Buffer.of(0xc0)]))).toThrow(Malformed);
+      const truncated = bytes.subarray(0, offset % bytes.length);
+      const withTrailingByte = Buffer.concat([bytes, Buffer.of(0xc0)]);
+      expect(() => decodePayload(truncated)).toThrow(Malformed);
+      expect(() => decodePayload(withTrailingByte)).toThrow(Malformed);
     }),
     { numRuns: 1000 },
   );
@@ -74,7 +77,11 @@ test("random bytes either decode or throw Malformed", () => {
 
 describe("payload validation", () => {
   // The byte 0x91 opens a list of one element.
-  const deep = (depth: number) => Buffer.concat([Buffer.alloc(depth, 0x91), Buffer.of(1)]);
+  const nestedListBytes = (depth: number) =>
+    Buffer.concat([Buffer.alloc(depth, 0x91), Buffer.of(1)]);
+
+  // Each row is a description, the payload and the error. The bytes dd, df and db open a list, a
+  // map and a string, and are followed by a 32-bit length.
   test.each([
     ["an empty payload", Buffer.of(), "ends before its value"],
     [
@@ -89,7 +96,7 @@ describe("payload validation", () => {
       "ends before its value",
     ],
     ["a text of four billion", Buffer.from("dbffffffff", "hex"), "ends before its value"],
-    ["a million lists in one another", deep(1_000_000), "nests deeper than 48"],
+    ["a million lists in one another", nestedListBytes(1_000_000), "nests deeper than 48"],
     ["half a surrogate pair", encode("\ud800"), "not Unicode"],
     ["half a surrogate pair in a long text", Buffer.from("d906616263eda080", "hex"), "not Unicode"],
     ["NaN", encode(Number.NaN), "not finite"],
@@ -114,9 +121,11 @@ describe("payload validation", () => {
   test.each([MAX_DEPTH.request, MAX_DEPTH.message])(
     "a nesting depth of %d is accepted, and one more is rejected by both sides",
     (depth) => {
-      expect(decodePayload(encodePayload(nested(depth), depth), depth)).toEqual(nested(depth));
-      expect(() => encodePayload(nested(depth + 1), depth)).toThrow();
-      expect(() => decodePayload(deep(depth + 1), depth)).toThrow(Malformed);
+      expect(decodePayload(encodePayload(nestedList(depth), depth), depth)).toEqual(
+        nestedList(depth),
+      );
+      expect(() => encodePayload(nestedList(depth + 1), depth)).toThrow();
+      expect(() => decodePayload(nestedListBytes(depth + 1), depth)).toThrow(Malformed);
     },
   );
 

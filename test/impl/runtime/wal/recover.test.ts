@@ -20,6 +20,23 @@ const FIRST = "data/segment-0000000000000001.wal";
 const MIDDLE = "data/segment-0000000000000004.wal";
 const LAST = "data/segment-0000000000000005.wal";
 
+/** Byte offsets in a segment's header. A checksum follows the identity, whose length varies. */
+const HEADER = {
+  format: 8,
+  identityLength: 12,
+  salt: 16,
+  firstLsn: 20,
+  previousChecksum: 28,
+  identity: 32,
+};
+const CHECKSUM_BYTES = 4;
+const WRONG_CHECKSUM = 0x12345678;
+/** An offset within a frame that is just past its header. */
+const INSIDE_RECORDS = FRAME_HEADER_BYTES + 2;
+
+const headerChecksumOffset = (segment: Buffer): number =>
+  HEADER.identity + segment.readUInt32BE(HEADER.identityLength);
+
 /** A log of three segments: records 1 to 3 in two frames, 4 in one, 5 to 8 in three. */
 const template = (async () => {
   const disk = new FakeDisk();
@@ -57,8 +74,8 @@ const flipBit = (offset: number) => (bytes: Buffer) => {
 /** Where the frames of a segment start, and where the last one ends. */
 const frameOffsets = async (disk: FakeDisk, path = LAST): Promise<number[]> => {
   const bytes = Buffer.from((await disk.files.read(path))!);
-  // A segment's header has 32 fixed bytes, an identity whose length is at byte 12, and a checksum.
-  const starts = [32 + bytes.readUInt32BE(12) + 4];
+  const starts = [headerChecksumOffset(bytes) + CHECKSUM_BYTES];
+  // A frame begins with the length of its records.
   for (let at = starts[0]; at < bytes.length; starts.push(at))
     at += FRAME_HEADER_BYTES + bytes.readUInt32BE(at);
   return starts;
@@ -89,6 +106,8 @@ test("a flipped bit is reported as corruption, except in the last frame, which c
         });
       else expect((await catchOpenError(disk)).code, `byte ${offset} of ${path}`).toBe("corrupt");
     }
+
+  // Both cases were exercised.
   expect(found.torn).toBeGreaterThan(40);
   expect(found.refused).toBeGreaterThan(1000);
 });
@@ -110,14 +129,18 @@ for (const path of ["data/identity.json", "data/peers.json"])
 
 test("a last segment truncated at any byte keeps its complete frames", async () => {
   const starts = await frameOffsets(await copyTemplate());
-  for (let size = starts[0]; size < starts[3]; size++) {
+  const segmentEnd = starts[3];
+  const lastLsnByFrameCount = [4, 5, 7];
+  for (let size = starts[0]; size < segmentEnd; size++) {
     const disk = await copyTemplate();
     disk.edit(LAST, (bytes) => bytes.subarray(0, size));
-    const whole = starts.filter((start) => start <= size).length - 1;
+    const completeFrames = starts.filter((start) => start <= size).length - 1;
     const { durable, torn } = await openOn(disk);
-    expect(durable.lsn).toBe([4, 5, 7][whole]);
-    expect(torn?.bytes).toBe(size === starts[whole] ? undefined : size - starts[whole]);
-    expect(await sizeOf(disk, LAST)).toBe(starts[whole]);
+    expect(durable.lsn).toBe(lastLsnByFrameCount[completeFrames]);
+    expect(torn?.bytes).toBe(
+      size === starts[completeFrames] ? undefined : size - starts[completeFrames],
+    );
+    expect(await sizeOf(disk, LAST)).toBe(starts[completeFrames]);
   }
 });
 
@@ -146,8 +169,15 @@ describe("recovery truncates a torn tail of", () => {
 
 /** A frame header as ASCII text, forged without knowing the log's salt. */
 const forgeFrameHeader = (): string => {
+  const [firstLsn, previousChecksum, guessedSalt] = [9, 0, 0];
+  // Try payloads until the header's checksums happen to be ASCII too.
   const headers = Array.from({ length: 10_000 }, (_, payload) =>
-    encodeLogFrame([Buffer.from(`x${payload}`)], 9, 0, 0).bytes.subarray(0, FRAME_HEADER_BYTES),
+    encodeLogFrame(
+      [Buffer.from(`x${payload}`)],
+      firstLsn,
+      previousChecksum,
+      guessedSalt,
+    ).bytes.subarray(0, FRAME_HEADER_BYTES),
   );
   return headers.find((header) => header.every((byte) => byte < 0x80))!.toString("latin1");
 };
@@ -160,18 +190,20 @@ test("a record's contents cannot be mistaken for a later frame", async () => {
   await log.sync();
   log.append([{ type: "line", number: 2, text: forgeFrameHeader().repeat(3) }]);
   await log.close();
+
+  // Tear the last frame. A real header after the damage would mean corruption instead.
   disk.edit(FIRST, (bytes) => bytes.subarray(0, -1));
   expect(await openOn(disk)).toMatchObject({ durable: { lsn: 1 }, torn: { file: FIRST } });
 });
 
 test("recovery removes unfinished files, and ignores dot files and lost+found", async () => {
   const disk = await copyTemplate();
-  const left = [
+  const unfinished = [
     "identity.json.unfinished",
     "peers.json.unfinished",
     "segment-0000000000000009.wal.unfinished",
   ];
-  for (const name of [...left, ".DS_Store", "lost+found"])
+  for (const name of [...unfinished, ".DS_Store", "lost+found"])
     disk.edit(`data/${name}`, () => Buffer.from("half"));
   expect(await numbersIn(disk)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
   expect(disk.paths()).toEqual([
@@ -190,6 +222,8 @@ test("an interrupted initialisation can be repeated, unless the log has records"
   disk.edit("data/identity.json", () => undefined);
   expect((await catchOpenError(disk)).code).toBe("not-initialised");
   expect((await catchOpenError(disk, { initialise: true })).code).toBe("corrupt");
+
+  // An empty log without an identity is what an interrupted initialisation leaves.
   const fresh = new FakeDisk();
   await (await openOn(fresh, { initialise: true })).log.close();
   fresh.edit("data/identity.json", () => undefined);
@@ -210,7 +244,7 @@ test("initialisation gives a directory a random incarnation that persists", asyn
 
 /** Recomputes the checksum of an edited segment header. */
 const fixHeaderChecksum = (segment: Buffer): Buffer => {
-  const end = 32 + segment.readUInt32BE(12);
+  const end = headerChecksumOffset(segment);
   segment.writeUInt32BE(checksum(segment.subarray(0, end)), end);
   return segment;
 };
@@ -281,7 +315,10 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
     "corrupt",
     (disk) => disk.edit(MIDDLE, (bytes) => Buffer.concat([bytes, Buffer.alloc(9)])),
   ],
-  "a bad header of the last segment": ["corrupt", (disk) => disk.edit(LAST, flipBit(20))],
+  "a bad header of the last segment": [
+    "corrupt",
+    (disk) => disk.edit(LAST, flipBit(HEADER.firstLsn)),
+  ],
   "an empty last segment": ["corrupt", (disk) => disk.edit(LAST, () => Buffer.alloc(0))],
   "a last segment that is no segment": [
     "corrupt",
@@ -291,7 +328,7 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
     "other-format",
     (disk) =>
       disk.edit(LAST, (bytes) => {
-        bytes.writeUInt32BE(2, 8);
+        bytes.writeUInt32BE(2, HEADER.format);
         return fixHeaderChecksum(bytes);
       }),
   ],
@@ -304,7 +341,7 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
   ],
   "bad records before a later frame": [
     "corrupt",
-    (disk, [, second]) => disk.edit(LAST, flipBit(second + 30)),
+    (disk, [, second]) => disk.edit(LAST, flipBit(second + INSIDE_RECORDS)),
   ],
   "a bad header before a later frame": [
     "corrupt",
@@ -312,7 +349,8 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
   ],
   "bad records before a later frame whose records are torn": [
     "corrupt",
-    (disk, [, second]) => disk.edit(LAST, (bytes) => flipBit(second + 30)(bytes.subarray(0, -1))),
+    (disk, [, second]) =>
+      disk.edit(LAST, (bytes) => flipBit(second + INSIDE_RECORDS)(bytes.subarray(0, -1))),
   ],
   "a page of zeros before a later frame": [
     "corrupt",
@@ -331,11 +369,12 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
     "corrupt",
     (disk, [, , last]) =>
       disk.edit(LAST, (bytes) => {
+        const firstLsn = 8;
         const { bytes: frame } = encodeLogFrame(
           [bytes.subarray(last + FRAME_HEADER_BYTES)],
-          8,
-          0x12345678,
-          bytes.readUInt32BE(16),
+          firstLsn,
+          WRONG_CHECKSUM,
+          bytes.readUInt32BE(HEADER.salt),
         );
         return Buffer.concat([bytes.subarray(0, last), frame]);
       }),
@@ -344,7 +383,7 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
     "corrupt",
     (disk) =>
       disk.edit(MIDDLE, (bytes) => {
-        bytes.writeUInt32BE(0x12345678, 28);
+        bytes.writeUInt32BE(WRONG_CHECKSUM, HEADER.previousChecksum);
         return fixHeaderChecksum(bytes);
       }),
   ],
@@ -365,5 +404,7 @@ test("openLog rejects each kind of damage with its code and message, and changes
     expect(disk.calls.filter(({ kind }) => kind !== "syncFolder")).toEqual([]);
     lines.push(`${name}: ${error.code}\n  ${error.message}\n`);
   }
+
+  // Incarnations and checksums are random, so mask them.
   expectGolden("wal/refusals", lines.join("\n").replace(/\b([0-9a-f]{32}|[0-9a-f]{8})\b/g, "#"));
 });

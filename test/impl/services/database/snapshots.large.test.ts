@@ -9,14 +9,18 @@ import { startDatabase } from "../../../../impl/services/database/embedded.ts";
 import { eventually } from "../../kit/machine/clusters.ts";
 import { planCluster } from "../../runtime/backup/clusters.ts";
 
-const toValue = (i: number) => String(i).padEnd(50_000, "v");
+const KEYS = 100;
+const WRITES = 400;
+const WRITES_PER_TRANSACTION = 10;
+
+const largeValue = (write: number) => String(write).padEnd(50_000, "v");
 
 test.each(["serializable", "snapshot"] as const)(
   "with %s isolation, shards are streamed to disk and to a late node, and their digests agree",
   async (isolation) => {
     const plan = await planCluster("a", "b", "c");
     const lines: string[] = [];
-    const run = async (id: string) => {
+    const startNode = async (id: string) => {
       const log = (line: string) => lines.push(line);
       const node = await startDatabase({
         ...plan.optionsOf(id),
@@ -28,12 +32,17 @@ test.each(["serializable", "snapshot"] as const)(
       onTestFinished(node.close);
       return node;
     };
-    const [a, b] = await Promise.all([run("a"), run("b")]);
-    for (let i = 0; i < 400; i += 10)
+
+    // Fill the shard with 5 MB while c is absent.
+    const [a, b] = await Promise.all([startNode("a"), startNode("b")]);
+    for (let first = 0; first < WRITES; first += WRITES_PER_TRANSACTION)
       await a.transaction(async (tx) => {
-        for (let j = i; j < i + 10; j++) await tx.put(`k${j % 100}`, toValue(j));
+        for (let write = first; write < first + WRITES_PER_TRANSACTION; write++)
+          await tx.put(`k${write % KEYS}`, largeValue(write));
       });
-    const late = await run("c");
+
+    // Both a's own snapshot and the one that c receives are logged in parts.
+    const late = await startNode("c");
     const hasParts = (id: string) => {
       const { data } = plan.optionsOf(id);
       const segments = readdirSync(data).filter((name) => name.endsWith(".wal"));
@@ -42,9 +51,12 @@ test.each(["serializable", "snapshot"] as const)(
     for (const id of ["a", "c"]) await eventually(() => expect(hasParts(id)).toBe(true));
     // Leave time for several rounds of digests.
     await new Promise((resolve) => setTimeout(resolve, 3_000));
+
+    // The last write survives a restart from those snapshots.
     await Promise.all([a.close(), b.close(), late.close()]);
-    const [, c] = await Promise.all([run("a"), run("c")]);
-    expect((await c.transaction((tx) => tx.get("k99"))) === toValue(399)).toBe(true);
+    const [, c] = await Promise.all([startNode("a"), startNode("c")]);
+    const lastValue = await c.transaction((tx) => tx.get(`k${KEYS - 1}`));
+    expect(lastValue === largeValue(WRITES - 1)).toBe(true);
     expect(lines.join("\n")).not.toMatch(/ALARM|WARNING/);
   },
 );

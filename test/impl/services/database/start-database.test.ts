@@ -14,35 +14,42 @@ test.each(["serializable", "snapshot"] as const)(
   "%s: transactions across shards work from a node and a client, and survive a restart",
   async (isolation) => {
     const data = join(temporaryFolder(), "data");
-    const before = await startDatabase({ data, isolation, ...fastElection });
-    const client = connectDatabase({ at: before.at });
-    await before.transaction(async (tx) => {
+    const original = await startDatabase({ data, isolation, ...fastElection });
+    const client = connectDatabase({ at: original.at });
+
+    // Write through the node itself.
+    await original.transaction(async (tx) => {
       await tx.put("alice", "100");
       await tx.put("zoe", "0");
       await tx.put("tmp", "");
     });
+
+    // A client moves 30 from alice to zoe. Its reads see its own writes.
     const seen = await client.transaction(async (tx) => {
       await tx.put("alice", String(Number(await tx.get("alice")) - 30));
       await tx.put("zoe", String(Number(await tx.get("zoe")) + 30));
       await tx.delete("tmp");
-      return [
-        await tx.get("tmp"),
-        await tx.list(),
-        await tx.list({ prefix: "z" }),
-        await tx.list({ from: "b", most: 1 }),
-      ];
+      return {
+        deleted: await tx.get("tmp"),
+        all: await tx.list(),
+        withPrefixZ: await tx.list({ prefix: "z" }),
+        firstFromB: await tx.list({ from: "b", most: 1 }),
+      };
     });
-    const [alice, zoe] = [
-      { key: "alice", value: "70" },
-      { key: "zoe", value: "30" },
-    ];
-    expect(seen).toEqual([null, [alice, zoe], [zoe], [zoe]]);
+    const alice = { key: "alice", value: "70" };
+    const zoe = { key: "zoe", value: "30" };
+    expect(seen).toEqual({
+      deleted: null,
+      all: [alice, zoe],
+      withPrefixZ: [zoe],
+      firstFromB: [zoe],
+    });
     await client.close();
-    await before.close();
+    await original.close();
 
-    const after = await startDatabase({ data, isolation, ...fastElection });
-    expect(await after.transaction((tx) => tx.list())).toEqual([alice, zoe]);
-    await after.close();
+    const restarted = await startDatabase({ data, isolation, ...fastElection });
+    expect(await restarted.transaction((tx) => tx.list())).toEqual([alice, zoe]);
+    await restarted.close();
 
     // The isolation level cannot change later, and the number of shards cannot shrink.
     const other = await startDatabase({
@@ -103,25 +110,27 @@ test("key ranges can be split, moved to another shard with their rows, and merge
   await db.transaction(async (tx) => {
     for (const key of ["a", "b", "c", "x"]) await tx.put(key, key);
   });
+
+  // At first, shard 0 has the keys before "n", and shard 1 the rest.
   await db.split("b");
   await db.move("b", 1);
-  const half = { from: "n", shard: 1, isMoving: false };
+  const upperHalf = { from: "n", shard: 1, isMoving: false };
   expect(await db.ranges()).toEqual([
     { from: "", shard: 0, isMoving: false },
     { from: "b", shard: 1, isMoving: false },
-    half,
+    upperHalf,
   ]);
-  expect((await db.transaction((tx) => tx.list())).map(({ key }) => key)).toEqual([
-    "a",
-    "b",
-    "c",
-    "x",
-  ]);
+  const rows = await db.transaction((tx) => tx.list());
+  expect(rows.map(({ key }) => key)).toEqual(["a", "b", "c", "x"]);
+
+  // The ranges on both sides of "n" are now in one shard, so they can merge.
   await db.merge("n");
   expect(await db.ranges()).toEqual([
     { from: "", shard: 0, isMoving: false },
     { from: "b", shard: 1, isMoving: false },
   ]);
+
+  // Invalid changes are refused.
   await expect(db.merge("b")).rejects.toThrow(
     'the ranges before and after "b" are in different shards',
   );

@@ -24,15 +24,18 @@ afterAll(() => database.close());
 
 const subsets = <T>(all: readonly T[]): T[][] =>
   all.reduce<T[][]>((sets, one) => sets.flatMap((set) => [set, [...set, one]]), [[]]);
+/** An SQL condition. No row has id 0, which only keeps the list from being empty. */
 const among = (ids: readonly number[]): string => `id in (${[0, ...ids]})`;
 
 test("a fragmentation is accepted exactly if it obeys the spec's laws, and the sites hold the spec's fragments", async () => {
   const rows = [1, 2].map((id) => ({ id, x: 10 * id, y: 100 * id }));
-  const cuts = [[1], [2], [1, 2]].flatMap((ids) =>
+
+  // A candidate fragment takes some rows and some columns. Try all sets of up to three.
+  const candidates = [[1], [2], [1, 2]].flatMap((ids) =>
     [["x"], ["y"], ["x", "y"]].map((columns) => ({ ids, columns })),
   );
   let accepted = 0;
-  for (const chosen of subsets(cuts).filter(({ length }) => length >= 1 && length <= 3)) {
+  for (const chosen of subsets(candidates).filter(({ length }) => length >= 1 && length <= 3)) {
     const expected = chosen.map(({ ids, columns }) =>
       fragmentOf(rows, "id", { columns, where: ({ id }) => ids.includes(Number(id)) }),
     );
@@ -49,12 +52,14 @@ test("a fragmentation is accepted exactly if it obeys the spec's laws, and the s
       await expect(opening).rejects.toThrow(/is in (no fragment|two fragments)/);
       continue;
     }
+
+    // Each site stores its fragment, and a query reassembles the table.
     const tables = await opening;
-    for (const [i, { site }] of fragments.entries())
-      expect(
-        (await database.query(`select * from "${getSiteSchema(site)}"."t:${i + 1}" order by id`))
-          .rows,
-      ).toEqual(expected[i]);
+    for (const [i, { site }] of fragments.entries()) {
+      const fragmentTable = `"${getSiteSchema(site)}"."t:${i + 1}"`;
+      const stored = await database.query(`select * from ${fragmentTable} order by id`);
+      expect(stored.rows).toEqual(expected[i]);
+    }
     const read = (await tables.query("select id, x, y from t")).rows.map(
       ([id, x, y]) => ({ id, x, y }) as Row,
     );
@@ -67,11 +72,11 @@ test("a fragmentation is accepted exactly if it obeys the spec's laws, and the s
 });
 
 test("each strategy returns the orders that it returns in the spec, wherever the rows are", async () => {
-  const [customers, orders] = [
-    [1, 2],
-    [1, 2, 3],
-  ];
+  const customers = [1, 2];
+  const orders = [1, 2, 3];
   const customerOf = (order: number) => [1, 2, 1][order - 1];
+
+  // The same join for the spec and in SQL: the orders of customer 1.
   const query = {
     customerOf,
     selects: (id: number) => id === 1,
@@ -83,38 +88,39 @@ test("each strategy returns the orders that it returns in the spec, wherever the
     { site: "a", where: among(ids) },
     { site: "b", where: `not ${among(ids)}` },
   ];
+  const coordinatorSite = 0;
+  const unitSizes = { customer: 1, id: 1, order: 1, filter: 1 };
   const ran = new Set<string>();
-  // `first` and `placed` are the rows at site a. "derived" stores each order with its customer.
-  for (const first of subsets(customers))
+
+  // Try every placement on sites a and b. "derived" stores each order with its customer.
+  for (const customersAtA of subsets(customers))
     for (const placed of [...subsets(orders), "derived" as const]) {
-      const own =
-        placed === "derived" ? orders.filter((id) => first.includes(customerOf(id))) : placed;
-      const sites = [true, false].map((isFirst) => ({
-        customers: customers.filter((id) => first.includes(id) === isFirst),
-        orders: orders.filter((id) => own.includes(id) === isFirst),
+      const ordersAtA =
+        placed === "derived"
+          ? orders.filter((id) => customersAtA.includes(customerOf(id)))
+          : placed;
+      const sites = [true, false].map((isSiteA) => ({
+        customers: customers.filter((id) => customersAtA.includes(id) === isSiteA),
+        orders: orders.filter((id) => ordersAtA.includes(id) === isSiteA),
       }));
       const declared = {
         customers: {
           columns: { id: "int", wanted: "boolean" },
           key: "id",
           rows: customers.map((id) => ({ id, wanted: query.selects(id) })),
-          fragments: split(first),
+          fragments: split(customersAtA),
         },
         orders: {
           columns: { id: "int", customer: "int" },
           key: "id",
           rows: orders.map((id) => ({ id, customer: customerOf(id) })),
-          fragments: placed === "derived" ? { like: "customers", by: "customer" } : split(own),
+          fragments:
+            placed === "derived" ? { like: "customers", by: "customer" } : split(ordersAtA),
         },
       };
       const tables = await openTables({ tables: declared }, { database });
       for (const { strategy } of (await tables.plan(sql)).strategies) {
-        const expected = runJoin(strategy, query, sites, 0, {
-          customer: 1,
-          id: 1,
-          order: 1,
-          filter: 1,
-        }).orders;
+        const expected = runJoin(strategy, query, sites, coordinatorSite, unitSizes).orders;
         const { rows } = await tables.query(sql, { strategy });
         expect(rows.flat().sort(), `${strategy}: ${JSON.stringify(sites)}`).toEqual(
           expected.toSorted(),
