@@ -4,13 +4,21 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { allPages, anchorOf, TOP, textOf } from "./pages.ts";
 
+/** Matches "](path?query#heading)" without a URL scheme, and captures the path and the heading. */
+const RELATIVE_LINK = /\]\(([^)#:?]*)(?:\?[^)#]*)?(?:#([^)]+))?\)/g;
+const HEADING = /^#+ (.*)$/gm;
+
+const anchorsIn = (file: string) => {
+  const headings = [...readFileSync(file, "utf8").matchAll(HEADING)];
+  return headings.map(([, text]) => anchorOf(text));
+};
+
 test.each(allPages)("%s has no broken link", (page) => {
-  const links = [...textOf(page).matchAll(/\]\(([^)#:?]*)(?:\?[^)#]*)?(?:#([^)]+))?\)/g)];
+  const links = [...textOf(page).matchAll(RELATIVE_LINK)];
   const broken = links.filter(([, path, heading]) => {
     const file = path === "" ? join(TOP, page) : join(TOP, dirname(page), path);
-    const headings = () =>
-      [...readFileSync(file, "utf8").matchAll(/^#+ (.*)$/gm)].map(([, text]) => anchorOf(text));
-    return !existsSync(file) || (heading !== undefined && !headings().includes(heading));
+    if (!existsSync(file)) return true;
+    return heading !== undefined && !anchorsIn(file).includes(heading);
   });
   expect(broken.map(([link]) => link)).toEqual([]);
 });

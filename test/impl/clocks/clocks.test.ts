@@ -26,6 +26,7 @@ interface Message<S> {
 interface State<S> {
   readonly nodes: readonly {
     readonly stamp: S;
+    /** The number of events (sends and receives) at this node so far. */
     readonly done: number;
     readonly physical: number;
   }[];
@@ -34,7 +35,7 @@ interface State<S> {
 type Step = { readonly action: "send" | "receive" | "tick"; readonly args: { readonly n: number } };
 
 /** Two nodes that send each other messages, each with a few events. */
-const createClockSystem = <S>({ start, next }: Clock<S>, time: number) => ({
+const createClockSystem = <S>({ start, next }: Clock<S>, maxPhysicalTime: number) => ({
   initial: (): State<S>[] => [
     { nodes: NAMES.map((name) => ({ stamp: start(name), done: 0, physical: 0 })), messages: [] },
   ],
@@ -42,7 +43,9 @@ const createClockSystem = <S>({ start, next }: Clock<S>, time: number) => ({
     for (const [n, node] of nodes.entries()) {
       const { stamp, done, physical } = node;
       const args = { n };
-      if (physical < time)
+
+      // Node n's physical clock advances.
+      if (physical < maxPhysicalTime)
         yield {
           action: "tick",
           args,
@@ -53,6 +56,8 @@ const createClockSystem = <S>({ start, next }: Clock<S>, time: number) => ({
         const stamped = next(stamp, NAMES[n], physical, received);
         return { stamped, nodes: nodes.with(n, { stamp: stamped, done: done + 1, physical }) };
       };
+
+      // Or it sends a message, identified by a unique event number.
       const sent = stampEvent();
       const message = { from: n, event: n * EVENTS + done, stamp: sent.stamped };
       yield {
@@ -63,6 +68,8 @@ const createClockSystem = <S>({ start, next }: Clock<S>, time: number) => ({
           messages: [...messages, message].sort((a, b) => a.event - b.event),
         },
       };
+
+      // Or it receives any message of the other node.
       for (const { from, stamp } of messages)
         if (from !== n)
           yield { action: "receive", args, state: { nodes: stampEvent(stamp).nodes, messages } };
@@ -140,15 +147,12 @@ describe("conformance to the spec of logical clocks", () => {
 });
 
 test("each clock's compare orders its timestamps", () => {
-  const [a, b] = [
-    lamportClock.next(lamportClock.start("a")),
-    lamportClock.next(lamportClock.start("b")),
-  ];
-  expect([lamportClock.next(a, b), b, a].sort(lamportClock.compare)).toEqual([
-    a,
-    b,
-    { time: 2, node: "a" },
-  ]);
+  // Lamport timestamps are ordered by time, and then by node.
+  const firstAtA = lamportClock.next(lamportClock.start("a"));
+  const firstAtB = lamportClock.next(lamportClock.start("b"));
+  const secondAtA = lamportClock.next(firstAtA, firstAtB);
+  const sorted = [secondAtA, firstAtB, firstAtA].sort(lamportClock.compare);
+  expect(sorted).toEqual([firstAtA, firstAtB, { time: 2, node: "a" }]);
 
   // The name "constructor" must not be confused with the property that all objects inherit.
   const [one, other] = ["a", "constructor"].map((node) =>
@@ -160,6 +164,7 @@ test("each clock's compare orders its timestamps", () => {
   expect(vectorClock.compare(both, other)).toBe("after");
   expect(vectorClock.compare(both, { ...both })).toBe("equal");
 
+  // b's physical clock (3) is behind a's timestamp (5), so b keeps that time and counts up.
   const early = hybridClock.next(hybridClock.start("a"), 5);
   const late = hybridClock.next(hybridClock.start("b"), 3, early);
   expect(late).toEqual({ time: 5, count: 1, node: "b" });

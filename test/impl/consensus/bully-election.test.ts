@@ -27,6 +27,7 @@ const findViolation = (states: readonly BullyState[]): string | undefined => {
 
 const getLeader = { type: "leader" } as const;
 const { receive, apply } = bullyElection;
+/** The limits of one random run. `constants` configures the spec to match. */
 const withFaults = {
   constants: { algorithm: "asynchronous-bully", nodes: 3, terms: 12 },
   nodes: 3,
@@ -68,6 +69,7 @@ recordedConformance("bully-election", {
       mistake: {
         receive: {
           Follows: (node, message) => {
+            // Count one follower as if all nodes followed.
             for (const from of node.config.nodes) receive.Follows(node, message, from);
           },
         },

@@ -30,6 +30,7 @@ type Log = ReturnType<
 const NAMES = ["a", "b", "c"] as const;
 type Name = (typeof NAMES)[number];
 
+/** The real file system, with a hook that can delay or fail each write. */
 const filesWith = (beforeWrite: () => Promise<void> | undefined): Files => ({
   ...realEnvironment.files,
   open: async (path, how) => {
@@ -51,7 +52,7 @@ const startCluster = async (protocol: Log, role: string) => {
     c: await findFreeAddress(),
   };
   const diskFaults = new Map<Name, () => Promise<void>>();
-  const start = async (self: Name, initialise = false) => {
+  const start = async (self: Name, { initialise = false } = {}) => {
     const config = { keep: 500, election: [600, 1_200] };
     const options = buildNodeOptions(protocol, {
       self,
@@ -67,7 +68,11 @@ const startCluster = async (protocol: Log, role: string) => {
     onTestFinished(() => node.stop());
     return node;
   };
-  const nodes = { a: await start("a", true), b: await start("b", true), c: await start("c", true) };
+  const nodes = {
+    a: await start("a", { initialise: true }),
+    b: await start("b", { initialise: true }),
+    c: await start("c", { initialise: true }),
+  };
   await until(
     "all know the leader",
     () => NAMES.every((name) => nodes[name].state.state.leader !== null),
@@ -99,6 +104,7 @@ const startCluster = async (protocol: Log, role: string) => {
       await Promise.all(Array.from({ length: 50 }, work));
     },
     expectAllCountedOnce: async () => {
+      // Each reply carries the new total, so the replies must be exactly 1, 2, 3 and so on.
       expect(totals.toSorted((a, b) => a - b)).toEqual(totals.map((_, i) => i + 1));
       const hasAll = (name: Name) =>
         (nodes[name].state.state.machine as { total: number }).total === totals.length;
@@ -114,6 +120,8 @@ for (const [name, protocol] of Object.entries(logs))
     test("stops when its disk is full, and catches up under load after a restart", async () => {
       const cluster = await startCluster(protocol, role);
       await cluster.add(100);
+
+      // The victim stops, and misses more entries than the others keep in their logs.
       cluster.beforeWrite(() =>
         Promise.reject(Object.assign(new Error("ENOSPC"), { code: "ENOSPC" })),
       );
@@ -127,6 +135,8 @@ for (const [name, protocol] of Object.entries(logs))
     test("catches up after its disk stalls for more writes than it may buffer", async () => {
       const cluster = await startCluster(protocol, role);
       await cluster.add(100);
+
+      // The victim's writes hang until the others have served 80 MB of requests.
       let release = () => {};
       const released = new Promise<void>((resolve) => (release = resolve));
       cluster.beforeWrite(() => released);

@@ -30,10 +30,11 @@ const createState = (): State => ({ machine: counter.initial(), answered: {} });
 const add = (state: State, session: string, seq: number) =>
   applyOnce(state, counter, { session, seq }, { type: "add" });
 // Each client with a number in [from, to) sends 500 requests, and is then idle.
-const runShortLivedClients = (state: State, from: number, to: number) => {
+const runShortLivedClients = (state: State, { from, to }: { from: number; to: number }) => {
   for (let client = from; client < to; client++)
     for (let seq = 1; seq <= 500; seq++) add(state, `~${client}`, seq);
 };
+// Each stored result has exactly one "type" field.
 const countStoredResults = ({ answered }: State) =>
   JSON.stringify(answered).split('"type"').length - 1;
 
@@ -41,10 +42,12 @@ test("results of departed clients are evicted, and no request is applied twice",
   const state = createState();
   // The marker of a membership change must never be evicted.
   markChangeStarted(state, { session: "~0", seq: 600 });
-  runShortLivedClients(state, 0, 199);
+  runShortLivedClients(state, { from: 0, to: 199 });
   // Of the 199 × 500 = 99,500 results, at most those of two periods remain.
   expect(countStoredResults(state)).toBeLessThanOrEqual(40_000);
   expect(state.answered["~0"][600]).toEqual({ type: "begun" });
+
+  // A retry finds the first client's result evicted, and the last client's still stored.
   expect(add(state, "~0", 500)).toBeUndefined();
   expect(add(state, "~198", 500)).toMatchObject({ count: 99_500 });
   // An idle client can continue its session.
@@ -63,9 +66,11 @@ test("a busy client does not evict the results of others", () => {
 test("results are retained for an active client and for a session of an earlier release", () => {
   const state = createState();
   add(state, "earlier", 1);
+
+  // Others add 15,000 results between the steady client's requests, which is less than a period.
   for (let seq = 1; seq <= 5; seq++) {
     add(state, "~steady", seq);
-    runShortLivedClients(state, 30 * seq, 30 * seq + 30);
+    runShortLivedClients(state, { from: 30 * seq, to: 30 * (seq + 1) });
   }
   expect([add(state, "earlier", 1), add(state, "~steady", 1)]).toMatchObject([
     { count: 1 },
@@ -75,9 +80,9 @@ test("results are retained for an active client and for a session of an earlier 
 
 test("a replica restored from a snapshot evicts the same results", () => {
   const state = createState();
-  runShortLivedClients(state, 0, 50);
+  runShortLivedClients(state, { from: 0, to: 50 });
   const restored = JSON.parse(JSON.stringify(state));
-  for (const one of [state, restored]) runShortLivedClients(one, 50, 90);
+  for (const replica of [state, restored]) runShortLivedClients(replica, { from: 50, to: 90 });
   expect(JSON.stringify(restored) === JSON.stringify(state)).toBe(true);
 });
 
@@ -106,16 +111,15 @@ test("a session stored in a ring buffer returns and evicts the same results as o
       if (action === "begin")
         for (const state of [plain, ringed]) markChangeStarted(state, { session, seq: first });
       if (action === "add") highest[session] = Math.max(highest[session] ?? 0, first + count - 1);
-      const [expected, found] = [plain, ringed].map((state) =>
-        JSON.stringify([
-          seqs.map((seq) => [
-            findResult(state.answered, { session, seq }),
-            action === "add" && add(state, session, seq),
-          ]),
-          state.machine,
-        ]),
-      );
-      expect(found).toBe(expected);
+
+      const runStep = (state: State) => {
+        const results = seqs.map((seq) => ({
+          stored: findResult(state.answered, { session, seq }),
+          returned: action === "add" && add(state, session, seq),
+        }));
+        return JSON.stringify({ results, machine: state.machine });
+      };
+      expect(runStep(ringed)).toBe(runStep(plain));
     }
     if ("ring" in (ringed.answered["~a"] ?? {})) runsWithRing++;
     expect(JSON.stringify(withoutRings(ringed.answered))).toBe(JSON.stringify(plain.answered));
@@ -129,7 +133,9 @@ test("the ring buffer of a departed session is dropped", () => {
   for (let seq = 1; seq <= 1_500; seq++) add(state, "~busy", seq);
   useRing(state.answered, "~busy");
   expect(state.answered["~busy"]).toHaveProperty("ring");
-  runShortLivedClients(state, 0, 90);
+
+  // 45,000 results of other clients are more than two periods.
+  runShortLivedClients(state, { from: 0, to: 90 });
   expect(state.answered["~busy"]).toEqual({ dropped: 1_500 });
   expect(add(state, "~busy", 1_500)).toBeUndefined();
 });

@@ -60,6 +60,8 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
         // Pings b, asks c to do so, suspects b, declares it dead.
         for (const timer of ["period", "patience", "silence", "suspicion"]) run.fire("a", timer);
         run.require("a says that b is dead", run.stateOf("a")?.members.b.status === "dead");
+
+        // a's next ping carries the news to c.
         run.fire("a", "period");
         run.settle(["a", "c"]);
         run.require("c has heard of it", run.stateOf("c")?.members.b.status === "dead");
@@ -118,7 +120,7 @@ test("a node that joins through a seed node becomes known to all", {
   const folder = temporaryFolder();
   const [a, b, c] = [await findFreeAddress(), await findFreeAddress(), await findFreeAddress()];
   const config = { period: [20, 30] as [number, number] };
-  const run = (id: string, peers: object, joins = false) =>
+  const run = (id: string, peers: object, { joins = false } = {}) =>
     start(gossipMembership, {
       id,
       peers: { ...peers },
@@ -126,10 +128,12 @@ test("a node that joins through a seed node becomes known to all", {
       join: joins,
       config,
     });
+
+  // c knows only the seed node a. b must learn of c by gossip.
   const nodes = [
     await run("a", { a, b }),
     await run("b", { a, b }),
-    await run("c", { a, c }, true),
+    await run("c", { a, c }, { joins: true }),
   ];
   await nodes[0]["add-member"]({ id: "c", address: formatAddress(c) });
   for (const node of nodes)

@@ -8,27 +8,27 @@ const keys = Array.from({ length: 3_000 }, (_, i) => `key-${i}`);
 const ring = hashRing(["a", "b", "c", "d"]);
 
 test("hashRing chooses the same replicas as the spec", () => {
-  // The positions are distinct, so the test does not depend on how ties are broken.
-  const position = (text: string) =>
-    text.includes("#") ? text.charCodeAt(0) * 37 + Number(text.split("#")[1]) * 101 : Number(text);
+  // A predictable hash. A key is its own position, and virtual nodes such as "a#0" get distinct
+  // positions between 3,500 and 4,100, so the test does not depend on how ties are broken.
+  const position = (text: string) => {
+    const [name, virtualNode] = text.split("#");
+    if (virtualNode === undefined) return Number(text);
+    return name.charCodeAt(0) * 37 + Number(virtualNode) * 101;
+  };
   const positionsOf = (node: string) => [0, 1, 2].map((i) => position(`${node}#${i}`));
   const positions = Object.fromEntries(
     ["a", "b", "c", "d", "e"].map((node) => [node, positionsOf(node)]),
   );
   expect(new Set(Object.values(positions).flat()).size).toBe(15);
+
+  const anyKey = fc.integer({ min: 3_500, max: 4_100 });
+  const anyReplicaCount = fc.integer({ min: 1, max: 6 });
   fc.assert(
-    fc.property(
-      names,
-      fc.integer({ min: 3_500, max: 4_100 }),
-      fc.integer({ min: 1, max: 6 }),
-      (nodes, key, count) => {
-        const ours = hashRing(nodes, { virtualNodes: 3, hash: position }).replicasOf(
-          String(key),
-          count,
-        );
-        expect(ours).toEqual(replicasOf(ringOf(positions, nodes), key, count));
-      },
-    ),
+    fc.property(names, anyKey, anyReplicaCount, (nodes, key, count) => {
+      const actualRing = hashRing(nodes, { virtualNodes: 3, hash: position });
+      const expected = replicasOf(ringOf(positions, nodes), key, count);
+      expect(actualRing.replicasOf(String(key), count)).toEqual(expected);
+    }),
   );
 });
 
@@ -36,6 +36,8 @@ test("when a node joins, keys move only to it, and about its share of them", () 
   const after = ring.with("e");
   const moved = keys.filter((key) => after.ownerOf(key) !== ring.ownerOf(key));
   expect(new Set(moved.map((key) => after.ownerOf(key)))).toEqual(new Set(["e"]));
+
+  // An exact share would be a fifth.
   expect(moved.length).toBeGreaterThan(keys.length / 10);
   expect(moved.length).toBeLessThan(keys.length / 3);
 });
@@ -50,6 +52,8 @@ test("each node has its share of the keys, and the order of the nodes does not m
   const other = hashRing(["d", "b", "c", "a", "a"]);
   const owners = keys.map((key) => ring.ownerOf(key));
   expect(keys.map((key) => other.ownerOf(key))).toEqual(owners);
+
+  // Each of the four nodes has more than half of an exact share.
   for (const node of ring.nodes) {
     expect(owners.filter((owner) => owner === node).length).toBeGreaterThan(keys.length / 8);
   }

@@ -8,6 +8,7 @@ import { type RangeTable, rangeTable } from "../../../impl/partitioning/range-ta
 import * as spec from "../../../specs/partitioning/ranges.ts";
 
 const KEYS = 6;
+/** The spec's keys are numbers. The implementation's are strings, of which "" is the lowest. */
 const nameOf = (key: number): string => (key === 0 ? "" : String(key));
 const change = fc.record({
   kind: fc.constantFrom("split", "merge", "move"),
@@ -22,21 +23,22 @@ test("rangeTable splits, merges and moves ranges like the spec", () => {
       let expected: spec.RangeTable<number> = [{ from: 0, owner: 0, epoch: 1 }];
       for (const { kind, key, owner } of changes) {
         const range = spec.rangeOf(expected, key);
-        const [name, isFirst] = [nameOf(key), range.from === key];
-        if (kind === "split")
-          [actual, expected] = [rangeTable.split(actual, name), spec.split(expected, key)];
-        else if (kind === "move" && isFirst && range.owner !== owner)
-          [actual, expected] = [
-            rangeTable.move(actual, name, owner),
-            spec.move(expected, key, owner),
-          ];
-        else if (
-          kind === "merge" &&
-          isFirst &&
-          key > 0 &&
-          spec.rangeOf(expected, key - 1).owner === range.owner
-        )
-          [actual, expected] = [rangeTable.merge(actual, name), spec.merge(expected, key)];
+        const name = nameOf(key);
+        const startsRange = range.from === key;
+        const hasSameOwnerBefore = key > 0 && spec.rangeOf(expected, key - 1).owner === range.owner;
+
+        // Apply the change to both tables, unless it is invalid.
+        if (kind === "split") {
+          actual = rangeTable.split(actual, name);
+          expected = spec.split(expected, key);
+        } else if (kind === "move" && startsRange && range.owner !== owner) {
+          actual = rangeTable.move(actual, name, owner);
+          expected = spec.move(expected, key, owner);
+        } else if (kind === "merge" && startsRange && hasSameOwnerBefore) {
+          actual = rangeTable.merge(actual, name);
+          expected = spec.merge(expected, key);
+        }
+
         expect(actual).toEqual(
           expected.map(({ from, ...rest }) => ({ from: nameOf(from), ...rest })),
         );
@@ -54,6 +56,8 @@ const upperHalf = { from: "m", until: null };
 test("a range is served from take until leave, and stale epochs are ignored", () => {
   const ranges = ownedRanges.initial();
   ownedRanges.take(ranges, all, 1);
+
+  // Hand over the upper half in epoch 2. That affects every span that overlaps it.
   ownedRanges.close(ranges, upperHalf, 2);
   expect(ownedRanges.stateOf(ranges, upperHalf)).toBe("closing");
   expect(ownedRanges.stateOf(ranges, { from: "a", until: "b" })).toBe("served");
@@ -61,9 +65,13 @@ test("a range is served from take until leave, and stale epochs are ignored", ()
   ownedRanges.leave(ranges, upperHalf, 2);
   expect(ownedRanges.stateOf(ranges, all)).toBe("away");
   expect(ownedRanges.hasLeft(ranges, upperHalf, 2)).toBe(true);
+
+  // Late messages from epochs 1 and 2 do not bring it back.
   ownedRanges.take(ranges, upperHalf, 1);
   ownedRanges.take(ranges, upperHalf, 2);
   expect(ownedRanges.stateOf(ranges, upperHalf)).toBe("away");
+
+  // Epoch 3 does, and a late close is then ignored.
   ownedRanges.take(ranges, upperHalf, 3);
   ownedRanges.close(ranges, upperHalf, 2);
   expect(ownedRanges.stateOf(ranges, upperHalf)).toBe("served");
@@ -75,10 +83,8 @@ test("a range that is moving back in no longer counts as left", () => {
   ownedRanges.close(ranges, all, 2);
   ownedRanges.leave(ranges, all, 2);
   ownedRanges.expect(ranges, upperHalf);
-  expect([
-    ownedRanges.stateOf(ranges, upperHalf),
-    ownedRanges.hasLeft(ranges, upperHalf, 2),
-  ]).toEqual(["away", false]);
+  expect(ownedRanges.stateOf(ranges, upperHalf)).toBe("away");
+  expect(ownedRanges.hasLeft(ranges, upperHalf, 2)).toBe(false);
   expect(ownedRanges.hasLeft(ranges, { from: "", until: "m" }, 2)).toBe(true);
 });
 

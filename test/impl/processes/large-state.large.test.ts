@@ -24,8 +24,8 @@ test.for([
   "%s sends a state of 30 MB to a lagging node, and keeps it across restarts",
   async ([name, replicate, flags]) => {
     const root = temporaryFolder();
-    const at = [await findFreeAddress(), await findFreeAddress(), await findFreeAddress()];
-    const peers = at.map((address, i) => `n${i}=${formatAddress(address)}`).join();
+    const addresses = [await findFreeAddress(), await findFreeAddress(), await findFreeAddress()];
+    const peers = addresses.map((address, i) => `n${i}=${formatAddress(address)}`).join();
     const start = async (i: number, ...extraFlags: string[]) => {
       const node = spawnQuorate(
         "run",
@@ -42,13 +42,14 @@ test.for([
       await waitUntilReady(node);
       return node;
     };
-    const nodes = await Promise.all(at.map((_, i) => start(i, "--initialise")));
+    const nodes = await Promise.all(addresses.map((_, i) => start(i, "--initialise")));
     const client = connect((replicate as typeof zab)(keyValue), {
-      at: at.toReversed(),
+      at: addresses.toReversed(),
       timeoutMs: 120_000,
     });
     onTestFinished(() => client.close());
 
+    // Once the cluster serves, n2 is killed and misses all writes.
     await client.get({ key: "0" });
     await kill(nodes[2]);
     for (let key = 0; key < KEYS; key++) await client.put({ key: `${key}`, value: valueAt(key) });
@@ -57,8 +58,9 @@ test.for([
     await kill(nodes[1]);
     expect(await client.get({ key: "0" })).toMatchObject({ value: valueAt(0) });
 
+    // Restart all nodes, and read everything back.
     await Promise.all([kill(nodes[0]), kill(nodes[2])]);
-    await Promise.all(at.map((_, i) => start(i)));
+    await Promise.all(addresses.map((_, i) => start(i)));
     for (let key = 0; key < KEYS; key++)
       expect(await client.get({ key: `${key}` })).toMatchObject({ value: valueAt(key) });
   },

@@ -17,13 +17,15 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
     const portOf = (name: (typeof NAMES)[number]) =>
       Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
     const history: HistoryEvent[] = [];
-    let [value, client, isOver] = [0, 0, false];
+    let lastValue = 0;
+    let lastClient = 0;
+    let isOver = false;
     const answered = () => history.filter(({ type }) => type === "ok").length;
 
     /** Reads and writes through one node until it fails, then through the next as a new client. */
-    const work = async (first: number): Promise<void> => {
+    const runClient = async (first: number): Promise<void> => {
       for (let at = first; !isOver; at++) {
-        const process = ++client;
+        const process = ++lastClient;
         const redis = new Redis(portOf(NAMES[at % 3]), {
           lazyConnect: true,
           retryStrategy: () => null,
@@ -34,17 +36,13 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
           await redis.connect();
           for (let turn = 0; !isOver; turn++) {
             const key = KEYS[(turn + first) % KEYS.length];
-            pending = {
-              process,
-              f: turn % 2 === 0 ? "write" : "read",
-              key,
-              value: turn % 2 === 0 ? `${++value}` : null,
-            };
+            // Reads alternate with writes of unique values. `f` names the operation.
+            const value = turn % 2 === 0 ? `${++lastValue}` : null;
+            const isWrite = value !== null;
+            pending = { process, f: isWrite ? "write" : "read", key, value };
             history.push({ ...pending, type: "invoke" });
-            const found =
-              pending.f === "write"
-                ? await redis.set(key, pending.value as string).then(() => pending?.value)
-                : await redis.get(key);
+            if (isWrite) await redis.set(key, value);
+            const found = isWrite ? value : await redis.get(key);
             history.push({ ...pending, type: "ok", value: found ?? null });
             pending = undefined;
           }
@@ -55,7 +53,9 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
         redis.disconnect();
       }
     };
-    const clients = [0, 1, 2, 0, 1, 2].map(work);
+
+    // Two clients start at each node. They must make progress before and after each kill.
+    const clients = [0, 1, 2, 0, 1, 2].map(runClient);
     for (const name of NAMES) {
       const before = answered();
       await until("more is done", () => answered() > before + 100);
@@ -75,8 +75,7 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
     const staleIndex = history.findLastIndex(
       ({ f, type, value: found }) => f === "read" && type === "ok" && Number(found) > 300,
     );
-    expect(
-      checkHistory(history.with(staleIndex, { ...history[staleIndex], value: "1" })).verdict,
-    ).toBe("violated");
+    const withStaleRead = history.with(staleIndex, { ...history[staleIndex], value: "1" });
+    expect(checkHistory(withStaleRead).verdict).toBe("violated");
   },
 );

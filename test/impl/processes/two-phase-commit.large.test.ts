@@ -71,8 +71,11 @@ const selectCases = (presumed: Presumed): readonly CrashCase[] => {
   return all.filter((_, i) => presumed === "abort" || i % 4 === 0);
 };
 
-const nameOf = ({ amount, at }: CrashCase): string =>
-  `${amount === VALID_AMOUNT ? "commits" : "aborts"}: ${at.map(({ site, record, moment }) => `${site} ${record} ${moment}`).join(", ")}`;
+const nameOf = ({ amount, at }: CrashCase): string => {
+  const outcome = amount === VALID_AMOUNT ? "commits" : "aborts";
+  const points = at.map(({ site, record, moment }) => `${site} ${record} ${moment}`);
+  return `${outcome}: ${points.join(", ")}`;
+};
 
 for (const presumed of PRESUMED) {
   const cases = selectCases(presumed);
@@ -82,6 +85,8 @@ for (const presumed of PRESUMED) {
     for (const crashCase of cases) {
       // A coordinator writes `started` with its first transaction since it booted.
       if (crashCase.at.some(({ record }) => record === "started")) await cluster.restart("bank");
+
+      // Arm the crash points, start a transfer, and restart each site once it has crashed.
       for (const { site, ...point } of crashCase.at) await cluster.crashAt(site, point);
       const outcome = bank.transfer(nameOf(crashCase), crashCase.amount);
       await Promise.all(crashCase.at.map(({ site }) => cluster.restartAfterCrash(site)));
@@ -90,15 +95,19 @@ for (const presumed of PRESUMED) {
       await outcome;
       await bank.check();
     }
+
+    // The balances also survive killing all sites at once. Then each site exits with status 0.
     await cluster.killAll();
     await bank.check();
     expect(await cluster.stopAll()).toEqual([0, 0, 0]);
 
     const outcomes = [...bank.outcomes.values()].map(({ outcome }) => outcome.type);
     expect(new Set(outcomes)).toEqual(new Set(["committed", "aborted"]));
+
+    // No two logs disagree on a transaction, and every reported commit is in all three.
     const decisions = Object.entries(await readDecisions(cluster.folderOf));
-    const split = decisions.filter(([, sites]) => new Set(Object.values(sites)).size !== 1);
-    expect(split).toEqual([]);
+    const disagreements = decisions.filter(([, sites]) => new Set(Object.values(sites)).size !== 1);
+    expect(disagreements).toEqual([]);
     const committed = decisions.filter(([, sites]) => Object.values(sites).includes("commit"));
     expect(committed.map(([, sites]) => sites)).toEqual(
       committed.map(() => ({ bank: "commit", east: "commit", west: "commit" })),

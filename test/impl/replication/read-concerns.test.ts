@@ -31,7 +31,7 @@ const readWithEachConcern = (
   reachable: readonly string[],
   scenario: (run: Run) => void,
   mode = "majority",
-): unknown[] => {
+) => {
   const reads = ["local", "majority", "linearizable"].map(
     (readConcern) => [node, { type: "get", key: "k", readConcern }] as const,
   );
@@ -55,15 +55,15 @@ const readWithEachConcern = (
         scenario(run);
         for (const i of READS) run.ask(i);
         run.settle(reachable);
-        answers = run.history
-          .slice(-3)
-          .map(
-            ({ result }) => (result as ScriptMessage | undefined)?.value ?? result?.type ?? "waits",
-          );
+        answers = run.history.slice(-READS.length).map(({ result }) => {
+          if (result === undefined) return "waits";
+          return (result as ScriptMessage).value ?? result.type;
+        });
       },
     },
   );
-  return answers;
+  const [local, majority, linearizable] = answers;
+  return { local, majority, linearizable };
 };
 
 const failOver = (run: Run): void => {
@@ -74,11 +74,9 @@ const failOver = (run: Run): void => {
 };
 
 test("only a local read sees an unacknowledged write, which a failover can lose", () => {
-  expect(readWithEachConcern("a", ["a"], (run) => run.ask(PUT_NEW_AT_A))).toEqual([
-    "new",
-    "old",
-    "waits",
-  ]);
+  const atIsolatedLeader = readWithEachConcern("a", ["a"], (run) => run.ask(PUT_NEW_AT_A));
+  expect(atIsolatedLeader).toEqual({ local: "new", majority: "old", linearizable: "waits" });
+
   const crashLeaderAfterWrite = (run: Run) => {
     run.ask(PUT_NEW_AT_A);
     run.sync("a");
@@ -86,11 +84,8 @@ test("only a local read sees an unacknowledged write, which a failover can lose"
     run.lose();
     failOver(run);
   };
-  expect(readWithEachConcern("b", ["b", "c"], crashLeaderAfterWrite)).toEqual([
-    "old",
-    "old",
-    "old",
-  ]);
+  const afterFailover = readWithEachConcern("b", ["b", "c"], crashLeaderAfterWrite);
+  expect(afterFailover).toEqual({ local: "old", majority: "old", linearizable: "old" });
 });
 
 test("only a linearizable read never misses an acknowledged write", () => {
@@ -99,10 +94,15 @@ test("only a linearizable read never misses an acknowledged write", () => {
     run.ask(PUT_NEW_AT_B);
     run.settle(["b", "c"]);
   };
-  expect(readWithEachConcern("a", ["a"], writeAtNewLeader)).toEqual(["old", "old", "waits"]);
-  expect(readWithEachConcern("a", ALL, writeAtNewLeader)).toEqual(["old", "old", "new"]);
+
+  // The reads go to the former leader, which has not heard of the failover.
+  const whileIsolated = readWithEachConcern("a", ["a"], writeAtNewLeader);
+  expect(whileIsolated).toEqual({ local: "old", majority: "old", linearizable: "waits" });
+  const whenReconnected = readWithEachConcern("a", ALL, writeAtNewLeader);
+  expect(whenReconnected).toEqual({ local: "old", majority: "old", linearizable: "new" });
 });
 
 test("the async mode refuses majority and linearizable reads", () => {
-  expect(readWithEachConcern("b", ALL, () => {}, "async")).toEqual(["old", "refused", "refused"]);
+  const answers = readWithEachConcern("b", ALL, () => {}, "async");
+  expect(answers).toEqual({ local: "old", majority: "refused", linearizable: "refused" });
 });

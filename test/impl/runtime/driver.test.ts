@@ -7,48 +7,46 @@ import { createCheckedDriver, createDirectDriver } from "../../../impl/runtime/d
 import { type Scripted, scripted } from "./scripted-core.ts";
 
 const input = { kind: "message", from: "b", message: { type: "note", text: "x" } } as const;
-const state = () => ({ script: {}, seen: ["before"] });
+const initialState = () => ({ script: {}, seen: ["before"] });
 const withStep = (step: Core<Scripted>["step"]): Core<Scripted> => ({ ...scripted, step });
 const run = (core: Core<Scripted>) =>
-  createCheckedDriver(core, { a: {} }).step("a", state(), input);
+  createCheckedDriver(core, { a: {} }).step("a", initialState(), input);
 
 describe("the checked driver rejects an impure core", () => {
   let calls = 0;
   const impure: [what: string, core: Core<Scripted>, message: string][] = [
     [
       "it uses a global counter",
-      withStep((s) => ({ state: { ...s, seen: [String(calls++)] }, effects: [] })),
+      withStep((state) => ({ state: { ...state, seen: [String(calls++)] }, effects: [] })),
       "gave two results for the same arguments",
     ],
     [
       "it edits its state",
-      withStep((s) => ({ state: push(s, "x"), effects: [] })),
+      withStep((state) => {
+        (state.seen as string[]).push("x");
+        return { state, effects: [] };
+      }),
       "modified its arguments",
     ],
     [
       "it edits a message",
-      withStep((s, i) => ({ state: rename(i, s), effects: [] })),
+      withStep((state, input) => {
+        (input as { kind: string }).kind = "other";
+        return { state, effects: [] };
+      }),
       "modified its arguments",
     ],
     [
       "it keeps a Map",
-      withStep((s) => ({ state: { ...s, map: new Map() }, effects: [] })),
+      withStep((state) => ({ state: { ...state, map: new Map() }, effects: [] })),
       "state.map is a Map, which is not plain data",
     ],
     [
       "it keeps a function",
-      withStep((s) => ({ state: { ...s, run: () => {} }, effects: [] })),
+      withStep((state) => ({ state: { ...state, run: () => {} }, effects: [] })),
       "state.run is a function",
     ],
   ];
-  const push = (s: Scripted["state"], text: string) => {
-    (s.seen as string[]).push(text);
-    return s;
-  };
-  const rename = (i: object, s: Scripted["state"]) => {
-    (i as { kind: string }).kind = "other";
-    return s;
-  };
 
   test.each(impure)("%s", (_, core, message) => {
     expect(() => run(core)).toThrow(message);
@@ -65,13 +63,14 @@ test("the checked driver passes on an error that the core throws", () => {
 
 test("the checked driver runs a step twice and freezes the result, and the direct driver does neither", () => {
   let calls = 0;
-  const counted = withStep((s, i) => {
+  const counted = withStep((state, input) => {
     calls++;
-    return scripted.step(s, i);
+    return scripted.step(state, input);
   });
   expect(Object.isFrozen(run(counted).state.seen)).toBe(true);
   expect(calls).toBe(2);
-  const { state: after } = createDirectDriver(counted, { a: {} }).step("a", state(), input);
+
+  const { state: after } = createDirectDriver(counted, { a: {} }).step("a", initialState(), input);
   expect(after).toEqual({ script: {}, seen: ["before", "note x"] });
   expect(Object.isFrozen(after)).toBe(false);
   expect(calls).toBe(3);

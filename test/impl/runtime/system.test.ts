@@ -80,6 +80,8 @@ test("a disk syncs up to any record, and a crash keeps any prefix of what is pen
     'sync {"node":"a","lsn":3}',
     ...[2, 3].map((lsn) => `crash {"node":"a","lsn":${lsn}}`),
   ]);
+
+  // Record 2 was never synced, but happens to survive the crash. Record 3 does not.
   const { state } = runSteps(
     options,
     "request",
@@ -109,18 +111,23 @@ describe("messages", () => {
     expect(runSteps(faulty, "request").steps).toEqual(
       [x, y].flatMap((m) => [`deliver ${m}`, `lose ${m}`, `duplicate ${m}`]),
     );
-    expect(
-      runSteps(faulty, "request", ["lose", JSON.parse(x)], ["duplicate", JSON.parse(y)]).state
-        .network,
-    ).toHaveLength(3);
-    expect(runSteps(faulty, "request", ["lose", JSON.parse(x)]).steps).not.toContain(`lose ${y}`);
+
+    const afterBothFaults = walk(
+      faulty,
+      "request",
+      ["lose", JSON.parse(x)],
+      ["duplicate", JSON.parse(y)],
+    );
+    expect(afterBothFaults.network).toHaveLength(3);
+
+    // Losing x uses up the budget of one loss.
+    const afterLoss = runSteps(faulty, "request", ["lose", JSON.parse(x)]);
+    expect(afterLoss.steps).not.toContain(`lose ${y}`);
   });
 
   test("stay in flight while the recipient is down", () => {
-    const { state, steps } = runSteps(twoNodes(script, {}, { crashes: 1 }), "request", [
-      "crash",
-      { node: "b" },
-    ]);
+    const options = twoNodes(script, {}, { crashes: 1 });
+    const { state, steps } = runSteps(options, "request", ["crash", { node: "b" }]);
     expect(state.network).toHaveLength(3);
     expect(steps).toEqual(['restart {"node":"b","forgotten":0}']);
   });
@@ -131,11 +138,14 @@ describe("messages", () => {
   });
 
   test("a state beyond a bound is reached but not expanded", () => {
+    // The request sends three messages, which is one too many.
     const crowded = twoNodes(script, {}, { inFlight: 2 });
     const state = walk(crowded, "request");
     expect(createSystem(crowded).beyond(state)).toBe("inFlight");
     expect([...createSystem(crowded).successors(state)]).toEqual([]);
     expect(exploreAll(crowded).states).toBe(2);
+
+    // `within` declares a custom bound, which is reported by its name.
     const silent = twoNodes(
       script,
       {},
@@ -165,6 +175,8 @@ describe("clients", () => {
       { "do it": [answer(1)] },
       { requests: [request("s", 1), request("s", 2, "more"), request("t", 1, "more")] },
     );
+
+    // Shortens each request step to its session and number, such as "s1".
     const requestIds = (steps: string[]) =>
       steps.map((step) => step.replace(/.*"session":"(.)","seq":(.).*/, "$1$2"));
     expect(requestIds(runSteps(options).steps)).toEqual(["s1", "t1"]);
@@ -180,7 +192,11 @@ describe("clients", () => {
       {},
       { requests: [{ ...scriptRequest("it"), to: ["a", "b"], attempts: 2 }] },
     );
+
+    // The terms count 0, 1 and 2 attempts. Asking a then b leads to the same state as b then a.
     expect(exploreAll(options)).toMatchObject({ states: 1 + 2 + 3, generated: 1 + 2 + 4 });
+
+    // An answered request is not retried.
     const answered = twoNodes(
       { "do it": [reply("it", 0)] },
       {},
@@ -206,6 +222,8 @@ describe("clients", () => {
 
 test("timers can fire at any time, up to their budget", () => {
   const set = { kind: "setTimer", timer: "first", milliseconds: [5, 5] } as const;
+
+  // This timer sets itself again. The three states are those after 0, 1 and 2 firings.
   const forever = oneNode({ boot: [set], first: [set] }, { requests: [], timers: 2 });
   expect(exploreAll(forever)).toMatchObject({ states: 3, generated: 3 });
   expect(runSteps(oneNode({ boot: [set] }), "timer").state.nodes.a.timers).toEqual({});
@@ -269,16 +287,16 @@ test("states are frozen, and equal states have the same key whichever path reach
     },
   );
   const { key } = createSystem(options);
-  const [ab, ba] = [
+  const [aFirst, bFirst] = [
     walk(options, ["request", { node: "a" }], "request"),
     walk(options, ["request", { node: "b" }], "request"),
   ];
-  expect(ab).toEqual(ba);
-  expect(ab.network.map(({ message }) => message.text)).toEqual(["x", "y"]);
-  expect(key(ab)).toBe(key(ba));
-  expect(key(ab)).not.toBe(key(walk(options, ["request", { node: "a" }])));
-  expect(() => Object.assign(ab.nodes, { c: {} })).toThrow(TypeError);
-  expect(() => Object.assign(ab.nodes.a.core ?? {}, { seen: [] })).toThrow(TypeError);
+  expect(aFirst).toEqual(bFirst);
+  expect(aFirst.network.map(({ message }) => message.text)).toEqual(["x", "y"]);
+  expect(key(aFirst)).toBe(key(bFirst));
+  expect(key(aFirst)).not.toBe(key(walk(options, ["request", { node: "a" }])));
+  expect(() => Object.assign(aFirst.nodes, { c: {} })).toThrow(TypeError);
+  expect(() => Object.assign(aFirst.nodes.a.core ?? {}, { seen: [] })).toThrow(TypeError);
 });
 
 test.each([

@@ -35,6 +35,7 @@ const overrideDisks = (disks: Disks, override: DiskOverride): Disks => {
   };
 };
 
+/** Returns the observations of one random run. `choose(n)` draws an integer below n. */
 const recordRun = async ({ level, target, blocks }: Level, choose: Choose, bug: DiskOverride) => {
   const files = {
     disks: target.spec.state.disk.keys.values.map((d) => `disk${d}`),
@@ -83,7 +84,7 @@ const recordRun = async ({ level, target, blocks }: Level, choose: Choose, bug: 
     if (raid.lost === undefined) lost = undefined;
     observe("opened", ["stutter", "end"], { write: { block: null } });
   };
-  const write = async (): Promise<void> => {
+  const flipBlock = async (): Promise<void> => {
     const block = choose(blocks);
     const [old] = await raid.read(block);
     await raid.write(block, Uint8Array.of(1 - old));
@@ -96,11 +97,14 @@ const recordRun = async ({ level, target, blocks }: Level, choose: Choose, bug: 
     observe("rebuilt", "stutter");
   };
 
+  // Each round may lose a disk. It then writes or rebuilds, with a power failure set for a random
+  // disk call, and finally reads all blocks.
   for (let round = 0; round < 12; round++) {
     if (choose(4) === 0) loseOne();
     fake.dieAt = fake.calls + choose(14);
     const use = async (): Promise<void> => {
-      await [write, write, rebuild][choose(3)]();
+      const operations = [flipBlock, flipBlock, rebuild];
+      await operations[choose(operations.length)]();
     };
     if (await Promise.race([use(), fake.died])) await recover();
     fake.dieAt = Number.POSITIVE_INFINITY;
@@ -112,6 +116,7 @@ const recordRun = async ({ level, target, blocks }: Level, choose: Choose, bug: 
 
 const checkRuns = async (level: Level, seeds: number, bug: DiskOverride = () => ({})) => {
   const { follow, missed, reports } = createSpecObserver(level.target, {
+    // The spec may take up to four of these steps between two observations.
     hidden: ["writeDisk", "rebuild"],
     maxHidden: 4,
     eager: true,

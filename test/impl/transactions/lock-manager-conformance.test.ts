@@ -21,6 +21,7 @@ type Run = { -readonly [K in keyof LockingRun]: LockingRun[K] } & {
 };
 type Acquire = typeof lockManager.acquire;
 
+/** Runs the programs on the lock manager. For each key, `store` lists its writers in order. */
 const createLockingSystem = (
   programs: readonly string[],
   acquire: Acquire,
@@ -40,6 +41,8 @@ const createLockingSystem = (
         const run = structuredClone(before);
         const name = String(transaction);
         const next = operations[transaction][used.length];
+
+        // A transaction that has finished its program commits.
         if (next === undefined) {
           isStuck = false;
           run.transactions[transaction].state = "committed";
@@ -47,6 +50,8 @@ const createLockingSystem = (
           yield { action: "commit", args: { transaction }, state: run };
           continue;
         }
+
+        // Otherwise it requests its next lock, and uses the key if that is granted.
         const kind = next.kind === "r" ? "read" : "write";
         const isGranted = acquire(run.locks, name, onKey(next.key), kind === "write");
         const writers = (run.store[next.key] ??= []);
@@ -61,15 +66,16 @@ const createLockingSystem = (
           yield { action: "use", args: { transaction, kind }, state: run };
           continue;
         }
+
+        // A request that was just queued is a step of its own.
         if (run.locks.length > before.locks.length) {
           isStuck = false;
           yield { action: "wait", args: { transaction }, state: run };
         }
-        if (
-          lockManager.victimOf(lockManager.deadlockOf(lockManager.waits(before.locks), name)) !==
-          name
-        )
-          continue;
+
+        // A waiting transaction aborts if it is the victim of a deadlock.
+        const deadlock = lockManager.deadlockOf(lockManager.waits(before.locks), name);
+        if (lockManager.victimOf(deadlock) !== name) continue;
         isStuck = false;
         const aborted = structuredClone(before);
         aborted.transactions[transaction].state = "aborted";
@@ -110,7 +116,6 @@ test.each([
 test("a lock manager without read locks diverges from the spec", async () => {
   const withoutReadLocks: Acquire = (locks, name, span, isExclusive) =>
     !isExclusive || lockManager.acquire(locks, name, span, true);
-  expect((await checkConformance(["r(x) w(x)", "r(x) w(x)"], withoutReadLocks)).verdict).toBe(
-    "diverges",
-  );
+  const { verdict } = await checkConformance(["r(x) w(x)", "r(x) w(x)"], withoutReadLocks);
+  expect(verdict).toBe("diverges");
 });

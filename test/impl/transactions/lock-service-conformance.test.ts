@@ -27,6 +27,7 @@ const initial = () => ({
   clients: ids.map(
     (): Client => ({ state: "idle", token: 0, read: null, waited: undefined, isCurrent: false }),
   ),
+  // `seen` is the token of the disk's latest reader, and `version` that of its latest writer.
   disk: { seen: 0, version: 0 },
   renewals: 1,
 });
@@ -34,9 +35,14 @@ type World = ReturnType<typeof initial>;
 type Action = "ask" | "acquire" | "renew" | "read" | "write" | "giveUp";
 type Apply = typeof lockService.apply;
 
-const enabled = ({ disk, renewals }: World, { state, token, read }: Client): Action[] => {
-  if (state !== "holding") return state === "done" ? [] : [state === "idle" ? "ask" : "acquire"];
-  const use = token < disk.seen ? "giveUp" : read === null ? "read" : "write";
+const enabledActions = ({ disk, renewals }: World, { state, token, read }: Client): Action[] => {
+  if (state === "idle") return ["ask"];
+  if (state === "waiting") return ["acquire"];
+  if (state === "done") return [];
+
+  // A holder reads and then writes, unless the disk has seen a newer token.
+  const nextAccess = read === null ? "read" : "write";
+  const use = token < disk.seen ? "giveUp" : nextAccess;
   return renewals > 0 ? [use, "renew"] : [use];
 };
 
@@ -60,6 +66,7 @@ const perform = (apply: Apply, world: World, client: Client, action: Action): vo
     client.read = disk.version;
     disk.seen = token;
   } else {
+    // After writing or giving up, the client releases the lock.
     if (action === "write") disk.version = token;
     apply.release(service, { type: "release", name, token });
     client.state = "done";
@@ -71,6 +78,7 @@ const mapDirectly = (action: "ask" | "read" | "write" | "giveUp") => (i: number)
   args: { c: ids[i] },
 });
 
+/** Translates states and steps into the spec's. "stutter" means that the spec takes no step. */
 const mapping: Mapping<typeof target.spec, World, { action: Action; args: number }> = {
   view: ({ service, clients, disk }) => {
     // Renewals use up numbers, so tokens match the spec's only in their order.
@@ -103,7 +111,7 @@ const mapping: Mapping<typeof target.spec, World, { action: Action; args: number
 const checkConformance = (apply: Apply) => {
   const successors = (before: World) =>
     before.clients.flatMap((client, i) =>
-      enabled(before, client).map((action) => {
+      enabledActions(before, client).map((action) => {
         const state = structuredClone(before);
         perform(apply, state, state.clients[i], action);
         return { action, args: i, state };

@@ -29,8 +29,8 @@ const createSnapshotSystem = (
   programs: readonly string[],
   hasConflict: typeof versionedStore.isChanged,
 ): TransitionSystem<Run, SnapshotStep["args"], SnapshotStep["action"]> => {
-  const keysOf = (transaction: number, kind: string) =>
-    programs[transaction].split(" ").flatMap((word) => (word[0] === kind ? [word[2]] : []));
+  const keysOf = (transaction: number, wanted: "r" | "w") =>
+    programs[transaction].split(" ").flatMap(([kind, , key]) => (kind === wanted ? [key] : []));
   return {
     initial: () => [
       {
@@ -54,12 +54,16 @@ const createSnapshotSystem = (
           yield step("begin");
         }
         if (state !== "running") continue;
+
+        // A running transaction first makes its reads, one per step.
         const key = keysOf(transaction, "r")[own.found.length];
         if (key !== undefined) {
           own.found.push({ key, value: versionedStore.read(run.store, key, own.snapshot) });
           yield step("read");
           continue;
         }
+
+        // Then it aborts on a conflict, or commits all its writes at once.
         const writes = keysOf(transaction, "w");
         if (writes.some((write) => hasConflict(run.store, write, own.snapshot))) {
           own.state = "aborted";
@@ -68,12 +72,15 @@ const createSnapshotSystem = (
         }
         own.state = "committed";
         const at = run.commits.push(transaction);
-        const oldest = Math.min(
-          at,
-          ...run.transactions.flatMap((one) => (one.state === "running" ? [one.snapshot] : [])),
-        );
+        const running = run.transactions.filter(({ state }) => state === "running");
+        const oldestSnapshot = Math.min(at, ...running.map(({ snapshot }) => snapshot));
         for (const write of writes)
-          versionedStore.write(run.store, write, { at, value: String(transaction) }, oldest);
+          versionedStore.write(
+            run.store,
+            write,
+            { at, value: String(transaction) },
+            oldestSnapshot,
+          );
         yield step("commit");
       }
     },
@@ -104,7 +111,7 @@ test.each([
 });
 
 test("a store without first-committer-wins diverges from the spec", async () => {
-  expect((await checkConformance(["r(x) w(x)", "r(x) w(x)"], () => false)).verdict).toBe(
-    "diverges",
-  );
+  const neverConflicts = () => false;
+  const { verdict } = await checkConformance(["r(x) w(x)", "r(x) w(x)"], neverConflicts);
+  expect(verdict).toBe("diverges");
 });

@@ -38,6 +38,8 @@ describe("the coordinator, when a transfer commits,", () => {
       "b after 1: Prepare 1.1 low 1.1 y+5 (a b)",
       "set transaction 1.1 500-1000",
     ]);
+
+    // The last vote leads to the decision.
     expect(site.syncTo(1)).toEqual([]);
     expect(site.receive("a", vote("yes"))).toEqual([]);
     expect(site.receive("b", vote("yes"))).toEqual([
@@ -47,6 +49,8 @@ describe("the coordinator, when a transfer commits,", () => {
       "b after 2: Decision 1.1 commit",
       "set transaction 1.1 200-400",
     ]);
+
+    // The last store's acknowledgement ends the transaction. A duplicate does not count.
     expect(site.syncTo(2)).toEqual([]);
     expect(site.receive("a", ack())).toEqual([]);
     expect(site.receive("a", ack())).toEqual([]);
@@ -72,12 +76,15 @@ describe("the coordinator, when a transfer commits,", () => {
       "a after 3: Decision 1.1 commit",
       "b after 3: Decision 1.1 commit",
     ]);
+
+    // An inquiry gets "commit" both before the transaction is forgotten and, by presumption, after.
     expect(site.receive("a", inquiry())).toEqual(["a after 3: Decision 1.1 commit"]);
     expect(site.syncTo(3)).toEqual(["cancel transaction 1.1"]);
     expect(site.receive("a", inquiry())).toEqual(["a after 0: Decision 1.1 commit"]);
   });
 
   test("expects no acknowledgement from a read-only store", () => {
+    // The money moves within a. b only checks a minimum balance.
     const site = startTransfer("abort", {
       to: { store: "a", account: "y" },
       provided: [{ store: "b", account: "z", atLeast: 3 }],
@@ -92,7 +99,7 @@ describe("the coordinator, when a transfer commits,", () => {
 
 describe("the coordinator, when a transfer aborts,", () => {
   const abortReply = "s#1 after 2: aborted (insufficient funds at b)";
-  test.each<[Presumed, string[], string[]]>([
+  test.each<[presumed: Presumed, afterNoVote: string[], afterAck: string[]]>([
     [
       "abort",
       [
@@ -121,12 +128,12 @@ describe("the coordinator, when a transfer aborts,", () => {
       ],
       ["append 3: end 1.1", "cancel transaction 1.1"],
     ],
-  ])("logs and sends the decision as presumed %s requires", (presumed, decided, ended) => {
+  ])("logs and sends the decision as presumed %s requires", (presumed, afterNoVote, afterAck) => {
     const site = startTransfer(presumed);
-    expect(site.receive("b", noVote())).toEqual(decided);
+    expect(site.receive("b", noVote())).toEqual(afterNoVote);
     site.syncTo(site.state.lsn);
     expect(site.receive("a", vote("yes"))).toEqual([]);
-    expect(site.receive("a", ack())).toEqual(ended);
+    expect(site.receive("a", ack())).toEqual(afterAck);
   });
 
   test("resends the decision after a timeout until every store acknowledges it", () => {
@@ -139,6 +146,8 @@ describe("the coordinator, when a transfer aborts,", () => {
       "b after 2: Decision 1.1 abort",
       "set transaction 1.1 200-400",
     ]);
+
+    // Only b, which has not acknowledged, gets the decision again.
     site.syncTo(2);
     site.receive("a", ack());
     expect(site.timeOut()).toEqual([
@@ -184,6 +193,7 @@ describe("a restarted coordinator", () => {
   const collecting = { type: "collecting", tx: tx(1, 4), transfer: transfer("t") } as const;
   const end = { type: "end", tx: tx(1, 4), outcome: aborted } as const;
 
+  // Columns: variant, description, log records, and the decision to resend with its recipients.
   test.each([
     ["nothing", "nothing", [], []],
     ["abort", "a commit", [decided(committed)], ["commit", "a b"]],
@@ -222,10 +232,14 @@ describe("a transfer that finds an account locked", () => {
 
   test("is retried as a new transaction, whose outcome all its clients get", () => {
     const site = startTransfer("abort");
+
+    // The coordinator sets a timer for the retry, and replies to nobody.
     const lines = site.receive("b", locked());
     expect(lines[0]).toBe("set locked 1.1 10-20");
     expect(lines.filter((line) => line.startsWith("s#"))).toEqual([]);
     site.syncTo(2);
+
+    // A second client asks for the same transfer. Then the retry, 1.2, commits.
     expect(site.request(7, transfer("t"), "other")).toEqual([]);
     expect(site.fireTimer({ type: "locked", key: "1.1" })[0]).toMatch(/^a after 1: Prepare 1.2/);
     site.receive("a", vote("yes", 2));
@@ -286,6 +300,9 @@ describe("a repeated transfer", () => {
       site.receive("a", noVote(i + 1));
       site.syncTo(site.state.lsn);
     }
+
+    // The outcomes of the last two are still known. The oldest is refused, and a new id is
+    // accepted.
     expect(site.request(9, transfer("v"))[0]).toMatch(/aborted/);
     expect(site.request(9, transfer("u"))[0]).toMatch(/aborted/);
     expect(site.request(9, transfer("t"))).toEqual([
@@ -304,6 +321,8 @@ describe("a repeated transfer", () => {
       site.receive("a", noVote(i + 1));
       site.syncTo(site.state.lsn);
     }
+
+    // Restart from the records that the checkpoint did not discard.
     const records = site.effects
       .flatMap((effect) => (effect.kind === "append" ? effect.records : []))
       .slice(site.state.discarded);

@@ -30,6 +30,7 @@ import { balance, createCommitCore, TestSite, tx } from "./test-site.ts";
 
 const correctCore = createCommitCore();
 
+/** Returns the arguments of `conforms`: the spec, the real nodes, and the mapping between them. */
 const buildScenario = (presumed: Presumed, losses: DiskLossOptions, core = correctCore) => {
   const takesOverAfter = presumed === "nothing" ? 0 : null;
   const config = commitConfig({
@@ -111,6 +112,7 @@ const overrideMessageFields = (type: Message["type"], fields: object): Core<KitT
     ),
 });
 
+/** Seeds a bug: the coordinator forgets that it is a replacement when it gets a transfer. */
 const coreAcceptingOldIds: Core<KitTwoPhaseCommit> = {
   ...correctCore,
   step: (memory, input) => {
@@ -125,7 +127,7 @@ const coreAcceptingOldIds: Core<KitTwoPhaseCommit> = {
 };
 
 if (isLarge)
-  test.each<[string, Core<KitTwoPhaseCommit>, DiskLossOptions["lost"]]>([
+  test.each<[bug: string, core: Core<KitTwoPhaseCommit>, lostDisks: DiskLossOptions["lost"]]>([
     [
       "a new store votes in an earlier transaction",
       overrideMessageFields("Decision", { next: tx(0, 0) }),
@@ -149,27 +151,30 @@ if (isLarge)
     ],
     ["the new coordinator takes an old id", coreAcceptingOldIds, ["a"]],
   ])("a run diverges if %s", async (_, core, lost) => {
-    expect(
-      (await conforms(...buildScenario("abort", { lost, timers: 0, repeatsTransfer: true }, core)))
-        .verdict,
-    ).toBe("diverges");
+    const scenario = buildScenario("abort", { lost, timers: 0, repeatsTransfer: true }, core);
+    const { verdict } = await conforms(...scenario);
+    expect(verdict).toBe("diverges");
   });
 
 test("a replacement store serves nothing until the coordinator answers its own inquiry", () => {
   // Here a is the store and c the coordinator. Only an answer to inquiry 0.7 that names the `next`
   // transaction counts. Each call returns the store's effects as text.
   const site = new TestSite("a", {}, [createStoreReplacementRecord(7)]);
-  const [tx, next] = [
-    { start: 0, number: 7 },
-    { start: 1, number: 2 },
-  ];
+  const tx = { start: 0, number: 7 };
+  const next = { start: 1, number: 2 };
   const answer = { type: "Decision", tx, decision: "abort" } as const;
+
+  // An answer without `next`, or to another inquiry, is ignored, and the store keeps asking.
   expect(site.receive("c", answer)).toEqual([]);
   expect(site.receive("c", { ...answer, tx: { start: 0, number: 6 }, next })).toEqual([]);
   expect(site.request(1, balance("x"))).toEqual([expect.stringContaining("unavailable")]);
   expect(site.timeOut()).toContain("c after 1: Inquiry 0.7");
+
+  // The right answer takes effect, but only once.
   expect(site.receive("c", { ...answer, next })).toHaveLength(2);
   expect(site.receive("c", { ...answer, next })).toEqual([]);
+
+  // The store now acknowledges a decision from before it was replaced.
   expect(
     site.receive("c", { type: "Decision", tx: { start: 1, number: 1 }, decision: "commit" }),
   ).toEqual(["c after 2: Ack 1.1"]);

@@ -43,6 +43,7 @@ class Shop implements ResourceManager {
   }
 }
 
+/** "till" coordinates, ann has 100 at "bank", and `store` is the node in front of the shop. */
 const startCluster = async () => {
   const home = temporaryFolder();
   const peers = {
@@ -57,8 +58,7 @@ const startCluster = async () => {
   const start = async (
     id: keyof typeof peers,
     resource?: ResourceManager,
-    data: string = id,
-    replace = false,
+    { data = id, replace = false }: { data?: string; replace?: boolean } = {},
   ): Promise<StartedCommitNode> => {
     const common = {
       id,
@@ -94,6 +94,8 @@ const startCluster = async () => {
 test("a transaction moves both the goods and the money, or neither", async () => {
   const { shop, bank, buy } = await startCluster();
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
+
+  // The same purchase has the same id, so it is a retry. Another price makes it a new one.
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
   expect(await buy("lamp", 31)).toEqual({ type: "aborted", reason: "refused", store: "shop" });
   expect(await buy("sofa", 900)).toEqual({
@@ -113,6 +115,8 @@ test("a resource manager that fails to commit does so after a restart", async ()
   await until("commit has been called", () => shop.calls.some((call) => call.startsWith("commit")));
   await store.close();
   expect([...shop.reserved.values()]).toEqual(["lamp"]);
+
+  // On its restart, the store finds the reservation and commits it.
   shop.broken.clear();
   await start("shop", shop);
   expect(shop.sold).toEqual(["lamp"]);
@@ -124,6 +128,8 @@ test("a resource manager that fails to commit does so after a restart", async ()
 test("a restarted store aborts prepared work that it never voted for", async () => {
   const { shop, store, start, buy } = await startCluster();
   await store.close();
+
+  // The shop holds work for transaction 1.7, which is not in the store's log.
   shop.reserved.set("1.7", "lamp");
   await start("shop", shop);
   expect(shop.calls).toEqual(["abort 1.7"]);
@@ -133,21 +139,31 @@ test("a restarted store aborts prepared work that it never voted for", async () 
 if (isLarge)
   test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
     const { shop, store, start, buy } = await startCluster();
+
+    // Transactions 1.1 and 1.2 abort for lack of funds.
     await buy("sofa", 900);
     await buy("desk", 900);
     await store.close();
+
+    // The store loses its disk, while the shop still holds 1.1 as prepared.
     shop.reserved.clear();
     shop.reserved.set("1.1", "sofa");
-    const replacement = await start("shop", shop, "empty", true);
+    const replacement = await start("shop", shop, { data: "empty", replace: true });
     await until("it is aborted", () => shop.reserved.size === 0);
     expect(shop.sold).toEqual([]);
     await replacement.close();
+
+    // 1.2 turns up only after the replacement, so the store has never asked for its outcome.
     shop.reserved.set("1.2", "desk");
-    await expect(start("shop", shop, "empty")).rejects.toThrow("the outcome of 1.2 is unknown");
+    await expect(start("shop", shop, { data: "empty" })).rejects.toThrow(
+      "the outcome of 1.2 is unknown",
+    );
   });
 
 test("a resource manager commits only after the store's decision is on disk", async () => {
   const { shop, store, buy } = await startCluster();
+
+  // Count the store's log records that are not yet on disk when it calls commit.
   const unsynced: number[] = [];
   shop.commit = () => void unsynced.push(store.node.state.lsn - store.node.state.durable);
   await buy("lamp", 30);

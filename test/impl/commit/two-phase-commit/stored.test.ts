@@ -31,6 +31,8 @@ test("nodes open the first release's data, and do not execute its transfers agai
     amount: 30,
     id: "rent",
   };
+
+  // Repeating the two transfers gives their outcomes, and moves no more money.
   expect(await till.transfer(rent)).toEqual({ type: "committed" });
   expect(await till.transfer({ ...rent, id: "car", amount: 80 })).toMatchObject({
     reason: "insufficient funds",

@@ -26,6 +26,9 @@ test("states and operations equal those of the state-based sequence", () => {
     const replicas = ["a", "b", "c"].map((name) => opSequence.create(name));
     const models: Sequence<string>[] = [[], [], []];
     const sent: Operation<Sequence<string>>[] = [];
+
+    // In each step, a random replica receives the next operation or makes an edit. Its model, a
+    // state-based sequence, does the same.
     const delivered = [0, 0, 0];
     for (let step = 0; step < 120; step++) {
       const i = draw.choose(3);
@@ -46,13 +49,16 @@ test("states and operations equal those of the state-based sequence", () => {
         const model = removes
           ? sequence.remove(models[i], index, count)
           : sequence.insert(models[i], before.name, index, values);
-        [replicas[i], sent[sent.length]] = removes
+        const [updated, operation] = removes
           ? opSequence.remove(before, index, count)
           : opSequence.insert(before, index, values);
+        replicas[i] = updated;
+        sent.push(operation);
+
+        // The operation carries exactly the items that changed in the model.
         const unchanged = new Set(models[i]);
-        expect(JSON.stringify(sent.at(-1)?.change)).toBe(
-          JSON.stringify(model.filter((item) => !unchanged.has(item))),
-        );
+        const changed = model.filter((item) => !unchanged.has(item));
+        expect(JSON.stringify(operation.change)).toBe(JSON.stringify(changed));
         models[i] = model;
       }
       expect(JSON.stringify(replicas[i].state)).toBe(JSON.stringify(models[i]));
@@ -68,10 +74,15 @@ test("a keystroke reads only the items near it", () => {
     touched.add(item);
     return Reflect.get(item, field);
   }
+
+  // The first edit after loading may read every item, so it does not count.
   const [ann] = opSequence.insert({ ...stored, state }, 0, "a");
   touched.clear();
+
+  // A local insertion and a remote removal together read few of the 5,000 items.
   opSequence.insert(ann, 2_500, "c");
-  opSequence.receive(ann, opSequence.remove({ ...stored, name: "cy", state }, 100)[1]);
+  const [, removal] = opSequence.remove({ ...stored, name: "cy", state }, 100);
+  opSequence.receive(ann, removal);
   expect(touched.size).toBeLessThan(200);
 });
 
@@ -83,6 +94,7 @@ test("`edit` counts positions as strings and `textSite` do", () => {
   let site = textSite.join(textServer.start(text), "ann");
   let follower = opSequence.create("bob");
   for (let step = 0; step < 200; step++) {
+    // Choose whole characters to replace, and convert their position and count to UTF-16 units.
     const characters = [...text];
     const index = draw.choose(characters.length + 1);
     const at = characters.slice(0, index).join("").length;
@@ -106,6 +118,7 @@ test.each([
   [4, 0, "the position must be an integer from 0 to 3, but it is 4"],
   [2, 2, "the count must be an integer from 0 to 1, but it is 2"],
 ])("an edit at %i of %i units is refused", (at, count, message) => {
+  // The emoji takes units 0 and 1.
   const replica = create("😀a");
   expect(() => opSequence.edit(replica, at, count)).toThrow(message);
   expect(() => sequence.edit(replica.state, "ann", at, count)).toThrow(message);

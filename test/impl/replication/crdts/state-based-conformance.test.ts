@@ -75,7 +75,7 @@ const createSystem = <S>({ empty, updates, merge }: Library<S>) => ({
   key: (state: State<S>) => JSON.stringify(state),
 });
 
-/** Translates the system's states and steps into the spec's. `unobserved` parts are not compared. */
+/** Translates states and steps into the spec's. `unobserved` parts are not compared. */
 const createMapping = <S>({ entries }: Library<S>) => ({
   view: ({ replicas, sent }: State<S>) => ({
     replica: (r: number) => {

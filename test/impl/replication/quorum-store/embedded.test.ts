@@ -8,6 +8,8 @@ test("startStore serves every command, and keeps its data across a restart", asy
   const data = join(temporaryFolder(), "data");
   const store = await startStore({ data });
   expect(await store.put({ key: "colour", value: "blue" })).toMatchObject({ type: "written" });
+
+  // `cas` (compare-and-set) writes only if the current value is the expected one.
   expect(await store.cas({ key: "colour", expected: "red", value: "green" })).toEqual({
     type: "different",
     value: "blue",
@@ -15,6 +17,8 @@ test("startStore serves every command, and keeps its data across a restart", asy
   expect(await store.cas({ key: "colour", expected: "blue", value: "green" })).toMatchObject({
     type: "written",
   });
+
+  // An empty value is kept, and a deleted one is not.
   await store.put({ key: "size", value: "" });
   await store.put({ key: "weight", value: "7" });
   expect(await store.delete({ key: "weight" })).toMatchObject({ type: "written" });
@@ -31,6 +35,8 @@ test("startStore serves every command, and keeps its data across a restart", asy
   expect(await reopened.cas({ key: "weight", expected: null, value: "8" })).toMatchObject({
     type: "written",
   });
+
+  // `after` and `most` select a page of the keys.
   expect(await reopened.list({ after: "colour", most: 1 })).toEqual({
     type: "keys",
     keys: ["size"],
@@ -69,8 +75,11 @@ test("three nodes and a remote client share one counter and one list of keys", a
   // twice. So the nodes take turns.
   for (const store of [...nodes, client])
     await Promise.all([incrementFiveTimes(store), incrementFiveTimes(store)]);
+
+  // 4 callers × 2 loops × 5 increments.
   expect(await client.get({ key: "count" })).toMatchObject({ value: "40" });
 
+  // The list spans several chunks of four keys, and must leave out the deleted key.
   const keys = Array.from({ length: 11 }, (_, i) => `item ${String(i).padStart(2, "0")}`);
   await Promise.all(keys.map((key, i) => nodes[i % 3].put({ key, value: "x" })));
   await nodes[0].delete({ key: keys[5] });
@@ -84,6 +93,8 @@ test("three nodes and a remote client share one counter and one list of keys", a
 
 test("put stores a string unchanged, and rejects a value of another type", async () => {
   const data = temporaryFolder();
+
+  // A text decoder would drop the leading byte order mark by default.
   const value = `\ufeff${"x".repeat(300)}`;
   const store = await startStore({ data });
   const client = connectStore({ at: [store.node.address] });

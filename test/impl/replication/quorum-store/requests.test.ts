@@ -11,6 +11,7 @@ import type { Command } from "../../../../impl/replication/quorum-store/schema.t
 import { copy, get, op, put, TestNode } from "./test-node.ts";
 
 const singleNode = { nodes: ["a"] };
+/** Runs request `seq` on a single node, and syncs until the write is acknowledged. */
 const completeWrite = (node: TestNode, seq: number, value: string) => {
   const { lsn } = node.state;
   node.request(seq, put(value));
@@ -63,6 +64,8 @@ describe("a repeated request", () => {
     for (const seq of [1, 2, 3, 4]) completeWrite(node, seq, "x");
     for (const seq of [1, 2, 3, 4])
       expect(node.request(seq, put("x"))).toEqual([`s#${seq} after 0: written ${seq}:a.1.${seq}`]);
+
+    // The fifth write evicts writes 1 and 2. So 3 is still recognized, but 1 runs again.
     completeWrite(node, 5, "x");
     expect(node.request(3, put("x"))).toEqual(["s#3 after 0: written 3:a.1.3"]);
     expect(node.request(1, put("x"))).toContain("append 12: Write s#1@6:a.1.6");
@@ -80,6 +83,8 @@ describe("a repeated request", () => {
     const node = new TestNode({ retry: { times: 0 } });
     node.request(1, put("x", { r: 1 }));
     node.syncTo(1);
+
+    // Only b confirms the copy, and a's own is not on disk yet.
     node.receive("b", { type: "Stored", op: op(1) });
     expect(node.timeOutOperation(1)[1]).toMatch(/^s#1 after 0: unknown/);
     expect(node.request(1, put("x", { r: 1 }))).toContain("c after 2: Store 1.2 k=x@1:a.1.1");
@@ -90,6 +95,8 @@ describe("a repeated request", () => {
     node.request(1, put("x", { r: 1 }));
     node.syncTo(1);
     expect(node.timeOutOperation(1)[1]).toMatch(/^s#1 after 0: unknown/);
+
+    // A newer value arrives. The retry keeps version 1, so it cannot overwrite that value.
     node.receive("b", { type: "Repair", key: "k", copy: copy("y", "2:b.1.1") });
     expect(node.request(1, put("x", { r: 1 }))).toEqual([
       "b after 2: Store 1.2 k=x@1:a.1.1",
@@ -112,6 +119,8 @@ describe("a repeated request", () => {
 
 test("a node at limits.operations answers unavailable, or unknown for a write that it has started", () => {
   const node = new TestNode({ limits: { operations: 1 }, retry: { times: 0 } });
+
+  // Request 1 times out after it began to write. Request 2 then takes the only slot.
   node.request(1, put("x", { r: 1 }));
   node.syncTo(1);
   node.timeOutOperation(1);
@@ -119,6 +128,8 @@ test("a node at limits.operations answers unavailable, or unknown for a write th
   const why = "this node has 1 operations under way, and takes no more";
   expect(node.request(3, put("z"))).toEqual([`s#3 after 0: unavailable: ${why}`]);
   expect(node.request(1, put("x", { r: 1 }))).toEqual([`s#1 after 0: unknown: ${why}`]);
+
+  // The slot becomes free again.
   node.timeOutOperation(2);
   expect(node.request(3, put("z"))).toContain("set operation 3 150-300");
 });

@@ -37,7 +37,7 @@ interface Scenario {
 }
 
 /** Each node has one client, which sends a request up to `attempts` times. */
-const request = (to: string, command: KeyCommand, attempts = 1, seq = 1) => ({
+const request = (to: string, command: KeyCommand, { attempts = 1, seq = 1 } = {}) => ({
   to,
   session: to,
   seq,
@@ -48,34 +48,35 @@ const request = (to: string, command: KeyCommand, attempts = 1, seq = 1) => ({
 const scenarios: Record<string, Scenario> = {
   "a write that is resent during a read": {
     options: { nodes: ["a", "b"] },
-    requests: [request("a", put("x"), 2), request("b", get())],
+    requests: [request("a", put("x"), { attempts: 2 }), request("b", get())],
     crashes: 0,
   },
   "a read that is resent after a checkpoint and a crash": {
     options: { nodes: ["a"], limits: { log: 1, writes: 1 } },
     requests: [
-      ...["v", "w", "x", "y"].map((value, i) => request("a", put(value), 1, i + 1)),
-      request("a", get(), 2, 5),
+      ...["v", "w", "x", "y"].map((value, i) => request("a", put(value), { seq: i + 1 })),
+      request("a", get(), { attempts: 2, seq: 5 }),
     ],
     crashes: 1,
   },
   "a write that is resent until a checkpoint is written": {
     options: { nodes: ["a"], limits: { log: 1 } },
-    requests: [request("a", put("x"), 6)],
+    requests: [request("a", put("x"), { attempts: 6 })],
     crashes: 5,
   },
   "a write that is resent after a crash, during another write": {
     options: { nodes: ["a", "b"] },
-    requests: [request("a", put("x"), 2), request("b", put("y"))],
+    requests: [request("a", put("x"), { attempts: 2 }), request("b", put("y"))],
     crashes: 1,
   },
   "a read that is resent after a crash, during a write": {
     options: { nodes: ["a", "b"], write: 1, read: 2 },
-    requests: [request("a", get(), 2), request("b", put("x"))],
+    requests: [request("a", get(), { attempts: 2 }), request("b", put("x"))],
     crashes: 1,
   },
 };
 
+/** Compares every interleaving of a scenario with the spec of a quorum register. */
 const checkAllRuns = ({ options, requests, crashes }: Scenario, core = createStoreCore()) => {
   const config = quorumStoreConfig({ readRepair: false, catchUp: false, ...options });
   const nodes = Object.fromEntries(config.nodes.map((node) => [node, config]));
@@ -96,6 +97,7 @@ test.each(Object.entries(scenarios))("all runs of %s conform to the spec", async
 test.each(listBugsFoundBy("retries", bugs))(
   "a run with retries diverges if %s",
   async (_, rules) => {
+    // A seeded bug replaces some of the store's rules, which may include when the log is discarded.
     const core = withDiscardRule(
       createStoreCore(withRules(rules)),
       ({ upTo, after }) => rules.discardAfter?.({ first: upTo + 1, last: after }) ?? after,
@@ -126,5 +128,7 @@ test("random runs with retries and faults are linearizable", () => {
     expect(failure ?? findHistoryViolation(history, storeModel), `seed ${seed}`).toBeUndefined();
     for (const { result } of history) if (result) resultTypes.add(result.type);
   }
+
+  // The faults were severe enough to produce failures as well as successes.
   expect([...resultTypes].sort()).toEqual(["unavailable", "unknown", "value", "written"]);
 });

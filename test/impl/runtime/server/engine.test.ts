@@ -24,21 +24,23 @@ interface Puppet {
   readonly timer: "one" | "two";
 }
 
+const requestedEffects = (input: Input<Puppet>): readonly Effect<Puppet>[] => {
+  if (input.kind === "message") return input.message.effects;
+  if (input.kind === "request") return input.command.effects;
+  return [];
+};
+
 const puppet: Core<Puppet> = {
   name: "puppet",
   version: 1,
+  // At boot, the core sends b the text of each record on its disk.
   boot: (_, __, { records }) => ({
     state: { inputs: [] },
     effects: records.map(({ text }) => send("b", text)),
   }),
   step: ({ inputs }, input) => ({
     state: { inputs: [...inputs, input] },
-    effects:
-      input.kind === "message"
-        ? input.message.effects
-        : input.kind === "request"
-          ? input.command.effects
-          : [],
+    effects: requestedEffects(input),
   }),
 };
 
@@ -71,6 +73,7 @@ const reply = (text: string, after = 0): Effect<Puppet> => ({
 
 interface Fixture {
   readonly node: Engine<Puppet>;
+  /** What the engine has done so far, one line per action. */
   readonly log: string[];
   /** Makes the core return these effects. */
   emit(...effects: Effect<Puppet>[]): void;
@@ -78,7 +81,8 @@ interface Fixture {
   finishSync(upTo: number): Promise<void>;
   failSync(error: Error): Promise<void>;
   readonly syncs: number;
-  readonly kinds: () => string[];
+  /** The kinds of the inputs that the core has received. */
+  readonly inputKinds: () => string[];
 }
 
 const textIn = ({ effects }: Puppet["message"]): string =>
@@ -128,7 +132,7 @@ const createFixture = (
     get syncs() {
       return syncs;
     },
-    kinds: () => node.state.inputs.map(({ kind }) => kind),
+    inputKinds: () => node.state.inputs.map(({ kind }) => kind),
   };
 };
 
@@ -137,7 +141,7 @@ afterEach(() => void vi.useRealTimers());
 
 describe("sending", () => {
   test("an effect waits only for its own record, and the core is notified of each sync", async () => {
-    const { emit, log, finishSync, kinds } = createFixture();
+    const { emit, log, finishSync, inputKinds } = createFixture();
     emit(
       append(1, "x", "y"),
       send("b", "now"),
@@ -150,7 +154,7 @@ describe("sending", () => {
     expect(log.slice(3)).toEqual(["reply s 1 sooner"]);
     await finishSync(2);
     expect(log.slice(4)).toEqual(["send b later"]);
-    expect(kinds()).toEqual(["message", "durable", "durable"]);
+    expect(inputKinds()).toEqual(["message", "durable", "durable"]);
   });
 
   test("records appended during a sync share the next sync", async () => {
@@ -159,6 +163,8 @@ describe("sending", () => {
     fixture.emit(append(2, "y"), reply("y", 2));
     fixture.emit(append(3, "z"), reply("z", 3));
     expect(fixture.syncs).toBe(1);
+
+    // The first sync covers only x. The second covers both y and z.
     await fixture.finishSync(1);
     expect(fixture.log.slice(3)).toEqual(["reply s 1 x"]);
     expect(fixture.syncs).toBe(2);
@@ -193,6 +199,8 @@ describe("choices", () => {
     const { emit, node } = createFixture();
     const seen = new Set<number>();
     for (let i = 0; i < 200; i++) emit({ kind: "choose", label: "which", of: 3 });
+
+    // Each message asks for a choice, so the answer must be the very next input.
     for (const [i, input] of node.state.inputs.entries()) {
       expect(input.kind).toBe(i % 2 === 0 ? "message" : "choice");
       if (input.kind === "choice") seen.add(input.index);
@@ -212,6 +220,8 @@ describe("timers", () => {
     const { emit, node } = createFixture();
     const fired = () =>
       node.state.inputs.flatMap((input) => (input.kind === "timer" ? [input.timer] : []));
+
+    // Setting "one" again at 60 ms moves it from 100 ms to 160 ms, after "two".
     emit(set("one", 100), set("two", 150));
     vi.advanceTimersByTime(60);
     emit(set("one", 100));
@@ -219,6 +229,8 @@ describe("timers", () => {
     expect(fired()).toEqual([]);
     vi.advanceTimersByTime(45);
     expect(fired()).toEqual(["two", "one"]);
+
+    // Cancel a running timer, and one that has already fired.
     emit(set("one", 100));
     emit({ kind: "cancelTimer", timer: "one" }, { kind: "cancelTimer", timer: "two" });
     vi.advanceTimersByTime(1000);
@@ -228,7 +240,7 @@ describe("timers", () => {
 
 describe("failures", () => {
   test("after a failed sync, nothing is sent and no input is handled", async () => {
-    const { emit, log, failSync, finishSync, kinds } = createFixture();
+    const { emit, log, failSync, finishSync, inputKinds } = createFixture();
     emit(append(1, "x"), reply("x", 1), { kind: "setTimer", timer: "one", milliseconds: [10, 10] });
     await failSync(new Error("fdatasync: EIO"));
     expect(log.slice(1)).toEqual(["failed fdatasync: EIO"]);
@@ -236,7 +248,7 @@ describe("failures", () => {
     await finishSync(1);
     await vi.advanceTimersByTimeAsync(1000);
     expect(log.slice(2)).toEqual([]);
-    expect(kinds()).toEqual(["message"]);
+    expect(inputKinds()).toEqual(["message"]);
   });
 
   test.each<[string, Effect<Puppet>[], string]>([
@@ -267,13 +279,15 @@ describe("failures", () => {
   );
 
   test("after a failure during a sync, waiting replies are not sent even if the sync succeeds", async () => {
-    const { emit, log, finishSync, kinds } = createFixture();
+    const { emit, log, finishSync, inputKinds } = createFixture();
     emit(append(1, "x"), reply("x", 1), send("a", "myself"));
+
+    // Sending to the unknown node c is the failure.
     emit(send("c", "nobody"));
     await finishSync(1);
     await vi.advanceTimersByTimeAsync(100);
     expect(log).toEqual(["append x", expect.stringContaining("failed puppet, node a")]);
-    expect(kinds()).toEqual(["message"]);
+    expect(inputKinds()).toEqual(["message"]);
   });
 
   test("a record that the log rejects stops the engine", () => {
@@ -318,7 +332,7 @@ test("startEngine throws and cancels its timers if the log rejects a boot record
 
 describe("draining", () => {
   test("ignores new inputs and timers, and finishes the work in progress", async () => {
-    const { emit, log, node, finishSync, kinds } = createFixture();
+    const { emit, log, node, finishSync, inputKinds } = createFixture();
     emit(append(1, "x"), reply("x", 1), { kind: "setTimer", timer: "one", milliseconds: [10, 10] });
     let drained = false;
     const draining = node.drain().then(() => {
@@ -326,7 +340,10 @@ describe("draining", () => {
     });
     emit(send("b", "late"));
     await vi.advanceTimersByTimeAsync(100);
-    expect([drained, log, kinds()]).toEqual([false, ["append x"], ["message"]]);
+    expect(drained).toBe(false);
+    expect(log).toEqual(["append x"]);
+    expect(inputKinds()).toEqual(["message"]);
+
     await finishSync(1);
     await draining;
     expect(log).toEqual(["append x", "reply s 1 x"]);

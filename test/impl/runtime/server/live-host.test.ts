@@ -15,33 +15,34 @@ import { bootHost, handleInput, syncHost } from "../../../../impl/runtime/host-s
 import { LiveHost } from "../../../../impl/runtime/server/live-host.ts";
 import { append, reply, type Scripted, send } from "../scripted-core.ts";
 
+const KINDS = ["append", "send", "reply", "discard"] as const;
+type PlannedEffect = readonly [kind: (typeof KINDS)[number], recordsBack: number];
+const anyKind = fc.nat(KINDS.length - 1).map((index) => KINDS[index]);
+
 /**
  * Either a step's effects, with `after` counted back from the last record, or a sync of some
  * pending records.
  */
-type Move =
-  | { readonly effects: readonly (readonly [kind: number, back: number])[] }
-  | { readonly synced: number };
+type Move = { readonly effects: readonly PlannedEffect[] } | { readonly synced: number };
 
 const moves: fc.Arbitrary<readonly Move[]> = fc.array(
   fc.oneof(
-    fc.record({ effects: fc.array(fc.tuple(fc.nat(3), fc.nat(4)), { maxLength: 5 }) }),
+    fc.record({ effects: fc.array(fc.tuple(anyKind, fc.nat(4)), { maxLength: 5 }) }),
     fc.record({ synced: fc.nat(3) }),
   ),
   { maxLength: 30 },
 );
 
-// The kinds 0 to 3 are append, send, reply and discard.
 const effectsOf = (
-  effects: readonly (readonly [number, number])[],
+  effects: readonly PlannedEffect[],
   from: number,
 ): readonly Effect<Scripted>[] => {
   let last = from;
-  return effects.map(([kind, back], i): Effect<Scripted> => {
-    if (kind === 0) return append(++last, `record ${last}`);
-    const after = Math.max(0, last - back);
-    if (kind === 1) return send("b", `message ${i} after ${after}`, after);
-    return kind === 2
+  return effects.map(([kind, recordsBack], i): Effect<Scripted> => {
+    if (kind === "append") return append(++last, `record ${last}`);
+    const after = Math.max(0, last - recordsBack);
+    if (kind === "send") return send("b", `message ${i} after ${after}`, after);
+    return kind === "reply"
       ? reply(`answer ${i} after ${after}`, after)
       : { kind: "discard", upTo: after, after };
   });
@@ -51,6 +52,7 @@ test("LiveHost releases the same effects at the same steps as the pure host", as
   const seen = { waited: 0 };
   await fc.assert(
     fc.property(moves, (all) => {
+      // The pure host gets each step from a stub driver, and the live host gets it directly.
       let next: Step<Scripted> = { state: {} as never, effects: [] };
       const driver: Driver<Scripted> = {
         name: "any",
@@ -89,15 +91,17 @@ test("LiveHost releases the same effects at the same steps as the pure host", as
           leaving = live.sync(lsn);
           seen.waited += leaving.length;
         }
+
+        // Both hosts must agree on what is released, pending and discarded.
         host = expected.host;
         expect(leaving).toEqual(expected.leaving);
-        expect([live.pending, Math.max(...discarded)]).toEqual([
-          host.disk.pending.length,
-          host.disk.discarded,
-        ]);
+        expect(live.pending).toBe(host.disk.pending.length);
+        expect(Math.max(...discarded)).toBe(host.disk.discarded);
       }
     }),
     { numRuns: 300, seed: 1 },
   );
+
+  // The runs did include effects that had to wait for a sync.
   expect(seen.waited).toBeGreaterThan(50);
 });

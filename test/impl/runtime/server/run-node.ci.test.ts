@@ -11,6 +11,9 @@ import { until } from "../../../support/until.ts";
 import { add, adderClient, sum } from "./nodes.ts";
 import { type NodeProcess, startProcess } from "./processes.ts";
 
+const ANY_PORT = 0;
+
+/** The lines on stderr, with placeholders for what varies. Port 9 is that of an absent peer. */
 const linesOf = (process: NodeProcess): string[] =>
   process
     .stderr()
@@ -24,11 +27,13 @@ const linesOf = (process: NodeProcess): string[] =>
 describe("a node process", () => {
   test("stops on SIGTERM and SIGINT, logs to stderr, and restarts from its disk", async () => {
     const data = join(temporaryFolder(), "a");
-    const first = startProcess("a", data, 0, "new");
+    const first = startProcess("a", data, ANY_PORT, "new");
     await first.address;
     await until("an attempt to reach its peer", () => first.stderr().includes("cannot reach b"));
     first.child.kill("SIGTERM");
     expect(await first.ended).toEqual({ status: 0, signal: null });
+
+    // The number of connection attempts depends on timing, so keep only the first.
     const lines = linesOf(first).filter((line) => !/attempt ([2-9]|\d\d)/.test(line));
     expect(lines).toEqual([
       "TIME a created a new log, incarnation INCARNATION",
@@ -37,7 +42,9 @@ describe("a node process", () => {
       "TIME a stopping",
       "TIME a stopped",
     ]);
-    const second = startProcess("a", data, 0, "old");
+
+    // A second process opens the same log.
+    const second = startProcess("a", data, ANY_PORT, "old");
     await second.address;
     second.child.kill("SIGINT");
     expect(await second.ended).toEqual({ status: 0, signal: null });
@@ -47,7 +54,7 @@ describe("a node process", () => {
   });
 
   test("exits at once on a second signal if its disk hangs", async () => {
-    const process = startProcess("a", join(temporaryFolder(), "a"), 0, "new", "hangs");
+    const process = startProcess("a", join(temporaryFolder(), "a"), ANY_PORT, "new", "hangs");
     const client = adderClient([await process.address]);
     const answer = client.request(add(1), { timeoutMs: 60_000 }).catch((error: Error) => error);
     // Requests are handled in order, so this reply shows that the add has arrived.
@@ -55,13 +62,15 @@ describe("a node process", () => {
     process.child.kill("SIGINT");
     await until("it begins to stop", () => process.stderr().includes("stopping"));
     process.child.kill("SIGINT");
+
+    // 130 is the conventional status after SIGINT.
     expect(await process.ended).toEqual({ status: 130, signal: null });
     await client.close();
     expect(await answer).toMatchObject({ outcome: "unknown" });
   });
 
   test("exits with status 1 and logs the error when its disk fails", async () => {
-    const process = startProcess("a", join(temporaryFolder(), "a"), 0, "new", "fails");
+    const process = startProcess("a", join(temporaryFolder(), "a"), ANY_PORT, "new", "fails");
     const client = adderClient([await process.address]);
     await expect(client.request(add(1), { timeoutMs: 2000 })).rejects.toMatchObject({
       outcome: "unknown",
@@ -73,7 +82,7 @@ describe("a node process", () => {
   });
 
   test("exits with status 2 and logs the reason when it cannot start", async () => {
-    const process = startProcess("a", join(temporaryFolder(), "a"), 0, "old");
+    const process = startProcess("a", join(temporaryFolder(), "a"), ANY_PORT, "old");
     expect(await process.ended).toEqual({ status: 2, signal: null });
     expect(linesOf(process)).toEqual([
       expect.stringMatching(
@@ -88,10 +97,12 @@ const startCluster = async () => {
   const data = temporaryFolder();
   const start = (self: "a" | "b", port: number, age: "new" | "old") =>
     startProcess(self, join(data, self), port, age);
-  const running = { a: start("a", 0, "new"), b: start("b", 0, "new") };
+  const running = { a: start("a", ANY_PORT, "new"), b: start("b", ANY_PORT, "new") };
   const at: Record<"a" | "b", Address> = { a: await running.a.address, b: await running.b.address };
-  const introduce = (self: "a" | "b") =>
-    running[self].setPeerAddress(self === "a" ? "b" : "a", at[self === "a" ? "b" : "a"]);
+  const introduce = (self: "a" | "b") => {
+    const peer = self === "a" ? "b" : "a";
+    running[self].setPeerAddress(peer, at[peer]);
+  };
   introduce("a");
   introduce("b");
   return {
@@ -112,6 +123,8 @@ const startCluster = async () => {
 test("SIGKILL of either node under load loses no acknowledged write and applies none twice", async () => {
   const { at, kill, restart, running } = await startCluster();
   const clients = [at.a, at.b, at.a, at.b].map((address) => adderClient([address]));
+
+  // The clients keep adding distinct amounts, so a lost or repeated one changes the total.
   let [answered, submitted, isDone] = [0, 0, false];
   let expectedTotal = 0;
   const work = clients.map(async (client) => {
@@ -122,6 +135,8 @@ test("SIGKILL of either node under load loses no acknowledged write and applies 
       answered++;
     }
   });
+
+  // Kill and restart one node at a time, with some progress in between.
   const killed = ["a", "b", ...(isLarge ? (["b", "a", "a", "b", "a", "b"] as const) : [])] as const;
   for (const self of killed) {
     const before = answered;
@@ -131,6 +146,8 @@ test("SIGKILL of either node under load loses no acknowledged write and applies 
   }
   isDone = true;
   await Promise.all(work);
+
+  // Each node must recover the exact total from its disk.
   for (const self of ["a", "b"] as const) {
     await kill(self);
     await restart(self);

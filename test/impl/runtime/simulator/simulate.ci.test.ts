@@ -55,10 +55,13 @@ describe("determinism", () => {
 
 describe("the simulator agrees with the explorer", () => {
   /** Converts a simulator state to an explorer state that allows one more fault of each kind. */
-  const toExplorerState = ({ nodes, network, requests, replies }: Cluster<Tally>, open: number) => {
+  const toExplorerState = (
+    { nodes, network, requests, replies }: Cluster<Tally>,
+    requestsLeft: number,
+  ) => {
     const sorted = <T>(bag: readonly T[]) =>
       [...bag].sort((a, b) => (canonicalText(a) < canonicalText(b) ? -1 : 1));
-    const left = { requests: [open], crashes: 1, losses: 1, duplicates: 1, timers: 1 };
+    const left = { requests: [requestsLeft], crashes: 1, losses: 1, duplicates: 1, timers: 1 };
     return {
       nodes,
       network: sorted(network),
@@ -77,18 +80,20 @@ describe("the simulator agrees with the explorer", () => {
     (seed) => {
       const simulation = tallySimulation();
       const { steps } = recordRun(simulation, { seed });
-      expect(toExplorerState(steps[0].before, 0).nodes).toEqual(
-        [...explorer(simulation, steps[0]).initial()][0].nodes,
-      );
+      const [explorerStart] = explorer(simulation, steps[0]).initial();
+      expect(toExplorerState(steps[0].before, 0).nodes).toEqual(explorerStart.nodes);
+
       for (const step of steps) {
         const { successors } = explorer(simulation, step);
         const before = toExplorerState(step.before, step.action === "request" ? 1 : 0);
-        const isKnown =
+
+        // Unlike the simulator, the explorer never resends a request that was answered.
+        const isAnswered =
           step.action === "request" &&
           step.before.replies.some(
             ({ session, seq }) => session === step.args.session && seq === step.args.seq,
           );
-        if (isKnown) continue;
+        if (isAnswered) continue;
         const found = [...successors(before)].find(
           ({ action, args }) =>
             action === step.action && canonicalText(args) === canonicalText(step.args),
@@ -97,6 +102,8 @@ describe("the simulator agrees with the explorer", () => {
           throw new Error(
             `no step ${step.action} ${canonicalText(step.args)} from ${canonicalText(before)}`,
           );
+
+        // Compare everything but `left`, the explorer's remaining budget of faults.
         const { left: _, ...after } = found.state;
         const { left: __, ...observed } = toExplorerState(step.after, 0);
         expect(observed).toEqual(after);
@@ -133,9 +140,11 @@ describe("after the faults end", () => {
   });
 
   test("the run fails if `unsettled` keeps reporting a reason", () => {
-    const unsettled = ({ network }: Cluster<Tally>) => (network.length >= 0 ? "peace" : undefined);
+    const unsettled = () => "peace";
     const { failure } = simulate({ ...tallySimulation(), unsettled }, { seed: 1 });
     expect(failure).toMatchObject({ kind: "no progress", stuck: ["peace"] });
+
+    // A reason that goes away in time is not a failure.
     const isQuiet = ({ network }: Cluster<Tally>) =>
       network.length > 0 ? "messages are under way" : undefined;
     expect(
@@ -154,6 +163,8 @@ describe("after the faults end", () => {
         void after.requests.forEach(({ session }) => sessions.add(session)),
     });
     for (const seed of seeds(20)) simulate({ ...run, observe }, { seed });
+
+    // A session that replaces an abandoned one has a dot in its name.
     expect([...sessions].some((session) => session.includes("."))).toBe(true);
   });
 });
@@ -167,18 +178,16 @@ describe("failures", () => {
       .filter(({ failure }) => failure !== undefined);
     expect(found.length).toBeGreaterThan(2);
     expect(found.every(({ failure }) => failure?.kind === "observed")).toBe(true);
+
+    const stillFails = (tape: readonly number[]) =>
+      simulate(run, { tape }).failure?.kind === "observed";
     const lengths = found.slice(0, isLarge ? 5 : 1).map(({ tape }) => {
-      const shrunk = shrink(
-        tape,
-        (shorter) => simulate(run, { tape: shorter }).failure?.kind === "observed",
-      );
+      const shrunk = shrink(tape, stillFails);
       const { outcome, steps } = recordRun(run, { tape: shrunk });
       expect(outcome.failure?.what).toMatch(/^number \d+ was told to c\d, and is lost$/);
       expect(steps.filter(({ action }) => action === "crash")).toHaveLength(1);
-      if (isLarge)
-        expect(shrunk).toEqual(
-          shrink(tape, (shorter) => simulate(run, { tape: shorter }).failure?.kind === "observed"),
-        );
+      // Shrinking is deterministic.
+      if (isLarge) expect(shrunk).toEqual(shrink(tape, stillFails));
       return { entries: shrunk.filter((entry) => entry > 0).length, steps: steps.length };
     });
     for (const { entries, steps } of lengths) {
@@ -206,11 +215,10 @@ describe("failures", () => {
     expect(failure?.what).toBe(
       "scripted, node a: the effect `append` numbers its records from 2, but the next record of the log is 1.",
     );
-    expect(
-      simulate(singleNode({ "do it": [reply("it", 0), { ...reply("it", 0), seq: 9 } as never] }), {
-        tape: [],
-      }).failure?.what,
-    ).toContain("but no client made that request");
+
+    const strayReply = { ...reply("it", 0), seq: 9 } as never;
+    const outcome = simulate(singleNode({ "do it": [reply("it", 0), strayReply] }), { tape: [] });
+    expect(outcome.failure?.what).toContain("but no client made that request");
   });
 
   test("an exception in the core is a failure, and one in the observer is rethrown", () => {
@@ -265,9 +273,11 @@ test("each choice is a separate step, and every option is drawn", () => {
       }),
       events: 30,
     };
+
+    // The node never replies, so the run hits the event limit unless the observer objects first.
     expect(simulate(run, { seed }).failure?.kind).toBe("endless");
   }
-  expect([...drawn].sort()).toEqual(seeds(6));
+  expect([...drawn].sort()).toEqual([0, 1, 2, 3, 4, 5]);
 });
 
 test("simulate rejects a workload that names an unknown node", () => {

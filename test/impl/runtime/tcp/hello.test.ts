@@ -15,7 +15,7 @@ import { clientHello, connectRaw, helloFrame } from "./raw-connection.ts";
 const incarnation = "another disk";
 
 describe("a node gives a reason and closes the connection when it refuses a hello", () => {
-  test.each<[string, Partial<NodeHello | ClientHello>, string, string]>([
+  test.each<[name: string, hello: Partial<NodeHello | ClientHello>, code: string, reason: string]>([
     [
       "another cluster",
       { cluster: "zoo" },
@@ -175,21 +175,32 @@ describe("recording a peer's incarnation", () => {
       return new Promise<void>((resolve) => finishWrites.push(resolve));
     };
     const ann = await startEchoNode("ann", { meets, limits: { helloBeats: 1000 } });
-    const [first, second] = [connectRaw(ann.transport.address), connectRaw(ann.transport.address)];
+
+    // bob's first hello starts a write, which stays pending.
+    const [first, otherDisk] = [
+      connectRaw(ann.transport.address),
+      connectRaw(ann.transport.address),
+    ];
     first.send(helloFrame());
     await until("the meeting", () => met.length > 0);
-    second.send(helloFrame({ incarnation }));
-    expect((await second.refusal())?.code).toBe("incarnation");
-    const third = connectRaw(ann.transport.address);
-    third.send(helloFrame());
-    await until("it is connected", () => third.socket.readyState === "open");
-    const fourth = connectRaw(ann.transport.address);
-    fourth.send(helloFrame({ cluster: "zoo" }));
-    expect((await fourth.refusal())?.code).toBe("cluster");
-    expect([first.received, third.received]).toEqual([[], []]);
+
+    // Meanwhile, another incarnation is refused, and a second connection with the same one waits.
+    otherDisk.send(helloFrame({ incarnation }));
+    expect((await otherDisk.refusal())?.code).toBe("incarnation");
+    const sameDisk = connectRaw(ann.transport.address);
+    sameDisk.send(helloFrame());
+    await until("it is connected", () => sameDisk.socket.readyState === "open");
+
+    // The node still handles other hellos, but has answered neither of bob's.
+    const otherCluster = connectRaw(ann.transport.address);
+    otherCluster.send(helloFrame({ cluster: "zoo" }));
+    expect((await otherCluster.refusal())?.code).toBe("cluster");
+    expect([first.received, sameDisk.received]).toEqual([[], []]);
+
+    // The single write releases both.
     finishWrites[0]();
     await first.waitForHello();
-    await third.waitForHello();
+    await sameDisk.waitForHello();
     expect(met).toEqual(["bob disk of bob"]);
   });
 
@@ -202,6 +213,8 @@ describe("recording a peer's incarnation", () => {
     await until("the meeting", () => finishWrites.length > 0);
     connection.socket.destroy();
     await until("ann notices", () => ann.events.some(({ kind }) => kind === "closed"));
+
+    // Only the connection that comes after the write counts as accepted.
     finishWrites[0]();
     const next = connectRaw(ann.transport.address);
     next.send(helloFrame());
@@ -219,6 +232,8 @@ describe("recording a peer's incarnation", () => {
     const connection = connectRaw(ann.transport.address);
     connection.send(helloFrame());
     expect(await connection.refusal()).toEqual({ code: "incarnation", why: "the disk is full" });
+
+    // The failed write left no trace, so even another incarnation is accepted.
     isFull = false;
     const another = connectRaw(ann.transport.address);
     another.send(helloFrame({ incarnation }));

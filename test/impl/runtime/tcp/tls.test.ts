@@ -17,7 +17,7 @@ import { createAuthority } from "./certificates.ts";
 test("with TLS, only peers, clients and operators with a trusted certificate are served", {
   timeout: 60_000,
 }, async () => {
-  const ours = createAuthority();
+  const authority = createAuthority();
   const folder = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
@@ -38,12 +38,14 @@ test("with TLS, only peers, clients and operators with a trusted certificate are
     });
   // Node c has no certificate, so that the other two are the majority.
   const nodes = await Promise.all([
-    startNode("a", ours.issue("a")),
-    startNode("b", ours.issue("b")),
+    startNode("a", authority.issue("a")),
+    startNode("b", authority.issue("b")),
     startNode("c"),
   ]);
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.close()))));
-  const tls = ours.issue("client");
+
+  // A client and an operator with a trusted certificate are served.
+  const tls = authority.issue("client");
   const client = connect(casPaxos, { at: [peers.b], tls, timeoutMs: 30_000 });
   expect(await client.put({ key: "colour", value: "blue" })).toEqual({
     type: "value",
@@ -65,25 +67,29 @@ test("with TLS, only peers, clients and operators with a trusted certificate are
     await caller.close();
     return failure;
   };
-  const another = createAuthority().issue("stranger");
+
+  // Three clients fail: one without TLS, one that does not trust the server, and one that the
+  // server does not trust.
+  const untrusted = createAuthority().issue("stranger");
   expect(await tryGet()).toMatch(/no answer within 1000 ms.*was not sent/);
-  expect(await tryGet(another)).toContain("self-signed certificate in certificate chain");
-  expect(await tryGet({ ...another, ca: tls.ca })).toContain(
+  expect(await tryGet(untrusted)).toContain("self-signed certificate in certificate chain");
+  expect(await tryGet({ ...untrusted, ca: tls.ca })).toContain(
     "the client's certificate is not trusted: ",
   );
   expect(lines.some((line) => line.includes("the other side does not use TLS"))).toBe(true);
 });
 
 test("resuming a TLS session does not bypass the certificate check", async () => {
-  const ours = createAuthority();
-  const node = await start(casPaxos, { data: `${temporaryFolder()}/a`, tls: ours.issue("a") });
+  const authority = createAuthority();
+  const node = await start(casPaxos, { data: `${temporaryFolder()}/a`, tls: authority.issue("a") });
   onTestFinished(node.close);
-  const { ca } = loadTlsCredentials(ours.issue("client"));
+  const { ca } = loadTlsCredentials(authority.issue("client"));
   const connectWithoutCertificate = (
     session?: Buffer,
   ): Promise<{ readonly text: string; readonly ticket: Buffer | undefined }> =>
     new Promise((resolve, reject) => {
-      let [text, ticket] = ["", undefined as Buffer | undefined];
+      let text = "";
+      let ticket: Buffer | undefined;
       const socket = connectTls({ ...node.node.address, ca, ...(session && { session }) });
       socket.on("data", (bytes) => {
         text += bytes.toString();
@@ -94,6 +100,8 @@ test("resuming a TLS session does not bypass the certificate check", async () =>
       socket.on("error", reject);
       socket.on("close", () => resolve({ text, ticket }));
     });
+
+  // The refused connection still gets a session ticket, which must not let it in later.
   const { text, ticket } = await connectWithoutCertificate();
   expect(text).toContain("not trusted: it has none");
   expect(ticket).toBeDefined();
@@ -107,8 +115,8 @@ test("the warning for an exposed address without TLS explains the risk", () => {
 });
 
 test("loadTlsCredentials names a file that it cannot use", () => {
-  const ours = createAuthority();
-  const [one, other] = [ours.issue("one"), ours.issue("other")];
+  const authority = createAuthority();
+  const [one, other] = [authority.issue("one"), authority.issue("other")];
   expect(() => loadTlsCredentials({ ...one, cert: "/nowhere.pem" })).toThrow(
     "tls.cert: cannot read /nowhere.pem: ENOENT",
   );

@@ -67,12 +67,11 @@ describe("fragments", () => {
       constructor: keys,
     };
     const fragments = [...splitValue(value, 100)];
-    expect(
-      Math.max(...fragments.map((fragment) => estimateSize(fragment.value))),
-    ).toBeLessThanOrEqual(102);
-    expect(
-      JSON.stringify(joinFragments(fragments.map(encodeRecord).flatMap(decodeRecords) as never)),
-    ).toBe(JSON.stringify(value));
+    const sizes = fragments.map((fragment) => estimateSize(fragment.value));
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(102);
+
+    const decoded = fragments.map(encodeRecord).flatMap(decodeRecords);
+    expect(JSON.stringify(joinFragments(decoded as never))).toBe(JSON.stringify(value));
   });
 
   test("keep a field named __proto__ as data", () => {
@@ -87,12 +86,14 @@ describe("fragments", () => {
 
   test("of an incomplete record are ignored", () => {
     const record = { type: "State", items: Array(20).fill("item") };
-    const run = splitRecord(record, 30);
+    const complete = splitRecord(record, 30);
     const other = { type: "Other" };
-    for (let cut = 1; cut < run.length; cut++) {
-      expect([...joinRecords([...run.slice(0, cut), other, ...run])]).toEqual([other, record]);
-      expect([...joinRecords([...run.slice(0, cut), ...run])]).toEqual([record]);
-      expect([...joinRecords([...run.slice(cut), ...run, other])]).toEqual([record, other]);
+    for (let cut = 1; cut < complete.length; cut++) {
+      const withoutEnd = complete.slice(0, cut);
+      const withoutStart = complete.slice(cut);
+      expect([...joinRecords([...withoutEnd, other, ...complete])]).toEqual([other, record]);
+      expect([...joinRecords([...withoutEnd, ...complete])]).toEqual([record]);
+      expect([...joinRecords([...withoutStart, ...complete, other])]).toEqual([record, other]);
     }
   });
 });
@@ -162,6 +163,8 @@ const boot = (
     settle(
       core.step(memory, { kind: "request", session: `after ${found.length}`, seq: ++seq, command }),
     );
+
+    // Fire timers until there is a reply, since the node may have to elect itself first.
     for (let round = 0; result === undefined && round < 5; round++)
       for (const timer of [...timers])
         if (timers.delete(timer)) settle(core.step(memory, { kind: "timer", timer }));
@@ -179,6 +182,8 @@ describe.for([
   leaderFollower(list),
 ] as unknown as AnyProtocol[])("$name", (protocol) => {
   const options = { slack: 4, maxRecordSize: 200 };
+  // `maxRecordSize` plus room for a fragment's own fields.
+  const sizeBound = 330;
 
   test.for([createLiveCore, createPureCore])(
     "writes bounded records, and loses nothing if a restart is cut off anywhere (%#)",
@@ -188,9 +193,10 @@ describe.for([
       // The restart finds a long log, and writes a checkpoint.
       const { log, discarded } = boot(protocol, options, first.log, makeCore);
       expect(discarded).toBeGreaterThan(0);
-      // The bound is `maxRecordSize` plus room for a fragment's own fields.
-      expect(Math.max(...log.map(estimateSize))).toBeLessThan(330);
-      const expected = { type: "pushed", length: 13, characters: 601 };
+      expect(Math.max(...log.map(estimateSize))).toBeLessThan(sizeBound);
+
+      // Wherever the checkpoint is cut off, one more push finds all 12 items.
+      const expected = { type: "pushed", length: 13, characters: 12 * 50 + 1 };
       for (let end = first.log.length; end <= log.length; end++)
         expect(boot(protocol, options, log.slice(0, end), makeCore).push("y")).toEqual(expected);
     },
@@ -200,12 +206,12 @@ describe.for([
     const node = boot(protocol, options, []);
     for (let i = 0; i < 20; i++) node.push("x".repeat(300));
     expect(node.discarded).toBeGreaterThan(0);
-    expect(Math.max(...node.log.map(estimateSize))).toBeLessThan(330);
+    expect(Math.max(...node.log.map(estimateSize))).toBeLessThan(sizeBound);
     for (let from = Math.max(0, node.discarded - 40); from <= node.discarded; from++)
       expect(boot(protocol, options, node.log.slice(from)).push("y")).toEqual({
         type: "pushed",
         length: 21,
-        characters: 6_001,
+        characters: 20 * 300 + 1,
       });
   });
 });

@@ -13,6 +13,8 @@ import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const MB = 1_000_000;
 const BLOCK = "x".repeat(MB);
+const STATE_MB = 560;
+const LOG_MB = 300;
 
 /** `grow` adds to the state and `pad` adds to the log. */
 const ballast = replicated({
@@ -41,15 +43,17 @@ test.for(protocols)(
     const options = { data: temporaryFolder(), timeoutMs: 600_000 };
     let node = await start(protocol, options);
     onTestFinished(() => node.close());
-    await node.grow({ megabytes: 560 });
-    for (let i = 0; i < 300; i++) await node.pad({ text: BLOCK });
+    await node.grow({ megabytes: STATE_MB });
+    for (let i = 0; i < LOG_MB; i++) await node.pad({ text: BLOCK });
     for (const _ of ["on the old checkpoint", "on the new one"]) {
       await node.close();
       node = await start(protocol, options);
+
+      // Growing by nothing just reads the size.
       expect(await node.grow({ megabytes: 0 })).toEqual({
         type: "size",
-        characters: 560 * MB,
-        pads: 300,
+        characters: STATE_MB * MB,
+        pads: LOG_MB,
       });
     }
   },
@@ -69,7 +73,9 @@ test("Raft sends a new member a snapshot that is too large for one string", asyn
     data: join(folder, "a"),
   });
   onTestFinished(first.close);
-  await first.grow({ megabytes: 560 });
+  await first.grow({ megabytes: STATE_MB });
+
+  // With `keep: 2`, these entries push `grow` out of the log, so b needs a snapshot.
   for (let i = 0; i < 10; i++) await first.pad({ text: "" });
   const second = await start(raft(ballast), {
     ...common,
@@ -84,5 +90,6 @@ test("Raft sends a new member a snapshot that is too large for one string", asyn
     600_000,
   );
   const { blocks, pads } = second.node.state.state.machine as ReturnType<typeof ballast.initial>;
-  expect([blocks.filter((block) => block === BLOCK).length, pads]).toEqual([560, 10]);
+  expect(blocks.filter((block) => block === BLOCK).length).toBe(STATE_MB);
+  expect(pads).toBe(10);
 });

@@ -9,16 +9,21 @@ import { openLog } from "../../../../impl/runtime/wal/open-log.ts";
 import { type CallKind, FakeDisk } from "./fake-disk.ts";
 import { type Line, type Lines, openOn } from "./workload.ts";
 
+const MIB = 1 << 20;
+/** The disk calls that create a file atomically and durably. */
+const CREATE_FILE = ["create", "write", "sync", "rename", "syncFolder"];
+
 const line = (number: number, text = ""): Line => ({ type: "line", number, text });
 
-const createLog = async (segmentBytes = 400, disk = new FakeDisk()) => {
+const createLog = async ({ segmentBytes = 400, disk = new FakeDisk() } = {}) => {
   const { log } = await openOn(disk, { initialise: true, segmentBytes });
   disk.calls.length = 0;
   return { disk, log };
 };
 
-const kinds = (disk: FakeDisk): CallKind[] => disk.calls.map(({ kind }) => kind);
+const callKinds = (disk: FakeDisk): CallKind[] => disk.calls.map(({ kind }) => kind);
 
+/** The first LSN of each segment on the disk. */
 const segmentsOf = (disk: FakeDisk): number[] =>
   disk
     .paths()
@@ -49,27 +54,29 @@ describe("appending and syncing", () => {
   });
 
   test("appends in one event loop turn share one write and one fdatasync", async () => {
-    const { disk, log } = await createLog(1 << 20);
+    const { disk, log } = await createLog({ segmentBytes: MIB });
     const synced: Promise<number>[] = [];
     for (let number = 1; number <= 1000; number++) {
       log.append([line(number)]);
       synced.push(log.sync());
     }
     expect(await Promise.all(synced)).toEqual(synced.map(() => 1000));
-    expect(kinds(disk)).toEqual(["write", "sync"]);
+    expect(callKinds(disk)).toEqual(["write", "sync"]);
   });
 
   test("appends during a sync share the next sync", async () => {
-    const { disk, log } = await createLog(1 << 20);
+    const { disk, log } = await createLog({ segmentBytes: MIB });
     log.append([line(1)]);
     const first = log.sync();
-    while (kinds(disk).length === 0) await Promise.resolve();
+
+    // Wait until the first write has started.
+    while (callKinds(disk).length === 0) await Promise.resolve();
     const later = [2, 3, 4].map((number) => {
       log.append([line(number)]);
       return log.sync();
     });
     expect(await Promise.all([first, ...later])).toEqual([1, 4, 4, 4]);
-    expect(kinds(disk)).toEqual(["write", "sync", "write", "sync"]);
+    expect(callKinds(disk)).toEqual(["write", "sync", "write", "sync"]);
   });
 
   test("the log writes only when it has records to sync", async () => {
@@ -79,19 +86,17 @@ describe("appending and syncing", () => {
     await new Promise((resolve) => setTimeout(resolve, 5));
     expect(disk.calls).toEqual([]);
     await log.close();
-    expect(kinds(disk)).toEqual(["write", "sync"]);
+    expect(callKinds(disk)).toEqual(["write", "sync"]);
   });
 
   test("a batch that is larger than a segment goes into several, each on disk before the next", async () => {
-    const { disk, log } = await createLog(300);
-    log.append([1, 2, 3, 4].map((number) => line(number, "x".repeat(number === 2 ? 500 : 100))));
+    const { disk, log } = await createLog({ segmentBytes: 300 });
+    // Record 2 needs a segment of its own. Records 3 and 4 share the next one.
+    const [short, long] = ["x".repeat(100), "x".repeat(500)];
+    log.append([line(1, short), line(2, long), line(3, short), line(4, short)]);
     expect(await log.sync()).toBe(4);
     const batch = ["write", "sync"];
-    expect(kinds(disk)).toEqual([
-      ...batch,
-      ...["create", "write", "sync", "rename", "syncFolder", ...batch],
-      ...["create", "write", "sync", "rename", "syncFolder", ...batch],
-    ]);
+    expect(callKinds(disk)).toEqual([...batch, ...CREATE_FILE, ...batch, ...CREATE_FILE, ...batch]);
     expect(segmentsOf(disk)).toEqual([1, 2, 3]);
   });
 
@@ -107,7 +112,7 @@ describe("appending and syncing", () => {
 
 describe("discarding", () => {
   const createFiveSegments = async () => {
-    const { disk, log } = await createLog(200);
+    const { disk, log } = await createLog({ segmentBytes: 200 });
     for (let number = 1; number <= 5; number++) {
       log.append([line(number, "x".repeat(150))]);
       await log.sync();
@@ -135,8 +140,8 @@ describe("discarding", () => {
   test("records the discard durably, then deletes and syncs one segment at a time", async () => {
     const { disk, log } = await createFiveSegments();
     await log.discard(3);
-    expect(kinds(disk).slice(0, 5)).toEqual(["create", "write", "sync", "rename", "syncFolder"]);
-    expect(kinds(disk).slice(5)).toEqual([
+    expect(callKinds(disk).slice(0, CREATE_FILE.length)).toEqual(CREATE_FILE);
+    expect(callKinds(disk).slice(CREATE_FILE.length)).toEqual([
       "remove",
       "syncFolder",
       "remove",
@@ -160,7 +165,8 @@ describe("discarding", () => {
     const { disk, log } = await createFiveSegments();
     log.append([line(6)]);
     let done = false;
-    const discarded = log.discard(4, 6).then(() => (done = true));
+    const [upTo, after] = [4, 6];
+    const discarded = log.discard(upTo, after).then(() => (done = true));
     await new Promise((resolve) => setTimeout(resolve, 5));
     expect([done, disk.calls]).toEqual([false, []]);
     await log.sync();
@@ -188,16 +194,16 @@ describe("disk errors", () => {
   ] as const)
     test(`${error} rejects all pending and later calls with the same error`, async () => {
       let failing = false;
-      const { disk, log } = await createLog(
-        400,
-        new FakeDisk((_, kind) => (failing && kind === "sync" ? { error } : undefined)),
-      );
+      const disk = new FakeDisk((_, kind) => (failing && kind === "sync" ? { error } : undefined));
+      const { log } = await createLog({ disk });
       failing = true;
       log.append([line(1)]);
       const waiting = [log.sync(), log.discard(1), log.rememberPeer("a", "x")];
       const outcomes = await Promise.allSettled(waiting);
       expect(outcomes.map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
       expect(log.failure).toMatchObject({ name: "LogError", code, cause: { code: error } });
+
+      // Even when the disk works again, the log does not touch it.
       failing = false;
       const before = disk.calls.length;
       const actions = [
@@ -216,7 +222,7 @@ describe("disk errors", () => {
     const full = new FakeDisk((_, kind, path) =>
       kind === "write" && path.endsWith(".wal") ? { error: "ENOSPC" } : undefined,
     );
-    const { log } = await createLog(400, full);
+    const { log } = await createLog({ disk: full });
     log.append([line(1)]);
     expect(String(await catchError(() => log.sync()))).toBe(
       "LogError: The log in data has failed: the disk is full (ENOSPC: made up, write 'data/segment-0000000000000001.wal'). Free some " +
@@ -229,12 +235,10 @@ describe("disk errors", () => {
     let unhandled: unknown;
     const onUnhandled = (error: unknown) => (unhandled = error);
     process.on("unhandledRejection", onUnhandled);
-    const { log } = await createLog(
-      400,
-      new FakeDisk((_, kind, path) =>
-        kind === "write" && path.endsWith(".wal") ? { error: "EIO" } : undefined,
-      ),
+    const disk = new FakeDisk((_, kind, path) =>
+      kind === "write" && path.endsWith(".wal") ? { error: "EIO" } : undefined,
     );
+    const { log } = await createLog({ disk });
     log.append([line(1)]);
     void log.discard(1);
     await catchError(() => log.sync());
@@ -287,7 +291,11 @@ describe("records", () => {
     const { log } = await createLog();
     const bad = { type: "line", number: 2, text: new Map() } as unknown as Line;
     expect(await catchError(() => log.append([line(1), bad]))).toBeInstanceOf(LogError);
-    expect([log.lsn, log.append([line(1)]), await log.sync()]).toEqual([0, 1, 1]);
+
+    // The valid record was not appended either, and the log still works.
+    expect(log.lsn).toBe(0);
+    expect(log.append([line(1)])).toBe(1);
+    expect(await log.sync()).toBe(1);
   });
 });
 
@@ -295,9 +303,13 @@ describe("peers", () => {
   test("rememberPeer rejects a changed incarnation until forgetPeer is called", async () => {
     const { disk, log } = await createLog();
     await log.rememberPeer("a", "first");
+
+    // The same incarnation needs no write.
     disk.calls.length = 0;
     await log.rememberPeer("a", "first");
     expect(disk.calls).toEqual([]);
+
+    // Another one is rejected, without failing the log.
     const error = await catchError(() => log.rememberPeer("a", "second"));
     expect(error).toMatchObject({
       code: "peer-replaced",

@@ -29,6 +29,7 @@ const runInterleaved = async (
         const client = cluster.client();
         let isFirst = true;
         const run = async (tx: Transaction): Promise<void> => {
+          // Steps are 100 ms apart, and staggered starts make the transactions take turns.
           const delayMs = isFirst ? 100 : 0;
           isFirst = false;
           await cluster.time.sleep((i * delayMs) / transactions.length);
@@ -102,7 +103,7 @@ test.each(["snapshot", "serializable"] as const)(
 );
 
 test("write skew through a phantom occurs only under snapshot isolation", async () => {
-  const add = (task: string): Step[] => {
+  const addIfNoTasks = (task: string): Step[] => {
     let isFree = false;
     return [
       async (tx) => {
@@ -113,12 +114,11 @@ test("write skew through a phantom occurs only under snapshot isolation", async 
       },
     ];
   };
-  const both = () => [add("task-1"), add("task-2")];
-  expect(Object.keys((await runInterleaved("snapshot", {}, both())).rows)).toEqual([
-    "task-1",
-    "task-2",
-  ]);
-  expect(Object.keys((await runInterleaved("serializable", {}, both())).rows)).toHaveLength(1);
+  const both = () => [addIfNoTasks("task-1"), addIfNoTasks("task-2")];
+  const underSnapshot = await runInterleaved("snapshot", {}, both());
+  expect(Object.keys(underSnapshot.rows)).toEqual(["task-1", "task-2"]);
+  const underSerializable = await runInterleaved("serializable", {}, both());
+  expect(Object.keys(underSerializable.rows)).toHaveLength(1);
 });
 
 /** Fekete, O'Neil and O'Neil, 2004: a withdrawal pays a fee, unless it is covered by a deposit that the report has seen before. */
@@ -126,23 +126,24 @@ test("the read-only anomaly occurs only under snapshot isolation", async () => {
   const run = async (isolation: Isolation): Promise<Record<string, string>> => {
     let report = "";
     let total = 0;
+    const wait: Step = async () => undefined;
+    const readTotal: Step = async (tx) => {
+      total = (await getNumber(tx, "checking")) + (await getNumber(tx, "savings"));
+    };
+    const withdraw10: Step = (tx) => {
+      const overdraftFee = total < 10 ? 1 : 0;
+      return tx.put("checking", String(-10 - overdraftFee));
+    };
+    const deposit20: Step = async (tx) =>
+      tx.put("savings", String((await getNumber(tx, "savings")) + 20));
+    const readReport: Step = async (tx) => {
+      report = `${await getNumber(tx, "checking")} ${await getNumber(tx, "savings")}`;
+    };
+
     const { rows } = await runInterleaved(isolation, { checking: "0", savings: "0" }, [
-      [
-        async (tx) => {
-          total = (await getNumber(tx, "checking")) + (await getNumber(tx, "savings"));
-        },
-        async () => undefined,
-        async () => undefined,
-        (tx) => tx.put("checking", String(-10 - (total < 10 ? 1 : 0))),
-      ],
-      [async (tx) => tx.put("savings", String((await getNumber(tx, "savings")) + 20))],
-      [
-        async () => undefined,
-        async () => undefined,
-        async (tx) => {
-          report = `${await getNumber(tx, "checking")} ${await getNumber(tx, "savings")}`;
-        },
-      ],
+      [readTotal, wait, wait, withdraw10],
+      [deposit20],
+      [wait, wait, readReport],
     ]);
     return { report, ...rows };
   };

@@ -26,13 +26,17 @@ describe.each(["serializable", "snapshot"] as const)("%s", (isolation) => {
     const expected = ACCOUNTS.map(() => 0);
     const transfers = Array.from({ length: TRANSFERS }, (_, i) => {
       // Cycles through the pairs of distinct accounts.
-      const [from, to] = [i % 6, (i + 1 + (Math.floor(i / 6) % 5)) % 6];
-      expected[from] -= i;
-      expected[to] += i;
+      const count = ACCOUNTS.length;
+      const distance = 1 + (Math.floor(i / count) % (count - 1));
+      const from = i % count;
+      const to = (from + distance) % count;
+      const amount = i;
+      expected[from] -= amount;
+      expected[to] += amount;
       return run(async (tx) => {
         const [payer, payee] = [await tx.get(ACCOUNTS[from]), await tx.get(ACCOUNTS[to])];
-        await tx.put(ACCOUNTS[from], String(Number(payer) - i));
-        await tx.put(ACCOUNTS[to], String(Number(payee) + i));
+        await tx.put(ACCOUNTS[from], String(Number(payer) - amount));
+        await tx.put(ACCOUNTS[to], String(Number(payee) + amount));
       });
     });
     await until(Promise.all(transfers));
@@ -51,13 +55,16 @@ describe.each(["serializable", "snapshot"] as const)("%s", (isolation) => {
         return count;
       };
       const counts = await until(Promise.all(Array.from({ length: 6 }, () => run(increment))));
-      expect([counts.sort(), retries]).toEqual([[0, 1, 2, 3, 4, 5], []]);
+      expect(counts.sort()).toEqual([0, 1, 2, 3, 4, 5]);
+      expect(retries).toEqual([]);
     },
   );
 
   test("a waiter is woken at once, whichever node it asks", async () => {
     const { run, until, time } = setUp();
     await until(run((tx) => tx.put("k", "")));
+
+    // The lock is held for a different time in each round, so that polling could not pass by luck.
     for (let round = 0; round < 6; round++) {
       let releasedAt = 0;
       const holder = run(async (tx) => {
@@ -82,18 +89,23 @@ describe.each(["serializable", "snapshot"] as const)("%s", (isolation) => {
         }
       });
     await until(Promise.all([append(["ann", "tom"]), append(["tom", "ann"])]));
-    expect((await until(run((tx) => tx.list()))).map(({ value }) => value)).toEqual(["xx", "xx"]);
+    const rows = await until(run((tx) => tx.list()));
+    expect(rows.map(({ value }) => value)).toEqual(["xx", "xx"]);
     expect(retries).toEqual(["deadlock"]);
   });
 
   test("a killed client's queued transactions time out together, not one after another", async () => {
     const { run, until, time, client } = setUp();
     await until(run((tx) => tx.put("k", "0")));
+
+    // One transaction takes the lock and never ends. Four more queue up behind it.
     const killed = client();
     const hold = (tx: Transaction) => tx.get("k", { forUpdate }).then(() => new Promise(() => {}));
     for (let i = 0; i < 5; i++) void run(hold, killed);
     await until(time.sleep(200));
     killed.die();
+
+    // The next writer waits for one timeout, not five.
     const start = time.now();
     await until(run((tx) => tx.put("k", "1")));
     expect(time.now() - start).toBeLessThan(8_000);
@@ -103,6 +115,7 @@ describe.each(["serializable", "snapshot"] as const)("%s", (isolation) => {
     const { run, until, time } = setUp();
     const claim = (own: string) =>
       run(async (tx) => {
+        // Let both transactions start before either takes a lock on the claims.
         await tx.get("other");
         await time.sleep(100);
         const claims = [await tx.get("ann", { forUpdate }), await tx.get("tom", { forUpdate })];

@@ -29,6 +29,9 @@ import { moveRanges } from "./moving-ranges.ts";
 import { type VirtualCluster, type VirtualOptions, virtualCluster } from "./virtual-cluster.ts";
 
 const ACCOUNTS = ["ann", "bob", "kim", "lee", "tom", "zoe"];
+const INITIAL_BALANCE = 100;
+/** What an account holds before its first write. No attempt has the id -1. */
+const INITIAL_VALUE = `${INITIAL_BALANCE} -1`;
 const faults = { loss: 0.1, delay: 0.1, latency: 20, crashes: 0.5, partitions: 1, skew: 1 };
 
 /** One run of a transaction's function. Values are `balance id`, so a read names its writer. */
@@ -66,18 +69,25 @@ const runTransfers = async (options: VirtualOptions, transfers: number) => {
   const transfer = async (db: ReturnType<typeof cluster.client>): Promise<void> => {
     const first = draw.choose(ACCOUNTS.length);
     // The third account is only read, which snapshot isolation does not log.
-    const keys = [0, 1 + draw.choose(2), 3 + draw.choose(3)].map((i) => ACCOUNTS[(first + i) % 6]);
+    const distinctOffsets = [0, 1 + draw.choose(2), 3 + draw.choose(3)];
+    const keys = distinctOffsets.map((offset) => ACCOUNTS[(first + offset) % ACCOUNTS.length]);
     const amount = 1 + draw.choose(100);
     const id = await db.transaction(async (tx) => {
-      const values: number[][] = [];
-      for (const key of keys) values.push(((await tx.get(key)) ?? "100 -1").split(" ").map(Number));
+      const accounts: { key: string; balance: number; writer: number }[] = [];
+      for (const key of keys) {
+        const value = (await tx.get(key)) ?? INITIAL_VALUE;
+        const [balance, writer] = value.split(" ").map(Number);
+        accounts.push({ key, balance, writer });
+      }
+      const [payer, payee] = accounts;
       const id = attempts.length;
       const writes = {
-        [keys[0]]: `${values[0][0] - amount} ${id}`,
-        [keys[1]]: `${values[1][0] + amount} ${id}`,
-        [`${keys[0]}/${id}`]: String(id),
+        [payer.key]: `${payer.balance - amount} ${id}`,
+        [payee.key]: `${payee.balance + amount} ${id}`,
+        // This marker shows whether a backup includes the attempt.
+        [`${payer.key}/${id}`]: String(id),
       };
-      attempts.push({ readFrom: values.map(([, writer]) => writer), writes });
+      attempts.push({ readFrom: accounts.map(({ writer }) => writer), writes });
       for (const [key, value] of Object.entries(writes)) await tx.put(key, value);
       return id;
     });
@@ -138,6 +148,7 @@ const backUpAndRestore = async (records: readonly Tagged[]): Promise<Tagged[] | 
   return restored;
 };
 
+/** Starts a cluster from a restored log, and returns all its rows. */
 const readRows = async (records: readonly Tagged[], isolation: Isolation) => {
   const initial: typeof database.initial = (config, self) =>
     replayLog(prepareHandlers(database), config, self, { lsn: records.length, records }).state;
@@ -159,8 +170,11 @@ const checkRows = (
   attempts: readonly Attempt[],
   { required }: Sample,
 ): void => {
-  const balances = ACCOUNTS.map((account) => Number.parseInt(rows[account] ?? "100", 10));
-  expect(balances.reduce((sum, balance) => sum + balance)).toBe(600);
+  // No money was created or lost.
+  const balances = ACCOUNTS.map((account) => Number.parseInt(rows[account] ?? INITIAL_VALUE, 10));
+  expect(balances.reduce((sum, balance) => sum + balance)).toBe(ACCOUNTS.length * INITIAL_BALANCE);
+
+  // The backup has the required transfers, and every transfer that an included one read from.
   const markers = Object.entries(rows).filter(([key]) => key.includes("/"));
   const included = markers.map(([, id]) => Number(id)).sort((a, b) => a - b);
   const needed = [...required, ...included.flatMap((id) => attempts[id].readFrom)];
@@ -211,6 +225,8 @@ test("a folder is refused if its checkpoint depends on a shard that never arrive
     );
   const records: readonly (Tagged & { of?: number })[] = cluster.nodes.a.disk.records;
   expect(await backUpAndRestore(records)).not.toBe("refused");
+
+  // A record's `of` is the number of its shard.
   expect(await backUpAndRestore(records.filter(({ of }) => of !== 1))).toBe("refused");
 });
 

@@ -38,13 +38,14 @@ const nameOf = (key: number): string => (key === 0 ? "" : String(key));
 const STEPS = ["close", "copy", "take", "settled", "drop"] as const;
 const transaction = "0000000000000000.t@0";
 
+/** Two shards, of which shard 0 owns all keys. */
 const initialState = (): State => {
-  const all = directory.initial();
-  directory.apply.found(all, { type: "found", isolation: "serializable", shards: 1 });
-  directory.apply.settled(all, { type: "settled", key: "", epoch: 1 });
+  const directoryState = directory.initial();
+  directory.apply.found(directoryState, { type: "found", isolation: "serializable", shards: 1 });
+  directory.apply.settled(directoryState, { type: "settled", key: "", epoch: 1 });
   const shards = [shard.initial(), shard.initial()];
   shard.apply.take(shards[0], { type: "take", from: "", until: null, epoch: 1, oldest: 0 });
-  return { directory: { ...all, shards: 2 }, shards, movers: [] };
+  return { directory: { ...directoryState, shards: 2 }, shards, movers: [] };
 };
 
 const createRangeSystem = (
@@ -52,7 +53,7 @@ const createRangeSystem = (
   keys: number,
 ): TransitionSystem<State, RangeStep["args"], RangeStep["action"]> => {
   const advanceMove = (
-    { directory: all, shards }: State,
+    { directory: directoryState, shards }: State,
     { range, span }: Mover,
     step: (typeof STEPS)[number],
   ): void => {
@@ -66,7 +67,7 @@ const createRangeSystem = (
     } else if (step === "take")
       apply.take(shards[owner], { type: "take", ...span, epoch, oldest: 0 });
     else if (step === "settled")
-      directory.apply.settled(all, { type: "settled", key: from, epoch });
+      directory.apply.settled(directoryState, { type: "settled", key: from, epoch });
     else apply.drop(shards[source], { type: "drop", ...span, epoch });
   };
   return {
@@ -75,12 +76,15 @@ const createRangeSystem = (
     *successors(before) {
       const copy = (): State => structuredClone(before);
       for (let key = 0; key < keys; key++) {
+        // A range is split or merged at this key.
         for (const action of ["split", "merge"] as const) {
           const state = copy();
           directory.apply[action](state.directory, { type: action, key: nameOf(key) } as never);
           if (state.directory.ranges.length !== before.directory.ranges.length)
             yield { action, args: { key }, state };
         }
+
+        // A client writes the key at either shard. Only a write that commits is a step.
         for (const at of [0, 1]) {
           const state = copy();
           const writes = [{ key: String(key), value: "v" }];
@@ -94,6 +98,8 @@ const createRangeSystem = (
           const answer = apply.prepare(state.shards[at], { type: "prepare", ...command });
           if (answer.type === "committed") yield { action: "write", args: { at, key }, state };
         }
+
+        // The range that starts at this key begins to move, with two movers.
         if (before.movers.length === 2 * MOVES) continue;
         for (const to of [0, 1]) {
           const state = copy();
@@ -109,6 +115,8 @@ const createRangeSystem = (
           yield { action: "move", args: { key, to }, state };
         }
       }
+
+      // Any mover takes its next step.
       for (const [i, mover] of before.movers.entries()) {
         const step = STEPS[mover.next];
         if (step === undefined) continue;
@@ -157,8 +165,8 @@ const mutations: Readonly<Record<string, Partial<typeof apply>>> = {
 test.each(Object.entries(mutations))(
   "the shards diverge from the spec if %s",
   async (_, mutation) => {
-    expect(
-      (await checkConformance({ ...shard, apply: { ...apply, ...mutation } }, small)).verdict,
-    ).toBe("diverges");
+    const faultyShard = { ...shard, apply: { ...apply, ...mutation } };
+    const { verdict } = await checkConformance(faultyShard, small);
+    expect(verdict).toBe("diverges");
   },
 );

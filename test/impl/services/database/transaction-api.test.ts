@@ -71,12 +71,14 @@ const transaction = fc.record({
   throws: fc.boolean(),
 });
 
+const initialRows = fc.array(fc.tuple(key, value), { maxLength: 30, size: "max" });
+
 test.each(["serializable", "snapshot"] as const)(
   "%s transactions behave like a sorted map",
   (isolation) =>
     fc.assert(
       fc.asyncProperty(
-        fc.array(fc.tuple(key, value), { maxLength: 30, size: "max" }),
+        initialRows,
         fc.option(key),
         fc.array(transaction, { minLength: 1, maxLength: 4 }),
         async (rows, splitAt, transactions) => {
@@ -89,6 +91,8 @@ test.each(["serializable", "snapshot"] as const)(
           // The three initial ranges already start at these keys.
           if (splitAt !== null && !["", "i", "r"].includes(splitAt)) await until(db.split(splitAt));
 
+          // Run each transaction on a copy of the map and on the database, and compare every
+          // result.
           for (const { calls, awaitsEachCall, throws } of transactions) {
             const map = new Map(committed);
             const expected = calls.map((call) => runOnMap(map, call));
@@ -103,9 +107,8 @@ test.each(["serializable", "snapshot"] as const)(
               if (throws) throw new Error("rolled back");
               return "committed";
             });
-            expect(await until(outcome.catch((error) => error.message))).toBe(
-              throws ? "rolled back" : "committed",
-            );
+            const ending = await until(outcome.catch((error) => error.message));
+            expect(ending).toBe(throws ? "rolled back" : "committed");
             expect(actual).toEqual(expected);
             if (!throws) committed = map;
           }
@@ -164,6 +167,8 @@ test.each([
       );
     await until(setBalances(500, 500));
 
+    // On its first attempt, the reader stalls between its two reads while the writer moves 100. It
+    // must never see the mixed balances 500 and 600.
     const seen: unknown[] = [];
     const retries: string[] = [];
     const audit = async (tx: Transaction) => {

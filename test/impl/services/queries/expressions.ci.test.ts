@@ -14,12 +14,17 @@ let database: PGlite;
 let tables: OpenTables;
 beforeAll(async () => {
   database = await PGlite.create();
+
+  // The reference tables. The nine rows of t have every pair of true, false and null in a and b,
+  // and two of its columns are named after SQL keywords.
   await database.exec(`
     create table t (id integer primary key, a boolean, b boolean, n integer, "order" integer, s text, "user" text);
     insert into t select i, (array[true, false, null])[i % 3 + 1], (array[true, false, null])[i / 3 + 1],
       nullif(i * 3 % 5, 4), 4 - i, (array['ab', 'B', null, ''])[i % 4 + 1], 'a' || i % 2 from generate_series(0, 8) as i;
     create table v (other integer primary key);
     insert into v values (0), (1), (7)`);
+
+  // The same rows, spread over the sites east and west.
   const rowsOf = async (table: string) =>
     (await database.query<Record<string, unknown>>(`select * from ${table}`)).rows;
   const t = {
@@ -50,15 +55,15 @@ const sorted = (rows: readonly unknown[]) => rows.map((row) => JSON.stringify(ro
 const expectSameAnswer = async (sql: string): Promise<void> => {
   await database.exec("set search_path to public");
   const expected = await database.query(sql, [], { rowMode: "array" });
-  const first = await tables.query(sql, { strategy: "push-down" });
-  const strategies = first.plan.strategies
+  const pushedDown = await tables.query(sql, { strategy: "push-down" });
+  const strategies = pushedDown.plan.strategies
     .map(({ strategy }) => strategy)
     .filter((strategy) => strategy !== "push-down");
-  const answers = [first];
-  for (const strategy of isLarge
-    ? strategies
-    : strategies.filter((name) => name === "collocated" || name === "broadcast"))
-    answers.push(await tables.query(sql, { strategy }));
+  const answers = [pushedDown];
+  const selected = strategies.filter(
+    (name) => isLarge || name === "collocated" || name === "broadcast",
+  );
+  for (const strategy of selected) answers.push(await tables.query(sql, { strategy }));
   for (const { columns, rows, plan } of answers)
     expect([columns, sorted(rows)], plan.strategy).toEqual([
       expected.fields.map(({ name }) => name),
@@ -77,6 +82,7 @@ test.each([
   "select -n as group1 from t group by n order by t.n limit 1",
   "select (a, b), count(*) from t group by 1",
   'select "user", "order" from t as "table" where "order" > 2',
+  // An alias close to PostgreSQL's limit of 63 characters.
   `select ${"t".repeat(62)}.a, b from t as ${"t".repeat(62)}`,
 ])("matches a single database: %s", expectSameAnswer);
 
