@@ -1,5 +1,6 @@
 // The compiler writes out the inferred type of a spec again for every instance and mutant, which comes to many megabytes.
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 
 /** A constant whose type spans several lines. Only its last line is not indented and ends with a semicolon. */
 const LONG_CONSTANT = /^export declare const (\w+): (.*[^;\n]\n(?:(?: .*|.*[^;\n])\n)*\S.*);$/gm;
@@ -30,4 +31,18 @@ export const compactDeclarations = (file) => {
     })
     .replace(/^( {4})+/gm, (indentation) => "\t".repeat(indentation.length / 4));
   writeFileSync(file, shortenImports(text));
+};
+
+/** Removes those of the declaration files that no entry point of the package leads to. */
+export const removeUnreachableDeclarations = (files) => {
+  const { exports } = JSON.parse(readFileSync("package.json", "utf8"));
+  const reached = new Set(
+    Object.values(exports).flatMap(({ types }) => (types ? resolve(types) : [])),
+  );
+  for (const file of reached) {
+    if (!existsSync(file)) continue;
+    for (const [, path] of readFileSync(file, "utf8").matchAll(/"(\.[^"]+)\.[jt]s"/g))
+      reached.add(resolve(dirname(file), `${path}.d.ts`));
+  }
+  for (const file of files) if (!reached.has(resolve(file))) rmSync(file);
 };
