@@ -17,5 +17,5 @@ test.each(lockstepCases)("%s conforms to its spec on its two smallest clusters",
 
 test("sloppy-quorum conforms when a single node runs both phases of a write in one step", () => {
   const setup = sloppyQuorumCase.plan.setups["two data centres"](1);
-  expectConformingRun(runSetup(setup, { seed: 5, swarm: 5 }), "swarm run 5");
+  expectConformingRun(runSetup(setup, { seed: 11, swarm: 11 }), "swarm run 11");
 });
