@@ -1,10 +1,11 @@
 // Benchmarks the built checker and services against other programs. Usage: npm run bench -- [--runs
-// N] [--only TEXT] [--seconds N] [--save] [--release FOLDER]
+// N] [--only TEXT] [--seconds N] [--save] [--release FOLDER] [--baseline MODULE]
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { measureRows, selectRows } from "./alternate-runs.ts";
+import { benchApplications } from "./applications.ts";
 import { benchAsync } from "./async.ts";
 import { describeMachine, formatChange, readBaseline, saveBaseline } from "./baseline.ts";
 import { benchCodecs } from "./codecs.ts";
@@ -27,6 +28,7 @@ const { values } = parseArgs({
     only: { type: "string", default: "" },
     seconds: { type: "string", default: "1" },
     release: { type: "string" },
+    baseline: { type: "string" },
     save: { type: "boolean", default: false },
   },
 });
@@ -38,6 +40,9 @@ if (values.only === "lockstep" || values.only === "") console.log(`${await bench
 if (values.only === "lockstep") process.exit();
 if (values.only === "database" || values.only === "") console.log(`${await benchDatabase()}\n`);
 if (values.only === "database") process.exit();
+if (values.only === "applications" || values.only === "")
+  for (const text of benchApplications(values.baseline)) console.log(`${text}\n`);
+if (values.only === "applications") process.exit();
 if (values.only === "async") console.log(await benchAsync(seconds));
 if (values.only === "async") process.exit();
 const isForServices = values.only.startsWith("services");

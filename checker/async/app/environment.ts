@@ -1,6 +1,7 @@
 // The `process`, `console`, `globalThis` and built-in modules that an application sees.
 
 import asyncHooks from "node:async_hooks";
+import childProcess from "node:child_process";
 import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import { readFileSync } from "node:fs";
@@ -124,9 +125,12 @@ const exposeInherited = (object: object): object =>
     ownKeys: () => [...new Set([...Reflect.ownKeys(object), ...Object.keys(process)])],
   });
 
+const denyCommand = (command: string) => getRunningInstance()?.deny(`"${command}"`, "EPERM");
+
 const listBuiltins = (global: ModuleEnvironment["global"]): ModuleEnvironment["builtins"] => ({
   "node:process": () => exposeInherited(global.process),
   "node:console": () => global.console,
+  "node:child_process": () => ({ ...childProcess, exec: denyCommand, execSync: denyCommand }),
   "node:fs": createFileSystem,
   "node:fs/promises": () => createFileSystem().promises,
   "node:async_hooks": () => ({ ...asyncHooks, AsyncLocalStorage }),

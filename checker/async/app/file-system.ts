@@ -42,7 +42,7 @@ const runSynchronously = (name: string, [target, ...rest]: unknown[]): unknown =
     ...rest,
   ];
   if (instance !== undefined && !changesNothing(name, args))
-    refuse(instance.actor, `fs.${name} of ${target}`);
+    instance.deny(`fs.${name} of ${target}`, "EROFS");
   return runOutside(() => Reflect.get(fs, `${name}Sync`)(...args));
 };
 

@@ -8,7 +8,7 @@ import { onSearchEnd } from "../sandbox/sandbox.ts";
 import { type CompiledModule, compileModule } from "./compile-module.ts";
 import { findAbove, findPackageName, resolveModule } from "./resolve-module.ts";
 
-/** A file cannot be found or compiled. That is a mistake in the scenario, and no race. */
+/** A module cannot be found, compiled or run here. That is a mistake in the scenario, and no race. */
 export class LoadError extends Error {
   /** Packages test it when they try an optional dependency. */
   readonly code: unknown;

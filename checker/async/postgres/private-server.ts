@@ -45,7 +45,11 @@ const SUPERVISOR = `
   folder=$1 bin=$2; shift 2
   trap : HUP INT TERM
   if "$bin/initdb" -D data -U ${SUPERUSER} -A password --pwfile password -E UTF8 -N >/dev/null 2>log
-  then "$bin/postgres" -D data -k "$folder" "$@" 2>log & read _; kill -QUIT $!; kill -TERM $!; wait
+  then
+    trap - TERM
+    "$bin/postgres" -D data -k "$folder" "$@" 2>log &
+    trap : TERM
+    read _; kill -QUIT $!; kill -TERM $!; wait
   else echo "FATAL: initdb failed" >>log; read _
   fi
   rm -rf "$folder"`;

@@ -104,3 +104,12 @@ test("the copy of every catalogue spec imports only its own files and public nam
     expect(missing, protocol).toEqual([]);
   }
 });
+
+test("init --app writes only a scenario, and needs an entry file that exists", async () => {
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, "package.json"), "{}");
+  expect((await runCli(cwd, "init", "--app", "server.js")).stderr).toContain("there is no file");
+  writeFileSync(join(cwd, "server.js"), "");
+  const { stdout } = await runCli(cwd, "init", "--app", "server.js");
+  expect(stdout.match(/^written.*/gm)).toEqual(["written  specs/app.scenario.ts"]);
+});

@@ -199,6 +199,15 @@ test("an application leaves the real process unchanged", async () => {
   expect("mark" in globalThis).toBe(false);
 });
 
+test("a write or a command fails, and gives a warning if the application carries on", async () => {
+  const { seen, warnings } = await ask({
+    "main.cjs": `try { require("child_process").execSync("true") } catch {}
+      const answer = () => require("fs").promises.writeFile("id", "").catch(({ code }) => code)`,
+  });
+  expect(seen).toBe("EROFS EROFS EROFS");
+  expect(warnings).toEqual([expect.stringContaining('so "true" failed')]);
+});
+
 test("a failure has the line of the TypeScript source", async () => {
   const { counterexample } = await ask({
     "main.ts": `export type A = {\n a: 1\n}\n\nconst answer = () => {\n throw new Error("no") }`,
@@ -210,11 +219,7 @@ test.each([
   ["a missing module", `require("./absent")`, "a cannot be loaded: Cannot find module './absent'"],
   ["a syntax error", "let let let", "main.cjs:1:"],
   ["a native addon", `require("./addon.node")`, "the native addon"],
-  [
-    "a write to a file",
-    `require("fs").promises.writeFile("written", "")`,
-    "fs.writeFile of written",
-  ],
+  ["a write to a file", `require("fs").writeFileSync("written", "")`, "fs.writeFile of written"],
   ["a file that never listens", "return", "a started, but never listened"],
 ])("%s is an error", async (_, main, message) => {
   const { verdict, seen, cwd } = await ask({ "main.cjs": main, "addon.node": "" });

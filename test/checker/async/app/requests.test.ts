@@ -65,6 +65,17 @@ test("requests that always fail are not verified", async () => {
   expect(result.warnings).toContain("request 1 never succeeded: POST / gave 404 404");
 });
 
+test("a fetch that always fails gives a warning", async () => {
+  const entry = writeApp({
+    "main.cjs": "const answer = (_, response) => (response.statusCode = 401)",
+  });
+  const result = await explore(
+    async (world) => void (await fetch(world.app("a", entry).request("GET /users/7"))),
+    FEW,
+  );
+  expect(result.warnings).toEqual(["fetch of GET /users/:id never succeeded: it gave 401 401"]);
+});
+
 test("together that is not awaited is an error", async () => {
   const entry = writeApp({ "main.cjs": ATOMIC_CLAIM });
   const result = await explore(
