@@ -41,20 +41,23 @@ export class Nemesis<P extends Protocol> {
   }
 
   /** Keeps striking the busiest node. Random faults alone seldom depose a leader. */
-  targetBusiestNode(faults: TargetedFaults): void {
+  targetBusiestNode(faults: TargetedFaults, onStrike: (node: NodeId) => void): void {
     const { tape, agenda } = this.world;
     const { kinds, intervalMs } = faults;
     if (kinds.length === 0) return;
     agenda.after(intervalMs / 2 + tape.choose(intervalMs), () => {
       if (this.isHealed) return;
       // The decision 0 injects nothing, so that shrinking can remove a strike.
-      if (tape.chance(0.9)) this.strikeBusiestNode(kinds[tape.choose(kinds.length)]);
-      this.targetBusiestNode(faults);
+      if (tape.chance(0.9)) {
+        const node = this.network.findBusiestNode();
+        this.strike(node, kinds[tape.choose(kinds.length)]);
+        onStrike(node);
+      }
+      this.targetBusiestNode(faults, onStrike);
     });
   }
 
-  private strikeBusiestNode(kind: TargetedFaults["kinds"][number]): void {
-    const node = this.network.findBusiestNode();
+  private strike(node: NodeId, kind: TargetedFaults["kinds"][number]): void {
     const machine = this.machines[this.world.driver.nodes.indexOf(node)];
     switch (kind) {
       case "partitions":

@@ -119,7 +119,7 @@ class Run<P extends Protocol> {
     for (const proceed of continuations) proceed();
     const clients = new Clients(world, workload, this.machines);
     const nemesis = new Nemesis(world, this.network, Object.values(this.machines));
-    if (targetedFaults) nemesis.targetBusiestNode(targetedFaults);
+    if (targetedFaults) nemesis.targetBusiestNode(targetedFaults, (node) => clients.rushTo(node));
     while (!clients.areDone && world.agenda.advance(faulty)) {}
     world.rates = noFaults;
     nemesis.heal();

@@ -28,8 +28,10 @@ export interface Scenario {
   readonly clients?: number;
   /** How long a client waits for a reply (default: 600). */
   readonly timeoutMs?: number;
-  /** This many requests in a row go to the same node (default: 1). */
-  readonly burst?: number;
+  /** The longest pause between a client's requests (default: 100). */
+  readonly thinkMs?: number;
+  /** Idle clients rush to a node that a targeted fault strikes. */
+  readonly rushes?: boolean;
   /** The number of surplus records that causes a checkpoint (default: 20). */
   readonly slack?: number;
   /** Virtual seconds with faults (default: 10). */
@@ -46,6 +48,10 @@ export const MAX_ROUNDS = 200;
 export const STORMY: Partial<Faults> = { latency: 40, crashes: 5, partitions: 5 };
 export const SHORT_TIMEOUTS = { election: [60, 90], heartbeat: [30, 30] } as const;
 
+const STEADY_LOAD = { clients: 4 };
+/** With a quiet cluster between the bursts, a deposed leader's log is longer than its successor's. */
+const BURSTS = { clients: 16, thinkMs: 4_000, rushes: true };
+
 /** Draws the settings of a swarm run of Raft, Zab or Multi-Paxos. Other runs have no `draw`. */
 export const varyScenario = (scenario: Scenario, draw: Chooser | undefined): Scenario => {
   if (draw === undefined) return scenario;
@@ -54,14 +60,13 @@ export const varyScenario = (scenario: Scenario, draw: Chooser | undefined): Sce
     config: {
       ...scenario.config,
       ...drawOneOf(draw, [{}, SHORT_TIMEOUTS, SHORT_TIMEOUTS]),
-      keep: drawOneOf(draw, [0, 1, 1, 3]),
+      keep: drawOneOf(draw, [0, 0, 1, 1, 3]),
       batch: drawOneOf(draw, [1, 2, 100]),
     },
     gathers: draw.chance(0.5),
     retries: draw.chance(0.5),
-    clients: drawOneOf(draw, [2, 4, 8]),
-    timeoutMs: drawOneOf(draw, [40, 150, 600]),
-    burst: drawOneOf(draw, [1, 10, 30]),
+    ...drawOneOf(draw, [STEADY_LOAD, BURSTS, BURSTS, BURSTS]),
+    timeoutMs: drawOneOf(draw, [150, 600]),
     slack: drawOneOf(draw, [5, 20, 200]),
     seconds: 4,
   };
@@ -78,27 +83,23 @@ export const simulateScenario = <W extends Schema, S>(
     slack = 20,
     retries,
     timeoutMs = 600,
-    burst = 1,
+    thinkMs = 100, rushes = false,
     next = drawCommand,
     ...options
   } = scenario;
   const drawNode = (draw: Chooser) => drawOneOf(draw, nodes);
-  let [requests, receiver] = [0, nodes[0]];
-  const to = (_: unknown, draw: Chooser) => {
-    if (requests++ % burst === 0) receiver = drawNode(draw);
-    return receiver;
-  };
   const simulation = kitSimulation(protocol, {
     ...options,
     nodes,
     next: next as never,
-    to,
     core: { gathers, slack },
   });
   return {
     ...simulation,
     workload: {
       ...simulation.workload,
+      think: thinkMs,
+      rushes,
       patience: timeoutMs,
       sessionPrefix: SESSION_PREFIX,
       ...(retries && { impatient: "asks again", elsewhere: drawNode }),
