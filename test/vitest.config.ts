@@ -8,11 +8,10 @@ const LARGE_TESTS = "test/**/*.large.test.ts";
 
 /** `npm test` sets this to "fast", and `npm run test:slow` to "slow". Without it, both tiers run. */
 const speed = process.env.TEST_SPEED;
-const includesLarge = isLarge || process.env.CONFORMANCE === "coverage";
 const testFiles = speed === "slow" ? "*.ci.test.ts" : "*.test.ts";
 const otherTiers = [
   ...(speed === "fast" ? [CI_TESTS] : []),
-  ...(includesLarge ? [] : [LARGE_TESTS]),
+  ...(isLarge ? [] : [LARGE_TESTS]),
 ];
 
 const TIMEOUT_MS = isLarge ? 3_600_000 : 900_000;
@@ -50,8 +49,7 @@ const selectTests = (pattern: string): string[] => {
 
 // Two workers, because CI has two cores.
 export default defineConfig({
-  // Coverage needs the columns as they are.
-  plugins: process.env.CONFORMANCE === "coverage" ? [] : [boundImports],
+  plugins: [boundImports],
   test: {
     environment: "node",
     pool: "forks",

@@ -1,46 +1,20 @@
-// Tests how `npm run conformance:coverage` merges and prints the branch coverage of several runs.
-import { readdirSync, readFileSync } from "node:fs";
+// Tests how `npm run conformance:coverage` counts the branches that a plan's runs take.
 import { expect, test } from "vitest";
-import { formatCoverageTable, listBranches, mergeRuns } from "./branches.ts";
+import { conformancePlans } from "../../checker/cli/conformance-plans.ts";
+import { countBranches, formatBranchCount, listMissedLines, readRecordedCoverage } from "./branches.ts";
 
-/** A report in Istanbul's format, whose key `b` maps each branch point to the hits of its arms. */
-const run = (hitsInA: readonly number[], hitsInB: readonly number[]) =>
-  listBranches({
-    "/src/core/b.ts": { b: { 0: hitsInB } },
-    "/src/core/a.ts": { b: { 10: [0], 9: hitsInA } },
-    "/src/core/none.ts": { b: {} },
-  });
+const atLine = (line: number) => ({ loc: { start: { line } } });
+/** Line 10 has two arms, of which one was taken. Line 20 has one, which was taken. */
+const file = { b: { 0: [3, 0], 1: [1] }, branchMap: { 0: atLine(10), 1: atLine(20) } };
 
-test("listBranches marks each branch as taken or not, in source order", () => {
-  expect([...run([1, 0], [3])]).toEqual([
-    ["core/a.ts", [true, false, false]],
-    ["core/b.ts", [true]],
-  ]);
+test("each arm counts as a branch, and the share is rounded down", () => {
+  expect(formatBranchCount(countBranches([file, file]))).toBe("66 % of 6");
 });
 
-test("mergeRuns unites the taken branches, and the table has the coverage of each run", () => {
-  const [tours, simulation] = [run([1, 0], [0]), run([0, 2], [0])];
-  const any = mergeRuns([tours, simulation]);
-  expect(any.get("core/a.ts")).toEqual([true, true, false]);
-  expect(formatCoverageTable({ tours, simulation, any }).split("\n")).toEqual([
-    "                             branches       tours  simulation         any",
-    "core                                4        25 %        25 %        50 %",
-    "  a.ts                              3        33 %        33 %        66 %",
-    "  b.ts                              1         0 %         0 %         0 %",
-  ]);
-  expect(() => mergeRuns([tours, run([0], [0])])).toThrow("core/a.ts has changed between the runs");
+test("listMissedLines lists only lines with an arm that was not taken", () => {
+  expect(listMissedLines(file)).toEqual([10]);
 });
 
-/** Measuring coverage takes minutes, so this checks only the file names. */
-test("the recorded coverage table lists only files that exist", () => {
-  const recorded = readFileSync(
-    new URL("../golden/conformance-coverage.txt", import.meta.url),
-    "utf8",
-  ).split("\n");
-  const existing = ["commit/two-phase-commit", "replication/quorum-store"].flatMap((core) =>
-    readdirSync(new URL(`../../impl/${core}/`, import.meta.url)),
-  );
-  const listed = recorded.flatMap((line) => /^ {2}(\S+\.ts) /.exec(line)?.[1] ?? []);
-  expect(listed.length).toBeGreaterThan(20);
-  expect(listed.filter((file) => !existing.includes(file))).toEqual([]);
+test("every conformance plan has a recorded coverage", () => {
+  expect(Object.keys(readRecordedCoverage()).sort()).toEqual(Object.keys(conformancePlans).sort());
 });

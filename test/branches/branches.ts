@@ -1,71 +1,54 @@
-// Computes branch coverage from Istanbul's coverage-final.json.
-import { basename, dirname } from "node:path";
+// Counts the branches of each protocol's code that the runs of its conformance plan take.
+import { readFileSync } from "node:fs";
 
-/** In Istanbul's format, `b` counts how often each arm of each branch was taken. */
+/** The number of runs of each plan. About half are swarm runs, and all cluster sizes take turns. */
+export const COVERAGE_RUNS = 40;
+
+/** Each plan's own code, under impl/. The kit, which all protocols share, is not counted. */
+export const PROTOCOL_SOURCES: Readonly<Record<string, string>> = {
+  raft: "consensus/raft/*.ts",
+  "two-phase-commit": "commit/two-phase-commit/*.ts",
+  "three-phase-commit": "commit/three-phase-commit/*.ts",
+  "paxos-commit": "commit/paxos-commit*.ts",
+  "cas-paxos": "consensus/cas-paxos.ts",
+  "multi-paxos": "consensus/multi-paxos/*.ts",
+  zab: "consensus/zab/*.ts",
+  "primary-backup": "consensus/primary-backup/*.ts",
+  "quorum-store": "replication/quorum-store/*.ts",
+  "sloppy-quorum": "replication/sloppy-quorum/*.ts",
+  "leader-follower": "replication/leader-follower/*.ts",
+  paxos: "consensus/paxos.ts",
+  "multi-leader": "replication/multi-leader.ts",
+  "hash-partitioning": "partitioning/hash-partitioning/*.ts",
+};
+
+/** A file in Istanbul's format. `b` counts how often each arm of each branch point was taken. */
 export interface FileCoverage {
   readonly b: Readonly<Record<string, readonly number[]>>;
+  readonly branchMap: Readonly<Record<string, { readonly loc: { readonly start: { readonly line: number } } }>>;
 }
-export type Coverage = Readonly<Record<string, FileCoverage>>;
 
-/** Whether each branch of a file was taken. */
-export type TakenBranches = readonly boolean[];
+export interface BranchCount {
+  readonly taken: number;
+  readonly branches: number;
+}
 
-/** The keys look like `two-phase-commit/boot.ts`. Files without branches are left out. */
-export const listBranches = (coverage: Coverage): ReadonlyMap<string, TakenBranches> =>
-  new Map(
-    Object.entries(coverage)
-      .map(
-        ([path, { b }]) =>
-          [`${basename(dirname(path))}/${basename(path)}`, flattenArms(b)] as const,
-      )
-      .filter(([, taken]) => taken.length > 0)
-      .sort(([one], [other]) => (one < other ? -1 : 1)),
-  );
+export const countBranches = (files: readonly FileCoverage[]): BranchCount => {
+  const hits = files.flatMap(({ b }) => Object.values(b).flat());
+  return { taken: hits.filter((count) => count > 0).length, branches: hits.length };
+};
 
-const flattenArms = (b: FileCoverage["b"]): TakenBranches =>
-  Object.keys(b)
-    .sort((one, other) => Number(one) - Number(other))
-    .flatMap((id) => b[id].map((count) => count > 0));
-
-/** A branch counts as taken if any run took it. All runs must use the same sources. */
-export const mergeRuns = (
-  runs: readonly ReadonlyMap<string, TakenBranches>[],
-): ReadonlyMap<string, TakenBranches> =>
-  new Map(
-    [...(runs[0] ?? new Map())].map(([file, first]: readonly [string, TakenBranches]) => {
-      const all = runs.map((run) => run.get(file) ?? []);
-      if (all.some(({ length }) => length !== first.length))
-        throw new RangeError(`${file} has changed between the runs`);
-      return [file, first.map((_, i) => all.some((taken) => taken[i]))] as const;
-    }),
-  );
-
-/** A line for each file, and one for each folder, with the share of branches that each of the runs took. */
-export const formatCoverageTable = (
-  runs: Readonly<Record<string, ReadonlyMap<string, TakenBranches>>>,
-): string => {
-  const names = Object.keys(runs);
-  const columns = Object.values(runs);
-  const files = [...columns[0].keys()];
-  const folders = [...new Set(files.map(dirname))];
-  const line = (title: string, selected: readonly string[]) => {
-    const select = (run: ReadonlyMap<string, TakenBranches>) =>
-      selected.flatMap((file) => run.get(file) ?? []);
-    const shares = columns.map((run) => formatShare(select(run)).padStart(12));
-    return `${title.padEnd(28)}${String(select(columns[0]).length).padStart(9)}${shares.join("")}`;
-  };
-  return [
-    `${"".padEnd(28)}${"branches".padStart(9)}${names.map((name) => name.padStart(12)).join("")}`,
-    ...folders.flatMap((folder) => {
-      const folderFiles = files.filter((file) => dirname(file) === folder);
-      return [
-        line(folder, folderFiles),
-        ...folderFiles.map((file) => line(`  ${basename(file)}`, [file])),
-      ];
-    }),
-  ].join("\n");
+/** Lists the lines that have a branch which no run took. */
+export const listMissedLines = ({ b, branchMap }: FileCoverage): number[] => {
+  const missed = Object.keys(b).filter((id) => b[id].some((count) => count <= 0));
+  return [...new Set(missed.map((id) => branchMap[id].loc.start.line))];
 };
 
 /** Rounds down, so that 100 % means every branch. */
-const formatShare = (taken: TakenBranches): string =>
-  `${Math.floor((100 * taken.filter(Boolean).length) / taken.length)} %`;
+export const formatBranchCount = ({ taken, branches }: BranchCount): string =>
+  `${Math.floor((100 * taken) / branches)} % of ${branches}`;
+
+export const COVERAGE_FILE = new URL("../golden/conformance-coverage.txt", import.meta.url);
+
+export const readRecordedCoverage = (): Record<string, BranchCount> =>
+  JSON.parse(readFileSync(COVERAGE_FILE, "utf8"));

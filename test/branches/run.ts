@@ -1,79 +1,44 @@
-/**
- * Prints the branch coverage of the protocols in each conformance mode. By default, `npm run
- * conformance:coverage` runs only the tours. Add `-- tours exploration simulation` for all modes,
- * which takes minutes. UPDATE_GOLDEN=1 then writes test/golden/conformance-coverage.txt.
- */
+// `npm run conformance:coverage [-- PLAN…]` prints the branches of each protocol that no run of its
+// conformance plan takes. With UPDATE_GOLDEN=1, it records the totals for the conformance table.
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import {
-  type Coverage,
-  formatCoverageTable,
-  listBranches,
-  mergeRuns,
-  type TakenBranches,
-} from "./branches.ts";
+import { basename, join } from "node:path";
+import { COVERAGE_FILE, countBranches, type FileCoverage, formatBranchCount, listMissedLines, PROTOCOL_SOURCES, readRecordedCoverage } from "./branches.ts";
 
-const CORES = ["impl/commit/two-phase-commit", "impl/replication/quorum-store"];
-/** Each mode selects rows of the conformance tables by their titles. */
-const MODES: Readonly<Record<string, string>> = {
-  tours: "toured:",
-  exploration: "(explored|followed):",
-  simulation: "simulated:",
-};
-
-const root = new URL("../../", import.meta.url);
-
-/** @throws Error if a test fails, because its coverage would be incomplete. */
-const measureCoverage = (mode: string): ReadonlyMap<string, TakenBranches> => {
+/** Each plan gets its own process, because one protocol may embed another. */
+const measureCoverage = (plan: string): Record<string, FileCoverage> => {
+  if (!Object.hasOwn(PROTOCOL_SOURCES, plan))
+    throw new RangeError(`PROTOCOL_SOURCES in test/branches/branches.ts has no plan "${plan}".`);
   const folder = mkdtempSync(join(tmpdir(), "quorate-coverage-"));
   try {
-    const vitest = new URL("node_modules/vitest/vitest.mjs", root).pathname;
-    const args = ["run", "--config", "test/vitest.config.ts", "-t", MODES[mode]];
-    const tests = CORES.map((core) => `test/${core}/conformance.test.ts`);
-    const missing = tests.find((file) => !existsSync(new URL(file, root)));
-    if (missing !== undefined)
-      throw new Error(`${missing} does not exist, so its branches would count as not taken`);
-    const coverage = [
-      "--coverage.enabled",
-      ...CORES.map((core) => `--coverage.include=${core}/*.ts`),
-      ...["test/**", "**/*mapping.ts"].map((pattern) => `--coverage.exclude=${pattern}`),
-      "--coverage.reporter=json",
-      `--coverage.reportsDirectory=${folder}`,
-    ];
-    // Collecting coverage slows the tests down.
     const { status } = spawnSync(
       process.execPath,
-      [vitest, ...args, ...tests, ...coverage, "--testTimeout=900000"],
-      {
-        cwd: root,
-        // The tests must not rewrite their own golden files.
-        env: { ...process.env, UPDATE_GOLDEN: "", CONFORMANCE: "coverage" },
-        stdio: ["ignore", "ignore", "inherit"],
-      },
+      [
+        "node_modules/vitest/vitest.mjs",
+        "run",
+        "--config=test/branches/vitest.config.ts",
+        `--coverage.include=impl/${PROTOCOL_SOURCES[plan]}`,
+        `--coverage.reportsDirectory=${folder}`,
+      ],
+      { cwd: new URL("../../", import.meta.url), env: { ...process.env, PLAN: plan }, stdio: ["ignore", "ignore", "inherit"] },
     );
-    if (status !== 0) throw new Error(`the tests of ${mode} fail: ${tests.join(", ")}`);
-    return listBranches(
-      JSON.parse(readFileSync(join(folder, "coverage-final.json"), "utf8")) as Coverage,
-    );
+    if (status !== 0) throw new Error(`A run of ${plan} failed, so its coverage is incomplete.`);
+    return JSON.parse(readFileSync(join(folder, "coverage-final.json"), "utf8"));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 };
 
-const main = (modes: readonly string[]): void => {
-  const unknown = modes.find((mode) => !Object.hasOwn(MODES, mode));
-  if (unknown !== undefined)
-    throw new RangeError(`there is no mode ${unknown}; there are ${Object.keys(MODES).join(", ")}`);
-  const runs = Object.fromEntries(modes.map((mode) => [mode, measureCoverage(mode)]));
-  const table = formatCoverageTable(
-    modes.length > 1 ? { ...runs, any: mergeRuns(Object.values(runs)) } : runs,
-  );
-  process.stdout.write(`${table}\n`);
-  if (process.env.UPDATE_GOLDEN && modes.length === Object.keys(MODES).length) {
-    writeFileSync(new URL("test/golden/conformance-coverage.txt", root), `${table}\n`);
+const plans = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PROTOCOL_SOURCES);
+for (const plan of plans) {
+  const files = measureCoverage(plan);
+  const count = countBranches(Object.values(files));
+  process.stdout.write(`${plan}: ${formatBranchCount(count)} branches taken\n`);
+  for (const [path, file] of Object.entries(files)) {
+    const lines = listMissedLines(file);
+    if (lines.length > 0) process.stdout.write(`  ${basename(path)}: missed in lines ${lines.join(", ")}\n`);
   }
-};
-
-main(process.argv.length > 2 ? process.argv.slice(2) : ["tours"]);
+  if (process.env.UPDATE_GOLDEN)
+    writeFileSync(COVERAGE_FILE, `${JSON.stringify({ ...readRecordedCoverage(), [plan]: count }, null, 2)}\n`);
+}

@@ -21,8 +21,8 @@ export interface LockstepCase {
   readonly shortRunSteps?: number;
 }
 
-/** The sizes that get the most runs. */
-export const CLUSTER_SIZES = [3, 5];
+/** The sizes on which seeded bugs are searched for. */
+const CLUSTER_SIZES = [3, 5];
 
 export const listAllSizes = ({ minNodes = 1 }: ConformancePlan): number[] =>
   [1, 2, 3, 4, 5].filter((nodes) => nodes >= minNodes);
@@ -31,8 +31,8 @@ export const listAllSizes = ({ minNodes = 1 }: ConformancePlan): number[] =>
  * Yields runs without end. A round has one run for each setup at each cluster size, and every
  * second round consists of swarm runs.
  */
-export function* listRuns(plan: ConformancePlan, sizes = CLUSTER_SIZES) {
-  const round = sizes.flatMap((nodes) =>
+export function* listRuns(plan: ConformancePlan) {
+  const round = CLUSTER_SIZES.flatMap((nodes) =>
     Object.keys(plan.setups).map((setupName) => ({ setupName, nodes })),
   );
   const setups: ConformanceSetup[] = [];
@@ -49,6 +49,23 @@ export function* listRuns(plan: ConformancePlan, sizes = CLUSTER_SIZES) {
       setup: setups[index],
       isLastOfRound: index === round.length - 1,
     };
+  }
+}
+
+/** Yields runs in which setups and all cluster sizes take turns. Every second one is a swarm run. */
+export function* listMixedRuns(plan: ConformancePlan, count: number) {
+  const [names, sizes] = [Object.keys(plan.setups), listAllSizes(plan)];
+  const setups = new Map<string, ConformanceSetup>();
+  for (let seed = 0; seed < count; seed++) {
+    const name = names[Math.floor(seed / 2) % names.length];
+    // The shift keeps a setup from getting the same sizes in every round.
+    const shift = Math.floor(seed / (2 * sizes.length));
+    const nodes = sizes[(seed + shift) % sizes.length];
+    const key = `${name}, ${nodes} nodes`;
+    const setup = setups.get(key) ?? buildSetup(plan, name, nodes);
+    setups.set(key, setup);
+    const source = seed % 2 === 1 ? { seed, swarm: seed } : { seed };
+    yield { setup, source, label: `${key}, ${JSON.stringify(source)}` };
   }
 }
 

@@ -4,6 +4,7 @@ import type { MultiPaxosState } from "../../../../impl/consensus/multi-paxos/sch
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { createMultiPaxosPlan } from "../../../../impl/services/key-value/multi-paxos-plan.mapping.ts";
+import type { Store } from "../../../../impl/services/key-value/store.ts";
 import type { LockstepCase } from "../runs.ts";
 
 const protocol = multiPaxos(keyValue);
@@ -18,6 +19,16 @@ export const multiPaxosCase: LockstepCase = {
     "a vote is sent before it is on disk": withBug({ early: ["Accepted"] }),
     "a batch of votes is sent before it is on disk": withBug({ early: ["AcceptedAll"] }),
     "a promise is sent before it is on disk": withBug({ early: ["Promise"] }),
+    "a snapshot revives deleted keys": withBug({
+      apply: {
+        Executed: (state, record) => {
+          const { held } = state.machine as Store;
+          protocol.apply.Executed(state, record);
+          const store = state.machine as Store;
+          state.machine = { ...store, held: { ...held, ...store.held } };
+        },
+      },
+    }),
     "a new leader ignores the reported votes": withBug({
       receive: {
         Promise: (node, message, from) => receive.Promise(node, { ...message, votes: [] }, from),

@@ -1,7 +1,7 @@
 // Classic safety bugs of Raft implementations, in addition to those in ../../consensus/raft.mutants.ts.
 import type { RaftNode, RaftState } from "../../../../impl/consensus/raft/state.ts";
 import { latestConfiguration } from "../../../../impl/kit/log/configuration.ts";
-import { lastIndex, termAt } from "../../../../impl/kit/log/log.ts";
+import { entriesFrom, lastIndex, termAt } from "../../../../impl/kit/log/log.ts";
 import type { ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../../impl/kit/schema.ts";
 import { correctRaft } from "../../consensus/raft.mutants.ts";
@@ -41,6 +41,21 @@ const truncateAfterSnapshot: Handler = (node, message, from) => {
     node.append({ type: "Entries", prevLogIndex: message.index, entries: [] });
 };
 
+/** Lets `corrupt` change the state after a snapshot is installed. It also gets the previous log. */
+const afterSnapshot = (corrupt: (state: RaftState, oldLog: RaftState["log"], index: number) => void) => ({
+  apply: {
+    Installed: (state: RaftState, record: Message) => {
+      const oldLog = state.log;
+      correctRaft.apply.Installed(state, record as never);
+      if (state.log !== oldLog) corrupt(state, oldLog, record.index);
+    },
+  },
+});
+
+/** The log and all replicas agree on a command that the client never sent. */
+const forwardToOtherKey: Handler = (node, message, from) =>
+  handlers.Ask(node, { ...message, command: { ...Object(message.command), key: "x" } }, from);
+
 export const classicBugs = {
   "a log is up to date by its length alone": {
     receive: {
@@ -56,4 +71,18 @@ export const classicBugs = {
   "a snapshot drops the entries that follow it": {
     receive: { InstallSnapshotRequest: truncateAfterSnapshot },
   },
+  "a snapshot keeps the conflicting entries after it": afterSnapshot(({ log }, oldLog, index) => {
+    if (termAt(oldLog, index) >= 0) log.entries = [...entriesFrom(oldLog, index + 1)];
+  }),
+  "a snapshot keeps an uncommitted membership change that it replaces": afterSnapshot(({ log }, oldLog, index) => {
+    const later = oldLog.configurations.filter((configuration) => configuration.index > index);
+    log.configurations = [log.configurations[0], ...later];
+  }),
+  "a snapshot loses the client sessions": afterSnapshot((state) => {
+    state.answered = {};
+  }),
+  "a snapshot resets the store's version": afterSnapshot((state) => {
+    state.machine = { ...(state.machine as object), version: 0 };
+  }),
+  "a forwarded command changes its key": { receive: { Ask: forwardToOtherKey } },
 } as unknown as Readonly<Record<string, ProtocolMutation<Schema, RaftState>>>;

@@ -4,6 +4,7 @@ import type { ZabState } from "../../../../impl/consensus/zab/schema.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import type { Store } from "../../../../impl/services/key-value/store.ts";
 import { createZabPlan } from "../../../../impl/services/key-value/zab-plan.mapping.ts";
 import type { LockstepCase } from "../runs.ts";
 
@@ -61,6 +62,23 @@ export const zabCase: LockstepCase = {
       receive: {
         Commit: (node, message, from) =>
           receive.Commit(node, { ...message, upTo: lastZxid(node.state.history).at }, from),
+      },
+    }),
+    "a snapshot keeps only one key": withBug({
+      apply: {
+        Delivered: (state, record) => {
+          protocol.apply.Delivered(state, record);
+          const store = state.machine as Store;
+          state.machine = { ...store, held: Object.fromEntries(Object.entries(store.held).slice(0, 1)) };
+        },
+      },
+    }),
+    "a snapshot loses the client sessions": withBug({
+      apply: {
+        Delivered: (state, record) => {
+          protocol.apply.Delivered(state, record);
+          state.answered = {};
+        },
       },
     }),
     "a follower that catches up from a snapshot keeps its old state": withBug({

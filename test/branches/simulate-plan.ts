@@ -1,0 +1,14 @@
+// Takes runs of the plan that PLAN names, while run.ts measures their coverage. The mapping is left
+// out: it does not influence a run, and its own calls of the protocol's code must not count.
+import { expect, test } from "vitest";
+import { conformancePlans } from "../../checker/cli/conformance-plans.ts";
+import { createSimulation } from "../../checker/testing/protocol/plan-run.ts";
+import { simulate } from "../../impl/runtime/simulator/simulate.ts";
+import { listMixedRuns } from "../impl/lockstep/runs.ts";
+import { COVERAGE_RUNS } from "./branches.ts";
+
+test("the runs of the plan end without a failure", async () => {
+  const plan = await conformancePlans[process.env.PLAN as string]();
+  for (const { setup, source, label } of listMixedRuns(plan, COVERAGE_RUNS))
+    expect(simulate(createSimulation(setup, source), source).failure, label).toBeUndefined();
+});
