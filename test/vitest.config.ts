@@ -9,10 +9,7 @@ const LARGE_TESTS = "test/**/*.large.test.ts";
 /** `npm test` sets this to "fast", and `npm run test:slow` to "slow". Without it, both tiers run. */
 const speed = process.env.TEST_SPEED;
 const testFiles = speed === "slow" ? "*.ci.test.ts" : "*.test.ts";
-const otherTiers = [
-  ...(speed === "fast" ? [CI_TESTS] : []),
-  ...(isLarge ? [] : [LARGE_TESTS]),
-];
+const otherTiers = [...(speed === "fast" ? [CI_TESTS] : []), ...(isLarge ? [] : [LARGE_TESTS])];
 
 const TIMEOUT_MS = isLarge ? 3_600_000 : 900_000;
 

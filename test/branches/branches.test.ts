@@ -1,7 +1,12 @@
 // Tests how `npm run conformance:coverage` counts the branches that a plan's runs take.
 import { expect, test } from "vitest";
 import { conformancePlans } from "../../checker/cli/conformance-plans.ts";
-import { countBranches, formatBranchCount, listMissedLines, readRecordedCoverage } from "./branches.ts";
+import {
+  countBranches,
+  formatBranchCount,
+  listMissedLines,
+  readRecordedCoverage,
+} from "./branches.ts";
 
 const atLine = (line: number) => ({ loc: { start: { line } } });
 /** Line 10 has two arms, of which one was taken. Line 20 has one, which was taken. */

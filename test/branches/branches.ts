@@ -25,7 +25,9 @@ export const PROTOCOL_SOURCES: Readonly<Record<string, string>> = {
 /** A file in Istanbul's format. `b` counts how often each arm of each branch point was taken. */
 export interface FileCoverage {
   readonly b: Readonly<Record<string, readonly number[]>>;
-  readonly branchMap: Readonly<Record<string, { readonly loc: { readonly start: { readonly line: number } } }>>;
+  readonly branchMap: Readonly<
+    Record<string, { readonly loc: { readonly start: { readonly line: number } } }>
+  >;
 }
 
 export interface BranchCount {

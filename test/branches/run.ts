@@ -4,7 +4,15 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { COVERAGE_FILE, countBranches, type FileCoverage, formatBranchCount, listMissedLines, PROTOCOL_SOURCES, readRecordedCoverage } from "./branches.ts";
+import {
+  COVERAGE_FILE,
+  countBranches,
+  type FileCoverage,
+  formatBranchCount,
+  listMissedLines,
+  PROTOCOL_SOURCES,
+  readRecordedCoverage,
+} from "./branches.ts";
 
 /** Each plan gets its own process, because one protocol may embed another. */
 const measureCoverage = (plan: string): Record<string, FileCoverage> => {
@@ -21,7 +29,11 @@ const measureCoverage = (plan: string): Record<string, FileCoverage> => {
         `--coverage.include=impl/${PROTOCOL_SOURCES[plan]}`,
         `--coverage.reportsDirectory=${folder}`,
       ],
-      { cwd: new URL("../../", import.meta.url), env: { ...process.env, PLAN: plan }, stdio: ["ignore", "ignore", "inherit"] },
+      {
+        cwd: new URL("../../", import.meta.url),
+        env: { ...process.env, PLAN: plan },
+        stdio: ["ignore", "ignore", "inherit"],
+      },
     );
     if (status !== 0) throw new Error(`A run of ${plan} failed, so its coverage is incomplete.`);
     return JSON.parse(readFileSync(join(folder, "coverage-final.json"), "utf8"));
@@ -37,8 +49,12 @@ for (const plan of plans) {
   process.stdout.write(`${plan}: ${formatBranchCount(count)} branches taken\n`);
   for (const [path, file] of Object.entries(files)) {
     const lines = listMissedLines(file);
-    if (lines.length > 0) process.stdout.write(`  ${basename(path)}: missed in lines ${lines.join(", ")}\n`);
+    if (lines.length > 0)
+      process.stdout.write(`  ${basename(path)}: missed in lines ${lines.join(", ")}\n`);
   }
   if (process.env.UPDATE_GOLDEN)
-    writeFileSync(COVERAGE_FILE, `${JSON.stringify({ ...readRecordedCoverage(), [plan]: count }, null, 2)}\n`);
+    writeFileSync(
+      COVERAGE_FILE,
+      `${JSON.stringify({ ...readRecordedCoverage(), [plan]: count }, null, 2)}\n`,
+    );
 }

@@ -83,7 +83,8 @@ export const simulateScenario = <W extends Schema, S>(
     slack = 20,
     retries,
     timeoutMs = 600,
-    thinkMs = 100, rushes = false,
+    thinkMs = 100,
+    rushes = false,
     next = drawCommand,
     ...options
   } = scenario;

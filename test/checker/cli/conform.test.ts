@@ -160,7 +160,8 @@ test("--simulate checks a user's plan, and prints a command that replays a diver
   });
   expect((await simulate("tooSmall")).status).toBe(3);
 
-  const { status, stdout } = await simulate("votesTwice", "--html", "page.html");
+  const { status, stdout, stderr } = await simulate("votesTwice", "--html", "page.html");
+  expect(stderr).toMatch(/run 1 diverges at step \d+\. Shrinking/);
   expect(status).toBe(1);
   expect(readFileSync(join(folder, "page.html"), "utf8")).toContain("hasNotVoted");
   const [, code] = /--simulate --replay (\S+)\n/.exec(stdout) ?? [];

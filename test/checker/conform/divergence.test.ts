@@ -23,6 +23,7 @@ import {
 } from "../../../checker/index.ts";
 import { formatConformResult, formatRunReport } from "../../../checker/report/conformance-text.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
+import { formatDivergence } from "../../../checker/report/divergence-text.ts";
 import { createOriginalTextFinder } from "../../../checker/report/source/original-text.ts";
 import { commitsUnasked, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { twoBallots } from "../../../specs/consensus/paxos.instances.ts";
@@ -267,3 +268,25 @@ test("a divergence is explained though other steps would lead beyond the spec's 
   expect(hiding.step({ does: "tick", after: { hour: 1 } }).verdict).toBe("conforms");
   expect(hiding.step({ does: "reset", after: { hour: 2 } })).toMatchObject(postMismatch);
 });
+
+test.each(["lockstep", "reference"] as const)(
+  "%s: a step of two actions lists them in order, not as alternatives",
+  (engine) => {
+    const matcher = new Matcher(two, { engine });
+    const args = { rm: rm1 };
+    matcher.start();
+    matcher.step({
+      does: {
+        inOrder: [
+          { action: "rmPrepare", args },
+          { action: "tmReceivePrepared", args },
+        ],
+      },
+    });
+    const outcome = matcher.step({ does: "tmCommit" });
+    if (outcome.verdict === "conforms") expect.fail("rm2 has not prepared");
+    expect(formatDivergence(outcome.divergence, EMPTY_CONFORMANCE_CONTEXT).join("\n")).toContain(
+      "matches rmPrepare(rm1) then tmReceivePrepared(rm1)\n",
+    );
+  },
+);

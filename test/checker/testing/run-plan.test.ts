@@ -3,8 +3,12 @@
 // `right` is correct, `votesTwice` and `throws` do what they say, `hasty` grants a vote before it
 // is on disk, and `tooSmall` has a spec with too tight bounds.
 import { expect, test } from "vitest";
-import { planText, runPlan } from "../../../checker/testing/protocol/conformance.ts";
-import { hasty, right, throws, tooSmall, votesTwice } from "./vote-plan.ts";
+import {
+  type PlanProgress,
+  planText,
+  runPlan,
+} from "../../../checker/testing/protocol/conformance.ts";
+import { checkingInvariants, hasty, right, throws, tooSmall, votesTwice } from "./vote-plan.ts";
 
 test("a correct protocol conforms, and the result counts steps, faults and actions", async () => {
   const result = await runPlan(right, { nodes: 5, runs: 3 });
@@ -25,6 +29,42 @@ test("a divergence is shrunk, names its rule, and is replayed from its code", as
   expect(replayed.failed?.divergence).toEqual(failed?.divergence);
   expect(planText(replayed)).toContain("is disabled: hasNotVoted");
   expect((await runPlan(right, { replay: failed?.replay ?? "" })).verdict).toBe("conforms");
+});
+
+test("a divergence is announced as it was found, and then shrunk to the steps that matter", async () => {
+  const progress: PlanProgress[] = [];
+  const { failed } = await runPlan(votesTwice, { onProgress: (update) => progress.push(update) });
+  expect(progress.at(-1)?.failed?.size).toEqual(failed?.shrunkFrom);
+  // Two votes of one node need two requests, and a sync for each at most.
+  expect(failed?.size.steps).toBeLessThanOrEqual(4);
+});
+
+// Runs of `votesTwice`: a tape of decisions, and a list of steps.
+const FORMAT_1 = "1.q1YqTi0pLVCyUirISczMU9JRystPSS1WsjLWUSrOLy1KTlWyqlYqSSwA0tEGOtigYWxtLQA";
+const FORMAT_2 =
+  "2.nY6xDsMgDET_5WaGpOnEr1QdEHhASoDEZogQ_15IMrRb28139vNdAZPkBI00Gx-gEKIjhp4UOObNEnQBC6XmPQq8gx4VjBUfQ6M2WjOxXFwzTBuZmM-1HQ65HpCNy2KC6w9lT_2YpWsFoW2BHmpVZ8LtLYH3YD_f59A9cp24gOmHSuNfle5fV3rW-gI";
+
+test.each([FORMAT_1, FORMAT_2])("the stored replay code %# still diverges", async (replay) => {
+  expect((await runPlan(votesTwice, { replay })).verdict).toBe("diverges");
+});
+
+test("a report has one name for a node, and the values that the false condition read", async () => {
+  const text = planText(await runPlan(votesTwice, { replay: FORMAT_2 }));
+  expect(text).toMatch(/s\.votedFor\.a\.0 is a/);
+  expect(text).not.toMatch(/node\d/);
+});
+
+test.each([
+  ["at intervals", 10, (steps: number) => steps <= 20],
+  ["at the end of a run", 1_000_000, (steps: number) => steps > 20],
+])("invariants are checked %s", async (_, every, isExpectedLength) => {
+  const { failed } = await runPlan(checkingInvariants(every));
+  expect(failed?.divergence?.broken?.invariants).toEqual(["nobodyVotes"]);
+  expect(failed?.shrunkFrom?.steps).toSatisfy(isExpectedLength);
+});
+
+test("a cluster below the plan's minimum is rejected", async () => {
+  await expect(runPlan({ ...right, minNodes: 4 })).rejects.toThrow("at least 4 nodes, not 3");
 });
 
 test("a message that leaves before its record is durable is a divergence", async () => {

@@ -32,6 +32,10 @@ const voteSpec = (constants: { nodes: number; terms: number }) => {
         },
       },
     },
+    /** This is false on purpose. Only `checkingInvariants` evaluates it. */
+    invariants: {
+      nobodyVotes: (s) => Node.every((n) => Term.every((t) => s.votedFor[n][t] === null)),
+    },
   });
 };
 
@@ -103,6 +107,7 @@ const createPlan = (implementation: typeof vote, terms = TERMS): ConformancePlan
         mapping: () => {
           const disks = new DiskReplay(implementation);
           return {
+            names: () => Object.fromEntries(nodes.map((name, i) => [`node${i + 1}`, name])),
             actions: actionsByNode((name, before: ClusterOf<typeof vote>, after) => {
               const { lsn, records } = after.nodes[name].disk;
               const added = records.slice(records.length - (lsn - before.nodes[name].disk.lsn));
@@ -133,6 +138,10 @@ const createPlan = (implementation: typeof vote, terms = TERMS): ConformancePlan
 });
 
 export const right = createPlan(vote);
+export const checkingInvariants = (every: number): ConformancePlan => ({
+  ...right,
+  setups: { plain: (size) => ({ ...right.setups.plain(size), invariants: { every } }) },
+});
 export const tooSmall = createPlan(vote, 2);
 export const hasty = createPlan(mutate(vote, { early: ["Granted"] }));
 export const votesTwice = createPlan(

@@ -42,7 +42,9 @@ const truncateAfterSnapshot: Handler = (node, message, from) => {
 };
 
 /** Lets `corrupt` change the state after a snapshot is installed. It also gets the previous log. */
-const afterSnapshot = (corrupt: (state: RaftState, oldLog: RaftState["log"], index: number) => void) => ({
+const afterSnapshot = (
+  corrupt: (state: RaftState, oldLog: RaftState["log"], index: number) => void,
+) => ({
   apply: {
     Installed: (state: RaftState, record: Message) => {
       const oldLog = state.log;
@@ -74,10 +76,12 @@ export const classicBugs = {
   "a snapshot keeps the conflicting entries after it": afterSnapshot(({ log }, oldLog, index) => {
     if (termAt(oldLog, index) >= 0) log.entries = [...entriesFrom(oldLog, index + 1)];
   }),
-  "a snapshot keeps an uncommitted membership change that it replaces": afterSnapshot(({ log }, oldLog, index) => {
-    const later = oldLog.configurations.filter((configuration) => configuration.index > index);
-    log.configurations = [log.configurations[0], ...later];
-  }),
+  "a snapshot keeps an uncommitted membership change that it replaces": afterSnapshot(
+    ({ log }, oldLog, index) => {
+      const later = oldLog.configurations.filter((configuration) => configuration.index > index);
+      log.configurations = [log.configurations[0], ...later];
+    },
+  ),
   "a snapshot loses the client sessions": afterSnapshot((state) => {
     state.answered = {};
   }),

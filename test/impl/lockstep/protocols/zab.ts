@@ -69,7 +69,10 @@ export const zabCase: LockstepCase = {
         Delivered: (state, record) => {
           protocol.apply.Delivered(state, record);
           const store = state.machine as Store;
-          state.machine = { ...store, held: Object.fromEntries(Object.entries(store.held).slice(0, 1)) };
+          state.machine = {
+            ...store,
+            held: Object.fromEntries(Object.entries(store.held).slice(0, 1)),
+          };
         },
       },
     }),
