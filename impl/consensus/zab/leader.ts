@@ -154,12 +154,14 @@ export const sendHeartbeat = (node: ZabNode): void => {
   const { acceptedEpoch: epoch, committed: upTo, followers } = state;
   if (!isEpochLeader(node)) return;
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
+  // A timer of an earlier epoch can fire during discovery, before the new epoch is on disk.
+  const timing = state.phase === "discovery" ? undefined : early;
   for (const id of config.nodes) {
     const follower: Follower | undefined = followers[id];
     if (id === self) continue;
     if (follower !== undefined) follower.idle++;
     const isCurrent = state.phase === "broadcast" && follower?.isSynchronised;
-    node.send(id, isCurrent ? { type: "Commit", epoch, upTo } : { type: "NewEpoch", epoch }, early);
+    node.send(id, isCurrent ? { type: "Commit", epoch, upTo } : { type: "NewEpoch", epoch }, timing);
   }
 };
 
