@@ -33,6 +33,15 @@ export class Translator<Id> {
     return round === 0 ? 0 : (round - 1) * this.nodes.length + this.nodes.indexOf(leader) + 1;
   }
 
+  /** Writes a ballot of the implementation, or its number in the spec, as the implementation has it. */
+  formatBallot(ballot: Ballot | number): string {
+    const index = (typeof ballot === "number" ? ballot : this.ballotOf(ballot)) - 1;
+    const { length } = this.nodes;
+    return index < 0
+      ? "none"
+      : `round ${Math.floor(index / length) + 1} of ${this.nodes[index % length]}`;
+  }
+
   createReference(): ReferenceMachine {
     return new ReferenceMachine(this.#machine, this.entries);
   }

@@ -14,6 +14,7 @@ import * as partitioning from "../../impl/entries/partitioning.ts";
 import * as storage from "../../impl/entries/storage.ts";
 import * as transactions from "../../impl/entries/transactions.ts";
 import { catalogue } from "../../specs/index.ts";
+import { COVERAGE_RUNS, formatBranchCount, readRecordedCoverage } from "../branches/branches.ts";
 import type { FollowedRecord } from "../impl/kit/recorded-conformance.ts";
 import type { CoverageRecord } from "../spec-coverage.ts";
 import { expectTable, markdownTable } from "../tables.ts";
@@ -51,6 +52,7 @@ interface Row {
   /** The recorded variables, or a description. */
   readonly observed?: readonly string[] | string | undefined;
   readonly actions?: string | undefined;
+  readonly branches?: string;
   readonly bugs?: readonly string[];
   readonly leftOut: string;
 }
@@ -108,6 +110,7 @@ const buildLockstepRow = (name: string): Row => {
     faults: formatFaults(record.faults),
     observed: record.compared,
     actions: formatActions(record),
+    branches: formatBranchCount(readRecordedCoverage()[name]),
     bugs: record.bugs,
     leftOut: record.notChecked ?? "",
   };
@@ -170,6 +173,7 @@ const formatRow = async (row: Row) => [
   row.faults ?? "",
   typeof row.observed === "string" ? row.observed : formatNames(row.observed ?? []),
   row.actions ?? "",
+  row.branches ?? "",
   row.bugs?.length ? `[${row.bugs.length}](#${anchorOf(formatTitle(row))})` : "0",
   await formatLeftOut(row),
 ];
@@ -188,6 +192,7 @@ const HEADINGS = [
   "faults",
   "observed variables",
   "actions taken",
+  "branches taken",
   "seeded bugs caught",
   "left out",
 ];
@@ -210,6 +215,7 @@ The comparisons differ widely in strength. The column "runs" says which kind eac
 - "All" faults are ${Object.values(FAULT_NAMES).join(", ")}.
 - A seeded bug counts as caught only if the comparison with the spec catches it. Bugs that only invariants or client histories reveal are not counted.
 - Sizes are those of \`npm run conformance\`. Where a row links to its test, variables and actions are counted in that test's smaller runs, and larger ones may take more actions.
+- "Branches taken" is the share of the branches in the protocol's own files that ${COVERAGE_RUNS} runs of its plan take, by V8's coverage. It includes code that only a server calls, such as backups and status reports, and excludes the shared kit. \`npm run conformance:coverage\` lists the missed lines.
 - Liveness is not compared with any spec.
 
 ${markdownTable(HEADINGS, await Promise.all(rows.map(formatRow)))}

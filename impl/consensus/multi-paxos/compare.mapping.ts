@@ -10,6 +10,7 @@ import type { Spec, Types } from "./actions.mapping.ts";
 import type { Entry, MultiPaxosState, Vote } from "./schema.ts";
 
 type State = Read<Spec["state"]>;
+type BallotMessage = Extract<Types["message"], { readonly ballot: unknown }>;
 type Mapping = IncrementalMapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
 
 const NO_VOTE = { ballot: 0, value: 0 };
@@ -28,7 +29,9 @@ export const createComparison = (
   });
 
   const describeVote = (vote: typeof NO_VOTE) =>
-    vote.ballot === 0 ? null : names.entries.describe(vote);
+    vote.ballot === 0
+      ? null
+      : { ...names.entries.describe(vote), ballot: names.formatBallot(vote.ballot) };
 
   const areProposed = (s: State, b: number, firstSlot: number, entries: readonly Entry[]) => {
     const { quorum, start, proposals } = s.ballot[b];
@@ -42,7 +45,9 @@ export const createComparison = (
 
   function* compareAcceptor(owner: string, s: State, node: NodeId, state: MultiPaxosState) {
     const { promised, votes } = s.node[names.idOf(node)];
-    yield* listMismatches(owner, { promised: [names.ballotOf(state.promised), promised] });
+    yield* listMismatches(owner, {
+      promised: [names.formatBallot(state.promised), names.formatBallot(promised)],
+    });
     const last = Math.max(votes.length, ...Object.keys(state.votes).map(Number));
     for (let slot = state.base + 1; slot <= last; slot++) {
       const own = slot in state.votes ? translateVote(state.votes[slot]) : NO_VOTE;
@@ -60,7 +65,7 @@ export const createComparison = (
     const b = names.ballotOf(state.promised);
     const { quorum, start, proposals, accepted, chosen } = s.ballot[b];
     yield* listMismatches(owner, {
-      leading: [b, s.node[names.idOf(node)].leading],
+      leading: [names.formatBallot(b), names.formatBallot(s.node[names.idOf(node)].leading)],
       isLeader: [true, quorum.length > 0],
       next: [state.next, start + proposals.length + 1],
       chosen: [state.chosen, chosen],
@@ -105,8 +110,7 @@ export const createComparison = (
   };
 
   /** Whether the spec has said what this message says. The other messages promise nothing. */
-  const isAllowed = (s: State, from: NodeId, message: Types["message"]): boolean => {
-    if (!("ballot" in message)) return true;
+  const isAllowed = (s: State, from: NodeId, message: BallotMessage): boolean => {
     const n = names.idOf(from);
     const b = names.ballotOf(message.ballot);
     const { promisers, preparedAfter, accepted, quorum, chosen } = s.ballot[b];
@@ -131,6 +135,20 @@ export const createComparison = (
       default:
         return true;
     }
+  };
+
+  /** What the spec lets a node say in the ballot of a message. */
+  const describeBallot = (s: State, from: NodeId, { ballot }: BallotMessage) => {
+    const n = names.idOf(from);
+    const { promisers, reports, start, proposals, accepted, chosen } =
+      s.ballot[names.ballotOf(ballot)];
+    return {
+      promised: promisers.has(n),
+      reportedVotes: reports[n].map(describeVote),
+      proposedUpTo: start + proposals.length,
+      acceptedSlots: [...accepted[n]],
+      chosen,
+    };
   };
 
   return function* compare(s, after, event, before): Iterable<Mismatch> {
@@ -168,8 +186,8 @@ export const createComparison = (
       if (message.type === "CatchUp") {
         const { snapshot } = message;
         yield* sharedLog.compareReplica(`${field}: snapshot`, snapshot, snapshot.executed);
-      } else if (!isAllowed(s, node, message)) {
-        yield { field, implementation: message, spec: "not sent" };
+      } else if ("ballot" in message && !isAllowed(s, node, message)) {
+        yield { field, implementation: message, spec: describeBallot(s, node, message) };
       }
     }
   };

@@ -12,6 +12,7 @@ import type { ZabState } from "./schema.ts";
 
 type State = Read<Spec["state"]>;
 type SpecHistory = State["epoch"][number]["history"];
+type EpochMessage = Extract<Types["message"], { readonly epoch: unknown }>;
 type Mapping = IncrementalMapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
 
 /** Creates the `compare` of the mapping for one run. `readDisk` replays a node's durable log. */
@@ -37,7 +38,10 @@ export const createComparison = (
     const { base, transactions } = own;
     yield* listMismatches(field, {
       length: [lastZxid(own).at, expected.length],
-      baseEpoch: [names.ballotOf(base.epoch), expected[base.at - 1]?.epoch ?? 0],
+      baseEpoch: [
+        names.formatBallot(base.epoch),
+        names.formatBallot(expected[base.at - 1]?.epoch ?? 0),
+      ],
     });
     const i = findMissing(expected, base.at, transactions);
     if (i >= 0)
@@ -51,8 +55,8 @@ export const createComparison = (
   function* compareDurable(owner: string, s: State, node: NodeId, state: ZabState) {
     const { acceptedEpoch, currentEpoch, history } = s.server[names.idOf(node)];
     yield* listMismatches(owner, {
-      acceptedEpoch: [names.ballotOf(state.acceptedEpoch), acceptedEpoch],
-      currentEpoch: [names.ballotOf(state.currentEpoch), currentEpoch],
+      acceptedEpoch: [names.formatBallot(state.acceptedEpoch), names.formatBallot(acceptedEpoch)],
+      currentEpoch: [names.formatBallot(state.currentEpoch), names.formatBallot(currentEpoch)],
     });
     yield* compareHistory(`${owner}.history`, state.history, history);
   }
@@ -73,8 +77,7 @@ export const createComparison = (
   }
 
   /** Whether the spec has said what this message says. The other messages promise nothing. */
-  const isAllowed = (s: State, from: NodeId, message: Types["message"]): boolean => {
-    if (!("epoch" in message)) return true;
+  const isAllowed = (s: State, from: NodeId, message: EpochMessage): boolean => {
     const p = names.idOf(from);
     const { promisers, recency, start, history, stored, committed } =
       s.epoch[names.ballotOf(message.epoch)];
@@ -120,6 +123,15 @@ export const createComparison = (
     }
   };
 
+  /** What the spec lets a node say in the epoch of a message. */
+  const describeEpoch = (s: State, from: NodeId, { epoch }: EpochMessage) => {
+    const p = names.idOf(from);
+    const { promisers, recency, start, history, stored, committed } =
+      s.epoch[names.ballotOf(epoch)];
+    const promised = promisers.has(p) && recency[p];
+    return { promised, start, proposed: history.length, stored: stored[p], committed };
+  };
+
   return function* compare(s, after, event, before): Iterable<Mismatch> {
     const node = getActingNode(event);
     if (node === undefined) return;
@@ -155,7 +167,8 @@ export const createComparison = (
       }
       const { to, message } = effect;
       const field = `message ${node} -> ${to}`;
-      if (!isAllowed(s, node, message)) yield { field, implementation: message, spec: "not sent" };
+      if ("epoch" in message && !isAllowed(s, node, message))
+        yield { field, implementation: message, spec: describeEpoch(s, node, message) };
       if (message.type === "Snapshot") {
         const { snapshot } = message;
         yield* reference.compareReplica(`${field}: snapshot`, snapshot, snapshot.last.at);

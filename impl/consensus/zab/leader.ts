@@ -161,7 +161,11 @@ export const sendHeartbeat = (node: ZabNode): void => {
     if (id === self) continue;
     if (follower !== undefined) follower.idle++;
     const isCurrent = state.phase === "broadcast" && follower?.isSynchronised;
-    node.send(id, isCurrent ? { type: "Commit", epoch, upTo } : { type: "NewEpoch", epoch }, timing);
+    node.send(
+      id,
+      isCurrent ? { type: "Commit", epoch, upTo } : { type: "NewEpoch", epoch },
+      timing,
+    );
   }
 };
 
