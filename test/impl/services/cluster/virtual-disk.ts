@@ -37,7 +37,7 @@ const open = async (path: string, flags: string | number) => {
 export const promises = { ...wrapSync(Object.keys(fs.promises)), open };
 
 /** Replaces `node:fs`. */
-export const callbacks = {
+export const callbacks: object = {
   ...fs,
   write: (
     fd: number,
