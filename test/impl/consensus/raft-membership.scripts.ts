@@ -3,14 +3,7 @@
 import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
-import {
-  all,
-  appendWithoutReplicating,
-  elect,
-  establishLeader,
-  get,
-  put,
-} from "./raft-script-helpers.ts";
+import { all, elect, establishLeader, get, put } from "./raft-script-helpers.ts";
 
 export const membershipScripts: Readonly<Record<string, Scripted<Schema, RaftState>>> = {
   "a leader removes itself and crashes": {
@@ -22,7 +15,12 @@ export const membershipScripts: Readonly<Record<string, Scripted<Schema, RaftSta
     script: (run) => {
       const both = ["a", "b"];
       establishLeader(run, "a", both);
-      appendWithoutReplicating(run, "a", 0);
+      run.ask(0);
+      // The node b confirms that it is up, but never gets the change.
+      run.deliver("a", "b");
+      run.deliver("b", "a");
+      run.sync("a");
+      run.lose();
       run.crash("a");
       run.restart("a");
       for (const node of ["b", "a", "b"]) establishLeader(run, node, both);

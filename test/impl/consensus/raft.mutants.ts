@@ -193,6 +193,13 @@ export const bugs: Readonly<Record<string, Bug>> = {
         original(node, message as never, from);
         node.state.firstIndex = firstIndex;
       },
+      // A removal begins only when the remaining voters have responded.
+      AppendEntriesResponse: (node, message, from, original) => {
+        const { firstIndex, changes } = node.state;
+        if (changes.length > 0) node.state.firstIndex = 0;
+        original(node, message as never, from);
+        if (node.state.role === "leader") node.state.firstIndex = firstIndex;
+      },
     }),
     foundBy: "two leaders change the members",
   },

@@ -69,6 +69,17 @@ test("a name can be added again after the leader restarted right after removing 
     expect(await deposit(cluster, "b")).toBe(1);
   }));
 
+test("a removal is refused if it relies on a node that stopped a moment ago", () =>
+  withCluster("raft", async (cluster) => {
+    await createBank(cluster);
+    await cluster.nodes.a["transfer-leadership"]({ to: "a" });
+    await sleep(1_000);
+    await cluster.stop("b");
+    const { why } = await cluster.nodes.a["remove-member"]({ id: "c" });
+    expect(why).toContain("b is not responding");
+    expect(await deposit(cluster, "c")).toBe(2);
+  }));
+
 test("a member whose disk was wiped stops, also after the members have changed", () =>
   withCluster("raft", async (cluster) => {
     await createBank(cluster);
