@@ -154,6 +154,7 @@ const chooseLogs = <W extends Schema, S>(
   target: RestoreTarget,
 ): Choice => {
   requireSameCluster(backups);
+  requireSharedLineage(backups);
   const { rank, logOf = () => "", mergeVotes } = protocol.backup ?? {};
   if (rank === undefined)
     throw new BackupError(`${protocol.name} cannot compare backups. Pass only one`);
@@ -194,4 +195,19 @@ const requireSameCluster = (backups: readonly LoadedBackup[]): void => {
         `${first.file} and ${other.file} are from different clusters, or from before and after a restore. Pass only backups of one cluster`,
       );
   }
+};
+
+/** Most clusters have the default name, but only the nodes of one cluster know the same disks. */
+const requireSharedLineage = (backups: readonly LoadedBackup[]): void => {
+  const comparable = backups.filter(({ header }) => header.lineage !== undefined);
+  // A set also visits what is added during the loop.
+  const related = new Set(comparable.slice(0, 1));
+  for (const { header } of related)
+    for (const other of comparable)
+      if (other.header.lineage?.some((id) => header.lineage?.includes(id))) related.add(other);
+  const stranger = comparable.find((backup) => !related.has(backup));
+  if (stranger !== undefined)
+    throw new BackupError(
+      `${comparable[0].file} and ${stranger.file} are from different clusters, or one is from a node that never reached its peers. Pass only backups of one cluster's working nodes`,
+    );
 };

@@ -1,13 +1,14 @@
 // Reads the log of a stopped node. Unlike a start of the node, this repairs and changes nothing.
 
 import { BackupError } from "../backup-error.ts";
+import { listIncarnations } from "../server/lineage.ts";
 import { openLogProgress } from "../server/log-progress.ts";
 import { readOrigin } from "../server/origin.ts";
 import { readSavedSettings } from "../server/settings.ts";
 import { type DirectoryListing, listDirectory } from "../wal/directory.ts";
 import { lockDirectory } from "../wal/lock.ts";
 import { LogError } from "../wal/log-error.ts";
-import { type LogIdentity, readIdentity } from "../wal/metadata.ts";
+import { type LogIdentity, readIdentity, readPeers } from "../wal/metadata.ts";
 import { realFiles } from "../wal/real-files.ts";
 import { readSegments } from "../wal/recover.ts";
 import type { BackupContents } from "./backup-file.ts";
@@ -36,8 +37,11 @@ export const readFolder = async <T>(
     const origin = readOrigin(data) ?? null;
     const { cluster, node, protocol, version } = identity;
     const settings = readSavedSettings(data);
+    // A damaged list of peers must not prevent a backup of the log.
+    const peers = await readPeers(realFiles, data).catch(() => undefined);
+    const lineage = peers && listIncarnations(data, identity.incarnation, peers.values());
     return await use({
-      header: { cluster, node, protocol, version, committed: null, settings, origin },
+      header: { cluster, node, protocol, version, committed: null, settings, origin, lineage },
       batches: readBatches(data, identity),
     });
   } finally {

@@ -40,6 +40,13 @@ export const openLineage = (data: string, known: readonly string[]): Lineage => 
   };
 };
 
+/** Returns the incarnations that a folder's node knows to be of its cluster, its own included. */
+export const listIncarnations = (
+  data: string,
+  own: string,
+  peers: Iterable<string>,
+): readonly string[] => [...new Set([own, ...peers, ...readLineage(data)])];
+
 const unite = (...lists: (readonly string[])[]): readonly string[] =>
   [...new Set(lists.flat())].slice(0, MAX_INCARNATIONS);
 

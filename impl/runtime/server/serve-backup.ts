@@ -11,6 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { BackupSupport, Core, Lsn, NodeId, Protocol } from "../core.ts";
 import type { Log } from "../wal/log.ts";
 import type { LogOwner } from "../wal/metadata.ts";
+import { listIncarnations } from "./lineage.ts";
 import { readOrigin } from "./origin.ts";
 import { readSavedSettings } from "./settings.ts";
 
@@ -23,7 +24,8 @@ export type BackupMessage =
       readonly lsn: Lsn;
       readonly committed: readonly number[];
       readonly settings: Readonly<Record<string, string>>;
-      /** Earlier releases send neither of these. */
+      /** Earlier releases send none of these. */
+      readonly lineage?: readonly string[];
       readonly origin?: string | null;
       readonly alarms?: readonly string[];
     }
@@ -106,6 +108,7 @@ async function* streamLog<P extends Protocol>(
       lsn,
       committed: start.map(({ last }) => last),
       settings: readSavedSettings(data),
+      lineage: listIncarnations(data, log.identity.incarnation, log.peers.values()),
       origin: readOrigin(data) ?? null,
       alarms: source.core.standing?.(source.state()).alarms ?? [],
     };

@@ -48,6 +48,8 @@ export class ChangeHistory {
   #size = 0;
   /** The cursor before the oldest retained change. */
   start: Cursor;
+  /** The store has skipped the versions between these two. */
+  gap: readonly [before: number, after: number] = [0, 0];
 
   constructor(start: Cursor) {
     this.start = start;

@@ -16,7 +16,7 @@ import { type Change, type Cursor, isBefore } from "./change-history.ts";
 import { collectKeys, executeCommands } from "./execute.ts";
 import { parseNarrowTime, parseWideTime } from "./integers.ts";
 import { reply } from "./reply.ts";
-import { isFromOtherRestore, skipVersions } from "./restored-versions.ts";
+import { isFromOtherRestore, skipVersions, skipVersionsAtFirstWrite } from "./restored-versions.ts";
 import {
   advanceTime,
   capExpiry,
@@ -87,6 +87,11 @@ const readKey = (store: Store, key: string, now?: number): Answer => {
   return Number(expires) <= getTime(store, now)
     ? { type: "value", value: null, version: 0 }
     : { type: "value", value, version, expires: capExpiry(expires) };
+};
+
+const beginWrite = (store: Store, now: number | undefined, rewind?: boolean): void => {
+  skipVersionsAtFirstWrite(store, now);
+  advanceTime(store, now, rewind);
 };
 
 const writeKey = (store: Store, key: string, value: string | null, ttl?: number): Answer => {
@@ -189,15 +194,15 @@ export const keyValue = replicated({
   apply: {
     get: (store, { key, now }) => readKey(store, key, now),
     put: (store, { key, value, ttl, now, rewind }) => {
-      advanceTime(store, now, rewind);
+      beginWrite(store, now, rewind);
       return writeKey(store, key, value, ttl);
     },
     delete: (store, { key, now, rewind }) => {
-      advanceTime(store, now, rewind);
+      beginWrite(store, now, rewind);
       return writeKey(store, key, null);
     },
     cas: (store, { key, expected, value, ttl, now, rewind }) => {
-      advanceTime(store, now, rewind);
+      beginWrite(store, now, rewind);
       const before = readKey(store, key);
       return before.value === expected
         ? writeKey(store, key, value, ttl)
@@ -218,7 +223,7 @@ export const keyValue = replicated({
       };
     },
     run: (store, { calls, whole, watched, watching = [], wideTimes, now, rewind }) => {
-      advanceTime(store, now, rewind);
+      beginWrite(store, now, rewind);
       for (const name of watching) watchKey(store, name);
       if (watched.some(([name, version]) => getVersion(store, name) !== version))
         return { type: "changed" };

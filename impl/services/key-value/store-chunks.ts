@@ -4,7 +4,9 @@ import type { Chunks } from "../../kit/state-machine.ts";
 import type { ExpiryTime } from "./integers.ts";
 import { getKeys, loadKey, type Store } from "./store.ts";
 
-type Header = Pick<Store, "version" | "now" | "expired"> & { readonly absentCount?: number };
+type Header = Pick<Store, "version" | "now" | "expired" | "isRestored"> & {
+  readonly absentCount?: number;
+};
 
 type StoreChunk =
   | Header
@@ -12,10 +14,16 @@ type StoreChunk =
   | readonly [name: string, value: string, version: number, expires?: ExpiryTime];
 
 function* listChunks(store: Store, expired: Store["expired"]): Iterable<StoreChunk> {
-  const { version, now, absent } = store;
+  const { version, now, absent, isRestored } = store;
   const keys = getKeys(store).capture();
   const watched = { newer: { ...absent?.newer }, older: { ...absent?.older } };
-  yield { version, now, expired, absentCount: absent?.count } as Header;
+  yield {
+    version,
+    now,
+    expired,
+    absentCount: absent?.count,
+    ...(isRestored && { isRestored }),
+  } as Header;
   for (const generation of ["newer", "older"] as const)
     for (const [name, version] of Object.entries(watched[generation]))
       yield { generation, name, version };

@@ -21,6 +21,8 @@ export interface Store {
   version: number;
   /** The latest timestamp of any logged command. */
   now?: number;
+  /** Set from a restore until the next write. See restored-versions.ts. */
+  isRestored?: true;
   /** The place of the latest expiry among the changes. */
   expired?: Cursor;
   /**
