@@ -4,23 +4,35 @@ import { noAnswer } from "../runtime/no-answer.ts";
 import type { Tagged } from "./schema.ts";
 import { estimateSize } from "./values.ts";
 
-/** A node's limits, as `estimateSize` counts. A character takes one or two bytes. Tests lower them. */
-export const retentionLimits: { commands: number; results: number } = {
+/**
+ * A node's limits, which tests lower. `sessions` is a count. The others are sizes as `estimateSize`
+ * counts them, in characters of one or two bytes.
+ */
+export const retentionLimits: { commands: number; results: number; sessions: number } = {
   commands: 2 ** 28,
   results: 2 ** 26,
+  // V8 becomes very slow to add a field to an object that has 2^23.
+  sessions: 8_000_000,
 };
+
+/** The approximate memory of a session whose results have been dropped. */
+const IDLE_SESSION_BYTES = 160;
 
 /** Lowers the limits for a small heap. This module cannot ask V8, because browsers load it too. */
 export const fitRetentionToHeap = (heapBytes: number): void => {
   retentionLimits.commands = Math.min(retentionLimits.commands, heapBytes / 12);
   retentionLimits.results = Math.min(retentionLimits.results, heapBytes / 32);
+  retentionLimits.sessions = Math.min(
+    retentionLimits.sessions,
+    Math.floor(heapBytes / 4 / IDLE_SESSION_BYTES),
+  );
 };
-
-/** Dropping a result up to this size would free almost nothing, so only their number is limited. */
-export const MAX_SMALL_RESULT_SIZE = 256;
 
 /** Takes the place of a result, so that a retry is still recognized, also by earlier releases. */
 const DROPPED_RESULT = noAnswer("the request ran, but its result is no longer kept", false);
+
+/** Dropping a result up to this size would free nothing. */
+export const MAX_SMALL_RESULT_SIZE: number = estimateSize(DROPPED_RESULT);
 
 /** A table of results, which may also remove them by its own rules. */
 export interface ResultTable<Key> {

@@ -61,6 +61,7 @@ import {
   detectFailures,
   installState,
   observeView,
+  reportAliveDuringTransfer,
   resetForView,
 } from "./view-change.ts";
 
@@ -213,6 +214,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
         },
         watch: (node) => {
           node.expireIn({ type: "watch" }, node.config.watch);
+          reportAliveDuringTransfer(node);
           detectFailures(node);
           advancePrimary(node);
           expireRequests(node);

@@ -1,7 +1,9 @@
 // View changes: detecting failures, entering a new view, and transferring state to the backup.
 import { dictionary } from "../../kit/fields.ts";
 import { type AnyNode, GroupNode, ownSession } from "../../kit/groups.ts";
+import { isReceivingSnapshot } from "../../kit/log/snapshots.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import { sendSignOfLife } from "../raft/replication.ts";
 import { resendRequests, resendToBackup } from "./operations.ts";
 import { getViewServerState, type ServerNode, type ServerState, viewGroup } from "./schema.ts";
 import { nextView, type View } from "./view-server.ts";
@@ -64,6 +66,16 @@ export const detectFailures = (node: ServerNode): void => {
   const views = getViewServerState(state);
   if (nextView(views, up) !== null)
     submitToViewServer(node, { type: "change", number: views.view.number, up } as Tagged);
+};
+
+/**
+ * On a slow link, heartbeats wait behind the parts of a state, so its receiver would be taken for
+ * dead and replaced. It tells all nodes that it is up, because it may have lost track of the leader.
+ */
+export const reportAliveDuringTransfer = (node: ServerNode): void => {
+  if (!isReceivingSnapshot(node.state)) return;
+  for (const id of node.config.nodes)
+    if (id !== node.self) sendSignOfLife(asViewGroupNode(node), id);
 };
 
 interface StateTransfer {

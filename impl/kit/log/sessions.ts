@@ -213,7 +213,10 @@ export const applyOnce = (
   observer?.retainCommand(command);
   if (isForgotten(state, request)) return undefined;
   const { answered } = state;
-  answered[request.session] ??= dictionary();
+  if (answered[request.session] === undefined) {
+    observer?.retainSession();
+    answered[request.session] = dictionary();
+  }
   const earlier = findResult(answered, request);
   // Copy both ways: the machine may keep and edit the command, or return a part of its state.
   const result = earlier ?? deepCopy(runLoggedCommand(state, machine, copy(command)));

@@ -9,7 +9,7 @@ import type { NodeId } from "../../runtime/core.ts";
 import { isDeepEqual } from "../../runtime/plain-data.ts";
 import { natural } from "../fields.ts";
 import { UnsavableStateError } from "../machine/capture.ts";
-import { getObserver, type Replica } from "../machine/replica.ts";
+import { getObserver, type MachineFinder, type Replica } from "../machine/replica.ts";
 import type { FieldTypes, Tagged } from "../schema.ts";
 import { deepCopy } from "../values.ts";
 import { MAX_RESENT_SIZE, MAX_UNSTREAMED_SIZE } from "./limits.ts";
@@ -39,7 +39,7 @@ export const transferMessages = <T extends string, F extends FieldTypes>(type: T
 });
 
 /** The members that a node needs for transfers. */
-interface TransferNode {
+interface TransferNode extends MachineFinder {
   readonly state: Replica;
   send(to: NodeId, message: never): void;
   append(record: SnapshotPart): unknown;
@@ -114,7 +114,7 @@ export const offerSnapshot = (
 ): Saved | undefined => {
   const { state } = node;
   const observer = getObserver(state);
-  if (observer === undefined) return saveReplica(state);
+  if (observer === undefined) return saveReplica(state, node.findMachine?.(state));
   if (performance.now() - (failures.get(state) ?? -RETRY_MS) < RETRY_MS) return undefined;
   return catchUnsavable(state, () => {
     const all = getTransfers(state) ?? new Map<NodeId, Transfer>();

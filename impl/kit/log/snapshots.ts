@@ -16,6 +16,7 @@ import {
   type SeenObjects,
   SharedChunksError,
   startIterating,
+  trackObjectsWeakly,
   UnsavableStateError,
 } from "../machine/capture.ts";
 import { applyRepairs, type Repair } from "../machine/repairs.ts";
@@ -30,7 +31,7 @@ import {
 import { type AnyStateMachine, toPlainState } from "../state-machine.ts";
 import { deepCopy, estimateSize } from "../values.ts";
 import { MAX_UNSTREAMED_SIZE, PART_SIZE } from "./limits.ts";
-import { restorePrototypes } from "./prototypes.ts";
+import { isImpliedRepair, restorePrototypes } from "./prototypes.ts";
 import { type SessionTable, withoutRing, withoutRings } from "./sessions.ts";
 
 /** A replica as it appears in a message or record. */
@@ -93,9 +94,10 @@ export const captureReplica = (
   maxUnstreamedSize: number | undefined,
 ): CapturedReplica => {
   const observer = getObserver(replica);
+  if (observer === undefined) return captureSimulatedReplica(replica, machine);
   try {
     const active = getActiveMachine(replica, machine);
-    const canStream = maxUnstreamedSize !== undefined && observer !== undefined;
+    const canStream = maxUnstreamedSize !== undefined;
     if (canStream && active.chunks !== undefined && !withSharedChunks.has(replica)) {
       if (isLarger(active.chunks.save(replica.machine), MAX_UNSTREAMED_SIZE)) {
         const chunks = startIterating(active.chunks.save(replica.machine));
@@ -104,10 +106,9 @@ export const captureReplica = (
       }
     }
     const state = toPlainState(undraft(replica.machine));
-    const isExact = observer !== undefined;
-    const { size, aliases, repairs, needsText } = inspectJson(active, state, { isExact });
-    if (aliases.length > 0) observer?.warnOnce("alias", describeAlias(active, aliases[0]));
-    observer?.reportUnsavable(undefined);
+    const { size, aliases, repairs, needsText } = inspectJson(active, state, { isExact: true });
+    if (aliases.length > 0) observer.warnOnce("alias", describeAlias(active, aliases[0]));
+    observer.reportUnsavable(undefined);
     const manifest = createManifest(active, aliases);
     if (
       canStream &&
@@ -119,16 +120,32 @@ export const captureReplica = (
       return streamReplica(replica, header, splitState(deepCopy(state), repairs));
     }
     const answered = withoutRings(replica.answered);
-    // The checker's states stay smaller without a manifest, and it has no use for one.
-    if (observer !== undefined || versionOf(machine) > 1)
-      answered[""] = Object.assign({}, answered[""], {
-        manifest: isExact ? { ...manifest, repairs } : manifest,
-      });
+    storeManifest(answered, { ...manifest, repairs: [...repairs] });
     return { saved: { machine: state, answered } };
   } catch (error) {
-    if (error instanceof UnsavableStateError) observer?.reportUnsavable(error.message);
+    if (error instanceof UnsavableStateError) observer.reportUnsavable(error.message);
     throw error;
   }
+};
+
+const UNTRACKED: SeenObjects = { get: () => undefined, set: () => undefined };
+
+/** The checker and the simulator freeze and share objects themselves, so neither is recorded. */
+const captureSimulatedReplica = (replica: Replica, machine: AnyStateMachine): CapturedReplica => {
+  const active = getActiveMachine(replica, machine);
+  const state = toPlainState(undraft(replica.machine));
+  const inspection = inspectJson(active, state, { isExact: true, seen: UNTRACKED });
+  const repairs = inspection.repairs.filter(([, kind]) => kind !== "frozen");
+  const initial: unknown = active.initial();
+  const answered = withoutRings(replica.answered);
+  // The checker's states stay smaller without a manifest.
+  if (versionOf(machine) > 1 || !repairs.every((repair) => isImpliedRepair(initial, repair)))
+    storeManifest(answered, { ...createManifest(active, []), repairs });
+  return { saved: { machine: state, answered } };
+};
+
+const storeManifest = (answered: SessionTable, manifest: Manifest): void => {
+  answered[""] = Object.assign({}, answered[""], { manifest });
 };
 
 /** Receives records that a checkpoint writes gradually, before its other records. */
@@ -216,15 +233,12 @@ function* splitState(state: unknown, allRepairs: readonly Repair[]): Iterable<Pa
   for (const repairs of groupBySize(allRepairs)) yield { repairs };
 }
 
-/** Remembering every object of a large state would cause the pauses that chunks exist to avoid. */
-const MAX_TRACKED_OBJECTS = 50_000;
-
 function* groupChunks(
   replica: Replica,
   active: AnyStateMachine,
   chunks: Iterable<unknown>,
 ): Iterable<PartContents> {
-  const seen: SeenObjects = new Map();
+  const seen = trackObjectsWeakly();
   for (const items of groupBySize(chunks)) {
     const itemRepairs: Repair[] = [];
     for (const [i, chunk] of items.entries()) {
@@ -232,7 +246,6 @@ function* groupChunks(
         root: "chunk",
         isExact: true,
         seen,
-        maxSeen: MAX_TRACKED_OBJECTS,
       });
       if (aliases.length > 0) abandonChunks(replica, active);
       // `load` may edit a chunk, so it gets its own copy of a frozen object.

@@ -7,7 +7,7 @@ import {
   type Path,
 } from "../json-check.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
-import type { Repair } from "./repairs.ts";
+import { getIntegrity, type Repair } from "./repairs.ts";
 
 /** A snapshot of this state would differ from the state itself. */
 export class UnsavableStateError extends TypeError {
@@ -43,16 +43,34 @@ interface InspectOptions {
   readonly root?: string;
   /** Also finds aliases, repairs and hidden fields. Without it, only the values are checked. */
   readonly isExact?: boolean;
-  /** The objects of earlier inspections, to which this one adds its own up to `maxSeen`. */
+  /** The objects of earlier inspections, to which this one adds its own. */
   readonly seen?: SeenObjects;
-  readonly maxSeen?: number;
   readonly maxValues?: number;
 }
 
 /** A path as a linked list, which is cheap to keep for every object. */
 type Place = { readonly parent: Place; readonly step: string | number } | null;
 
-export type SeenObjects = Map<object, Place>;
+export interface SeenObjects {
+  get(object: object): Place | undefined;
+  set(object: object, place: Place): unknown;
+}
+
+/** V8 pauses whenever it grows a set, for a time that depends on the set's size. */
+const MAX_OBJECTS_PER_SET = 2 ** 18;
+
+/** Remembers any number of objects without their places, and without keeping them alive. */
+export const trackObjectsWeakly = (): SeenObjects => {
+  const sets: WeakSet<object>[] = [];
+  let count = 0;
+  return {
+    get: (object) => (sets.some((set) => set.has(object)) ? null : undefined),
+    set: (object) => {
+      if (count++ % MAX_OBJECTS_PER_SET === 0) sets.unshift(new WeakSet());
+      sets[0].add(object);
+    },
+  };
+};
 
 /** Messages may be nested 48 levels deep, and need some of those themselves. */
 const MAX_UNENCODED_DEPTH = 40;
@@ -115,7 +133,7 @@ export const inspectJson = (
     if (seen === undefined) return false;
     const original = seen.get(object);
     if (original === undefined) {
-      if (seen.size !== options.maxSeen) seen.set(object, place);
+      seen.set(object, place);
       return false;
     }
     const isFrozen = Object.isFrozen(object);
@@ -126,14 +144,15 @@ export const inspectJson = (
 
   const inspectObject = (object: object, place: Place): void => {
     if (Object.getPrototypeOf(object) === null) repairs.push([toPath(place), "no prototype"]);
-    if (Object.isFrozen(object)) repairs.push([toPath(place), "frozen"]);
+    if (!Object.isExtensible(object)) repairs.push([toPath(place), getIntegrity(object)]);
     // A machine with chunks keeps its own structures behind getters, and rebuilds them itself.
     if (machine.chunks !== undefined) return;
     if (hasCustomPrototype(object)) fail(place, "an object with a prototype of its own");
+    const isFrozen = Object.isFrozen(object);
     const keys = Reflect.ownKeys(object);
     // The keys of an array are its indexes, then `length`, and then any others.
     for (const key of Array.isArray(object) ? keys.slice(object.length + 1) : keys) {
-      const what = describeHiddenField(object, key);
+      const what = describeHiddenField(object, key, isFrozen);
       if (what !== undefined) fail({ parent: place, step: String(key) }, what);
     }
   };
@@ -150,12 +169,17 @@ const hasCustomPrototype = (object: object): boolean => {
 };
 
 /** Says what a field is if JSON would omit it, or store only its present value. */
-const describeHiddenField = (object: object, key: string | symbol): string | undefined => {
+const describeHiddenField = (
+  object: object,
+  key: string | symbol,
+  isFrozen: boolean,
+): string | undefined => {
   if (typeof key === "symbol") return "a field whose name is a symbol";
   if (Array.isArray(object)) return "a named field of an array";
   const field = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
   if (!("value" in field)) return "a getter or setter";
-  return field.enumerable ? undefined : "a field that is not enumerable";
+  if (!field.enumerable) return "a field that is not enumerable";
+  return field.writable || isFrozen ? undefined : "a read-only field";
 };
 
 export const describeAlias = ({ name }: AnyStateMachine, [path, original]: Alias): string =>

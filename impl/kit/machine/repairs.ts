@@ -3,11 +3,20 @@ import type { Path } from "../json-check.ts";
 
 /** What was true of the value at a path before it became JSON. This is a stored format. */
 export type Repair =
-  | readonly [path: Path, kind: "no prototype" | "negative zero" | "frozen"]
+  | readonly [path: Path, kind: "no prototype" | "negative zero" | Integrity]
   /** It was the same object as the one at `original`. */
   | readonly [path: Path, kind: "alias", original: Path]
   /** It had these fields in this order, and some of them were undefined. */
   | readonly [path: Path, kind: "fields", names: readonly string[]];
+
+/** How far an object is protected from changes. */
+type Integrity = "frozen" | "sealed" | "not extensible";
+
+/** Describes an object that is not extensible. */
+export const getIntegrity = (object: object): Integrity => {
+  if (Object.isFrozen(object)) return "frozen";
+  return Object.isSealed(object) ? "sealed" : "not extensible";
+};
 
 type Container = Record<string | number, unknown>;
 
@@ -27,7 +36,8 @@ export const applyRepairs = <T>(root: T, repairs: readonly Repair[]): T => {
     const parent = (path.length === 0 ? holder : follow(path.slice(0, -1))) as Container;
     parent[path.at(-1) ?? "root"] = value;
   };
-  const frozen: Container[] = [];
+  // These come last, because they would prevent the other repairs.
+  const protections: (() => void)[] = [];
   for (const [path, kind, detail] of repairs) {
     const value = follow(path);
     if (kind === "negative zero" && value === 0) replace(path, -0);
@@ -35,9 +45,11 @@ export const applyRepairs = <T>(root: T, repairs: readonly Repair[]): T => {
     if (kind === "no prototype") Object.setPrototypeOf(value, null);
     else if (kind === "alias") replace(path, follow(detail) ?? value);
     else if (kind === "fields") restoreFields(value, detail);
-    else if (kind === "frozen") frozen.push(value);
+    else if (kind === "frozen") protections.push(() => Object.freeze(value));
+    else if (kind === "sealed") protections.push(() => Object.seal(value));
+    else if (kind === "not extensible") protections.push(() => Object.preventExtensions(value));
   }
-  for (const value of frozen) Object.freeze(value);
+  for (const protect of protections) protect();
   return holder.root;
 };
 

@@ -28,12 +28,19 @@ export interface ReplicaObserver {
   index(): number;
   /** Counts a command that stays in the log, whether or not the machine runs it. */
   retainCommand(command: Tagged): void;
+  /** Counts a session that is about to be added to `answered`. */
+  retainSession(): void;
   /** Counts a result that was just stored for retries, and may drop older ones. */
   retainResult(request: { readonly session: string; readonly seq: number }, result: Tagged): void;
   /** The entries up to this index take too much memory to be retained. */
   readonly minLogBase: number;
   /** The peers whose release is known to receive streamed snapshots. */
   readonly streamingPeers: ReadonlySet<string>;
+}
+
+/** The kit's node objects have this method, for replicas without an observer. */
+export interface MachineFinder {
+  findMachine?(replica: Replica): AnyStateMachine | undefined;
 }
 
 const observers = new WeakMap<Replica, ReplicaObserver>();

@@ -5,7 +5,7 @@ import type { NodeId } from "../../runtime/core.ts";
 import { createResultBudget } from "../log/sessions.ts";
 import { observeReplica, type ReplicaObserver } from "../machine/replica.ts";
 import type { ReplicaView, RequestId } from "../protocol.ts";
-import { CommandBudget, type ResultBudget } from "../retention.ts";
+import { CommandBudget, type ResultBudget, retentionLimits } from "../retention.ts";
 import type { Tagged } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { deepCopy } from "../values.ts";
@@ -25,6 +25,9 @@ export interface AppliedCommand<Command = Tagged, Result = Tagged> {
 /** More than fit into a bundle, which holds 2^16 characters. */
 const INDEXES_PER_ENTRY = 10_000;
 
+/** The alarm comes at this part of the limit on sessions, which leaves time to act. */
+const SESSION_ALARM_RATIO = 0.75;
+
 export class ReplicaMonitor implements ReplicaObserver {
   readonly view: ReplicaView;
   readonly machine: AnyStateMachine;
@@ -43,6 +46,8 @@ export class ReplicaMonitor implements ReplicaObserver {
   #commandBudget: CommandBudget;
   /** It is created on first use, once a snapshot's results are in place. */
   #resultBudget: ResultBudget<RequestId> | undefined;
+  /** Undefined until the sessions of a snapshot have been counted. */
+  #sessionCount: number | undefined;
   readonly streamingPeers = new Set<NodeId>();
 
   constructor(
@@ -92,6 +97,29 @@ export class ReplicaMonitor implements ReplicaObserver {
     this.#resultBudget?.add(request, result);
   }
 
+  retainSession(): void {
+    this.#sessionCount = this.#countSessions() + 1;
+  }
+
+  /** A forgotten session's request could run twice, so sessions are limited by refusing new ones. */
+  refuseNewSession(session: string): string | undefined {
+    if (this.#countSessions() < this.#maxSessions || session in this.view.state.answered)
+      return undefined;
+    return this.#describeSessions();
+  }
+
+  #countSessions(): number {
+    return (this.#sessionCount ??= Object.keys(this.view.state.answered).filter(Boolean).length);
+  }
+
+  get #maxSessions(): number {
+    return Math.floor(this.#share * retentionLimits.sessions);
+  }
+
+  #describeSessions(): string {
+    return `${this.view.name ?? this.machine.name}: this node remembers ${this.#countSessions()} clients and idempotency keys, and has room for ${this.#maxSessions}. Restart the nodes with a larger --max-old-space-size in NODE_OPTIONS, which allows up to 8 million, or copy the data to a new cluster.`;
+  }
+
   get minLogBase(): number {
     return this.#commandBudget.minLogBase;
   }
@@ -99,6 +127,7 @@ export class ReplicaMonitor implements ReplicaObserver {
   restored(): void {
     this.#commandBudget = new CommandBudget(this.#share);
     this.#resultBudget = undefined;
+    this.#sessionCount = undefined;
     this.comparison.restored();
     this.#entry = -1;
     // A log may begin with obsolete records, which were replayed on an incomplete state.
@@ -142,6 +171,8 @@ export class ReplicaMonitor implements ReplicaObserver {
         `${name} unsavable`,
         `${this.#unsavable} Until then the log is not compacted, and a node that lags far behind cannot catch up.`,
       ]);
+    if (this.#countSessions() >= SESSION_ALARM_RATIO * this.#maxSessions)
+      alarms.push([`${name} sessions`, this.#describeSessions()]);
     return alarms;
   }
 }

@@ -124,6 +124,19 @@ test.for<[string, string, object?]>([
   expect([items[0], items[2]].map(Object.isFrozen)).toEqual([false, true]);
 });
 
+test("an object in two chunks stays one object, however many objects come before it", () => {
+  const createItems = () => [large, Array.from({ length: 60_000 }, () => []), ...createShared()];
+  const { items } = addAndRestore(raft(createList(createItems, { chunks }))).state;
+  expect(items[2]).toBe(items[3]);
+});
+
+test("an object stays sealed, or closed to new fields", () => {
+  const createItems = () => [Object.seal({ n: 1 }), Object.preventExtensions({ n: 1 })];
+  const { items } = addAndRestore(raft(createList(createItems))).state;
+  expect(items.map(Object.isExtensible)).toEqual([false, false]);
+  expect(items.map(Object.isSealed)).toEqual([true, false]);
+});
+
 test("a dictionary survives a machine's own `snapshot` functions", () => {
   const snapshot = { save: ({ items }: Untyped) => items, load: (items: unknown) => ({ items }) };
   const { request, state } = addAndRestore(raft(createList(createAwkward, { snapshot })));
@@ -135,6 +148,7 @@ test.for<[string, unknown]>([
   [".total is a getter", Object.defineProperty({}, "total", { get: () => 1 })],
   [".cache is a field that is not enumerable", Object.defineProperty({}, "cache", { value: 1 })],
   ['["Symbol(id)"] is a field whose name is a symbol', { [Symbol("id")]: 1 }],
+  [".id is a read-only field", Object.defineProperty({ id: 1 }, "id", { writable: false })],
   [".index is a named field of an array", /a/.exec("a")],
   [" is an object with a prototype of its own", new (class Queue extends Array {})()],
 ])("a snapshot is refused because state.items[0]%s", ([problem, item]) => {

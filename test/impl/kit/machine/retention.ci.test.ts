@@ -99,6 +99,44 @@ test.for(["raft", "multiPaxos", "zab"] as const)(
   },
 );
 
+test("primaryBackup keeps a new backup whose heartbeats wait behind the transfer", () => {
+  const cluster = startLaggingNode("primaryBackup", 3e6, { bytesPerMs: 250 });
+  // The node b returns as a spare, so the view server has a majority without c.
+  cluster.runUntil(() => cluster.stateOf("a").view.backup === "c");
+  cluster.start("b");
+  expect(cluster.catchUp()).toBeLessThan(24_000);
+});
+
+test("primaryBackup replaces a new backup that fails during the transfer", () => {
+  const cluster = startLaggingNode("primaryBackup", 3e6, { bytesPerMs: 250 });
+  cluster.runFor(3_000);
+  cluster.stop("c");
+  cluster.start("b");
+  expect(cluster.runUntil(() => cluster.stateOf("a").view.backup === "b")).toBeLessThan(2_000);
+});
+
+test("results of 200 characters count toward the limit", () => {
+  lowerLimits({ results: 1_000 });
+  const { start, request } = linkCores(logs.raft(keyValue), ["a"]);
+  const put = { type: "put", key: "k", value: "x".repeat(170) };
+  start("a");
+  for (let i = 0; i < 10; i++) request("a", put);
+  expect(request("a", put, 1).type).toBe("$no-answer");
+});
+
+test("a node that is full of sessions refuses only the writes of new ones", () => {
+  lowerLimits({ sessions: 3 });
+  const { start, request } = linkCores(logs.raft(keyValue), ["a"]);
+  const put = { type: "put", key: "k", value: "" };
+  const putOnce = (key: string) => request("a", { ...put, $idempotencyKey: key });
+  start("a");
+  request("a", put);
+  const [first, , third] = ["1", "2", "3"].map(putOnce);
+  expect(third.why).toContain("3 clients and idempotency keys");
+  expect(putOnce("1")).toEqual(first);
+  expect(request("a", put).version).toBe(4);
+});
+
 test("a protocol without a log also drops old large results", () => {
   lowerLimits({ results: 5_000 });
   const { start, request } = linkCores(casPaxos, ["a"]);

@@ -82,6 +82,20 @@ const finishRollout = async (cluster: Cluster) => {
 };
 
 describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
+  test("all replicas get the same output of a transform, even if encoding changes it", () =>
+    withCluster(log, async (cluster) => {
+      const machine = createList({
+        round: z.number().transform(Math.round),
+        patch: z.object({ note: z.string().transform((text) => text || undefined) }),
+      });
+      await cluster.create(IDS, machine);
+      await cluster.nodes.a.read();
+      const [leader] = cluster.jobs;
+      await cluster.nodes[leader].round({ value: -0.2 });
+      await cluster.nodes[leader].patch({ value: { note: "" } });
+      expect(cluster.stateOf(leader).machine.values).toStrictEqual([0, {}]);
+    }));
+
   test("a command is refused if a callback throws, or its output cannot be logged", () =>
     withCluster(log, async (cluster) => {
       await cluster.create(IDS, awkward);
