@@ -169,6 +169,13 @@ test("stored logs with repairs and with a restore marker still open", () => {
   expect(startOnLog(protocol, stored.marker).state.items).toEqual([new Date(5)]);
 });
 
+test("the first write to a stored, restored store gets the same version in every release", () => {
+  const file = new URL("stored/restored-store.json", import.meta.url);
+  const { state } = startOnLog(raft(keyValue), JSON.parse(readFileSync(file, "utf8")));
+  const result = keyValue.apply.put(state, { type: "put", key: "k", value: "", now: 1 } as Untyped);
+  expect(result).toMatchObject({ version: 1_094_462_355_308 });
+});
+
 describe("several survivors", () => {
   const put = (key: string) => ({
     request: { session: key, seq: 1 },
