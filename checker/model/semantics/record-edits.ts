@@ -77,7 +77,9 @@ export const retryWithRecordEdits = <T>(
   // If edits are ignored, only `===` can tell the copies from the records that they stand for.
   if (run(new Set(), editCount).editor.accesses !== run(editable, editCount).editor.accesses)
     throw createIdentityError([...editable]);
-  return attempt(new RecordEditor(editable, readsOwnObjects).wrap(effect, root));
+  const editor = new RecordEditor(editable, readsOwnObjects);
+  editor.writtenInEarlierRun = last.editor.written;
+  return attempt(editor.wrap(effect, root));
 };
 
 const createIdentityError = (records: readonly DraftPath[]): SpecError =>
@@ -137,6 +139,10 @@ class RecordEditor {
   readonly accessesBeforeEdit = new Map<DraftPath, string>();
   /** The number of assignments to fields of optional records. */
   editCount = 0;
+  /** The values that the effect has written. */
+  readonly written = new Set<unknown>();
+  /** Set in the final run. An object that both runs write is a constant, and must not be edited. */
+  writtenInEarlierRun: ReadonlySet<unknown> | undefined;
   /** If defined, this many edits do nothing, and the next one ends the effect. */
   readonly #ignoredEdits: number | undefined;
   /** Whether an object that the effect has stored reads back as itself, and not as a copy. */
@@ -275,17 +281,33 @@ class RecordEditor {
       this.readAsImmutable.add(inner);
       return value;
     }
-    copies.set(name, this.#createCopy(record, value, inner, inner.path));
-    return copies.get(name);
+    const original = stored.findRead(name);
+    const copy: object = this.#createCopy(record, value, inner, inner.path, () => {
+      // The effect may still hold the object that it stored here, or have stored it elsewhere too.
+      if (original !== undefined && this.#isCreatedByEffect(original.value))
+        stored.updateOriginal(name, original, this.#toValue(copy) as object);
+    });
+    copies.set(name, copy);
+    return copy;
   }
 
-  #createCopy(schema: RecordSchema, value: Untyped, part: DraftPath, path: string): object {
+  #isCreatedByEffect(value: unknown): boolean {
+    return this.writtenInEarlierRun?.has(value) === false && !Object.isFrozen(value);
+  }
+
+  #createCopy(
+    schema: RecordSchema,
+    value: Untyped,
+    part: DraftPath,
+    path: string,
+    onEdit: () => void,
+  ): object {
     const fields = Object.create(Object.getPrototypeOf(normalize(schema, value)));
     const store = (name: string, field: Untyped) => {
       if (Object.hasOwn(fields, name) && fields[name] === field) return;
       const record = typeof field === "object" && field && findRecordSchema(schema.fields[name]);
       fields[name] = record
-        ? this.#createCopy(record, field, part, `${path}.${name}`)
+        ? this.#createCopy(record, field, part, `${path}.${name}`, onEdit)
         : normalize(schema.fields[name], field);
     };
     for (const name of Object.keys(schema.fields)) store(name, value[name]);
@@ -303,6 +325,7 @@ class RecordEditor {
           rejectWrite(createUnknownMemberError(schema, path, String(name)));
         noteStored(field);
         store(String(name), field);
+        onEdit();
         return true;
       },
       deleteProperty: (_, name) => rejectWrite(createReadOnlyError(name)),
@@ -325,6 +348,7 @@ class RecordEditor {
   #writeAndFollow(handle: Handle, name: string, value: Untyped): void {
     if (handle.part.schema.kind === "list") handle.stored.beforeListWrite(name, value);
     else handle.stored.beforeWrite(name, value);
+    this.written.add(value);
     // A second copy of a part of the state could differ from the first.
     const canStoreAgain = !holdsStatePart(value);
     const snapshots = collectSnapshots(() => this.#write(handle, name, value));

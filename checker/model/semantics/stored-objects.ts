@@ -34,6 +34,18 @@ export class StoredObjects {
     return this.#unread.get(name)?.value;
   }
 
+  /** Returns the effect's own object at a place that it has read. */
+  findRead(name: string): StoredObject | undefined {
+    return this.#read.get(name);
+  }
+
+  /** Gives a stored object the fields of its edited copy, without that counting as a lost edit. */
+  updateOriginal(name: string, stored: StoredObject, fields: object): void {
+    setFollowed(stored, true);
+    if (this.#read.get(name) === stored) this.#read.delete(name);
+    Object.assign(stored.value as object, fields);
+  }
+
   /** Call this before the effect reads a field, an entry or an element. */
   beforeRead(name: string): void {
     for (const place of [name, ANY_ELEMENT] as const) {

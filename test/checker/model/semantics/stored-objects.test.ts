@@ -54,6 +54,36 @@ test("an edit of a stored object does not restore a deleted entry", async () => 
   expect(result.verdict, result.message).toBe("verified");
 });
 
+test("an edit through an optional record reaches the other places of a stored object", async () => {
+  const result = await checkEffectAt(0, (s) => {
+    const row = { n: 0 };
+    s.row = row;
+    s.cache.k = row;
+    s.row.n++;
+    s.row = null;
+  });
+  expect(result.verdict, result.message).toBe("violated");
+});
+
+test("an edit through an optional record shows in the effect's own object", async () => {
+  const result = await checkEffectAt(0, (s) => {
+    const row = { n: 0 };
+    s.row = row;
+    s.row.n = 2;
+    s.cache.k = { n: row.n / 2 };
+  });
+  expect(result.verdict, result.message).toBe("violated");
+});
+
+test("an edit through an optional record leaves a stored constant unchanged", async () => {
+  const empty = { n: 0 };
+  const result = await checkEffectAt(0, (s) => {
+    s.row = empty;
+    s.row.n++;
+  });
+  expect([result.verdict, empty.n]).toEqual(["violated", 0]);
+});
+
 test("an edit of a stored constant is an error", async () => {
   const empty = { n: 0 };
   const result = await checkEffectAt(0, (s) => void ((s.row ??= empty).n = 2));
