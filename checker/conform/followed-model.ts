@@ -19,13 +19,21 @@ export const getFollowedModel = (instance: Instance<AnySpec>, invariants = true)
   const models = invariants ? withInvariants : withoutInvariants;
   const model =
     models.get(instance) ?? buildModel(instance, invariants ? listInvariantNames(instance) : []);
-  validateConditionNames(
-    model.spec,
-    model.spec.boundConditions,
-    `${model.spec.name}.boundConditions`,
-  );
+  if (!models.has(instance)) validateBounds(model);
   models.set(instance, model);
   return model;
+};
+
+const validateBounds = ({ spec, instance }: Model): void => {
+  // A mutant may replace the guard that a bound refers to.
+  if ("mutant" in instance) return;
+  const qualifiedNames = Object.entries<Untyped>(spec.actions).flatMap(([name, { guard = {} }]) =>
+    (typeof guard === "function" ? ["guard"] : Object.keys(guard)).map(
+      (condition) => `${name}.${condition}`,
+    ),
+  );
+  const otherNames = spec.boundConditions?.filter((name) => !qualifiedNames.includes(name));
+  validateConditionNames(spec, otherNames, `${spec.name}.boundConditions`);
 };
 
 export const validateConditionNames = (
@@ -44,8 +52,15 @@ export const validateConditionNames = (
 };
 
 const listInvariantNames = (instance: Instance<AnySpec>): string[] =>
-  Object.entries(instance?.spec?.invariants ?? {})
-    .filter(([, invariant]) => (invariant as { when?: boolean }).when !== false)
+  listEnabledNames(instance?.spec?.invariants);
+
+/** Names the properties that are never evaluated on an observed run. */
+export const listUncheckedProperties = ({ spec }: Instance<AnySpec>): string[] =>
+  [spec.steps, spec.refines, spec.liveness].flatMap((properties) => listEnabledNames(properties));
+
+const listEnabledNames = (properties: object | undefined): string[] =>
+  Object.entries(properties ?? {})
+    .filter(([, property]) => (property as { when?: boolean }).when !== false)
     .map(([name]) => name);
 
 export const getInitialStates = memoizeByObject(

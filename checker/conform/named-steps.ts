@@ -16,7 +16,12 @@ import { indexInDomain } from "../model/schema/domain-index.ts";
 import { formatSchema, formatUnknown } from "../model/schema/format.ts";
 import { isScalar, type Schema, type Untyped } from "../model/schema/schema.ts";
 import { canonicalize, isValueOf } from "../model/schema/values.ts";
-import { applyAction, findFailedCondition, formatStep } from "../model/semantics/step.ts";
+import {
+  applyAction,
+  findFailedCondition,
+  formatStep,
+  isActionEnabled,
+} from "../model/semantics/step.ts";
 import { PlainSet } from "../model/state/collections.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 
@@ -92,7 +97,11 @@ export const takeNamedActions = (
     getAudit(model).checkAction(action, () => current.snapshot(), args);
     const condition = findFailedCondition(model, action, before, args);
     if (condition !== undefined) {
-      if (!isBound(model, condition) && !bounds.includes(condition.name as string))
+      if (
+        !isDuplication(model, action) &&
+        !isBound(model, { action, args }, condition, before) &&
+        !bounds.includes(condition.name as string)
+      )
         return { kind: "refused", index, args, condition };
       return { kind: "bound", reason: describeBound(model, { action, args }, condition) };
     }
@@ -109,14 +118,36 @@ export const takeNamedActions = (
   return undefined;
 };
 
-export const isBound = ({ spec }: Model, { name }: GuardCondition): boolean =>
-  spec.boundConditions?.includes(name as string) ?? false;
+/**
+ * The guard of `duplicates` is a bound. It counts only in a named step, because a hidden
+ * duplication always reaches it, and would make every divergence inconclusive.
+ */
+const isDuplication = ({ spec }: Model, { name }: ModelAction): boolean =>
+  (spec.actions[name] as Untyped).fault === "duplicates";
+
+/** Whether a condition that is false would hold in a larger instance. */
+export const isBound = (
+  model: Model,
+  { action, args }: NamedAction,
+  { name }: GuardCondition,
+  state: PlainState,
+): boolean => {
+  const { boundConditions = [], actions } = model.spec;
+  if (
+    boundConditions.some((bound) => bound === name || bound === `${action.name}.${name ?? "guard"}`)
+  )
+    return true;
+  const { withoutBound }: Untyped = actions[action.name];
+  const holds = name === undefined ? withoutBound : withoutBound?.[name];
+  if (typeof holds !== "function") return false;
+  return isActionEnabled(model, { ...action, conditions: [{ name, holds }] }, state, args);
+};
 
 export const describeBound = (
   model: Model,
   { action, args }: NamedAction,
   { name }: GuardCondition,
-): string => `${formatStep(model, action, args)} exceeds the bound ${name}.`;
+): string => `${formatStep(model, action, args)} exceeds the bound ${name ?? "in its guard"}.`;
 
 /** Returns the name of a condition of `within` or `allow` that rules the step out. */
 const findCut = (

@@ -71,6 +71,8 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
 
     init: { process: { clock: 1, request: 0, acknowledged: [], critical: false, asked: 0 }, network: [] },
 
+    boundConditions: ["allowed"],
+
     actions: {
       ask: {
         params: { p: Process },

@@ -126,11 +126,14 @@ export const logicalClocks = (constants: LogicalClocks) => {
       history: { happened: [], stamp: [], before: [] },
     },
 
+    boundConditions: ["left"],
+
     actions: {
       send: {
         params: { n: Node },
         by: "n",
         guard: (s, { n }) => s.node[n].done < events,
+        withoutBound: () => true,
         effect: (s, { n }) => {
           const stamp = nextStamp(s, n);
           const event = happen(s, n, stamp);
@@ -156,6 +159,7 @@ export const logicalClocks = (constants: LogicalClocks) => {
         environment: true,
         params: { n: Node },
         guard: (s, { n }) => s.node[n].physical < time,
+        withoutBound: () => true,
         effect: (s, { n }) => {
           s.node[n].physical++;
         },

@@ -92,6 +92,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
         environment: true,
         params: { p: Server },
         guard: (s, { p }) => s.faultsLeft > 0 && s.server[p].up,
+        withoutBound: (s, { p }) => s.server[p].up,
         effect: (s, { p }) => {
           s.server[p].up = false;
           s.faultsLeft--;
@@ -102,6 +103,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
         when: viewFaults > 0,
         environment: true,
         guard: (s) => s.viewFaultsLeft > 0,
+        withoutBound: () => true,
         effect: (s) => {
           s.viewServer.replicasUp--;
           s.viewFaultsLeft--;

@@ -94,6 +94,10 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
           /** Only the primary and the backup have the state. */
           hasState: (s, { primary }) => [s.viewServer.view.primary, s.viewServer.view.backup].includes(primary),
         },
+        withoutBound: {
+          differs: ({ viewServer: { view } }, { primary, backup }) =>
+            backup !== primary && (view.primary !== primary || view.backup !== backup),
+        },
         effect: (s, { primary, backup }) => {
           s.viewServer.view = viewOf(s.viewServer.view.number + 1, primary, backup);
           s.viewServer.isAcknowledged = false;

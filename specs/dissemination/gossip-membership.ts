@@ -132,6 +132,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
         environment: true,
         params: { o: Observer },
         guard: (s, { o }) => s.member.up && s.delaysLeft > 0 && s.observer[o].says === "alive",
+        withoutBound: (s, { o }) => s.member.up && s.observer[o].says === "alive",
         effect: (s, { o }) => {
           s.observer[o].says = "suspect";
           s.delaysLeft--;

@@ -63,6 +63,7 @@ export const gossip = ({ nodes, updates, antiEntropy, rumour = 0 }: Gossip) => {
         environment: true,
         params: { n: Node },
         guard: (s) => s.latest < updates,
+        withoutBound: () => true,
         effect: (s, { n }) => {
           s.latest++;
           s.node[n].version = s.latest;

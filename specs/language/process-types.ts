@@ -188,7 +188,10 @@ export interface ProgramProperties<
   W extends string,
   F extends string,
   L extends string,
-> extends Pick<PlainDefinition<S, NoInfer<A & Generated>>, "name" | "fairness" | "fairTogether" | "symmetric" | "terminal"> {
+> extends Pick<
+    PlainDefinition<S, NoInfer<A & Generated>>,
+    "name" | "fairness" | "fairTogether" | "symmetric" | "boundConditions" | "terminal"
+  > {
   /** Ordinary actions, beside the steps of the processes. */
   readonly actions?: PlainDefinition<S, A>["actions"];
   /** Predicates that must hold in every reachable state. */

@@ -36,6 +36,7 @@ export const earlyReply = ({ fixed, entries }: EarlyReply) => {
       propose: {
         environment: true,
         guard: (s) => s.log < entries,
+        withoutBound: () => true,
         effect: (s) => {
           s.log++;
         },

@@ -58,6 +58,7 @@ export const kafkaTruncation = ({ fixed, epochs = 3, messages = 2 }: KafkaTrunca
       produce: {
         environment: true,
         guard: (s) => s.broker[s.leader].log.length < messages,
+        withoutBound: () => true,
         effect: (s) => {
           s.broker[s.leader].log.push(s.epoch);
         },
@@ -102,6 +103,7 @@ export const kafkaTruncation = ({ fixed, epochs = 3, messages = 2 }: KafkaTrunca
       failOver: {
         environment: true,
         guard: (s) => s.epoch < epochs,
+        withoutBound: () => true,
         effect: (s) => {
           s.broker[s.leader].mustTruncate = true;
           s.leader = otherThan(s.leader);

@@ -83,6 +83,8 @@ export const singleServerChange = ({ fixed, terms, entries }: SingleServerChange
 
     init: { server: { term: 0, isLeader: false, log: [], committed: 0, stored: [] }, history: { committed: [] } },
 
+    boundConditions: ["bounded"],
+
     actions: {
       elect: {
         params: { i: Server, voters: subsets(Server) },
@@ -112,6 +114,7 @@ export const singleServerChange = ({ fixed, terms, entries }: SingleServerChange
           leader: (s, { i }) => s.server[i].isLeader && s.server[i].log.length < entries,
           first: (s, { i }) => lastTerm(s.server[i].log) < s.server[i].term,
         },
+        withoutBound: { leader: (s, { i }) => s.server[i].isLeader },
         effect: (s, { i }) => {
           s.server[i].log.push([s.server[i].term, removedAt(s, i)]);
           s.server[i].stored.assign([i]);
@@ -128,6 +131,7 @@ export const singleServerChange = ({ fixed, terms, entries }: SingleServerChange
           noneUnderWay: (s, { i }) => s.server[i].committed === s.server[i].log.length,
           settled: (s, { i }) => !fixed || lastTerm(s.server[i].log) === s.server[i].term,
         },
+        withoutBound: { leader: (s, { i }) => s.server[i].isLeader },
         effect: (s, { i, removed }) => {
           s.server[i].log.push([s.server[i].term, removed]);
           s.server[i].stored.assign([i]);

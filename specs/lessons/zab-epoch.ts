@@ -78,7 +78,7 @@ export const zabEpoch = ({ fixed, epochs }: ZabEpoch) => {
       history: { committed: [1] },
     },
 
-    boundConditions: ["room"],
+    boundConditions: ["bounded"],
 
     actions: {
       /** A server that is at least as up to date as every member of a quorum becomes the leader of a new epoch. */
@@ -123,6 +123,7 @@ export const zabEpoch = ({ fixed, epochs }: ZabEpoch) => {
           room: (s) => s.leader !== null && s.server[s.leader].log.length < 2,
           followed: (s) => Quorum.some((quorum) => quorum.every((j) => s.following[j] === "synced")),
         },
+        withoutBound: { room: (s) => s.leader !== null },
         effect: (s) => {
           if (s.leader !== null) s.server[s.leader].log.push(s.latestEpoch);
         },

@@ -74,6 +74,8 @@ export const hashPartitioning = (constants: { nodes: number; keys: number; moves
       history: { written: [] },
     },
 
+    boundConditions: ["bounded"],
+
     actions: {
       // An operator migrates the slot.
 

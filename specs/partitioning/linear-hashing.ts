@@ -76,6 +76,8 @@ export const linearHashing = (constants: { buckets: number; keys: readonly numbe
       history: { written: [], overtaken: false },
     },
 
+    boundConditions: ["bounded"],
+
     actions: {
       // The coordinator orders buckets to split and merge.
 

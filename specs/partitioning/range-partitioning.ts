@@ -75,6 +75,8 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
       history: { acknowledged: [] },
     },
 
+    boundConditions: ["bounded"],
+
     actions: {
       // The directory.
 

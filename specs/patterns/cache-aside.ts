@@ -28,6 +28,8 @@ export const cacheAside = ({ readers, writes, leases }: CacheAside) => {
     init: { db: 0, cached: null },
     parts: { lease: lease({ by: Reader }) },
 
+    boundConditions: ["writeDb.guard"],
+
     processes: (process) => ({
       reader: process({
         each: Reader,

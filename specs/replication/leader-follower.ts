@@ -87,6 +87,7 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
 
       leaderAppends: {
         guard: (s) => s.leader !== null && s.client.sent < constants.writes,
+        withoutBound: (s) => s.leader !== null,
         effect: (s) => {
           s.client.sent++;
           s.replica[s.leader!].log.push({ epoch: s.epoch, write: s.client.sent });
@@ -154,6 +155,7 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
           mostAdvanced: (s, { r }) =>
             Replica.every((q) => !s.replica[q].up || isAtLeast(rankOf(s.replica[r].log), rankOf(s.replica[q].log))),
         },
+        withoutBound: { leaderless: (s) => s.leader === null },
         effect: (s, { r }) => {
           s.leader = r;
           s.epoch++;

@@ -110,6 +110,8 @@ export const multiLeader = (constants: MultiLeader) => {
 
     init: { replica: { versions: [] }, written: 0 },
 
+    boundConditions: ["more"],
+
     actions: {
       clientWrites: {
         params: { r: Replica },

@@ -80,6 +80,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
 
       clientWrites: {
         guard: (s) => s.client.written < constants.writes && s.client.acknowledged === s.client.written,
+        withoutBound: (s) => s.client.acknowledged === s.client.written,
         effect: (s) => {
           s.client.written++;
           s.client.stored.clear();

@@ -43,6 +43,7 @@ export const shadowCopy = (constants: { saves: number }) => {
     actions: {
       begin: {
         guard: (s) => s.saving === null && s.latest < constants.saves,
+        withoutBound: (s) => s.saving === null,
         effect: (s) => {
           s.latest += 1;
           s.saving = s.latest;

@@ -79,6 +79,7 @@ export const plainWriteAheadLog = ({ cells, transactions, tears = false }: Write
 
       begin: {
         guard: (s) => s.phase === "idle" && s.transaction < transactions,
+        withoutBound: (s) => s.phase === "idle",
         effect: (s) => {
           s.transaction += 1;
           s.phase = "running";

@@ -79,6 +79,8 @@ export const commitWait = ({ transactions, nodes, uncertainty, error, time }: Co
       }),
     },
 
+    boundConditions: ["canEnd"],
+
     actions: {
       begin: {
         params: { t: Txn, n: Node },
@@ -109,6 +111,7 @@ export const commitWait = ({ transactions, nodes, uncertainty, error, time }: Co
 
       timePasses: {
         guard: (s) => s.now < time,
+        withoutBound: () => true,
         effect: (s) => {
           s.now++;
         },

@@ -41,6 +41,7 @@ export const asynchronousBully = ({ nodes, terms }: AsynchronousBully) => {
         params: { n: Node },
         by: "n",
         guard: (s, { n }) => s.node[n].term < terms,
+        withoutBound: () => true,
         effect: (s, { n }) => {
           const term = ++s.node[n].term;
           s.node[n].follows = n;

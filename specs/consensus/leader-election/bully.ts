@@ -151,6 +151,7 @@ export const bullyElection = ({ nodes, faults, partitions = false, majority = fa
         environment: true,
         params: { n: Node },
         guard: (s, { n }) => s.faultsLeft > 0 && isUp(s, n),
+        withoutBound: (s, { n }) => isUp(s, n),
         effect: (s, { n }) => {
           s.node[n].role = "down";
           s.node[n].follows = null;

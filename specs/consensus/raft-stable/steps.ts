@@ -97,6 +97,7 @@ export const stableSteps = (model: Model) => {
           return isNew || termsOf(s, model).length > currentTerm;
         },
       },
+      withoutBound: { possible: (_, { isNew }) => isNew },
       effect: (s, { i, isNew }) => {
         const self = s.server[i];
         if (isRanked && isNew) makeRoom(s, self.currentTerm);
@@ -152,6 +153,7 @@ export const stableSteps = (model: Model) => {
       guard: (s, { i }) =>
         s.server[i].role === "leader" &&
         (s.isSettled ? i === lone && !hasOwnEntry(s, i) : s.server[i].log.length < constants.entries),
+      withoutBound: (s, { i }) => s.server[i].role === "leader" && !s.isSettled,
       effect: (s, { i }) => {
         const self = s.server[i];
         self.log.push({ term: self.currentTerm });

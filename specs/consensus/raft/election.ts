@@ -11,6 +11,7 @@ export const election = ({ constants, Server, network, isQuorum, becomeCandidate
       params: { i: Server },
       by: "i",
       guard: (s, { i }) => s.server[i].role !== "leader" && s.server[i].currentTerm < constants.terms,
+      withoutBound: (s, { i }) => s.server[i].role !== "leader",
       effect: (s, { i }) => {
         becomeCandidate(s.server[i], i);
       },

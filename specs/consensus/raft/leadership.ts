@@ -8,6 +8,7 @@ export const leadership = ({ constants, Server, Value, Index, isQuorum, entryOf 
       environment: true,
       params: { i: Server, value: Value },
       guard: (s, { i }) => s.server[i].role === "leader" && s.server[i].log.length < constants.entries,
+      withoutBound: (s, { i }) => s.server[i].role === "leader",
       effect: (s, { i, value }) => {
         s.server[i].log.push(entryOf(s.server[i].currentTerm, value));
       },

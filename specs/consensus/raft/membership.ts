@@ -40,6 +40,7 @@ export const singleServerChanges = ({ constants, Server, Value, firstMembers }: 
           return commitIndex > 0 && log[commitIndex - 1].term === currentTerm;
         },
       },
+      withoutBound: { leader: (s, { i }) => s.server[i].role === "leader" },
       effect: (s, { i, members }) => {
         configure(s.server[i], Value.values[0], { members, leaving: null });
       },
@@ -63,6 +64,7 @@ export const jointConsensus = ({ constants, Server, Value, firstMembers }: Model
         },
         settled: (s, { i }) => isSettled(s.server[i]),
       },
+      withoutBound: { leader: (s, { i }) => s.server[i].role === "leader" },
       effect: (s, { i, members }) => {
         const before = latest(s.server[i].log, firstMembers);
         configure(s.server[i], Value.values[0], { members, leaving: before.members });
@@ -77,6 +79,7 @@ export const jointConsensus = ({ constants, Server, Value, firstMembers }: Model
         joint: (s, { i }) => latest(s.server[i].log, firstMembers).leaving !== null,
         settled: (s, { i }) => isSettled(s.server[i]),
       },
+      withoutBound: { leader: (s, { i }) => s.server[i].role === "leader" },
       effect: (s, { i }) => {
         const { members } = latest(s.server[i].log, firstMembers);
         configure(s.server[i], Value.values[0], { members, leaving: null });

@@ -34,6 +34,7 @@ export const preVote = (model: Model) => {
         const { role, currentTerm } = s.server[i];
         return role !== "leader" && !preVoterOf(s.server[i]).hearsLeader && currentTerm < constants.terms;
       },
+      withoutBound: (s, { i }) => s.server[i].role !== "leader" && !preVoterOf(s.server[i]).hearsLeader,
       effect: (s, { i }) => {
         becomeFollower(s.server[i]);
         preVoterOf(s.server[i]).preVotes.assign([i]);

@@ -84,6 +84,7 @@ export const readsByLease = (model: Model) =>
         timeLeft: (s, { i }) => readerOf(s.server[i]).clock < (model.constants.ticks ?? 0),
         drift: (s, { i }) => model.Server.every((j) => readerOf(s.server[i]).clock + 1 - readerOf(s.server[j]).clock <= DRIFT),
       },
+      withoutBound: { timeLeft: () => true },
       effect: (s, { i }) => {
         readerOf(s.server[i]).clock += 1;
       },

@@ -66,6 +66,7 @@ export const crdtOperations = ({ type, order, replicas, updates }: Operations) =
         params: { r: Replica, does: Does },
         by: "r",
         guard: (s) => s.made < updates,
+        withoutBound: () => true,
         effect: (s, { r, does }) => {
           const { additions, executed } = s.replica[r];
           s.made++;

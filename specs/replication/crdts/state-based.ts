@@ -132,6 +132,7 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
         params: { r: Replica, does: Does },
         by: "r",
         guard: (s) => s.made < constants.updates,
+        withoutBound: () => true,
         effect: (s, { r, does }) => {
           s.made++;
           s.replica[r].count++;

@@ -74,6 +74,8 @@ export const operationalTransformServer = ({ sites, length, edits }: Operational
       made: 0,
     },
 
+    boundConditions: ["more"],
+
     actions: {
       siteEdits: {
         params: { site: Site, does: oneOf("insert", "delete"), at: range(0, longest - 1) },

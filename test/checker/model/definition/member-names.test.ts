@@ -21,7 +21,7 @@ describe("buildModel rejects a misspelled member", () => {
     "of an action": {
       parts: { actions: { act: { gaurd: holds, effect } } },
       message:
-        'sample.act: unknown member "gaurd"; did you mean guard? The members are when, by, environment, clock, params, guard, effect.',
+        'sample.act: unknown member "gaurd"; did you mean guard? The members are when, by, environment, clock, params, guard, withoutBound, effect.',
     },
     "of an action that is left out": {
       parts: { actions: { act: { effect }, not: { when: false, effect, evironment: true } } },
