@@ -25,6 +25,8 @@ import {
 import { type SpecState, SpecStateCache } from "./spec-state-cache.ts";
 import { listFields, type StatePart, splitIntoParts } from "./state-parts.ts";
 
+export const DEFAULT_MAX_HIDDEN = 2;
+
 /** A set of states that the spec may be in. Equal sets are one object, until `forget`. */
 export interface Candidates {
   readonly index: number;
@@ -247,7 +249,7 @@ export class Tracker {
 
   private resolveSettings({
     hidden = [],
-    maxHidden = 2,
+    maxHidden = DEFAULT_MAX_HIDDEN,
     eager = false,
     candidates = 4_096,
   }: TrackerOptions): MatchSettings {

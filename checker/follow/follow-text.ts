@@ -1,6 +1,7 @@
 // The messages and the report of `follow`. Ids have the spec's names here.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { Divergence } from "../conform/divergence.ts";
+import { listUncheckedProperties } from "../conform/followed-model.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
 import { NO_COLORS } from "../report/colors.ts";
 import { createPlainContext } from "../report/conformance-text.ts";
@@ -55,6 +56,7 @@ export const formatFollowReport = (
         ],
         ["never taken", neverTaken.join(", ")],
         ["not observed", notObserved.join(", ")],
+        ["not checked", listUncheckedProperties(instance).join(", ")],
         ["invariants", describeInvariants(invariants)],
       ],
       NO_COLORS,

@@ -1,5 +1,6 @@
 // Builds the instance to follow from constants in which a list of names stands for a number of ids.
 import { type AnySpec, type Instance, instance } from "../../specs/language/index.ts";
+import { findNearestNames } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { getFollowedModel } from "../conform/followed-model.ts";
 import { listIdDomains } from "../model/audit/id-types.ts";
@@ -22,37 +23,78 @@ const getCache = memoizeByObject((_: SpecFunction) => new Map<string, NamedInsta
 const MAX_CACHED = 16;
 
 export const instantiate = (specOf: SpecFunction, given: Constants = {}): NamedInstance => {
+  if (!isJson(given)) return buildWithDefaults(specOf, given);
   const cache = getCache(specOf);
   const key = JSON.stringify(given);
   if (!cache.has(key)) {
     if (cache.size === MAX_CACHED) cache.clear();
-    const defaults = Object.entries(specOf.followDefaults ?? {}).filter(
-      ([name]) => given[name] === undefined,
-    );
-    const built = buildWithNames(specOf, {
-      ...structuredClone(given),
-      ...Object.fromEntries(defaults),
-    });
-    cache.set(key, { ...built, usesDefaults: defaults.length > 0 });
+    cache.set(key, buildWithDefaults(specOf, structuredClone(given)));
   }
   return cache.get(key)!;
 };
 
+/** Whether its JSON text identifies a value. That of a `Set` or a function does not. */
+const isJson = (value: unknown): boolean => {
+  if (value === null || value === undefined) return true;
+  if (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype)
+    return Object.values(value).every(isJson);
+  return typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
+};
+
+const buildWithDefaults = (specOf: SpecFunction, given: Constants): NamedInstance => {
+  const defaults = Object.entries(specOf.followDefaults ?? {}).filter(
+    ([name]) => given[name] === undefined,
+  );
+  const built = buildWithNames(specOf, { ...given, ...Object.fromEntries(defaults) });
+  if (defaults.length > 0)
+    rejectMisspeltConstants(
+      specOf,
+      built.instance,
+      defaults.map(([name]) => name),
+    );
+  return { ...built, usesDefaults: defaults.length > 0 };
+};
+
+/** A default would silently take the place of a constant whose name is misspelt. */
+const rejectMisspeltConstants = (
+  specOf: SpecFunction,
+  built: Instance<AnySpec>,
+  defaulted: readonly string[],
+): void => {
+  const constants = built.constants as Constants;
+  const used = new Set<PropertyKey>(Object.keys(specOf.followDefaults ?? {}));
+  const get = (target: Constants, name: PropertyKey): unknown => {
+    used.add(name);
+    return Reflect.get(target, name);
+  };
+  specOf(new Proxy(constants, { get }));
+  for (const name of Object.keys(constants)) {
+    // A guard may read a constant later, so being unused is not enough.
+    const [meant] = used.has(name) ? [] : findNearestNames(name, defaulted);
+    if (meant !== undefined)
+      throw new SpecError(`${built.spec.name} has no constant "${name}"; did you mean ${meant}?`);
+  }
+};
+
 /**
- * A list of strings can also be an ordinary constant. Only `ids` rejects one, so this replaces as
- * few lists by their lengths as the spec needs.
+ * A list of strings can also be an ordinary constant. So this replaces only those lists by their
+ * lengths that the spec passes to `ids` or uses as numbers.
  */
 const buildWithNames = (
   specOf: SpecFunction,
   constants: Constants,
 ): Omit<NamedInstance, "usesDefaults"> => {
   const lists = Object.keys(constants).filter((key) => isListOfStrings(constants[key]));
+  const strictLists = Object.fromEntries(
+    lists.map((key) => [key, forbidUseAsNumber(constants[key])]),
+  );
   let failure: unknown;
   for (const keys of listSubsets(lists)) {
     const sizes = Object.fromEntries(keys.map((key) => [key, constants[key].length]));
     const options = keys.length > 0 ? { name: Object.values(sizes).join("-") } : {};
     let built: Instance<AnySpec>;
     try {
+      if (keys.length < lists.length) specOf({ ...constants, ...strictLists, ...sizes });
       built = instance(specOf, { ...constants, ...sizes }, options);
     } catch (error) {
       failure = error;
@@ -63,8 +105,22 @@ const buildWithNames = (
     );
     return { instance: built, names: Object.fromEntries(names) };
   }
+  const hasNumberList = Object.values(constants).some(
+    (value) => Array.isArray(value) && typeof value[0] === "number",
+  );
+  if (hasNumberList && failure instanceof SpecError && /^(ordered)?ids\(/i.test(failure.message))
+    throw new SpecError(`${failure.message}. Names must be strings: convert numbers with String.`);
   throw failure;
 };
+
+/** Returns a copy that throws where JavaScript would convert it to NaN. */
+const forbidUseAsNumber = (list: readonly string[]): readonly string[] =>
+  Object.defineProperty([...list], Symbol.toPrimitive, {
+    value: (hint: string) => {
+      if (hint === "number") throw new SpecError(`expected a number, got the list ${list}.`);
+      return String(list);
+    },
+  });
 
 const isListOfStrings = (value: unknown): boolean =>
   Array.isArray(value) && value.every((item) => typeof item === "string");

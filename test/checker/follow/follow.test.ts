@@ -31,6 +31,21 @@ const voteForA = (raft: Raft) => {
   raft.grantVote({ i: "b", j: "a" });
 };
 
+const dial = ({ allowed }: { allowed: ReadonlySet<number> }) =>
+  spec({
+    name: "dial",
+    state: { position: range(0, 2) },
+    init: { position: 0 },
+    actions: {
+      turn: {
+        params: { to: range(0, 2) },
+        guard: (_, { to }) => allowed.has(to),
+        effect: (s, { to }) => void (s.position = to),
+      },
+    },
+    steps: { onlyRises: (before, after) => after.position >= before.position },
+  });
+
 const swallow = (work: () => void) => {
   try {
     work();
@@ -125,6 +140,40 @@ describe("follow in a plain test", () => {
     raft.timeout({ i: "server1" });
     raft.grantVote({ i: "server2", j: "server1" });
     expect(raft.$finish().taken.updateTerm).toBe(1);
+  });
+
+  test("a step that needs more hidden actions than maxHidden is inconclusive", () => {
+    const raft = follow(twoTerms, {
+      hidden: ["timeout", "updateTerm"],
+      maxHidden: 1,
+      ...expectingFailure,
+    });
+    expect(() => raft.grantVote({ i: "server2", j: "server1" })).toThrow("maxHidden: 2");
+    expect(raft.$report().verdict).toBe("inconclusive");
+  });
+
+  test("a divergence says how many hidden actions were tried", () => {
+    const raft = follow(twoTerms, { hidden: ["updateTerm"], ...expectingFailure });
+    expect(() => raft.becomeLeader({ i: "server1" })).toThrow("maxHidden: 2");
+  });
+
+  test.each([
+    ["did you mean lag?", { servers, lagg: 1 }],
+    ["voters of raft-disk is not the size of a domain", { servers, voters: ["a", "b"] }],
+    ["Names must be strings", { servers: [1, 2, 3] }],
+  ])("a wrong constant is rejected: %s", (message, constants) => {
+    expect(() => follow(raftDisk, constants as never)).toThrow(message);
+  });
+
+  test("constants that differ only inside a Set give different specs", () => {
+    follow(dial, { allowed: new Set([1]) }).turn({ to: 1 });
+    const other = follow(dial, { allowed: new Set([2]) }, expectingFailure);
+    expect(() => other.turn({ to: 1 })).toThrow("is disabled");
+  });
+
+  test("the report names the step properties, which are not checked", () => {
+    const { text } = follow(dial, { allowed: new Set([1]) }).$report();
+    expect(text).toMatch(/not checked +onlyRises/);
   });
 
   test("a subset may be listed in any order", () => {
@@ -226,6 +275,13 @@ describe("follow in a scenario", () => {
     ["taking no action", "unwitnessed", [() => {}]],
   ])("%s gives %s", async (_, verdict, processes) => {
     expect((await exploreProcesses(processes)).verdict).toBe(verdict);
+  });
+
+  test("states that the step properties are assumed", async () => {
+    const result = await explore(() => follow(dial, { allowed: new Set([1]) }).turn({ to: 1 }), {
+      randomSchedules: 0,
+    });
+    expect(result.assumptions).toContainEqual(expect.stringContaining("onlyRises"));
   });
 
   test("a spec that all schedules share is an error", async () => {
