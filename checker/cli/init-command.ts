@@ -151,6 +151,7 @@ const PACKAGE_MANAGERS: readonly PackageManager[] = [
 const generateWorkflow = (
   folder: string,
   { setup, install, run }: PackageManager,
+  hasTypeScript: boolean,
 ): string => `name: specs
 on: [push, pull_request]
 jobs:
@@ -161,8 +162,9 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: 20 }
 ${setup === undefined ? "" : `      - uses: ${setup}\n`}      - run: ${install}
+      - run: ${hasTypeScript ? run : "npx --yes --package typescript --"} tsc -p ./${folder}
       - run: ${run} quorate check ./${folder}
-      - run: ${run} quorate mutants ./${folder}
+      - run: ${run} quorate mutants ./${folder} --if-present
 `;
 
 const writeNewFiles = (cwd: string, files: Readonly<Record<string, string>>): void => {
@@ -190,7 +192,9 @@ export const initCommand = async (
     throw new SpecError(
       "init: there is no package.json here. Run it in the root folder of a project.",
     );
-  const hasVitest = /"vitest"\s*:/.test(readFileSync(join(cwd, "package.json"), "utf8"));
+  const manifest = readFileSync(join(cwd, "package.json"), "utf8");
+  const hasVitest = /"vitest"\s*:/.test(manifest);
+  const hasTypeScript = /"typescript"\s*:/.test(manifest);
   const manager = PACKAGE_MANAGERS.find(({ lockFile }) => existsSync(join(cwd, lockFile))) ?? NPM;
   if (app !== undefined) {
     if (from !== undefined) throw new SpecError("init: use either --app or --from.");
@@ -206,7 +210,7 @@ export const initCommand = async (
       ? generateExample(folder, hasVitest)
       : generateCopy(folder, from, hasVitest)),
     [`${folder}/tsconfig.json`]: TSCONFIG_TEMPLATE,
-    ".github/workflows/specs.yml": generateWorkflow(folder, manager),
+    ".github/workflows/specs.yml": generateWorkflow(folder, manager, hasTypeScript),
     ...(manager.lockFile === "pnpm-lock.yaml" && { "pnpm-workspace.yaml": ALLOW_BUILDS }),
   };
   writeNewFiles(cwd, files);

@@ -31,6 +31,10 @@ export const mutantsCommand = async (
   if (flags.randomTime !== undefined)
     throw new SpecError("--random-time applies to generated mutants. Add --auto.");
   const mutants = await findMutants(targets, createTargetSources(process.cwd()));
+  if (mutants.length === 0 && flags.ifPresent) {
+    if (!flags.json) process.stdout.write("there are no mutants to check\n");
+    return 0;
+  }
   if (mutants.length === 0)
     throw new SpecError(
       `${targets.join(", ") || "the catalogue"} has no mutants. Write one with mutant(instance, "description of the bug", { ... }), or generate them with --auto.`,

@@ -58,9 +58,7 @@ export const createProgram = async (
   setStatus: (status: number) => void,
 ): Promise<Command> => {
   const program = new Command("quorate")
-    .description(
-      "Check distributed protocols exhaustively, and run their reference implementations.",
-    )
+    .description("Find races and design bugs by model checking, and run verified protocols.")
     .version(readVersion())
     .showHelpAfterError("(see --help)")
     .configureOutput({ outputError: (text, write) => write(redactSecrets(text)) })
@@ -104,7 +102,8 @@ export const createProgram = async (
   program.commandsGroup("Query tables over several sites:");
   addCommand(program, createQueryRow(loadModule), setStatus);
   await installKit({ running, asking, loadModule }, argv, setStatus);
-  return program;
+  // The names of the commands leave fewer columns than Commander wraps by default.
+  return program.configureHelp({ minWidthToWrap: 20 });
 };
 
 const addCommand = <F extends object>(

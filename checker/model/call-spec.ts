@@ -104,7 +104,14 @@ export const evaluatePredicate = (
 ): boolean => {
   const result = callSpec(() => location, "predicate", predicate, states);
   if (result === true || result === false) return result;
-  throw new SpecError(formatNonBooleanError(location, result));
+  throw new SpecError(formatNonBooleanError(location, result) + suggestPredicateFix(result));
+};
+
+const suggestPredicateFix = (result: unknown): string => {
+  if (result === undefined) return " Add return, or remove the braces around its body.";
+  const isLiveness =
+    typeof result === "object" && result !== null && "raised" in result && "met" in result;
+  return isLiveness ? " This is a liveness property, so move it under liveness: { ... }." : "";
 };
 
 /**

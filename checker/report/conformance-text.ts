@@ -22,7 +22,7 @@ import {
 import { findThrowLocation } from "./source/error-location.ts";
 import { createOriginalTextFinder } from "./source/original-text.ts";
 import { formatCount, formatList, formatRows, indent, type Row } from "./text-layout.ts";
-import { formatAction, formatValue } from "./value-text.ts";
+import { formatAction, formatForeignValue } from "./value-text.ts";
 
 const INCONCLUSIVE_REASONS: Readonly<Record<Inconclusive, string>> = {
   states: "the state limit was reached",
@@ -206,7 +206,7 @@ export const formatTourDivergence = (
     const seen =
       foreign === undefined
         ? formatValueAtPath(spec, path, observed)
-        : `${formatValue(observed)} (${foreign})`;
+        : `${formatForeignValue(observed)} (${foreign})`;
     return `${path}: observed ${seen}, but the spec has ${specValue === undefined ? "no such field" : formatValueAtPath(spec, path, specValue)}`;
   });
   return [

@@ -7,6 +7,7 @@ import { type Colors, NO_COLORS } from "./colors.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "./source/definitions.ts";
 import { createErrorLocator, type ErrorLocator, findCallerFile } from "./source/error-location.ts";
 import { createOriginalTextFinder, type OriginalTextFinder } from "./source/original-text.ts";
+import { listProgramWarnings } from "./source/program-warnings.ts";
 import { createReceivedFormatter, type ReceivedLines } from "./trace-text.ts";
 
 /** The context for results of `check`, `simulate` and `replay`. */
@@ -22,6 +23,8 @@ export interface ReportContext {
   /** Describes the messages that steps received from a network that never removes them. */
   readonly formatReceived?: (trace: Trace, hidden?: readonly string[]) => ReceivedLines;
   readonly locateError?: ErrorLocator;
+  /** Lists the likely mistakes in the source of a program. */
+  readonly listWarnings?: () => readonly string[];
   readonly findOriginal?: OriginalTextFinder;
   /** Returns the command that replays a trace, or the reason why there is none. */
   readonly getReplayCommand: (trace: Trace) => string | undefined;
@@ -64,6 +67,7 @@ export const createReportContext = (
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),
+    listWarnings: () => listProgramWarnings(module, instance.spec, cwd),
   };
 };
 

@@ -106,13 +106,16 @@ const formatCollectionChanges = (
 ): string[] => {
   if (schema?.kind === "set" || schema?.kind === "network") {
     const element = getElementSchema(schema);
+    // A sign before a number would look like arithmetic.
+    const hasNumbers = [...before, ...after].some((value) => typeof value === "number");
+    const [minus, plus] = hasNumbers ? ["removed", "added"] : ["-", "+"];
     const removed = subtractMultiset(before, after).map(
-      (value) => `${path}: - ${formatValue(value, element)}`,
+      (value) => `${path}: ${minus} ${formatValue(value, element)}`,
     );
     return [
       ...removed,
       ...subtractMultiset(after, before).map(
-        (value) => `${path}: + ${formatValue(value, element)}`,
+        (value) => `${path}: ${plus} ${formatValue(value, element)}`,
       ),
     ];
   }

@@ -136,10 +136,18 @@ export const oneOf = <const V extends string>(...values: V[]): Domain<V> => {
   return createDomain("oneOf", `oneOf(${values.join(", ")})`, values, {});
 };
 
+const suggestRangeFix = (limits: readonly unknown[]): string => {
+  if (limits.includes(undefined)) return ". Is the name of a constant misspelt, here or in instance(...)?";
+  const isInfinite = limits.includes(Infinity) || limits.includes(-Infinity);
+  return isInfinite ? ". The checker visits every state, so choose a small limit, such as range(0, 3)." : "";
+};
+
 /** The integers from `least` to `greatest`, inclusive. Storing a value outside the range is an error; it never wraps around. */
 export const range = (least: number, greatest: number): Domain<number> => {
   if (!Number.isSafeInteger(least) || !Number.isSafeInteger(greatest) || greatest < least - 1 || greatest - least > 1_000_000) {
-    throw new SpecError(`range(${least}, ${greatest}): expected two integers, the smaller first, at most a million apart`);
+    throw new SpecError(
+      `range(${least}, ${greatest}): expected two integers, the smaller first, at most a million apart${suggestRangeFix([least, greatest])}`,
+    );
   }
   const values = Array.from({ length: greatest - least + 1 }, (_, i) => least + i);
   return createDomain("range", `range(${least}, ${greatest})`, values, { least, greatest });
@@ -207,6 +215,17 @@ export interface MemberOf<Name extends string> {
  * symmetry.
  */
 export type Id<Name extends string> = symbol & MemberOf<Name>;
+
+/** `unknown` if the keys of `M` are ids, and otherwise `never`. */
+type RequireIdKeys<M> = [keyof M] extends [never] ? never : [keyof M] extends [Id<string>] ? unknown : never;
+
+// The standard signature skips symbol keys, but ids are symbols only to the compiler. No other object matches this overload.
+declare global {
+  interface ObjectConstructor {
+    /** Returns the values of a map over ids. */
+    values<M>(map: M & NoInfer<RequireIdKeys<M>>): M[keyof M][];
+  }
+}
 
 /** Ids with an order, as on a ring or in a bully election. They are never symmetric. */
 export interface OrderedIds<V> extends Domain<V> {

@@ -57,7 +57,7 @@ export interface StepBody<X extends StepScope, C> {
 }
 
 type StepFairness = "weak" | "strong" | false;
-type ChoicesOf<V> = ValueType<V> | readonly V[] | MessageParameter<V> | { readonly of: ValueType<V> };
+type ChoicesOf<V> = ValueType<V> | readonly V[] | MessageParameter<V> | { readonly of: ValueType<V>; readonly from?: unknown };
 
 interface StepDefinition<X extends StepScope, C> extends StepBody<X, NoInfer<C>> {
   /** `false` leaves the step out, so that the process continues with the one below. */
@@ -132,7 +132,8 @@ type ProcessVariable<R> =
 
 /** The variables of a program: the shared ones, one for each part, and one for each process. */
 export type ProgramState<S, P extends Parts, R> = {
-  [K in keyof S | keyof P | keyof R]: K extends keyof S
+  // Until the processes are inferred, `R` is `never`, whose keys would absorb the other names.
+  [K in keyof S | keyof P | ([R] extends [never] ? never : keyof R)]: K extends keyof S
     ? S[K]
     : K extends keyof P
       ? PlainRecord<P[K]["fields"]>

@@ -1,5 +1,17 @@
 // Type tests for processes: inferred types, and mistakes that must not compile.
-import { boolean, database, ids, instance, mapOf, mutant, program, range, timers } from "../../specs/language/index.ts";
+import {
+  boolean,
+  database,
+  eventually,
+  ids,
+  instance,
+  mapOf,
+  mutant,
+  program,
+  range,
+  setOf,
+  timers,
+} from "../../specs/language/index.ts";
 
 const Worker = ids("worker", 2);
 
@@ -54,4 +66,35 @@ mutant(instance(typed, {}), "wrong", {
     second: { when: false },
   },
   breaks: "flagged",
+});
+
+// A choice can depend on the state, and a liveness property can be the only property.
+program({
+  name: "evictions",
+  state: { running: setOf(Worker) },
+  init: { running: Worker.values },
+  processes: (process) => ({
+    scheduler: process({
+      once: {
+        evict: {
+          choose: { victim: { of: Worker, from: (s) => [...s.running] } },
+          effect: (s, me) => s.running.remove(me.victim),
+        },
+      },
+    }),
+  }),
+  liveness: { evicts: eventually((s) => s.running.size === 1) },
+});
+
+// Object.values knows the values of a map over ids.
+program({
+  name: "loads",
+  state: { load: mapOf(Worker, range(0, 1)) },
+  init: { load: 0 },
+  processes: (process) => ({ worker: process({ each: Worker, once: { work: () => {} } }) }),
+  invariants: {
+    fits: (s) => Object.values(s.load).reduce((sum, load) => sum + load, 0) <= 2,
+    // @ts-expect-error there is no such step
+    misspelled: (s) => Object.values(s.worker).some(({ at }) => at === "working"),
+  },
 });

@@ -3,6 +3,7 @@
 // and this file selects among the module's exports (module-exports.ts).
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { explainMissingInstance } from "../../report/source/load-errors.ts";
 import { quoteForShell } from "../paths.ts";
 import { instantiateWithConstants } from "./custom-constants.ts";
 import { type AnyInstance, type AnyMutant, isMutant, listExportMembers } from "./module-exports.ts";
@@ -70,7 +71,7 @@ const selectInstances = (resolved: ResolvedTarget): AnyInstance[] => {
     (exported) => `${quoteForShell(`${text}#${exported}`)} --constants '{...}'`,
   );
   throw new SpecError(
-    `${text} exports no instance; ${specs.length > 0 ? `pass constants to a spec function: ${specs.join(", or ")}` : "create one with instance(spec, constants)"}`,
+    `${text} exports no instance; ${specs.length > 0 ? `pass constants to a spec function: ${specs.join(", or ")}` : explainMissingInstance(exports.module, text)}`,
   );
 };
 

@@ -12,9 +12,7 @@ export const loadModule = async (path: string, cwd: string): Promise<Module> => 
   try {
     return await importModule(pathToFileURL(path).href);
   } catch (cause) {
-    throw new SpecError(
-      `cannot load ${displayPath}: ${cause instanceof Error ? cause.message : String(cause)}`,
-      { cause },
-    );
+    const { explainLoadError } = await import("../../report/source/load-errors.ts");
+    throw new SpecError(`cannot load ${displayPath}: ${explainLoadError(cause, cwd)}`, { cause });
   }
 };

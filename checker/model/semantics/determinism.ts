@@ -6,6 +6,10 @@ import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { applyAction, formatStep, isActionEnabled } from "./step.ts";
 
+/** What to use in place of randomness and outside variables. */
+export const DETERMINISM_ADVICE =
+  "In place of randomness, list the outcomes under choose (in a step) or params (in an action). In place of an outside variable, use state or the locals of a process.";
+
 /** Takes a step again, and throws a SpecError unless it is still enabled and leads to `after`. */
 export const assertDeterministicStep = (
   model: Model,
@@ -14,8 +18,7 @@ export const assertDeterministicStep = (
   args: Arguments,
   after: PlainState,
 ): void => {
-  const advice =
-    "An action may depend only on the state and its arguments. Do not use randomness, clocks or outside variables; make each choice a parameter.";
+  const advice = `An action may depend only on the state and its arguments. ${DETERMINISM_ADVICE}`;
   const reject = (difference: string): never => {
     throw new SpecError(
       `${formatStep(model, action, args)} is not deterministic: when run twice on the same state, ${difference}. ${advice}`,

@@ -1,6 +1,7 @@
 // Builds a plain state from a description in the form of `init`. Refinement mappings return the
 // same form.
 import { suggestion } from "../../../specs/language/nearest.ts";
+import { getRole } from "../../../specs/language/process-metadata.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { formatScalar, formatUnknown } from "../schema/format.ts";
@@ -58,6 +59,10 @@ export const buildValue = (
   }
 };
 
+/** Whether it is the variable of a process or a part, which `program` initializes. */
+const isGenerated = (schema: Schema): boolean =>
+  getRole(schema.kind === "map" ? schema.values : schema) !== undefined;
+
 const buildRecord = (
   fields: Readonly<Record<string, Schema>>,
   input: Untyped,
@@ -83,10 +88,12 @@ const buildRecord = (
       `${location}: unknown ${path ? "field" : "variable"} ${prefix}${unknown}; ${suggestion(unknown, names, path ? "fields" : "variables")}`,
     );
   const missing = names.find((name) => !(name in input) || input[name] === undefined);
-  if (missing !== undefined)
+  if (missing !== undefined) {
+    const required = names.filter((name) => !(isGenerated(fields[name]) && name in input));
     throw new SpecError(
-      `${location}: ${prefix}${missing} is missing. Give all ${what}: ${names.join(", ")}.`,
+      `${location}: ${prefix}${missing} is missing. Give all ${what}: ${required.join(", ")}.`,
     );
+  }
   return createPlainRecord(
     Object.fromEntries(
       names.map((name) => [

@@ -34,7 +34,9 @@ export const SIZE_HINT =
 export const describeUnknownKey =
   (keys: ScalarSchema, name: string) =>
   (path: string): string =>
-    `${path || "a map"} has no key ${name}. It has one value for each of ${formatSchema(keys)}.${name === "size" ? ` ${SIZE_HINT}` : ""}`;
+    keys.kind === "ids" && keys.values.some((id) => (keys as Untyped).nameOf(id) === name)
+      ? `${path || "a map"} is indexed with the string "${name}", which is only how an id is printed. Take the id from its domain, as in Node.values[0] or Node.every((n) => ...).`
+      : `${path || "a map"} has no key ${name}. It has one value for each of ${formatSchema(keys)}.${name === "size" ? ` ${SIZE_HINT}` : ""}`;
 
 /** An empty path means the state itself. */
 export const describeUnknownField =

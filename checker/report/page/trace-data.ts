@@ -35,7 +35,7 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
     actions: Object.fromEntries(actions),
     why: sources.why(trace),
     because: buildReasons(trace, model.spec, definition?.original ?? (() => undefined)),
-    fairness: trace.why && describeFairnessAdvice(trace.why),
+    fairness: trace.why && describeFairnessAdvice(trace.why, model.spec),
   };
   const steps = trace.steps.map(({ action, args, state }, i) => ({
     action,

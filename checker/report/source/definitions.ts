@@ -43,6 +43,18 @@ const findOwnCall = (
   return named.length === 1 ? named[0] : undefined;
 };
 
+/** Finds the call that created a spec, and the path of its file. */
+export const findSpecCall = (
+  sources: readonly SourceText[],
+  spec: DeclaredSpec,
+): (SpecCall & { readonly path: string }) | undefined => {
+  for (const source of sources) {
+    const call = findOwnCall(spec, source, buildOutline(source.text, []).calls);
+    if (call !== undefined) return { ...call, path: source.path };
+  }
+  return undefined;
+};
+
 const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
 /** The source of a property or action. */

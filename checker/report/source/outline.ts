@@ -4,6 +4,7 @@ import { listChildren, parseSource } from "./syntax-tree.ts";
 
 /** A call of `spec({ ... })` or `program({ ... })`. */
 export interface SpecCall {
+  readonly node: CallExpression;
   readonly line: number;
   /** Undefined if the name is computed. */
   readonly name: string | undefined;
@@ -48,6 +49,7 @@ const toSpecCall = (node: CallExpression): SpecCall | undefined => {
     return undefined;
   const name = definition.properties.find((member) => getDeclaredName(member) === "name");
   return {
+    node,
     line: node.loc!.start.line,
     name: name?.type === "ObjectProperty" ? getLiteralText(name.value) : undefined,
   };
@@ -62,7 +64,7 @@ const listMembers = (node: Node): ObjectMember[] =>
     : listChildren(node).flatMap(listMembers);
 
 const getLiteralText = (node: Node): string | undefined => {
-  if (node.type === "StringLiteral") return node.value;
+  if (node.type === "StringLiteral" || node.type === "NumericLiteral") return String(node.value);
   if (node.type !== "TemplateLiteral" || node.expressions.length > 0) return undefined;
   return node.quasis[0].value.cooked ?? undefined;
 };
@@ -70,10 +72,10 @@ const getLiteralText = (node: Node): string | undefined => {
 const getName = (node: Node): string | undefined =>
   node.type === "Identifier" ? node.name : getLiteralText(node);
 
-const getCalleeName = ({ callee }: CallExpression): string | undefined =>
+export const getCalleeName = ({ callee }: CallExpression): string | undefined =>
   getName(callee.type === "MemberExpression" ? callee.property : callee);
 
-const getDeclaredName = (node: Node): string | undefined => {
+export const getDeclaredName = (node: Node): string | undefined => {
   if (node.type === "VariableDeclarator") return getName(node.id);
   if (node.type !== "ObjectProperty" && node.type !== "ObjectMethod") return undefined;
   return node.computed ? getLiteralText(node.key) : getName(node.key);

@@ -38,3 +38,10 @@ export const listChildren = (node: Node): Node[] =>
   Object.values(node)
     .flat()
     .filter((child) => typeof child?.type === "string" && !child.type.startsWith("Comment"));
+
+/** Lists all nodes below a node, breadth first. */
+export const listDescendants = (node: Node): Node[] => {
+  const found = listChildren(node);
+  for (const parent of found) for (const child of listChildren(parent)) found.push(child);
+  return found;
+};

@@ -1,6 +1,7 @@
 // Suggests fairness assumptions under which a violated liveness property would hold: first for
 // single actions, and otherwise for a set of actions together. If there are none, it finds a
 // counterexample that no fairness of the protocol's actions rules out.
+import { getProcessAction, SELF } from "../../../specs/language/process-metadata.ts";
 import type { Model, ModelAction } from "../../model/definition/model.ts";
 import type { FairnessSuggestion } from "../../result.ts";
 import type { LivenessTable } from "../liveness-table.ts";
@@ -53,17 +54,42 @@ export const findFullyFairCounterexample = <Case extends PropertyCase>(
     cases,
   );
 
+/**
+ * Returns the position of the process's id among a step's parameters, if it has one. `fair` applies
+ * to each id separately, so the advice for a step must do the same.
+ */
+const findIdParameter = ({ spec, actions }: Model, index: number): number[] => {
+  const { name, parameters } = actions[index];
+  if (getProcessAction(spec.actions[name])?.step === undefined) return [];
+  return parameters.flatMap((parameter, position) => (parameter.name === SELF ? [position] : []));
+};
+
+/** Like `listCandidates`, but a step of a process only gets those that apply to each id. */
+const listAdvisable = (
+  model: Model,
+  index: number,
+  own: readonly FairnessAssumption[],
+): FairnessAssumption[] =>
+  listCandidates(model.actions[index], own).filter(({ actions: [{ by }] }) =>
+    findIdParameter(model, index).every((position) => by.includes(position)),
+  );
+
 /** Makes the same assumption for each action of the protocol. `byAll` means per argument. */
 const assumeForAllActions = (
-  { actions }: Model,
+  model: Model,
   kind: FairnessKind,
   byAll: boolean,
 ): FairnessAssumption[] =>
-  actions
+  model.actions
     .filter(({ environment }) => !environment)
     .map(({ index, parameters }) => ({
       kind,
-      actions: [{ action: index, by: byAll ? parameters.map((_, position) => position) : [] }],
+      actions: [
+        {
+          action: index,
+          by: byAll ? parameters.map((_, position) => position) : findIdParameter(model, index),
+        },
+      ],
     }));
 
 /**
@@ -86,7 +112,7 @@ export function* findSufficientFairness(
     // Assuming that a fault must happen is bad advice, unless the spec already assumes it.
     if (action.environment && own.length === 0) continue;
     const others = declared.filter((fair) => !isReplacedBy(fair, action));
-    for (const one of listCandidates(action, own)) {
+    for (const one of listAdvisable(model, action.index, own)) {
       yield;
       // An assumption that still allows the known counterexample needs no full search.
       if (!rulesOut(graph, labels.fairness([one]), counterexample.lasso.cycle)) continue;
@@ -209,7 +235,7 @@ export function* findJointFairness(
       if (yield* isSufficient(fewer)) fair = fewer;
     }
     for (const one of fair) {
-      for (const weaker of listCandidates(model.actions[one.actions[0].action], [])) {
+      for (const weaker of listAdvisable(model, one.actions[0].action, [])) {
         yield;
         const weakened = fair.map((other) => (other === one ? weaker : other));
         if (!(yield* isSufficient(weakened))) continue;

@@ -56,6 +56,21 @@ describe("the command's output and exit status", () => {
     expect(stdout.trimEnd().split("\n").at(-1)).toBe("2 of 3 as recorded");
   });
 
+  test("a check of a folder omits the trace of an expected violation", async () => {
+    const folder = temporaryFolder();
+    const expecting = '{ bulbs: 1 }, { expect: { verdict: "violated" } }';
+    writeFileSync(join(folder, "light.ts"), LIGHT_SPEC.replace("{ bulbs: 1 }", expecting));
+    const { stdout } = await runCli(folder, "check", ".");
+    expect(stdout).toContain("quorate check light.ts shows the trace");
+    expect(stdout).not.toContain("toggle()");
+  });
+
+  test("--help fits in 80 columns", async () => {
+    const { stdout } = await runCli(cwd, "--help");
+    expect(stdout).toContain("Check specs:");
+    expect(stdout).not.toMatch(/.{81}/);
+  });
+
   test("mutants --json prints only lines of JSON", async () => {
     const { stdout, status } = await runCli(cwd, "mutants", counters, "--json");
     const lines = stdout

@@ -7,6 +7,7 @@ import { initCommand } from "../../../checker/cli/init-command.ts";
 import { catalogue } from "../../../specs/index.ts";
 import * as language from "../../../specs/language/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { LIGHT_SPEC } from "./fixtures.ts";
 import { runCli } from "./run-cli.ts";
 
 test("init writes missing files for the project's package manager, and keeps existing ones", async () => {
@@ -112,4 +113,17 @@ test("init --app writes only a scenario, and needs an entry file that exists", a
   writeFileSync(join(cwd, "server.js"), "");
   const { stdout } = await runCli(cwd, "init", "--app", "server.js");
   expect(stdout.match(/^written.*/gm)).toEqual(["written  specs/app.scenario.ts"]);
+});
+
+test("the CI job checks types, and accepts specs without mutants", async () => {
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, "package.json"), '{ "devDependencies": { "typescript": "^5" } }');
+  await runCli(cwd, "init");
+  const job = readFileSync(join(cwd, ".github/workflows/specs.yml"), "utf8");
+  expect(job).toContain("npx tsc -p ./specs\n");
+  expect(job).toContain("npx quorate mutants ./specs --if-present\n");
+
+  writeFileSync(join(cwd, "specs/lock.ts"), LIGHT_SPEC);
+  expect((await runCli(cwd, "mutants", "./specs", "--if-present")).status).toBe(0);
+  expect((await runCli(cwd, "mutants", "./specs")).status).toBe(2);
 });

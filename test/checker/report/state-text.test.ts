@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { formatState, formatStateChanges } from "../../../checker/report/state-text.ts";
-import { formatAction } from "../../../checker/report/value-text.ts";
+import { formatAction, formatForeignValue } from "../../../checker/report/value-text.ts";
 import type { Json } from "../../../checker/result.ts";
 import {
   ids,
@@ -180,4 +180,8 @@ test("formatAction prints the arguments, and names them if there are several", (
   expect(formatAction("handle", { m: { type: "Vote", from: "s1", to: "s2", granted: true } })).toBe(
     "handle(Vote(s1 -> s2, granted=true))",
   );
+});
+
+test("formatForeignValue tells a string from the number that it spells", () => {
+  expect(["8", 8, "idle"].map(formatForeignValue)).toEqual(['the string "8"', "8", "idle"]);
 });

@@ -7,6 +7,7 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { getAudit } from "../../../model/audit/spec-audit.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
+import { DETERMINISM_ADVICE } from "../../../model/semantics/determinism.ts";
 import { findCutStep } from "../../../model/semantics/overflow.ts";
 import {
   applyAction,
@@ -29,8 +30,7 @@ export interface RecordedStep {
   readonly words: Int32Array;
 }
 
-const PURITY_ADVICE =
-  "Guards and effects must depend only on their arguments and the state. They must not keep data between calls, or share a list or record of the state with another variable.";
+const PURITY_ADVICE = `Guards and effects must depend only on their arguments and the state. They must not keep data between calls, or share a list or record of the state with another variable. ${DETERMINISM_ADVICE}`;
 
 /** Receives each compared state with its enabled steps, for further checks. */
 export interface StepObserver {

@@ -139,7 +139,8 @@ describe("an invalid effect throws an error that names the step and the problem"
     },
     "a promise": {
       effect: async (s) => void (s.leader = 1),
-      message: "the effect is asynchronous. A step is atomic: remove async and await.",
+      message:
+        "the effect is asynchronous. A step is atomic: split it into two steps at each await, so that others can run in between, and remove async.",
     },
     "a promise that fails": {
       effect: async () => Promise.reject(new Error("late")),

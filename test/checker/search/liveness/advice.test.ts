@@ -56,7 +56,12 @@ const server = () =>
 
 test("fairness is never suggested for an environment action", async () => {
   const result = await check(instance(server, {}));
-  expect(result.violations[0].why).toEqual({ because: [], sufficient: [], fullyFair: true });
+  expect(result.violations[0].why).toEqual({
+    because: [],
+    sufficient: [],
+    fullyFair: true,
+    refused: [expect.objectContaining({ action: "answer" })],
+  });
   expect(resultText(result)).toContain(
     "no fairness of the protocol's actions makes the property hold",
   );
