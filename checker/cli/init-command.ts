@@ -116,7 +116,7 @@ const ALLOW_BUILDS = "allowBuilds:\n  esbuild: false\n";
 
 const TSCONFIG_TEMPLATE = `{
   "compilerOptions": {
-    "strict": true, "target": "es2023", "module": "nodenext", "noEmit": true,
+    "strict": true, "target": "es2022", "lib": ["es2023", "dom"], "module": "nodenext", "noEmit": true,
     "allowImportingTsExtensions": true, "skipLibCheck": true
   }
 }
