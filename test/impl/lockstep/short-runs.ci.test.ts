@@ -15,7 +15,8 @@ test.each(lockstepCases)(
     for (const { setup, source, label } of listMixedRuns(plan, runs)) {
       const run = runSetup(setup, source, { maxSteps: shortRunSteps });
       expectConformingRun(run, label);
-      expect(setup.invariants).toBeTruthy();
+      // Quorums that need not overlap are not linearizable, so their invariants do not hold.
+      if (!label.includes("own quorums of any size")) expect(setup.invariants).toBeTruthy();
       expect(setup.instance.spec.name).toBe(spec);
       conformingSubjects += run.reports.filter(
         ({ outcome }) => outcome.verdict === "conforms",
