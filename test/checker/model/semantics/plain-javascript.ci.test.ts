@@ -255,6 +255,10 @@ describe("in every engine and mode", () => {
     ["s.flag = same(s.a, s.b); s.a.n = 1", "equal(a, b)"],
     ["const { a } = s, was = same(a, s.b); a.n++; s.seen.add(was ? 1 : 2)", "equal(a, b)"],
     ["s.list[0].n++", "immutable"],
+    [
+      "const own = { n: 0 }; s.list.push(own); own.n++; s.count = s.list.at(-1).n; own.n--",
+      "undoes",
+    ],
     ["try { s.pair[0]++ } catch {}", "immutable"],
     ["delete s.a.n", "immutable"],
     ["try { s.a.m = 1 } catch {}", "no such field"],
