@@ -156,7 +156,7 @@ export const createComparison = (
     if (node === undefined) return;
     if (event.action === "request") names.entries.recordRequest(event.args);
     const host = after.nodes[node];
-    const { executed, saved } = s.node[names.idOf(node)];
+    const { executed, saved, snapshot: received } = s.node[names.idOf(node)];
     const reference = references.get(node) as typeof sharedLog;
     reference.follow(executed.length, (i) => executed[i]);
     sharedLog.follow(s.log.length, (i) => s.log[i]);
@@ -165,6 +165,9 @@ export const createComparison = (
       const [owner, disk] = [`disk[${node}]`, readDisk(after, node)];
       yield* compareAcceptor(owner, s, node, disk);
       yield* listMismatches(owner, { executed: [disk.executed, saved] });
+      // A node must know that it has no votes up to a received snapshot. Compaction can go further.
+      if (disk.base < received)
+        yield { field: `${owner}.base`, implementation: disk.base, spec: `at least ${received}` };
       yield* reference.compareReplica(owner, disk, saved);
     }
     if (!host.up) return;

@@ -114,7 +114,8 @@ describe.each(lockstepCases)("%s in lockstep", (name, { plan, spec, bugs, neverT
 
 /**
  * A view is compared by the library. For `compare`, the test hides every change of the field: if
- * the field is compared, a run then diverges.
+ * the field is compared, a run then diverges. That would not show in a number that is only a lower
+ * bound for the code, so every second run overstates a number instead.
  */
 const isCompared = (plan: ConformancePlan, field: string, isRequired: boolean): boolean => {
   for (const { seed, setup, isLastOfRound } of listRuns(plan)) {
@@ -127,7 +128,9 @@ const isCompared = (plan: ConformancePlan, field: string, isRequired: boolean): 
       interceptFields(root, spec, initial, (name, value, first, schema) => {
         if (name !== field) return value;
         isHidden ||= !areSameValues(schema, value, first);
-        return first;
+        const isOverstated =
+          isRequired && seed % 2 === 1 && schema.kind === "range" && value !== first;
+        return isOverstated ? Number(value) + 1 : first;
       });
     const mapping: ConformanceSetup["mapping"] = (subject) => {
       const real = setup.mapping(subject);
