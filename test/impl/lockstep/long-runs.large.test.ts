@@ -36,7 +36,8 @@ const MAX_RUNS_PER_FIELD = 30;
 const MAX_STEPS_PER_OPTIONAL_FIELD = 1_000;
 const MAX_REFERENCE_STEPS = 600;
 
-describe.each(lockstepCases)("%s in lockstep", (name, { plan, spec, bugs, neverTaken = [] }) => {
+describe.each(lockstepCases)("%s in lockstep", (name, lockstepCase) => {
+  const { plan, spec, bugs, neverTaken = [], specOnlyFields = [] } = lockstepCase;
   const row: Record<string, unknown> = { name, spec, nodes: listAllSizes(plan) };
 
   test(`conforms to its spec for at least ${MIN_STEPS} steps`, async ({ annotate }) => {
@@ -77,6 +78,7 @@ describe.each(lockstepCases)("%s in lockstep", (name, { plan, spec, bugs, neverT
       for (const field of listRealFields(getRootSchema(model))) fields.add(field);
       if (isLastOfRound) break;
     }
+    for (const field of specOnlyFields) expect(fields.delete(field), field).toBe(true);
     const compared = [...fields].filter((field) => isCompared(plan, field, reads.has(field)));
     expect(reads.size).toBeGreaterThan(0);
     expect([...fields].filter((field) => reads.has(field) && !compared.includes(field))).toEqual(

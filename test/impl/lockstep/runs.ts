@@ -17,6 +17,8 @@ export interface LockstepCase {
   readonly bugs: Readonly<Record<string, ConformancePlan>>;
   /** The actions of the spec that the runs never take. */
   readonly neverTaken?: readonly string[];
+  /** Fields of the spec that no node has, so that there is nothing to compare them with. */
+  readonly specOnlyFields?: readonly string[];
   /** The steps of each run in `npm test`. Lower it for a plan with many setups. */
   readonly shortRunSteps?: number;
 }

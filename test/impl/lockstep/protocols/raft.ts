@@ -15,6 +15,8 @@ const mistakes = [
 export const raftCase: LockstepCase = {
   plan: createRaftPlan(),
   spec: "raft-disk",
+  // The first counts the requests of clients. The second is used only with `changesOnApply`.
+  specOnlyFields: ["readsBegun", "server[].appliedIndex"],
   bugs: Object.fromEntries(
     mistakes.map(([name, mistake]) => [name, createRaftPlan(mutate(correctRaft, mistake))]),
   ),
