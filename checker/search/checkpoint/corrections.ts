@@ -1,7 +1,7 @@
 // Decides how far to trust a checkpoint that was written before a correction to the meaning of
 // specs. It may hold a wrong result although its spec is unchanged.
 import { getProcessAction } from "../../../specs/language/process-metadata.ts";
-import { isFromCatalogue } from "../../model/definition/catalogue-origin.ts";
+import { isFromCatalogue } from "../../loader/catalogue-origin.ts";
 import type { Model } from "../../model/definition/model.ts";
 
 /** Checkpoints store this number. Raise it in a release that corrects the meaning of specs. */
