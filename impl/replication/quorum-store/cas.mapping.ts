@@ -77,9 +77,23 @@ export const createCasMapping = (
   const isAcknowledged = (s: SpecState, from: NodeId, { storing }: Attempt): boolean =>
     storing !== undefined && hasAccepted(s.replica[idOf(from)], storing);
 
+  /** A coordinator must work on what the client has asked for. */
+  const compareCommand = (s: SpecState, owner: string, { command }: Operation, op: number) => {
+    const { phase, kind, expected, value } = s.operation[op];
+    if (phase !== "running") return [];
+    return compareFields(`${owner}.command`, {
+      kind: [command.type === "delete" ? "put" : command.type, kind],
+      ...("value" in command && { value: [actions.numberValue(command.value), value] }),
+      ...(command.type === "cas" && {
+        expected: [actions.numberValue(command.expected), expected],
+      }),
+    });
+  };
+
   /** A coordinator may have heard less than was said, but never more, and nothing twice. */
   function* compareOperation(s: SpecState, node: NodeId, operation: Operation, attempt: Attempt) {
     const owner = `operation[${attempt.request.op}] at ${node}`;
+    yield* compareCommand(s, owner, operation, attempt.request.op);
     const { answers, stored, copy, changes } = operation;
     const valid = answers.filter((one) => isAnswer(s, one.from, attempt, one.copy));
     const accepted = stored.filter((from) => isAcknowledged(s, from, attempt));
