@@ -224,6 +224,10 @@ declare global {
   interface ObjectConstructor {
     /** Returns the values of a map over ids. */
     values<M>(map: M & NoInfer<RequireIdKeys<M>>): M[keyof M][];
+    // These repeat the standard signatures, because a callback such as `flatMap(Object.values)` gets the last one.
+    values<T>(o: { [s: string]: T } | ArrayLike<T>): T[];
+    // biome-ignore lint/suspicious/noExplicitAny: this is the standard signature.
+    values(o: NonNullable<unknown>): any[];
   }
 }
 
