@@ -47,7 +47,9 @@ export class ResultBudget<Key> {
   readonly #table: ResultTable<Key>;
   readonly #share: number;
   /** Oldest first. It includes those that the table has removed since the last sweep. */
-  #results: { readonly key: Key; readonly size: number }[] = [];
+  #keys: Key[] = [];
+  /** The size for each key. A second array saves an object for every write. */
+  #sizes: number[] = [];
   #size = 0;
   #sweepAtLength = MIN_RESULTS_PER_SWEEP;
 
@@ -62,22 +64,30 @@ export class ResultBudget<Key> {
     if (size <= MAX_SMALL_RESULT_SIZE) return;
     const limit = this.#share * retentionLimits.results;
     // Free a quarter, so that sweeps are rare.
-    if (this.#size + size > limit || this.#results.length >= this.#sweepAtLength)
+    if (this.#size + size > limit || this.#keys.length >= this.#sweepAtLength)
       this.#sweep(0.75 * limit - size);
-    this.#results.push({ key, size });
+    this.#keys.push(key);
+    this.#sizes.push(size);
     this.#size += size;
   }
 
   #sweep(maxSize: number): void {
-    const kept = this.#results.filter(({ key }) => this.#table.has(key));
-    this.#size = kept.reduce((sum, { size }) => sum + size, 0);
-    let dropped = 0;
-    for (; dropped < kept.length && this.#size > maxSize; dropped++) {
-      this.#table.replace(kept[dropped].key, DROPPED_RESULT);
-      this.#size -= kept[dropped].size;
+    const [keys, sizes] = [this.#keys, this.#sizes];
+    let kept = 0;
+    for (let i = 0; i < keys.length; i++) {
+      if (this.#table.has(keys[i])) {
+        keys[kept] = keys[i];
+        sizes[kept++] = sizes[i];
+      } else this.#size -= sizes[i];
     }
-    this.#results = kept.slice(dropped);
-    this.#sweepAtLength = Math.max(MIN_RESULTS_PER_SWEEP, 2 * this.#results.length);
+    let dropped = 0;
+    for (; dropped < kept && this.#size > maxSize; dropped++) {
+      this.#table.replace(keys[dropped], DROPPED_RESULT);
+      this.#size -= sizes[dropped];
+    }
+    this.#keys = keys.slice(dropped, kept);
+    this.#sizes = sizes.slice(dropped, kept);
+    this.#sweepAtLength = Math.max(MIN_RESULTS_PER_SWEEP, 2 * this.#keys.length);
   }
 }
 

@@ -45,6 +45,8 @@ export class ChangeHistory {
   /** For each change, the second part of the cursor after it. */
   #expiries: number[] = [];
   #first = 0;
+  /** The size of each change. Measuring an old one again would fetch its text from memory. */
+  #sizes: number[] = [];
   #size = 0;
   /** The cursor before the oldest retained change. */
   start: Cursor;
@@ -58,18 +60,21 @@ export class ChangeHistory {
   add(change: Change, expiries: number): void {
     this.#changes.push(change);
     this.#expiries.push(expiries);
-    this.#size += measureChange(change);
+    const size = measureChange(change);
+    this.#sizes.push(size);
+    this.#size += size;
     while (
       this.#changes.length - this.#first > MAX_RETAINED_CHANGES ||
       this.#size > MAX_RETAINED_CHANGE_SIZE
     ) {
       this.start = this.#cursorAfter(this.#first);
-      this.#size -= measureChange(this.#changes[this.#first] as Change);
+      this.#size -= this.#sizes[this.#first];
       this.#changes[this.#first++] = undefined;
     }
     if (this.#first < MAX_RETAINED_CHANGES) return;
     this.#changes = this.#changes.slice(this.#first);
     this.#expiries = this.#expiries.slice(this.#first);
+    this.#sizes = this.#sizes.slice(this.#first);
     this.#first = 0;
   }
 

@@ -93,7 +93,10 @@ export class KeyTable {
       for (const [key, value] of this.#cache) this.#byName.set(key, value);
       this.#cache = undefined;
     }
-    this.bytes += measureKey(name, entry) - measureKey(name, before);
+    this.bytes +=
+      entry && before
+        ? measureText(entry.value) - measureText(before.value)
+        : measureKey(name, entry) - measureKey(name, before);
     if ((before === undefined) !== (entry === undefined))
       this.#updateHashIndex(name, entry !== undefined);
     if (before?.expires !== entry?.expires) {
