@@ -20,6 +20,7 @@ const isolated = [
   "test/checker/async/**",
   "test/checker/cli/**",
   "test/checker/engines/compiled/threads/workers/**",
+  "test/checker/follow/**",
   "test/impl/cli/**",
   "test/impl/processes/**",
   "test/impl/runtime/simulator-server-agreement.ci.test.ts",

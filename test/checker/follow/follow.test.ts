@@ -86,7 +86,7 @@ describe("follow in a plain test", () => {
 
   test("a caught divergence fails the process, although $finish is never called", () => {
     const script = `
-      import { follow } from "./dist/checker/follow/follow.js";
+      import { follow } from "./dist/checker/index.js";
       import { raftDisk } from "./dist/specs/consensus/raft-disk.js";
       try { follow(raftDisk, { servers: ["a"] }).becomeLeader({ i: "a" }); } catch {}`;
     const { status, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", script], {
