@@ -4,12 +4,19 @@ import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { type HistoryEvent, type Operation, type Outcome, toCanonicalText } from "../operation.ts";
-import { normalizeValue, readBigInteger } from "../values.ts";
+import { normalizeValue, readBigInteger, showValue } from "../values.ts";
 
 /** An event that has been validated. Its key and value are normalized. */
-export interface RecordedEvent extends Omit<HistoryEvent, "start" | "end"> {
+export interface RecordedEvent extends Omit<HistoryEvent, "f" | "start" | "end"> {
+  /** Only a response may lack it, because its invocation names the operation. */
+  readonly f?: string;
   readonly start?: number | bigint;
   readonly end?: number | bigint | null;
+}
+
+/** The fields of an event as a file has them, in any format. Its key and value are normalized. */
+export interface RawEvent {
+  readonly [field: string]: unknown;
 }
 
 const FIELDS = [
@@ -25,41 +32,61 @@ const FIELDS = [
   "error",
   "extra",
 ];
-const TYPES = ["invoke", "ok", "fail", "info"];
+const OUTCOMES: readonly unknown[] = ["ok", "fail", "info"];
+const TYPES: readonly unknown[] = ["invoke", ...OUTCOMES];
 
-/** Rejects unknown fields, since a misspelled one would go unchecked. @throws SpecError */
+/** Validates an event that a program passed. @throws SpecError */
 export const parseHistoryEvent = (input: unknown, location: string): RecordedEvent => {
-  const createError = (message: string) => new SpecError(`${location}: ${message}`);
+  const event = toRawEvent(input, location);
+  rejectUnknownFields(event, location);
+  return interpretEvent(event, location);
+};
+
+/** Takes a JSON record or a program's object. @throws SpecError */
+export const toRawEvent = (input: unknown, location: string): RawEvent => {
   if (typeof input !== "object" || input === null || Array.isArray(input))
-    throw createError(
-      `expected an object such as {"process":1,"type":"invoke","f":"read"}, got ${formatShort(input)}`,
+    throw new SpecError(
+      `${location}: expected an object such as {"process":1,"type":"invoke","f":"read"}, got ${formatShort(input)}`,
     );
-  for (const name in input) {
+  const event: Record<string, unknown> = { ...input };
+  if (event.key !== undefined) event.key = normalizeValue(event.key, location);
+  if (event.value !== undefined) event.value = normalizeValue(event.value, location);
+  return event;
+};
+
+/** A misspelled field would go unchecked. @throws SpecError */
+export const rejectUnknownFields = (event: RawEvent, location: string): void => {
+  for (const name in event) {
     if (!FIELDS.includes(name))
-      throw createError(
-        `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Put your own data in the field "extra".`,
+      throw new SpecError(
+        `${location}: unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Put your own data in the field "extra".`,
       );
   }
-  const event = input as Record<string, unknown>;
-  const process = readBigInteger(event.process)?.toString() ?? event.process;
-  if (typeof process !== "string" && typeof process !== "number")
-    throw createError(
-      `process is ${describeValue(event.process)}. It must be a string or number that names the client.`,
-    );
-  if (typeof event.f !== "string")
-    throw createError(
-      `f is ${describeValue(event.f)}. It must name the operation, such as "read".`,
-    );
-  if (event.type === undefined && event.start === undefined)
+};
+
+/** Gives an event its meaning, which is the same in JSON, EDN and text. @throws SpecError */
+export const interpretEvent = (event: RawEvent, location: string): RecordedEvent => {
+  const createError = (message: string) => new SpecError(`${location}: ${message}`);
+  const { type, key, value } = event;
+  const isWhole = event.start !== undefined;
+  // Elle's examples omit the process if there is only one, and the f of a transaction.
+  const process = event.process ?? (isWhole ? undefined : 0);
+  if (process === undefined)
+    throw createError("process is missing. It must be a string or number that names the client.");
+  const isResponse = !isWhole && OUTCOMES.includes(type);
+  const f = event.f ?? (!isResponse && Array.isArray(value) ? "txn" : undefined);
+  if (typeof f !== "string" && !(isResponse && f === undefined))
+    throw createError(`f is ${describeValue(f)}. It must name the operation, such as "read".`);
+  if (type === undefined && !isWhole)
     throw createError(
       "type is missing. Use one of invoke, ok, fail, info, or describe a whole operation with start and end.",
     );
-  if (event.type !== undefined && !TYPES.includes(event.type as string))
-    throw createError(`type is ${describeValue(event.type)}. Use one of ${TYPES.join(", ")}.`);
-  const recorded = { process, type: event.type, f: event.f } as Record<string, unknown>;
-  if (event.key !== undefined) recorded.key = normalizeValue(event.key, location);
-  if (event.value !== undefined) recorded.value = normalizeValue(event.value, location);
-  if (event.start !== undefined) {
+  if (type !== undefined && !TYPES.includes(type))
+    throw createError(`type is ${describeValue(type)}. Use one of ${TYPES.join(", ")}.`);
+  const recorded: Record<string, unknown> = { process: nameProcess(process, location), type, f };
+  if (key !== undefined) recorded.key = key;
+  if (value !== undefined) recorded.value = value;
+  if (isWhole) {
     recorded.start = readTime(event.start);
     if (recorded.start === undefined)
       throw createError(`start is ${describeValue(event.start)}, not a number`);
@@ -71,6 +98,11 @@ export const parseHistoryEvent = (input: unknown, location: string): RecordedEve
   }
   return recorded as unknown as RecordedEvent;
 };
+
+const nameProcess = (process: unknown, location: string): string | number =>
+  typeof process === "string" || typeof process === "number"
+    ? process
+    : showValue(normalizeValue(process, location));
 
 const readTime = (time: unknown): number | bigint | undefined =>
   typeof time === "bigint" || (typeof time === "number" && !Number.isNaN(time))
@@ -164,7 +196,7 @@ export class OperationCollector {
         line,
         `process ${process} has no pending operation for this "${event.type}" event`,
       );
-    if (operation.f !== event.f)
+    if (event.f !== undefined && operation.f !== event.f)
       throw this.createError(
         line,
         `process ${process} completes ${event.f}, but line ${operation.lines[0]} invoked ${operation.f}`,
@@ -237,7 +269,7 @@ const createOperation = (
   const operation: MutableOperation = {
     id: 0,
     process: String(process),
-    f,
+    f: f as string,
     value,
     outcome,
     start,

@@ -2,18 +2,14 @@
 // exported JSON.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
-import { type Outcome, toCanonicalText } from "../operation.ts";
 import { abbreviate } from "../printable.ts";
-import { showValue } from "../values.ts";
 import { EdnError, EdnReader } from "./edn.ts";
-import type { RecordedEvent } from "./events.ts";
+import type { RawEvent } from "./events.ts";
 import type { Line } from "./read-lines.ts";
 
 export interface JepsenOperation {
   readonly [field: string]: Json | undefined;
 }
-
-const TYPES: readonly unknown[] = ["invoke", "ok", "fail", "info"];
 
 /** Returns undefined for a record that is commented out. */
 export const parseEdnOperation = (
@@ -71,32 +67,17 @@ export const parseTextOperation = (
 };
 
 /**
- * Whether a JSON record comes from Jepsen, which numbers its operations and adds any fields that a
- * test likes.
+ * Whether a JSON record comes from a run of Jepsen, which numbers and times its operations, and
+ * adds any fields that a test likes.
  */
-export const isExportedOperation = (record: unknown): record is JepsenOperation =>
-  typeof record === "object" &&
-  record !== null &&
-  ["index", "time", "type"].every((name) => name in record) &&
-  !("start" in record);
+export const isExportedOperation = (event: RawEvent): boolean =>
+  "index" in event && "time" in event && "type" in event;
 
-export const toEvent = (
-  { process, type, f, key, value }: JepsenOperation,
-  location: string,
-): RecordedEvent => {
-  if (!TYPES.includes(type))
-    throw new SpecError(
-      `${location}: :type is ${type === undefined ? "missing" : toCanonicalText(type)}. Use one of :invoke, :ok, :fail, :info.`,
-    );
-  // Elle's examples omit :f, and those with a single client omit :process.
-  const name = f ?? (Array.isArray(value) || type !== "invoke" ? "txn" : undefined);
-  if (typeof name !== "string")
-    throw new SpecError(`${location}: :f is missing. It must name the operation, such as :read.`);
-  return {
-    process: typeof process === "string" ? process : showValue(process ?? 0),
-    type: type as "invoke" | Outcome,
-    f: name,
-    ...(key === undefined ? {} : { key }),
-    ...(value === undefined ? {} : { value }),
-  };
-};
+/** Keeps the fields that have a meaning. A test's own field may well be named `start` or `end`. */
+export const dropTestFields = ({ process, type, f, key, value }: RawEvent): RawEvent => ({
+  process,
+  type,
+  f,
+  key,
+  value,
+});

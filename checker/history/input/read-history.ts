@@ -2,15 +2,20 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Operation } from "../operation.ts";
 import { abbreviate } from "../printable.ts";
-import { hasRoundedDecimal, normalizeValue, protectBigIntegers } from "../values.ts";
-import { OperationCollector, parseHistoryEvent } from "./events.ts";
+import { hasRoundedDecimal, protectBigIntegers } from "../values.ts";
 import {
+  interpretEvent,
+  OperationCollector,
+  type RawEvent,
+  rejectUnknownFields,
+  toRawEvent,
+} from "./events.ts";
+import {
+  dropTestFields,
   isBareLine,
   isExportedOperation,
-  type JepsenOperation,
   parseEdnOperation,
   parseTextOperation,
-  toEvent,
 } from "./jepsen.ts";
 import { looksLikeKeyPairs, readsNameKeys, splitKeyPairs } from "./key-pairs.ts";
 import { type Line, parseJsonLine, readLines } from "./read-lines.ts";
@@ -224,34 +229,40 @@ class EventReader {
     if (this.roundedLine === undefined && hasRoundedDecimal(line.text))
       this.roundedLine = line.number;
     const location = this.locate(line.number);
-    this.isExported ||= isExportedOperation(record);
-    if (this.isExported && typeof record === "object" && record !== null && !("start" in record)) {
-      this.addJepsen(normalizeValue(record, location) as JepsenOperation, line.number);
-      return;
+    const event = toRawEvent(record, location);
+    const { process, type, start } = event;
+    if (start !== undefined) this.hasStartTimes = true;
+    else {
+      this.isExported ||= isExportedOperation(event);
+      this.isFromJepsen ||= "index" in event || (process === "nemesis" && type === "info");
     }
+    if (this.isExported && start === undefined) this.addJepsen(event, line.number);
+    else {
+      rejectUnknownFields(event, location);
+      this.add(event, line.number);
+    }
+  }
+
+  addJepsen(operation: RawEvent | undefined, line: number): void {
+    if (!operation) return;
+    this.isFromJepsen = true;
+    this.add(dropTestFields(operation), line);
+  }
+
+  /** Events of every format end here. */
+  private add(event: RawEvent, line: number): void {
     this.countEvent();
-    const event = parseHistoryEvent(record, location);
-    this.hasStartTimes ||= event.start !== undefined;
-    const isFault =
-      event.process === "nemesis" && event.type === "info" && event.start === undefined;
-    this.isFromJepsen ||= isFault || (event.start === undefined && "index" in (record as object));
-    if (!isFault || this.collector.isPending("nemesis")) this.collector.add(event, line.number);
+    if (this.isFromJepsen && this.isStatusMessage(event)) return;
+    this.collector.add(interpretEvent(event, this.locate(line)), line);
   }
 
   /**
-   * Skips the nemesis, and status messages of other named processes: an info without an invocation.
+   * Recognizes the nemesis, and status messages of other named processes: an info without an
+   * invocation.
    */
-  addJepsen(operation: JepsenOperation | undefined, line: number): void {
-    if (!operation) return;
-    this.countEvent();
-    this.isFromJepsen = true;
-    const { process, type } = operation;
-    if (
-      process === "nemesis" ||
-      (typeof process === "string" && type === "info" && !this.collector.isPending(process))
-    )
-      return;
-    this.collector.add(toEvent(operation, this.locate(line)), line);
+  private isStatusMessage({ process, type, start }: RawEvent): boolean {
+    if (typeof process !== "string" || start !== undefined) return false;
+    return (process === "nemesis" || type === "info") && !this.collector.isPending(process);
   }
 
   private countEvent(): void {

@@ -286,3 +286,34 @@ test("the report escapes control characters in values and client names", async (
   expect(text).toContain("client \\u009b1m");
   expect(text.match(/[\p{Cc}\p{Bidi_Control}]/gu)).toEqual(text.match(/\n/g));
 });
+
+const APPEND = [["append", 1, 1]];
+const transaction = [
+  { process: 0, type: "invoke", value: APPEND },
+  { process: 0, type: "ok", value: APPEND },
+  { process: 1, type: "invoke", value: [["r", 1, null]] },
+  { process: 1, type: "ok", value: [["r", 1, []]] },
+];
+const numbered = (events: object[]) => events.map((event, index) => ({ index, ...event }));
+
+test.for(
+  Object.entries({
+    "no f": transaction,
+    "indexes, but no f": numbered(transaction),
+    "no process": transaction.map(({ process: _, ...event }) => event),
+    "no f in a response": records.map(({ f, ...event }) =>
+      event.type === "ok" ? event : { ...event, f },
+    ),
+    "a nemesis that has no f": [{ process: "nemesis", type: "info" }, ...transaction],
+    "a nemesis that invokes": numbered([
+      { process: "nemesis", type: "invoke", f: "kill" },
+      ...transaction,
+    ]),
+    "a status message": numbered([{ process: "monitor", type: "info", f: "up" }, ...transaction]),
+  }),
+)("a history with %s is violated in JSON just as in EDN", async ([, events]) => {
+  const json = events.map((event) => JSON.stringify(event)).join("\n");
+  const report = await checkFile(json.replace(/"(\w+)":?/g, ":$1 ").replaceAll("null", "nil"));
+  expect(report).toMatch(/^violated .* operations=2 /m);
+  expect(await checkFile(json)).toBe(report);
+});
