@@ -1,6 +1,7 @@
 // `quorate/fast-check`: random traces of a spec as a fast-check arbitrary, and a function that
 // drives a real system along one. It needs fast-check.
-import { Arbitrary, type Random, Stream, toStringMethod, Value } from "fast-check";
+import * as fastCheck from "fast-check";
+import { Arbitrary, type Random, toStringMethod, Value } from "fast-check";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
@@ -66,6 +67,12 @@ interface AnyTrace {
   readonly steps: readonly { name: string; args: Arguments; state: PlainState }[];
 }
 
+type Shrinks = ReturnType<Arbitrary<AnyTrace>["shrink"]>;
+
+/** fast-check 4 needs its own class `Stream`. Version 5 has none, and takes a generator as it is. */
+const toShrinks = (values: IterableIterator<Value<AnyTrace>>): Shrinks =>
+  "Stream" in fastCheck ? new fastCheck.Stream(values) : (values as Shrinks);
+
 class TraceArbitrary extends Arbitrary<AnyTrace> {
   private readonly model: Model;
   private readonly actions: readonly ModelAction[];
@@ -96,8 +103,8 @@ class TraceArbitrary extends Arbitrary<AnyTrace> {
     return false;
   }
 
-  shrink({ initial }: AnyTrace, named: unknown): Stream<Value<AnyTrace>> {
-    return new Stream(this.listSimpler(initial, named as NamedAction[]));
+  shrink({ initial }: AnyTrace, named: unknown): Shrinks {
+    return toShrinks(this.listSimpler(initial, named as NamedAction[]));
   }
 
   /** Chooses the action first, so that one with many arguments does not crowd out the others. */

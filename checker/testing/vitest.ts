@@ -22,9 +22,18 @@ export interface SpecMatchers<T> {
   toBreak(property: Property<T>, options?: CheckOptions): Promise<void>;
 }
 
+/** What `expect(value)` returns: `Assertion<T>` up to Vitest 4, and `Assertion<R, T>` from 5 on. */
+type AssertionOf<T> = ReturnType<typeof expect<T>>;
+
+/** The type of the value that was passed to `expect`. After `.resolves` it is any instance. */
+type Subject<A> = A extends AssertionOf<infer T> ? T : Instance<AnySpec>;
+
 declare module "vitest" {
-  // biome-ignore lint/suspicious/noExplicitAny: as vitest declares it.
-  interface Assertion<T = any> extends SpecMatchers<T> {}
+  // Type parameters would have to match Vitest's, which differ between its versions.
+  interface Assertion extends Pick<SpecMatchers<unknown>, "toHold"> {
+    /** Passes if this property is violated, or this witness is never reached. */
+    toBreak<A>(this: A, property: Property<Subject<A>>, options?: CheckOptions): Promise<void>;
+  }
 }
 
 expect.extend(specMatchers);
