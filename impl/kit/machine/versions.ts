@@ -134,8 +134,19 @@ const isStrict = ({ answered }: Replica): boolean =>
 export const getActiveVersion = (replica: Replica): number | undefined =>
   getStoredVersion(replica) ?? (hasRunCommands(replica) ? 1 : undefined);
 
-/** Every session that has run a command leaves a trace forever. `begun` marks a cluster command. */
+/** Listing a table takes time for each session, even if the loop ends at the first. */
+const tablesWithCommands = new WeakSet<Replica["answered"]>();
+
 const hasRunCommands = ({ answered }: Replica): boolean => {
+  // The first command creates the periods, unless its client is of the first release.
+  if ("periods" in (answered[""] ?? {}) || tablesWithCommands.has(answered)) return true;
+  if (!hasResults(answered)) return false;
+  tablesWithCommands.add(answered);
+  return true;
+};
+
+/** A session that has run a command leaves a trace. `begun` marks a cluster command. */
+const hasResults = (answered: Replica["answered"]): boolean => {
   for (const session in answered)
     if (session !== "")
       for (const key in answered[session])

@@ -7,7 +7,7 @@
 import { expect, test } from "vitest";
 import { dictionary, z } from "../../../../impl/kit/fields.ts";
 import { applyOnce } from "../../../../impl/kit/log/sessions.ts";
-import { toLoggedCommand } from "../../../../impl/kit/machine/versions.ts";
+import { getActiveVersion, toLoggedCommand } from "../../../../impl/kit/machine/versions.ts";
 import { type AnyStateMachine, replicated } from "../../../../impl/kit/state-machine.ts";
 import { results, v1, v2 } from "./bank.ts";
 import {
@@ -186,3 +186,24 @@ test.for([
 ] as const)("replicated rejects invalid declaration %#", ([fields, error]) => {
   expect(() => replicated({ ...v1, ...fields } as never)).toThrow(error);
 });
+
+test.for(["~client", "client of the first release"])(
+  "getActiveVersion does not list the sessions again after a command of %s",
+  (session) => {
+    let listings = 0;
+    const ownKeys = (table: object) => {
+      listings++;
+      return Reflect.ownKeys(table);
+    };
+    const replica = {
+      machine: till1.initial(),
+      answered: new Proxy(dictionary<never>(), { ownKeys }),
+    };
+    expect(getActiveVersion(replica)).toBeUndefined();
+    applyOnce(replica, till1, { session, seq: 1 }, { type: "pay", amount: 1 } as never);
+    expect(getActiveVersion(replica)).toBe(1);
+    listings = 0;
+    expect(getActiveVersion(replica)).toBe(1);
+    expect(listings).toBe(0);
+  },
+);
