@@ -197,7 +197,7 @@ test.for(["~client", "client of the first release"])(
     };
     const replica = {
       machine: till1.initial(),
-      answered: new Proxy(dictionary<never>(), { ownKeys }),
+      answered: new Proxy<Untyped>(dictionary(), { ownKeys }),
     };
     expect(getActiveVersion(replica)).toBeUndefined();
     applyOnce(replica, till1, { session, seq: 1 }, { type: "pay", amount: 1 } as never);
