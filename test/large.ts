@@ -7,3 +7,12 @@ if (!Number.isInteger(seedFactor) || seedFactor < 1)
 
 /** The number of random runs for a test of the long suite. `SEED_FACTOR` multiplies it. */
 export const seedCount = (count: number): number => count * seedFactor;
+
+/**
+ * Seeds for a test that does not use fast-check. They start at 0, unless `TEST_SEED` selects a later
+ * stretch, as the long suite does every night.
+ */
+export const listSeeds = (count: number): number[] => {
+  const first = Math.abs(Number(process.env.TEST_SEED ?? 0)) * count;
+  return Array.from({ length: count }, (_, i) => first + i);
+};

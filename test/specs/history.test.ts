@@ -202,7 +202,7 @@ describe("on random histories", () => {
         if (operations.length > 2)
           found[linearizable ? "linearizable" : sequential ? "sequential" : "neither"] += 1;
       }),
-      { numRuns: 2_000, seed: 3 },
+      { numRuns: 2_000 },
     );
     for (const count of Object.values(found)) expect(count).toBeGreaterThan(20);
   });
@@ -213,7 +213,7 @@ describe("on random histories", () => {
         const { linearizable, sequential } = checkAll(history(timed));
         expect(sequential || !linearizable).toBe(true);
       }),
-      { numRuns: 2_000, seed: 4 },
+      { numRuns: 2_000 },
     );
   });
 });

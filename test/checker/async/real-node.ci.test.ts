@@ -10,14 +10,14 @@ import { Redis } from "ioredis";
 import { createClient } from "redis";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { fakeFetch, fakeRedis, type UntypedClient } from "../../../checker/async/index.ts";
-import { isLarge, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 import { until } from "../../support/until.ts";
 import { startRedis } from "./fakes/real-redis.ts";
 import { FaultyProxy } from "./faulty-proxy.ts";
 import { collectOutcomes } from "./outcomes.ts";
 
-const SEEDS = Array.from({ length: isLarge ? seedCount(40) : 14 }, (_, index) => index + 1);
+const SEEDS = listSeeds(isLarge ? seedCount(40) : 14).map((seed) => seed + 1);
 const REAL_RUNS = 8;
 
 const redisServer = await startRedis();

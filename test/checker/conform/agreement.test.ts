@@ -47,7 +47,7 @@ test("conforms gives the same verdict and divergence length as the naive algorit
       if (result.divergence?.class === "needs-more-hidden") counts.needsMoreHidden++;
       if (result.mostCandidates > 1) counts.severalCandidates++;
     }),
-    { numRuns: RUNS, seed: 4 },
+    { numRuns: RUNS },
   );
   // The random cases must have covered every kind of outcome.
   for (const [kind, count] of Object.entries(counts)) expect(count, kind).toBeGreaterThan(0);
@@ -89,6 +89,5 @@ const compareAlongWalk = (testCase: Case, choices: readonly number[]) => {
 test("Matcher and watchConformance agree with the naive algorithm at every step", () => {
   fc.assert(fc.property(cases, fc.array(fc.nat({ max: 1 }), { maxLength: 12 }), compareAlongWalk), {
     numRuns: RUNS,
-    seed: 5,
   });
 });

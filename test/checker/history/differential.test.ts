@@ -11,7 +11,7 @@ import {
   type HistoryEvent,
   type HistoryModel,
 } from "../../../checker/index.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, listSeeds } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
 const SEEDS = Number(process.env.SEEDS ?? (isLarge ? 3_000 : 100));
@@ -280,7 +280,7 @@ const compare = (
   custom?: CustomModel<Any>,
 ) => {
   const counts = { holds: 0, violated: 0 };
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of listSeeds(SEEDS)) {
     // Trying all pairs of initial states would be slow.
     const calls = generate(seed, reference, reference.anyInitial ? 1 : 1 + (seed % keys));
     if (!calls.some(({ outcome }) => outcome === "ok")) continue;
@@ -362,7 +362,7 @@ const keepsSessions = (recorded: readonly Call[], guarantee: SessionGuarantee): 
 
 test.each(SESSION_GUARANTEES)("the %s check agrees with brute force", (guarantee) => {
   const counts = { holds: 0, violated: 0 };
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of listSeeds(SEEDS)) {
     const random = seededRandom(seed);
     // A read may return any version, even a future one or one that is never written.
     const calls = generate(seed, register("register", ["read", "read", "write"], true), 1);

@@ -8,6 +8,7 @@ import type { Operation } from "../../../checker/history/operation.ts";
 import { createIsolationCheck } from "../../../checker/history/transactions/isolation.ts";
 import type { TransactionHistory } from "../../../specs/histories/dependencies.ts";
 import { type IsolationLevel, LEVELS } from "../../../specs/histories/isolation.ts";
+import { listSeeds } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
 const SEEDS = Number(process.env.SEEDS ?? 500);
@@ -127,7 +128,7 @@ const generateHistory = (seed: number, model: "list-append" | "rw-register"): Ge
 
 test("the list-append check agrees with the specs at every level", () => {
   const verdictCounts = new Map(ISOLATION_LEVELS.map((level) => [level, [0, 0]]));
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of listSeeds(SEEDS)) {
     const { history, operations, hasFinalRead } = generateHistory(seed, "list-append");
     const decide = createIsolationCheck(operations, "list-append", String);
     for (const level of ISOLATION_LEVELS) {
@@ -147,7 +148,7 @@ test("the list-append check agrees with the specs at every level", () => {
 
 test("the specs confirm every violation that the rw-register check finds", () => {
   let found = 0;
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of listSeeds(SEEDS)) {
     const { history, operations } = generateHistory(seed, "rw-register");
     const decide = createIsolationCheck(operations, "rw-register", String);
     for (const level of ISOLATION_LEVELS) {

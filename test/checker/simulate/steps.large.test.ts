@@ -87,7 +87,6 @@ test("the simulator agrees with the reference engine on random specs", {
     }),
     {
       numRuns: Number(process.env.QUORATE_RUNS ?? seedCount(60)),
-      seed: Number(process.env.QUORATE_SEED ?? 1),
     },
   );
 });

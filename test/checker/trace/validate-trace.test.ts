@@ -129,7 +129,7 @@ describe("an edited trace", () => {
           expect(report.length).toBeGreaterThan(2);
         },
       ),
-      { numRuns: 3_000, seed: 1 },
+      { numRuns: 3_000 },
     );
   });
 });

@@ -17,7 +17,7 @@ import type { AnyStateMachine } from "../../../impl/kit/state-machine.ts";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
 import { twoPhaseCommit } from "../../../specs/commit/two-phase-commit.ts";
 import { instance, unobserved } from "../../../specs/language/index.ts";
-import { isLarge, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../spec-coverage.ts";
 import { conformance } from "../kit/conformance.ts";
 
@@ -139,7 +139,7 @@ const collectOutcomes = async (
   reports?: CoverageReport[],
 ): Promise<string[]> => {
   const outcomes = new Set<string>();
-  for (let seed = 0; seed < (isLarge ? seedCount(200) : 20); seed++)
+  for (const seed of listSeeds(isLarge ? seedCount(200) : 20))
     outcomes.add(
       await simulateTransaction(seed, { ...coordinator.apply, ...apply } as never, reports),
     );

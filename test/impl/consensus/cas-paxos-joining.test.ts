@@ -7,7 +7,7 @@ import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { isLarge, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { type DiskLossPlan, simulateDiskLoss } from "../kit/disk-loss-simulation.ts";
@@ -30,7 +30,7 @@ test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, 
   timeout: 3_600_000,
 }, () => {
   let joined = 0;
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of listSeeds(SEEDS)) {
     const { history, isJoined } = simulateDiskLoss(casPaxos, seed, plan);
     // This comparison always fails, and so prints the seed and the history.
     if (!isLinearizable(history, register)) expect({ seed, history }).toBe("linearizable");

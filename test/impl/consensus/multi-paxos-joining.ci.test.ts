@@ -11,7 +11,7 @@ import { createLiveCore } from "../../../impl/kit/create-core.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { isLarge, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { type DiskLossPlan, simulateDiskLoss } from "../kit/disk-loss-simulation.ts";
@@ -33,7 +33,7 @@ test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, 
   timeout: 3_600_000,
 }, () => {
   let joined = 0;
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of listSeeds(SEEDS)) {
     const { history, isJoined } = simulateDiskLoss(protocol, seed, plan);
     // This comparison always fails, and so prints the seed and the history.
     if (!isLinearizable(history, model)) expect({ seed, history }).toBe("linearizable");

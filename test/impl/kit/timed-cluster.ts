@@ -1,5 +1,6 @@
 // A cluster in virtual time. Disks sync instantly unless stalled, and each timer fires at the start
-// of its interval.
+// of its interval. With `staggerMs`, each node fires that much later than the one before, within
+// the interval, so that elections do not tie.
 import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { NodeMemory } from "../../../impl/kit/node-memory.ts";
@@ -12,6 +13,7 @@ export const timedCluster = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   nodes: readonly string[],
   overrides: object = {},
+  staggerMs = 0,
 ) => {
   type Types = RuntimeTypes<W, S>;
   const core = createLiveCore(protocol);
@@ -26,6 +28,8 @@ export const timedCluster = <W extends Schema, S>(
   let now = 0;
   let requests = 0;
 
+  const chooseDelayMs = (node: string, [min, max]: readonly [number, number]): number =>
+    Math.min(min + nodes.indexOf(node) * staggerMs, max);
   const perform = (node: string, { state, effects }: Step<Types>): void => {
     up.set(node, state);
     for (const effect of effects) {
@@ -36,7 +40,7 @@ export const timedCluster = <W extends Schema, S>(
       else if (effect.kind === "reply") replies.get(effect.seq)?.push(effect.result);
       else if (effect.kind === "append") disks[node].push(...effect.records);
       else if (effect.kind === "setTimer")
-        deadlines[node].set(effect.timer, now + effect.milliseconds[0]);
+        deadlines[node].set(effect.timer, now + chooseDelayMs(node, effect.milliseconds));
       else if (effect.kind === "cancelTimer") deadlines[node].delete(effect.timer);
     }
     if (state.durable < state.lsn && !stalled.has(node))

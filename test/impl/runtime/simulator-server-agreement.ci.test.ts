@@ -76,13 +76,19 @@ test("the comparison detects a different core and a missing input", async () => 
     fireTimer,
   );
   expect(steps).not.toEqual(lifetime.steps);
-  const withoutMessages = {
+
+  // Without one message, the steps that remain must differ from the recorded ones too.
+  const missing = lifetime.steps.findIndex(
+    ({ input, effects }) =>
+      input?.kind === "message" && effects.some(({ kind }) => kind === "append"),
+  );
+  expect(missing).toBeGreaterThan(0);
+  const shortened = {
     ...lifetime,
-    steps: lifetime.steps.filter(({ input }, i) => i === 0 || input?.kind !== "message"),
+    steps: lifetime.steps.slice(0, missing + 2).toSpliced(missing, 1),
   };
-  await expect(
-    replayOnEngine(simulation(), storeWire, withoutMessages, fireTimer).then((replayed) =>
-      expect(replayed).toEqual(lifetime.steps),
-    ),
-  ).rejects.toThrow();
+  const replayed = await replayOnEngine(simulation(), storeWire, shortened, fireTimer);
+  expect(replayed).toHaveLength(shortened.steps.length);
+  expect(replayed.slice(0, missing)).toEqual(shortened.steps.slice(0, missing));
+  expect(replayed[missing]).not.toEqual(shortened.steps[missing]);
 });

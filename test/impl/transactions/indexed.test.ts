@@ -12,11 +12,11 @@ import {
   type Span,
 } from "../../../impl/transactions/lock-manager.ts";
 import { type VersionedStore, versionedStore } from "../../../impl/transactions/versioned-store.ts";
-import { isLarge, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 
 const KEYS = ["", "a", "a\0", "b", "c", "d", "e", "f"];
 const ALL: Span = { from: "", until: null };
-const seeds = Array.from({ length: isLarge ? seedCount(300) : 10 }, (_, seed) => seed);
+const seeds = listSeeds(isLarge ? seedCount(300) : 10);
 
 const drawKey = (draw: Tape): string => KEYS[draw.choose(KEYS.length)];
 const drawSpan = (draw: Tape): Span =>

@@ -80,7 +80,7 @@ test("a cluster matches one thread on random specs", async () => {
     fc.pre((await runOnOneThread(model, { keepGoing: true, states: 500 })).ending !== "states");
     await expectAgreement(model, true);
   });
-  await fc.assert(agrees, { numRuns: isLarge ? seedCount(15) : 2, seed: 1, endOnFailure: true });
+  await fc.assert(agrees, { numRuns: isLarge ? seedCount(15) : 2, endOnFailure: true });
 });
 
 test("the limit on states ends the search after the depth that passes it", async () => {

@@ -16,7 +16,6 @@ import { instanceOf, plans } from "./random/plan.ts";
 import { runCompiled, runReference, TUNINGS } from "./summary.ts";
 
 const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(80) : 16));
-const seed = Number(process.env.QUORATE_SEED ?? 1);
 const MAX_STATES = 40;
 
 test("both engines build the same graph for random specs", () => {
@@ -31,7 +30,7 @@ test("both engines build the same graph for random specs", () => {
         });
       }
     }),
-    { numRuns, seed },
+    { numRuns },
   );
 });
 
@@ -62,6 +61,6 @@ test("both engines give the same search result for random specs", () => {
         names = names.filter((name) => !found.includes(name));
       }
     }),
-    { numRuns: Math.ceil(numRuns / 2), seed },
+    { numRuns: Math.ceil(numRuns / 2) },
   );
 });

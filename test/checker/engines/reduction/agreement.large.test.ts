@@ -23,7 +23,7 @@ import { violations } from "../compiled/specimens/violations.ts";
 import { expectAgreement, MAX_STATES } from "./expect-agreement.ts";
 
 test("reduction preserves the results of random specs", () => {
-  const instances = fc.sample(plans, { numRuns: seedCount(150), seed: 1 }).map(instanceOf);
+  const instances = fc.sample(plans, seedCount(150)).map(instanceOf);
   expect(
     expectAgreement(
       instances.flatMap((subject) => [buildModel(subject), buildModel(subject, ["deadlock"])]),

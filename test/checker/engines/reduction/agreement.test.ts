@@ -5,12 +5,12 @@
 
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { expectAgreement } from "./expect-agreement.ts";
 import { looseSpec } from "./loose-specs.ts";
 
 test("reduction preserves the results of random, loosely coupled processes", () => {
-  const models = Array.from({ length: isLarge ? seedCount(500) : 30 }, (_, seed) =>
+  const models = listSeeds(isLarge ? seedCount(500) : 30).map((seed) =>
     buildModel(looseSpec(seed)),
   );
   expect(expectAgreement(models).reduced).toBeGreaterThan(models.length / 2);

@@ -7,7 +7,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { isLarge } from "../../../large.ts";
+import { isLarge, listSeeds } from "../../../large.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";
 import { nested } from "../compiled/specimens/maps.ts";
 import { networks } from "../compiled/specimens/networks.ts";
@@ -16,10 +16,9 @@ import { sets } from "../compiled/specimens/sets.ts";
 import { values } from "../compiled/specimens/values.ts";
 import { wideNetworks } from "../compiled/specimens/wide-networks.ts";
 import { looseSpec } from "../reduction/loose-specs.ts";
-import { compareIfFinished } from "./compare.ts";
+import { compareIfFinished, compareUpToLimit } from "./compare.ts";
 
 const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? 100 : 2));
-const seed = Number(process.env.QUORATE_SEED ?? 1);
 const REFERENCE = { engine: "reference", states: isLarge ? 1_000 : 100 } as const;
 
 test("the engines agree on random specs that use every type", async () => {
@@ -28,33 +27,31 @@ test("the engines agree on random specs that use every type", async () => {
     fc.asyncProperty(plans, fc.boolean(), async (plan, keepGoing) => {
       if (await compareIfFinished(instanceOf(plan), REFERENCE, { keepGoing })) compared++;
     }),
-    { numRuns, seed, endOnFailure: true },
+    { numRuns, endOnFailure: true },
   );
   expect(compared).toBeGreaterThanOrEqual(numRuns / 2);
 });
 
 test("the engines agree on random specs of loosely coupled processes", async () => {
   let compared = 0;
-  for (let i = 0; i < 4 * numRuns; i++) {
-    const options = { keepGoing: i % 2 === 0 };
-    if (await compareIfFinished(looseSpec(seed + i), REFERENCE, options)) compared++;
+  for (const seed of listSeeds(4 * numRuns)) {
+    const options = { keepGoing: seed % 2 === 0 };
+    if (await compareIfFinished(looseSpec(seed + 1), REFERENCE, options)) compared++;
   }
   expect(compared).toBeGreaterThan(numRuns);
 });
 
-describe.runIf(isLarge)(
-  "the engines agree on specs that use every construct of the language",
-  () => {
-    const specimens = [...values, ...nested, ...sets, ...networks, ...wideNetworks, ...parameters];
-    let compared = 0;
-    test.for(specimens)("$target", async (instance, { skip }) => {
-      if (!(await compareIfFinished(instance, { states: 20_000 })))
-        skip("an engine does not finish");
-      compared++;
-    });
+describe("the engines agree on specs that use every construct of the language", () => {
+  const specimens = [...values, ...nested, ...sets, ...networks, ...wideNetworks, ...parameters];
+  const limit = { states: isLarge ? 20_000 : 250 };
+  let compared = 0;
 
-    test("both engines finish more than half of the specs", () => {
-      expect(compared).toBeGreaterThan(specimens.length / 2);
-    });
-  },
-);
+  test.for(specimens)("$target", async (instance) => {
+    if (await compareIfFinished(instance, limit)) compared++;
+    else await compareUpToLimit(instance, limit);
+  });
+
+  test("both engines finish more than half of the specs", () => {
+    expect(compared).toBeGreaterThan(specimens.length / 2);
+  });
+});

@@ -64,7 +64,7 @@ test("the engines agree on deadlocks of random clocks whose ticks can go out of 
     const { verdict } = await compareEngines(bounded, { engine: "reference" });
     verdicts.add(verdict);
   });
-  await fc.assert(property, { numRuns: isLarge ? 100 : 10, seed: 1, endOnFailure: true });
+  await fc.assert(property, { numRuns: isLarge ? 100 : 10, endOnFailure: true });
 
   // The random specs must have included both outcomes.
   expect([...verdicts].sort()).toEqual(["deadlocked", "verified"]);

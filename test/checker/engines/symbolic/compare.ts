@@ -98,6 +98,28 @@ export const compareIfFinished = async (
   return explicit;
 };
 
+/**
+ * For a spec that an engine does not finish: the symbolic search must stop at a limit without an
+ * error, and whatever both engines have decided by then must agree.
+ */
+export const compareUpToLimit = async (
+  instance: Instance<AnySpec>,
+  limit: CheckOptions,
+): Promise<void> => {
+  const options = { properties: listSafetyProperties(instance), all: true, ...limit };
+  const explicit = await check(instance, { ...options, symmetry: false });
+  const symbolicOptions: EngineOptions = {
+    ...options,
+    engine: "symbolic",
+    [SYMBOLIC_TUNING_OPTION]: { maxWork: MAX_WORK },
+  };
+  const symbolic = await check(instance, symbolicOptions);
+  if (!hasGivenUp(symbolic)) expect(symbolic.stoppedBy, symbolic.message).toBe("states");
+  for (const [name, { verdict }] of Object.entries(explicit.properties))
+    if (verdict !== "incomplete")
+      expect([verdict, "incomplete"], name).toContain(symbolic.properties[name].verdict);
+};
+
 /** Like `compareIfFinished`, but both engines must finish. */
 export const compareEngines = async (
   ...args: Parameters<typeof compareIfFinished>

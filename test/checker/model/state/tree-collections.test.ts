@@ -26,7 +26,7 @@ import {
   tuple,
   unordered,
 } from "../../../../specs/language/index.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 
 const STEPS = 300;
 /** After these steps, the tree is converted to a plain collection and back. */
@@ -130,7 +130,7 @@ test.each(Object.entries(KINDS))(
   (_, { create, pick }) => {
     const errors = new Set<string>();
     let largest = 0;
-    for (let seed = 0; seed < (isLarge ? seedCount(10) : 1); seed++) {
+    for (const seed of listSeeds(isLarge ? seedCount(10) : 1)) {
       const tape = new Tape({ seed });
       const start = create();
       // Make a writable copy.

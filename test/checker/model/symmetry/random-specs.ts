@@ -216,6 +216,17 @@ export const plans: fc.Arbitrary<Plan> = fc.record({
   }),
 });
 
+/** For each kind of variable, a small plan with an action for each of its writes. */
+export const plansByKind: Readonly<Record<string, Plan>> = Object.fromEntries(
+  NAMES.map((name) => {
+    const actions = KINDS[name].writes.map((_, i) => ({
+      conditions: [],
+      writes: [[0, i] as const],
+    }));
+    return [name, { nodes: 2, variables: [name], actions }];
+  }),
+);
+
 /** Builds the instance for a plan. Every action takes two nodes and an item. */
 export const instanceOf = ({ nodes, variables, actions }: Plan): Instance<AnySpec> => {
   const Node: Loose = ids("node", nodes);

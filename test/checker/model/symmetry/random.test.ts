@@ -32,7 +32,7 @@ import {
 import { permuteState } from "../../../../checker/model/symmetry/permute.ts";
 import { getPermutedKey } from "../../../../checker/model/symmetry/permuted-key.ts";
 import { isLarge, seedCount } from "../../../large.ts";
-import { instanceOf, plans } from "./random-specs.ts";
+import { instanceOf, type Plan, plans, plansByKind } from "./random-specs.ts";
 
 const MAX_STATES = 250;
 
@@ -124,36 +124,51 @@ const countRepresentatives = (
   return found.size;
 };
 
+/** Returns the counts, or undefined if the spec has too many states. */
+const compareOrbits = async (plan: Plan) => {
+  const subject = instanceOf(plan);
+  const model = buildModel(subject, [], true);
+  const states = listStates(model);
+  if (states === undefined) return undefined;
+  const orbits = countOrbits(model, states);
+  for (const create of [createCanonicalizer, createGeneralCanonicalizer])
+    expect(countRepresentatives(model, states, create)).toBe(orbits);
+  const options = { symmetry: true, properties: [] };
+  const unreduced = await check(subject, { properties: [] });
+  for (const engine of ["compiled", "reference"] as const) {
+    const { verdict, states, message, strength } = await check(subject, { ...options, engine });
+    expect({ engine, verdict, states, message, strength }).toEqual({
+      engine,
+      verdict: "verified",
+      states: orbits,
+      message: undefined,
+      // The coverage report, such as guards that were never false, must not change.
+      strength: unreduced.strength,
+    });
+  }
+  return { states: states.length, orbits };
+};
+
+// A few random specs would leave out some kinds of variable, and cases such as a duplicate message.
+test.for(Object.entries(plansByKind))(
+  "with symmetry, both engines count one state for each orbit of a spec with %s",
+  async ([, plan]) => {
+    const counts = await compareOrbits(plan);
+    expect(counts?.orbits).toBeLessThan(counts!.states);
+  },
+);
+
 test("with symmetry, both engines count one state for each orbit of a random spec", async () => {
   const totals = { compared: 0, reduced: 0 };
   await fc.assert(
     fc.asyncProperty(plans, async (plan) => {
-      const subject = instanceOf(plan);
-      const model = buildModel(subject, [], true);
-      const states = listStates(model);
-      fc.pre(states !== undefined);
-      const orbits = countOrbits(model, states);
-      for (const create of [createCanonicalizer, createGeneralCanonicalizer])
-        expect(countRepresentatives(model, states, create)).toBe(orbits);
-      const options = { symmetry: true, properties: [] };
-      const unreduced = await check(subject, { properties: [] });
-      for (const engine of ["compiled", "reference"] as const) {
-        const { verdict, states, message, strength } = await check(subject, { ...options, engine });
-        expect({ engine, verdict, states, message, strength }).toEqual({
-          engine,
-          verdict: "verified",
-          states: orbits,
-          message: undefined,
-          // The coverage report, such as guards that were never false, must not change.
-          strength: unreduced.strength,
-        });
-      }
+      const counts = await compareOrbits(plan);
+      fc.pre(counts !== undefined);
       totals.compared++;
-      if (orbits * 2 < states.length) totals.reduced++;
+      if (counts.orbits * 2 < counts.states) totals.reduced++;
     }),
     {
-      numRuns: Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(100) : 12)),
-      seed: Number(process.env.QUORATE_SEED ?? 1),
+      numRuns: Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(100) : 6)),
     },
   );
   // Make sure that the specs are useful: symmetry must halve the states of most of them.

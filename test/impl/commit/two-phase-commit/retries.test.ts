@@ -5,7 +5,7 @@ import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
 import type { KitTwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import type { Cluster } from "../../../../impl/runtime/cluster.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { listBugsFoundBy, withDiscardRule } from "../../kit/seeded-rules.ts";
 import { applyTransfer, type Balances, getBalance } from "./accounts.ts";
 import { bugs, withRules } from "./bugs.ts";
@@ -63,7 +63,7 @@ const simulateRetries = (seed: number, core = createCommitCore()) => {
 
 test("retried transfers take effect exactly once under every kind of fault", () => {
   const faults = new Map<string, number>();
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of listSeeds(SEEDS)) {
     const { failure, statistics } = simulateRetries(seed);
     expect(failure, `seed ${seed}`).toBeUndefined();
     for (const [kind, count] of Object.entries(statistics.faults))

@@ -11,7 +11,7 @@ import {
   textSite,
 } from "../../../../impl/entries/crdt.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 
 const LONG_INSERTION_STEP = 20;
 
@@ -21,7 +21,7 @@ const viaJson = <T>(value: T): T => JSON.parse(JSON.stringify(value));
 const create = (text: string): Text => opSequence.edit(opSequence.create("ann"), 0, 0, text)[0];
 
 test("states and operations equal those of the state-based sequence", () => {
-  for (let seed = 0; seed < (isLarge ? seedCount(20) : 2); seed++) {
+  for (const seed of listSeeds(isLarge ? seedCount(20) : 2)) {
     const draw = new Tape({ seed });
     const replicas = ["a", "b", "c"].map((name) => opSequence.create(name));
     const models: Sequence<string>[] = [[], [], []];

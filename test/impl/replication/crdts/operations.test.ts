@@ -17,7 +17,7 @@ import { getSequenceNumber } from "../../../../impl/replication/crdts/operation-
 import { type Chooser, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { crdtOperations } from "../../../../specs/replication/crdts/crdt-operations.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
 
 interface OperationBasedType<S, C> {
@@ -138,7 +138,7 @@ const testConvergence = <S, C>(
   update: (replica: Replica<S, C>, draw: Chooser) => Updated<S, C>,
 ) =>
   test(`three replicas converge: ${name}`, () => {
-    for (let seed = 0; seed < (isLarge ? seedCount(300) : 10); seed++) {
+    for (const seed of listSeeds(isLarge ? seedCount(300) : 10)) {
       const draw = new Tape({ seed });
 
       // Two of the names clash with properties that every object inherits.

@@ -24,7 +24,7 @@ import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import { createSystem } from "../../../../impl/runtime/system/system.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { listBugsFoundBy, withDiscardRule } from "../../kit/seeded-rules.ts";
 import { bugs, withRules } from "./bugs.ts";
 import { createStoreCore, get, type KitQuorumStore, put } from "./test-node.ts";
@@ -110,7 +110,7 @@ test.each(listBugsFoundBy("retries", bugs))(
 
 test("random runs with retries and faults are linearizable", () => {
   const resultTypes = new Set<string>();
-  for (let seed = 0; seed < (isLarge ? seedCount(400) : 60); seed++) {
+  for (const seed of listSeeds(isLarge ? seedCount(400) : 60)) {
     let history: readonly ClientOperation[] = [];
     const { failure } = simulate<KitQuorumStore>(
       {

@@ -117,6 +117,22 @@ test("a backup warns of its node's alarm, and a restore takes the latest of seve
   expect(await restored.book()).toMatchObject({ count: 2 });
 });
 
+test("a restored node refuses other peers than those of its restore, even at its first start", async () => {
+  // Raft has its members in its log. The other protocols rely on the settings beside it.
+  const protocol = logs["multi-paxos"];
+  const old = await startNode(protocol, { data: temporaryFolder(), config: fastElection });
+  await old.put({ key: "k", value: "v" });
+  const file = newBackupFile();
+  await backup(protocol, { file, at: [old.node.address], timeoutMs });
+  const plan = await planCluster("x", "y", "z");
+  const options = plan.optionsOf("x");
+  await restore(protocol, { ...options, file });
+  // Alone, it would be a majority, and take writes that the other two know nothing of.
+  await expect(startNode(protocol, { ...options, peers: { x: plan.peers.x } })).rejects.toThrow(
+    "previously started with x,y,z, not with x",
+  );
+});
+
 test("a backup of CASPaxos, which has no replicated log, is refused with advice", async () => {
   const { node } = await startNode(casPaxos, { data: temporaryFolder() });
   const options = { file: newBackupFile(), at: [node.address] };

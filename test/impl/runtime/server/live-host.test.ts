@@ -99,7 +99,7 @@ test("LiveHost releases the same effects at the same steps as the pure host", as
         expect(Math.max(...discarded)).toBe(host.disk.discarded);
       }
     }),
-    { numRuns: 300, seed: 1 },
+    { numRuns: 300 },
   );
 
   // The runs did include effects that had to wait for a sync.

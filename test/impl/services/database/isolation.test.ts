@@ -6,7 +6,7 @@ import { createDatabaseProtocol } from "../../../../impl/services/database/datab
 import { directory, type Isolation } from "../../../../impl/services/database/directory.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
 import { serializable } from "../../../../specs/histories/isolation.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { runBank } from "./bank.ts";
 import { findViolation } from "./find-violation.ts";
 import { type Outcome, runRandomTransactions } from "./random-transactions.ts";
@@ -33,7 +33,7 @@ const run = ({ moves = false, ...options }: Options, seed: number): Promise<Outc
     moves,
   });
 
-const seeds = Array.from({ length: isLarge ? seedCount(10) : 1 }, (_, seed) => seed);
+const seeds = listSeeds(isLarge ? seedCount(10) : 1);
 
 test.each(["serializable", "snapshot"] as const)(
   "%s isolation holds under faults and range moves",

@@ -168,7 +168,6 @@ test("a parallel search matches one thread on random specs", () => {
     ),
     {
       numRuns: Number(process.env.QUORATE_RUNS ?? seedCount(50)),
-      seed: Number(process.env.QUORATE_SEED ?? 1),
     },
   );
 });

@@ -35,7 +35,6 @@ test("unpackRow restores every row that packBlock packed", () => {
       for (let i = 0; i < rows.length; i++) unpackRow(block, i, ROW_WORDS, unpacked, ROW_WORDS * i);
       expect(unpacked).toEqual(words);
     }),
-    { seed: 1 },
   );
 });
 
