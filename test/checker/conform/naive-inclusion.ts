@@ -1,4 +1,4 @@
-// The textbook subset construction for trace inclusion, as an oracle for agreement.test.ts.
+// The textbook subset construction for trace inclusion, as an oracle for agreement.ci.test.ts.
 import type { Case, TableHint, Tables } from "./random-specs.ts";
 
 export interface InclusionResult {
