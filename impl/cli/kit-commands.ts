@@ -10,7 +10,7 @@ import type { FieldTypes, Schema, Tagged, Variants } from "../kit/schema.ts";
 import { buildNodeOptions } from "../kit/start.ts";
 import { fixedPeers } from "../runtime/server/settings.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
-import { addFields, addOptions, type OptionTable } from "./command-table.ts";
+import { addFields, addOptions, type OptionTable, positiveIntegerParser } from "./command-table.ts";
 import {
   type AskFlags,
   anyNodeOption,
@@ -74,6 +74,24 @@ const joinOption: OptionTable<JoinFlags> = {
   },
 };
 
+interface SessionFlags {
+  readonly maxSessions?: number;
+  readonly evictSessions?: boolean;
+}
+
+const sessionOptions: OptionTable<SessionFlags> = {
+  maxSessions: {
+    flags: "--max-sessions <n>",
+    description:
+      "how many of the latest clients and idempotency keys to remember (default and maximum: 1.6 million for each GiB of heap)",
+    parse: positiveIntegerParser("a whole number of at least 1"),
+  },
+  evictSessions: {
+    flags: "--no-evict-sessions",
+    description: "never forget a client or key; at --max-sessions, refuse the writes of new ones",
+  },
+};
+
 /** The protocols that can replicate the built-in key-value store. */
 const REDIS_PROTOCOLS = ["raft", "multi-paxos", "zab", "primary-backup"];
 /** With `--redis`, one log entry holds the commands of many clients, so fewer are retained. */
@@ -91,11 +109,14 @@ export const installRun = (
   if (REDIS_PROTOCOLS.includes(name)) addOptions(command, redisOptions);
   if (protocol.members) addOptions(command, joinOption);
   if (protocol.replacing) addOptions(command, replaceOption);
+  if (protocol.replicas) addOptions(command, sessionOptions);
   addOptions(addFields(command, protocol.schema.config), {
     ...runOptions,
     ...machineOption,
   }).action(async () => {
-    const flags = command.opts<RunFlags & JoinFlags & ReplaceFlags & RedisFlags & FlagTexts>();
+    const flags = command.opts<
+      RunFlags & JoinFlags & ReplaceFlags & RedisFlags & SessionFlags & FlagTexts
+    >();
     if (flags.redisPasswordFile !== undefined || flags.redisTls !== undefined)
       requireFlag(flags.redis, "--redis 6379");
     const { self, nodes, peers, listen } = parseMembers(flags);
@@ -110,6 +131,8 @@ export const installRun = (
         initialise: flags.initialise ?? flags.join ?? flags.replace ?? false,
         replace: flags.replace ?? false,
         join: flags.join ?? false,
+        maxSessions: flags.maxSessions,
+        evictSessions: flags.evictSessions,
         config: {
           ...(flags.redis !== undefined && REDIS_DEFAULTS),
           ...parseFlags(protocol.schema.config, flags),

@@ -4,6 +4,7 @@ import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { flagName } from "../kit/flags.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { type Address, formatAddress, parseAddress, quoteAddress } from "../runtime/tcp/address.ts";
 import { loadTlsCredentials, type TlsCredentials, type TlsOptions } from "../runtime/tcp/tls.ts";
@@ -25,7 +26,7 @@ export const withFlagErrors = <T>(configure: () => T): T => {
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const { message } = error;
-    throw new SpecError(message.startsWith("--") ? message : `--${message}`);
+    throw new SpecError(message.startsWith("--") ? message : message.replace(/^\w*/, flagName));
   }
 };
 

@@ -1,5 +1,5 @@
 // `quorate status`: fetches and prints the status of nodes. It works with every protocol.
-import type { NodeStatus } from "../runtime/status.ts";
+import type { NodeStatus, SessionStatus } from "../runtime/status.ts";
 import { requestStatus } from "../runtime/tcp/request-status.ts";
 import type { StatusFlags } from "./node-options.ts";
 import { loadTlsFiles, parseAddressFlag, requireFlag } from "./parse-flags.ts";
@@ -50,6 +50,7 @@ export const formatStatus = (status: NodeStatus): string => {
       "requests",
       `${requests.taken} received, ${requests.answered} answered; ${requests.clients} clients`,
     ],
+    ...(status.sessions ? [["sessions", formatSessions(status.sessions)]] : []),
     ["running for", formatDuration(seconds)],
     ...(status.alarms ?? []).map((alarm) => ["ALARM", alarm]),
   ];
@@ -78,6 +79,9 @@ export const formatStatus = (status: NodeStatus): string => {
         ]);
   return [head, ...formatColumns(rows), ...table].join("\n");
 };
+
+const formatSessions = ({ count, max, evicted, windowSeconds }: SessionStatus): string =>
+  `${count} clients and keys, limit ${max}; ${evicted === 0 ? "none evicted" : `${evicted} evicted; keys reach back ${formatDuration(windowSeconds)}`}`;
 
 const formatColumns = (rows: readonly (readonly string[])[]): string[] => {
   const widths = rows[0].map((_, i) => Math.max(...rows.map((row) => row[i].length)));

@@ -50,6 +50,7 @@ export {
 export type { AdmitContext, Chunks, WithResultTypes } from "../kit/state-machine.ts";
 export { replicated, type StateMachine } from "../kit/state-machine.ts";
 export type { AppliedCommand } from "../kit/supervisor/replica-monitor.ts";
+export type { SessionOptions } from "../kit/supervisor/session-limit.ts";
 export {
   DiskReplay,
   getActingNode,

@@ -40,7 +40,8 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
   /**
    * Writes of the same command with the same key run at most once, from any client at any node.
-   * A repeat gets the first result, whatever its fields are.
+   * A repeat gets the first result, whatever its fields are. A key is honored while it is among
+   * the cluster's latest `maxSessions` clients and keys.
    */
   readonly idempotencyKey?: string | undefined;
 }

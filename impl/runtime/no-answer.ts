@@ -2,11 +2,22 @@
 // effect. Clients turn it into `RequestFailed`, so programs never see it.
 import { isMatching, P } from "ts-pattern";
 
+/** Tells a client that the session of its request was evicted. See session-renewal.ts. */
+export interface Eviction {
+  /** The earliest birth that a new session may have. */
+  readonly minBirth: number;
+  /** The node turned this copy of the request away before its protocol saw it. */
+  readonly isOnArrival?: boolean;
+  /** The command changes nothing, so it is safe to repeat. */
+  readonly isRead?: boolean;
+}
+
 export interface NoAnswer {
   readonly type: "$no-answer";
   readonly why: string;
   /** Whether a client that still wants the result should send the request again. */
   readonly canRetry: boolean;
+  readonly evicted?: Eviction;
 }
 
 export const noAnswer = (why: string, canRetry: boolean): NoAnswer => ({
@@ -15,7 +26,11 @@ export const noAnswer = (why: string, canRetry: boolean): NoAnswer => ({
   canRetry,
 });
 
-const hasFields = isMatching({ why: P.string, canRetry: P.boolean });
+const hasFields = isMatching({
+  why: P.string,
+  canRetry: P.boolean,
+  evicted: P.optional({ minBirth: P.number }),
+});
 
 export const isNoAnswer = (reply: unknown): reply is NoAnswer =>
   (reply as Partial<NoAnswer> | null | undefined)?.type === "$no-answer" && hasFields(reply);

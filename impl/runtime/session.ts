@@ -1,5 +1,6 @@
 // Session ids, which identify a client so that nodes can recognize its repeated requests.
 import { createHash, randomBytes } from "node:crypto";
+import { addBirth } from "./session-birth.ts";
 
 /**
  * Distinguishes current ids from the UUIDs of earlier releases, whose logs must replay as before.
@@ -15,3 +16,7 @@ export const deriveSessionId = (text: string): string =>
 
 /** Whether a replicated log may ignore a request of this session that arrives far out of order. */
 export const mayDropLateRequests = (session: string): boolean => session.startsWith(SESSION_PREFIX);
+
+/** Returns the id of a new client, which a replicated log can evict safely. */
+export const createClientSessionId = (): string =>
+  addBirth(SESSION_PREFIX + randomBytes(12).toString("base64url"), Math.max(0, Date.now()));

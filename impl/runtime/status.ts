@@ -1,5 +1,16 @@
 // The status report of a node, as `quorate status` and the metrics endpoint show it.
 
+/** The clients and idempotency keys that a replicated state machine remembers. */
+export interface SessionStatus {
+  readonly count: number;
+  /** How many of the latest it keeps. They are evicted in batches, so `count` may be higher. */
+  readonly max: number;
+  /** How many the cluster has evicted in its life. While this is 0, every key is honored. */
+  readonly evicted: number;
+  /** How far back the keys reach, at least: the time since the oldest one here was used. */
+  readonly windowSeconds: number;
+}
+
 /** The part of the status that the protocol supplies. */
 export interface CoreStatus {
   /** The node's role in one word, such as leader, follower or replica. */
@@ -8,6 +19,8 @@ export interface CoreStatus {
   readonly behind?: Readonly<Record<string, number>>;
   /** Other values that help an operator, such as the term or the number of keys. */
   readonly also?: Readonly<Record<string, string | number>>;
+  /** Absent if the node has no replica of a state machine. */
+  readonly sessions?: SessionStatus;
   /** Problems that need an operator, such as replicas that differ. Absent if there are none. */
   readonly alarms?: readonly string[];
 }

@@ -1,9 +1,15 @@
 // The path of a client request: from any node to the primary, on to the backup, and back. The
 // primary executes nothing, not even a read, before its backup has.
 
-import { expireIfOverdue, type PendingRequest, replyForgotten } from "../../kit/log/forwarding.ts";
+import {
+  describeForgotten,
+  expireIfOverdue,
+  type PendingRequest,
+  replyForgotten,
+} from "../../kit/log/forwarding.ts";
 import { limitToMessageSize } from "../../kit/log/log.ts";
 import { isForgotten, requestKey } from "../../kit/log/sessions.ts";
+import { isEvicted } from "../../kit/machine/evictions.ts";
 import { getObserver } from "../../kit/machine/replica.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
@@ -33,7 +39,7 @@ export const resendRequests = (node: ServerNode): void => {
   for (const [key, pending] of Object.entries(node.state.waiting)) {
     if (isForgotten(node.state, pending.request)) {
       delete node.state.waiting[key];
-      replyForgotten(node, pending.request);
+      replyForgotten(node, pending.request, pending.command);
     } else sendToPrimary(node, pending);
   }
 };
@@ -78,6 +84,9 @@ export const acceptRequest = (
   const key = requestKey(request);
   const previousResult = state.answered[request.session]?.[request.seq];
   if (previousResult !== undefined) return sendResult(node, via, request, previousResult);
+  // A spare cannot tell its client to take a new session, because it has no sessions.
+  if (isEvicted(state, request.session))
+    return sendResult(node, via, request, describeForgotten(state, request, command));
   if (isForgotten(state, request)) return;
   // A spare has no sessions to count, so the primary checks the limit for its clients.
   if (via !== state.self && via !== state.view.backup && state.numbers[key] === undefined) {

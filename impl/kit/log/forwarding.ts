@@ -8,8 +8,11 @@
 //
 // Every request has a deadline, after which the node drops it and tells the client why. A client
 // that is still waiting sends it again, so a request outlives its caller by at most one deadline.
-import { noAnswer } from "../../runtime/no-answer.ts";
+import { type NoAnswer, noAnswer } from "../../runtime/no-answer.ts";
 import { isOwnSession } from "../groups.ts";
+import { describeEviction, isEvicted } from "../machine/evictions.ts";
+import { getObserver, type Replica } from "../machine/replica.ts";
+import { isReadCommand } from "../machine/versions.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
 import { isForgotten, requestKey, type SessionTable } from "./sessions.ts";
@@ -60,11 +63,27 @@ export const expireIfOverdue = (
   return true;
 };
 
-/** Tells a client that its request can be neither run nor answered. See `isForgotten`. */
-export const replyForgotten = (node: ReplyingNode, request: RequestId): void => {
-  const why = "the request is so old that the cluster no longer remembers its result";
-  node.reply(request, noAnswer(why, false) as never, early);
+type SessionHolder = { readonly answered: SessionTable };
+
+/** Returns the reply to a request that can be neither run nor answered. See `isForgotten`. */
+export const describeForgotten = (
+  state: SessionHolder,
+  { session }: RequestId,
+  command?: Tagged,
+): NoAnswer => {
+  if (!isEvicted(state, session))
+    return noAnswer("the request is so old that the cluster no longer remembers its result", false);
+  const machine = getObserver(state as Replica)?.machine;
+  const isRead = machine !== undefined && command !== undefined && isReadCommand(machine, command);
+  return describeEviction(state, { isRead });
 };
+
+/** Sends that reply. With the request's `command`, a client can tell that it may repeat a read. */
+export const replyForgotten = (
+  node: ReplyingNode & { readonly state: SessionHolder },
+  request: RequestId,
+  command?: Tagged,
+): void => node.reply(request, describeForgotten(node.state, request, command) as never, early);
 
 /** The members that a node needs in order to forward requests. */
 export interface ForwardingNode extends ReplyingNode {
@@ -169,11 +188,11 @@ export interface LogNode extends ForwardingNode {
 export const answerIfKnown = (node: LogNode, name: string): boolean => {
   const { waiting, answered } = node.state;
   if (!(name in waiting)) return true;
-  const { request } = waiting[name];
+  const { request, command } = waiting[name];
   const result = answered[request.session]?.[request.seq];
   if (result === undefined && !isForgotten(node.state, request)) return false;
   delete waiting[name];
-  if (result === undefined) replyForgotten(node, request);
+  if (result === undefined) replyForgotten(node, request, command);
   else node.reply(request, result as never, early);
   return true;
 };

@@ -2,6 +2,9 @@
 // implementation's entries, runs the spec's log on a state machine of its own, and compares the
 // states and results of the nodes with that one.
 import type { Mismatch } from "../../../specs/language/index.ts";
+import { isNoAnswer } from "../../runtime/no-answer.ts";
+import { getBirth } from "../../runtime/session-birth.ts";
+import type { EvictCommand } from "../machine/evictions.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
 import { type AnyStateMachine, applyCommand } from "../state-machine.ts";
@@ -55,6 +58,15 @@ export class EntryNumbers {
   }
 }
 
+/** A request that ran in the entry at `index`. */
+interface Execution {
+  readonly request: RequestId;
+  readonly index: number;
+  readonly result: Tagged;
+  /** The index of the entry that evicted its session, or infinity. */
+  evictedAt: number;
+}
+
 /**
  * Executes one log of the spec, and each request in it only once. It does not use the session
  * table of the implementation, so that it finds bugs in that too.
@@ -66,11 +78,12 @@ export class ReferenceMachine {
   readonly #numbers: EntryNumbers;
   /** The state after each prefix of the log, starting with the empty one. */
   readonly #states: unknown[];
-  /** The result of each request and the index of its entry, in the order of execution. */
-  readonly #results = new Map<
-    string,
-    { readonly request: RequestId; readonly index: number; readonly result: Tagged }
-  >();
+  /** All executions, in their order. */
+  #executions: Execution[] = [];
+  /** The same by request. Only an evicted idempotency key can have more than one. */
+  readonly #byRequest = new Map<string, Execution[]>();
+  /** Each eviction that took effect, with the latest birth of a client that it removed. */
+  #evictions: { readonly index: number; readonly birth: number }[] = [];
   /** Frozen session tables that matched, each with the length of the log. Most steps change none. */
   #matchingSessions = new WeakMap<SessionTable, number>();
 
@@ -95,7 +108,12 @@ export class ReferenceMachine {
 
   #truncate(length: number): void {
     if (length >= this.#executed.length) return;
-    for (const [key, { index }] of this.#results) if (index >= length) this.#results.delete(key);
+    for (const execution of this.#executions) {
+      if (execution.index >= length) this.#byRequest.get(requestKey(execution.request))?.pop();
+      if (execution.evictedAt >= length) execution.evictedAt = Infinity;
+    }
+    this.#executions = this.#executions.filter(({ index }) => index < length);
+    this.#evictions = this.#evictions.filter(({ index }) => index < length);
     this.#executed.length = length;
     this.#states.length = length + 1;
     this.#matchingSessions = new WeakMap();
@@ -118,7 +136,7 @@ export class ReferenceMachine {
     ];
   }
 
-  /** No run is long enough for a session to expire, so the table must have exactly these results. */
+  /** No run is long enough for a result to expire, so the table has all that are not evicted. */
   #compareSessions(field: string, sessions: SessionTable, length: number): Mismatch[] {
     if (this.#matchingSessions.get(sessions) === length) return [];
     const compare = (request: RequestId, expected: Tagged | undefined) =>
@@ -128,15 +146,15 @@ export class ReferenceMachine {
         expected,
       );
     let count = 0;
-    for (const { request, index, result } of this.#results.values()) {
+    for (const { request, index, result, evictedAt } of this.#executions) {
       if (index >= length) break;
+      if (evictedAt < length) continue;
       if (findDifference(findResult(sessions, request), result)) return compare(request, result);
       count++;
     }
     const stored = listStoredRequests(sessions);
-    const isExtra = (request: RequestId) =>
-      (this.#results.get(requestKey(request))?.index ?? length) >= length;
-    const extra = stored.length > count && stored.find(isExtra);
+    const extra =
+      stored.length > count && stored.find((request) => !this.#isRemembered(request, length));
     if (extra) return compare(extra, undefined);
     if (Object.isFrozen(sessions)) this.#matchingSessions.set(sessions, length);
     return [];
@@ -147,9 +165,61 @@ export class ReferenceMachine {
     return compareAsJson(field, state, this.#states[length]);
   }
 
-  /** Compares the result of a request, which must have been executed. */
+  /** Compares the result of a request, which must have been executed unless its client is evicted. */
   compareResult(field: string, request: RequestId, result: Tagged): Mismatch[] {
-    return compareAsJson(field, result, this.#results.get(requestKey(request))?.result);
+    if (isNoAnswer(result) && this.#isEvicted(request.session)) return [];
+    const executions = this.#byRequest.get(requestKey(request)) ?? [];
+    if (executions.some((execution) => !findDifference(result, execution.result))) return [];
+    return compareAsJson(field, result, executions.at(-1)?.result);
+  }
+
+  /** Whether a request has run in the first `length` entries, and they have not evicted it. */
+  #isRemembered(request: RequestId, length: number): boolean {
+    const executions = this.#byRequest.get(requestKey(request)) ?? [];
+    return executions.some(({ index, evictedAt }) => index < length && evictedAt >= length);
+  }
+
+  #listRemembered(session: string): Execution[] {
+    return this.#executions.filter(
+      ({ request, evictedAt }) => request.session === session && evictedAt === Infinity,
+    );
+  }
+
+  /** Whether a client is unknown, and at least as old as one that was evicted. */
+  #isEvicted(session: string): boolean {
+    if (this.#evictions.length === 0) return false;
+    const birth = getBirth(session) ?? Infinity;
+    return (
+      this.#evictions.some((eviction) => eviction.birth >= birth) &&
+      this.#listRemembered(session).length === 0
+    );
+  }
+
+  #shouldRun(request: RequestId): boolean {
+    return !this.#isRemembered(request, this.#executed.length) && !this.#isEvicted(request.session);
+  }
+
+  #record(request: RequestId, index: number, result: Tagged): void {
+    const execution = { request, index, result, evictedAt: Infinity };
+    const key = requestKey(request);
+    this.#executions.push(execution);
+    this.#byRequest.set(key, [...(this.#byRequest.get(key) ?? []), execution]);
+  }
+
+  #evict({ round, sessions }: EvictCommand, own: string, index: number): Tagged {
+    if (round !== this.#evictions.length) return { type: "$evicted" };
+    let birth = -1;
+    for (const [session, lastSeq] of sessions) {
+      const remembered = this.#listRemembered(session);
+      const isUsedSince = remembered.some(
+        ({ request, result }) => request.seq > lastSeq && result.type !== "begun",
+      );
+      if (remembered.length === 0 || isUsedSince || session === own) continue;
+      for (const execution of remembered) execution.evictedAt = index;
+      birth = Math.max(birth, getBirth(session) ?? -1);
+    }
+    this.#evictions.push({ index, birth });
+    return { type: "$evicted" };
   }
 
   #execute(number: number): void {
@@ -157,15 +227,18 @@ export class ReferenceMachine {
     const index = this.#executed.push(number) - 1;
     const state = deepCopy(this.#states[index]);
     for (const [request, logged] of listRequests(entry)) {
-      if (this.#results.has(requestKey(request))) continue;
+      if (!this.#shouldRun(request)) continue;
       const command = this.#numbers.findCommand(request) ?? logged;
-      const result = deepCopy(applyCommand(this.#machine, state, deepCopy(command)));
-      this.#results.set(requestKey(request), { request, index, result });
+      const result =
+        command.type === "$evictSessions"
+          ? this.#evict(command as EvictCommand, request.session, index)
+          : deepCopy(applyCommand(this.#machine, state, deepCopy(command)));
+      this.#record(request, index, result);
     }
     // A session also remembers that a membership change has begun, so that a retry starts no other.
     const { request, members } = entry;
-    if (members && request && !this.#results.has(requestKey(request)))
-      this.#results.set(requestKey(request), { request, index, result: { type: "begun" } });
+    if (members && request && this.#shouldRun(request))
+      this.#record(request, index, { type: "begun" });
     this.#states.push(state);
   }
 }

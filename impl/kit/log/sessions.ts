@@ -5,11 +5,18 @@
 // idle for a whole period loses them all. Both depend on the log alone, so all nodes forget the
 // same results at the same entry. A running node also replaces large results with a placeholder
 // when they take too much memory (retention.ts), and the leader limits the number of all results
-// (machine/trim-results.ts).
+// (machine/trim-results.ts) and of the sessions themselves (machine/evictions.ts).
 
 import { mayDropLateRequests } from "../../runtime/session.ts";
+import { getBirth } from "../../runtime/session-birth.ts";
 import { dictionary } from "../fields.ts";
-import { getObserver } from "../machine/replica.ts";
+import {
+  type EvictCommand,
+  getEvictions,
+  isEvicted,
+  storeEvictions,
+} from "../machine/evictions.ts";
+import { getObserver, type Replica } from "../machine/replica.ts";
 import { keepLatestResults, listResultNumbers, type TrimCommand } from "../machine/trim-results.ts";
 import { runLoggedCommand, shortenVersionRefusal } from "../machine/versions.ts";
 import type { RequestId } from "../protocol.ts";
@@ -58,15 +65,18 @@ const getPeriods = (answered: SessionTable): Periods => {
  * client reports the outcome as unknown.
  */
 export const isForgotten = (
-  { answered }: { readonly answered: SessionTable },
+  state: { readonly answered: SessionTable },
   { session, seq }: RequestId,
 ): boolean => {
-  const known: Session | undefined = answered[session];
-  return (
-    known !== undefined &&
-    seq <= Math.max((known.latest ?? 0) - MAX_RESULTS_PER_SESSION, known.dropped ?? -1)
-  );
+  const known: Session | undefined = state.answered[session];
+  if (known === undefined) return isEvicted(state, session);
+  return seq <= Math.max((known.latest ?? 0) - MAX_RESULTS_PER_SESSION, known.dropped ?? -1);
 };
+
+/** Returns the highest sequence number that a session has run. */
+export const getLastSeq = (results: Session): number =>
+  results.latest ??
+  listResultNumbers(results).reduce((max, seq) => Math.max(max, seq), results.dropped ?? 0);
 
 export const findResult = (
   answered: SessionTable,
@@ -198,6 +208,34 @@ const trimResults = (answered: SessionTable, { sessions, keep }: TrimCommand): T
   return { type: "$trimmed" };
 };
 
+/** `own` is the session of the command itself, which needs its place for the result. */
+const evictSessions = (
+  replica: Replica,
+  { round, sessions }: EvictCommand,
+  own: string,
+): Tagged => {
+  const { answered } = replica;
+  let { rounds, count, minBirth } = getEvictions(replica);
+  if (round !== rounds) return { type: "$evicted" };
+  let isInPeriods = false;
+  for (const [name, lastSeq] of sessions) {
+    const session: Session | undefined = answered[name];
+    if (session === undefined || name === own || getLastSeq(session) > lastSeq) continue;
+    getObserver(replica)?.releaseSession(name);
+    delete answered[name];
+    count++;
+    minBirth = Math.max(minBirth, (getBirth(name) ?? -1) + 1);
+    isInPeriods ||= session.period !== undefined;
+  }
+  if (isInPeriods) {
+    const periods = getPeriods(answered);
+    periods.used = periods.used.filter((name) => name in answered);
+    periods.usedBefore = periods.usedBefore.filter((name) => name in answered);
+  }
+  storeEvictions(replica, { rounds: rounds + 1, count, minBirth });
+  return { type: "$evicted" };
+};
+
 /** Returns a budget that has counted the results which the table holds already. */
 export const createResultBudget = (
   answered: SessionTable,
@@ -224,6 +262,18 @@ export const createResultBudget = (
 /** The key of a request in a table. */
 export const requestKey = ({ session, seq }: RequestId): string => `${seq} ${session}`;
 
+/** Runs a command that edits the table and not the machine. Returns undefined for any other. */
+const runTableCommand = (
+  replica: Replica,
+  command: Tagged,
+  { session }: RequestId,
+): Tagged | undefined => {
+  if (command.type === "$trimResults") return trimResults(replica.answered, command as TrimCommand);
+  if (command.type === "$evictSessions")
+    return evictSessions(replica, command as EvictCommand, session);
+  return undefined;
+};
+
 /**
  * Applies a command unless it ran before. Returns its result, or undefined if that is forgotten.
  */
@@ -238,17 +288,14 @@ export const applyOnce = (
   observer?.retainCommand(command);
   if (isForgotten(state, request)) return undefined;
   const { answered } = state;
-  if (answered[request.session] === undefined) {
-    observer?.retainSession(request.session);
-    answered[request.session] = dictionary();
-  }
+  observer?.retainSession(request.session);
+  answered[request.session] ??= dictionary();
   const earlier = findResult(answered, request);
   // Copy both ways: the machine may keep and edit the command, or return a part of its state.
   const result =
     earlier ??
-    (command.type === "$trimResults"
-      ? trimResults(answered, command as TrimCommand)
-      : deepCopy(runLoggedCommand(state, machine, copy(command))));
+    runTableCommand(state, command, request) ??
+    deepCopy(runLoggedCommand(state, machine, copy(command)));
   evictOldResults(answered, request, earlier === undefined);
   if (earlier !== undefined) return earlier;
   storeResult(answered, request, result);
@@ -258,9 +305,13 @@ export const applyOnce = (
 
 /** Notes that a membership change is committed, so that a retry does not start it again. */
 export const markChangeStarted = (
-  { answered }: { answered: SessionTable },
+  state: { answered: SessionTable },
   { session, seq }: RequestId,
 ): void => {
+  // Adding an evicted session again would let its old requests run a second time.
+  if (isEvicted(state, session)) return;
+  const { answered } = state;
+  getObserver(state as Replica)?.retainSession(session);
   answered[session] ??= dictionary();
   answered[session][seq] = { type: "begun" };
 };

@@ -20,7 +20,13 @@ import {
   UnsavableStateError,
 } from "../machine/capture.ts";
 import { applyRepairs, type Repair } from "../machine/repairs.ts";
-import { getObserver, markRestored, type Replica, ReplicaError } from "../machine/replica.ts";
+import {
+  getObserver,
+  markRestored,
+  type Replica,
+  ReplicaError,
+  type SessionTimes,
+} from "../machine/replica.ts";
 import {
   getActiveMachine,
   getActiveVersion,
@@ -63,6 +69,8 @@ interface Manifest {
   readonly aliases: readonly Alias[];
   /** Earlier releases wrote none. In a streamed snapshot, later parts add to them. */
   readonly repairs?: Repair[];
+  /** Only running nodes write these, and earlier releases ignore them. */
+  readonly sessionTimes?: SessionTimes;
 }
 
 /** The first part has `header`, and each later one has at most one of the next three fields. */
@@ -98,10 +106,14 @@ export const captureReplica = (
   try {
     const active = getActiveMachine(replica, machine);
     const canStream = maxUnstreamedSize !== undefined;
+    const sessionTimes = observer.sessions.sampleTimes();
     if (canStream && active.chunks !== undefined && !withSharedChunks.has(replica)) {
       if (isLarger(active.chunks.save(replica.machine), MAX_UNSTREAMED_SIZE)) {
         const chunks = startIterating(active.chunks.save(replica.machine));
-        const header = { manifest: createManifest(active, []), isChunked: true };
+        const header = {
+          manifest: { ...createManifest(active, []), sessionTimes },
+          isChunked: true,
+        };
         return streamReplica(replica, header, groupChunks(replica, active, chunks));
       }
     }
@@ -109,7 +121,7 @@ export const captureReplica = (
     const { size, aliases, repairs, needsText } = inspectJson(active, state, { isExact: true });
     if (aliases.length > 0) observer.warnOnce("alias", describeAlias(active, aliases[0]));
     observer.reportUnsavable(undefined);
-    const manifest = createManifest(active, aliases);
+    const manifest = { ...createManifest(active, aliases), sessionTimes };
     if (
       canStream &&
       (needsText ||
@@ -119,7 +131,7 @@ export const captureReplica = (
       const header = { manifest: { ...manifest, repairs: [] }, isChunked: false };
       return streamReplica(replica, header, splitState(deepCopy(state), repairs));
     }
-    const answered = withoutRings(replica.answered);
+    const answered = withoutRings(copySessions(replica));
     storeManifest(answered, { ...manifest, repairs: [...repairs] });
     return { saved: { machine: state, answered } };
   } catch (error) {
@@ -197,10 +209,18 @@ function* listResults(answered: SessionTable): Iterable<[string, string, unknown
       yield [session, key, value];
 }
 
+/** A snapshot keeps this order, so that a node that loads it knows which sessions to evict first. */
+function* listSessionsByUse(replica: Replica): Iterable<string> {
+  const uses = getObserver(replica)?.sessions;
+  for (const session of uses?.list() ?? []) if (session in replica.answered) yield session;
+  for (const session in replica.answered) if (!uses?.has(session)) yield session;
+}
+
 /** Results never change, so only the containers around them are copied. */
-const copySessions = (answered: SessionTable): SessionTable => {
+const copySessions = (replica: Replica): SessionTable => {
+  const { answered } = replica;
   const copy: SessionTable = dictionary();
-  for (const session in answered) {
+  for (const session of listSessionsByUse(replica)) {
     const results: SessionTable[string] & { ring?: unknown[] } = { ...answered[session] };
     if (results.ring !== undefined) results.ring = [...results.ring];
     copy[session] = session === "" ? deepCopy(results) : results;
@@ -213,7 +233,7 @@ const streamReplica = (
   header: PartContents["header"],
   contents: Iterable<PartContents>,
 ): CapturedReplica => {
-  const answered = copySessions(replica.answered);
+  const answered = copySessions(replica);
   function* generateParts(): Iterable<string> {
     try {
       yield JSON.stringify({ header });
@@ -383,7 +403,7 @@ export const loadReplica = (
     loaded.machine = applyRepairs(loaded.machine, aliases.concat(manifest.repairs ?? []));
   }
   if (manifest?.repairs === undefined) restorePrototypes(initial, loaded.machine);
-  markRestored(replica);
+  markRestored(replica, manifest?.sessionTimes);
   return loaded;
 };
 

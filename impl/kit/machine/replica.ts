@@ -11,6 +11,17 @@ export interface Replica {
   answered: Record<string, Record<number, Tagged>>;
 }
 
+/** Says that the sessions of a snapshot up to each position were last used by that Unix time. */
+export type SessionTimes = readonly (readonly [position: number, seconds: number])[];
+
+/** A running node's record of when each session was last used. */
+export interface SessionUses {
+  has(session: string): boolean;
+  /** Lists the sessions, the least recently used first. */
+  list(): Iterable<string>;
+  sampleTimes(): SessionTimes;
+}
+
 /** Follows a replica of a running node. Under the checker and the simulator there is none. */
 export interface ReplicaObserver {
   readonly machine: AnyStateMachine;
@@ -19,7 +30,7 @@ export interface ReplicaObserver {
   /** Called with the result of that command, unless the machine did not run it. */
   afterCommand(result: Tagged): void;
   /** Called when a snapshot replaces the state. */
-  restored(): void;
+  restored(sessionTimes?: SessionTimes): void;
   /** Reports why the state cannot be saved, or undefined once it can. */
   reportUnsavable(why: string | undefined): void;
   /** Writes a warning to the log, once for each topic. */
@@ -28,8 +39,11 @@ export interface ReplicaObserver {
   index(): number;
   /** Counts a command that stays in the log, whether or not the machine runs it. */
   retainCommand(command: Tagged): void;
-  /** Counts a session that is about to be added to `answered`. */
+  /** Notes that a session is about to be used, and added to `answered` if it is new. */
   retainSession(session: string): void;
+  /** Notes that a session is about to be evicted. */
+  releaseSession(session: string): void;
+  readonly sessions: SessionUses;
   /** Returns the reason to refuse a session, if it is new and there is no room for it. */
   refuseNewSession(session: string): string | undefined;
   /** Counts a result that was just stored for retries, and may drop older ones. */
@@ -56,9 +70,9 @@ export const getObserver = (replica: Replica): ReplicaObserver | undefined =>
 const restoreCounts = new WeakMap<Replica, number>();
 
 /** Records that a snapshot has replaced the replica's state. */
-export const markRestored = (replica: Replica): void => {
+export const markRestored = (replica: Replica, sessionTimes?: SessionTimes): void => {
   restoreCounts.set(replica, (restoreCounts.get(replica) ?? 0) + 1);
-  getObserver(replica)?.restored();
+  getObserver(replica)?.restored(sessionTimes);
 };
 
 /**

@@ -11,6 +11,7 @@ import { type CommandParser, createCommandParser, parseOmitted } from "../comman
 import { type Tagged, unionOf, type Variants } from "../schema.ts";
 import { type AnyStateMachine, applyCommand, listVersions } from "../state-machine.ts";
 import { requireSync } from "../synchronous.ts";
+import { evictCommands } from "./evictions.ts";
 import { getObserver, type Replica, ReplicaError } from "./replica.ts";
 import { trimCommands } from "./trim-results.ts";
 
@@ -45,7 +46,7 @@ export const upgradeCommands = {
 };
 
 /** The commands that only a supervisor submits. */
-export const supervisorCommands = { ...upgradeCommands, ...trimCommands };
+export const supervisorCommands = { ...upgradeCommands, ...trimCommands, ...evictCommands };
 
 export const versionOf = (machine: AnyStateMachine): number => machine.version ?? 1;
 

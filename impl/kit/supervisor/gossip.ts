@@ -14,6 +14,11 @@ const gossipMessage = z.object({
   time: z.number(),
   /** The sender's release knows `$trimResults`, and `strict` in `$upgrade`. */
   knowsTrims: z.boolean().optional(),
+  /**
+   * The sender's release knows `$evictSessions`. This is how many sessions it wants to keep, or null
+   * if none may be evicted.
+   */
+  maxSessions: natural.nullable().optional(),
   replicas: z.array(
     z.object({
       /** The newest version of the machine in the sender's code. */

@@ -3,20 +3,19 @@
 
 import type { NodeId } from "../../runtime/core.ts";
 import { mayDropLateRequests } from "../../runtime/session.ts";
-import { countResults, createResultBudget } from "../log/sessions.ts";
-import { observeReplica, type ReplicaObserver } from "../machine/replica.ts";
+import { countResults, createResultBudget, getLastSeq } from "../log/sessions.ts";
+import { type EvictCommand, getEvictions } from "../machine/evictions.ts";
+import { observeReplica, type ReplicaObserver, type SessionTimes } from "../machine/replica.ts";
 import { planTrims, type TrimCommand } from "../machine/trim-results.ts";
+import { getActiveVersion } from "../machine/versions.ts";
 import type { ReplicaView, RequestId } from "../protocol.ts";
-import {
-  CommandBudget,
-  getMaxResultCount,
-  type ResultBudget,
-  retentionLimits,
-} from "../retention.ts";
+import { CommandBudget, getMaxResultCount, type ResultBudget } from "../retention.ts";
 import type { Tagged } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { deepCopy } from "../values.ts";
 import { Comparison } from "./comparison.ts";
+import { type SessionCounts, SessionLimit } from "./session-limit.ts";
+import { isSupervisorSession, SessionOrder } from "./session-order.ts";
 
 /** A command that has changed this node's state machine. */
 export interface AppliedCommand<Command = Tagged, Result = Tagged> {
@@ -31,9 +30,6 @@ export interface AppliedCommand<Command = Tagged, Result = Tagged> {
 
 /** More than fit into a bundle, which holds 2^16 characters. */
 const INDEXES_PER_ENTRY = 10_000;
-
-/** The alarm comes at this part of the limit on sessions, which leaves time to act. */
-const SESSION_ALARM_RATIO = 0.75;
 
 export class ReplicaMonitor implements ReplicaObserver {
   readonly view: ReplicaView;
@@ -53,10 +49,14 @@ export class ReplicaMonitor implements ReplicaObserver {
   #commandBudget: CommandBudget;
   /** It is created on first use, once a snapshot's results are in place. */
   #resultBudget: ResultBudget<RequestId> | undefined;
-  /** Undefined until the sessions of a snapshot have been counted. */
-  #sessionCount: number | undefined;
+  readonly #sessionLimit: SessionLimit;
+  /** Like `#resultBudget`, it is created on first use, from the snapshot's `#sessionTimes`. */
+  #sessions: SessionOrder | undefined;
+  #sessionTimes: SessionTimes = [];
+  /** The round of the eviction that this node has submitted since the last tick. */
+  #submittedRound: number | undefined;
   /** The sessions whose results never expire: those of nodes, and of the first releases' clients. */
-  #lastingSessions: string[] = [];
+  #lastingSessions = new Set<string>();
   /** An upper bound on the number of results, so that they are rarely counted. */
   #resultCountBound = Number.POSITIVE_INFINITY;
   readonly streamingPeers = new Set<NodeId>();
@@ -67,7 +67,9 @@ export class ReplicaMonitor implements ReplicaObserver {
     collectsCommands: boolean,
     warn: (text: string) => void,
     replicaCount: number,
+    sessionLimit: SessionLimit = new SessionLimit({}, replicaCount),
   ) {
+    this.#sessionLimit = sessionLimit;
     this.#share = 1 / replicaCount;
     this.#commandBudget = new CommandBudget(this.#share);
     this.view = view;
@@ -113,8 +115,8 @@ export class ReplicaMonitor implements ReplicaObserver {
   planTrims(replica: number): TrimCommand[] {
     const limit = this.#share * getMaxResultCount();
     if (this.#resultCountBound <= limit) return [];
-    this.#countSessions();
-    const counts = countResults(this.view.state.answered, this.#lastingSessions);
+    this.#loadSessions();
+    const counts = countResults(this.view.state.answered, [...this.#lastingSessions]);
     const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
     const trims = total > 0.75 * limit ? planTrims(counts, limit / 2, replica) : [];
     // A trim may be lost, so the next call counts again. Otherwise a quarter must be added first.
@@ -123,43 +125,74 @@ export class ReplicaMonitor implements ReplicaObserver {
   }
 
   retainSession(session: string): void {
-    this.#sessionCount = this.#countSessions() + 1;
-    if (!mayDropLateRequests(session)) this.#lastingSessions.push(session);
+    this.sessions.use(session);
+    if (!mayDropLateRequests(session)) this.#lastingSessions.add(session);
   }
 
+  releaseSession(session: string): void {
+    this.sessions.remove(session);
+    this.#lastingSessions.delete(session);
+  }
+
+  get sessions(): SessionOrder {
+    return this.#loadSessions();
+  }
+
+  #loadSessions(): SessionOrder {
+    if (this.#sessions !== undefined) return this.#sessions;
+    const names = Object.keys(this.view.state.answered).filter(Boolean);
+    this.#lastingSessions = new Set(names.filter((session) => !mayDropLateRequests(session)));
+    return (this.#sessions = new SessionOrder(names, this.#sessionTimes));
+  }
+
+  get #sessionCounts(): SessionCounts {
+    return {
+      name: this.view.name ?? this.machine.name,
+      count: this.sessions.count,
+      hasEvicted: getEvictions(this.view.state).rounds > 0,
+    };
+  }
+
+  /** Returns the command that evicts the least recently used sessions, if one is due. */
+  planEviction(replica: number): EvictCommand | undefined {
+    if (this.sessions.count < this.#sessionLimit.max || !this.view.isLeader()) return undefined;
+    const { state } = this.view;
+    const round = getEvictions(state).rounds;
+    // In a replica that has run no command, this one would count as the first of version 1.
+    if (round === this.#submittedRound || getActiveVersion(state) === undefined) return undefined;
+    const count = this.#sessionLimit.countDueEvictions(this.#sessionCounts);
+    if (count === undefined) return undefined;
+    this.#submittedRound = round;
+    const sessions = this.sessions
+      .listOldest(count)
+      .map((name) => [name, getLastSeq(state.answered[name])] as const);
+    return { type: "$evictSessions", round, sessions, replica };
+  }
+
+  /** An eviction may be lost, so each tick lets `planEviction` repeat it. */
+  forgetSubmittedEviction(): void {
+    this.#submittedRound = undefined;
+  }
+
+  /** Whether new sessions are refused. */
   get isFull(): boolean {
-    return this.#countSessions() >= this.#maxSessions;
+    return this.#sessionLimit.findRefusal(this.#sessionCounts) !== undefined;
   }
 
-  /** A forgotten session's request could run twice, so sessions are limited by refusing new ones. */
   refuseNewSession(session: string): string | undefined {
-    if (!this.isFull || session in this.view.state.answered) return undefined;
-    return this.#describeSessions();
-  }
-
-  #countSessions(): number {
-    if (this.#sessionCount !== undefined) return this.#sessionCount;
-    const sessions = Object.keys(this.view.state.answered).filter(Boolean);
-    this.#lastingSessions = sessions.filter((session) => !mayDropLateRequests(session));
-    return (this.#sessionCount = sessions.length);
-  }
-
-  get #maxSessions(): number {
-    return Math.floor(this.#share * retentionLimits.sessions);
-  }
-
-  #describeSessions(): string {
-    return `${this.view.name ?? this.machine.name}: this node remembers ${this.#countSessions()} clients and idempotency keys, and has room for ${this.#maxSessions}. Restart the nodes with a larger --max-old-space-size in NODE_OPTIONS, which allows up to 8 million, or copy the data to a new cluster.`;
+    if (session in this.view.state.answered || isSupervisorSession(session)) return undefined;
+    return this.#sessionLimit.findRefusal(this.#sessionCounts);
   }
 
   get minLogBase(): number {
     return this.#commandBudget.minLogBase;
   }
 
-  restored(): void {
+  restored(sessionTimes: SessionTimes = []): void {
     this.#commandBudget = new CommandBudget(this.#share);
     this.#resultBudget = undefined;
-    this.#sessionCount = undefined;
+    this.#sessions = undefined;
+    this.#sessionTimes = sessionTimes;
     this.#resultCountBound = Number.POSITIVE_INFINITY;
     this.comparison.restored();
     this.#entry = -1;
@@ -204,8 +237,8 @@ export class ReplicaMonitor implements ReplicaObserver {
         `${name} unsavable`,
         `${this.#unsavable} Until then the log is not compacted, and a node that lags far behind cannot catch up.`,
       ]);
-    if (this.#countSessions() >= SESSION_ALARM_RATIO * this.#maxSessions)
-      alarms.push([`${name} sessions`, this.#describeSessions()]);
+    const sessionAlarm = this.#sessionLimit.findAlarm(this.#sessionCounts);
+    if (sessionAlarm !== undefined) alarms.push([`${name} sessions`, sessionAlarm]);
     return alarms;
   }
 }

@@ -1,5 +1,5 @@
-// Most protocols log reads, and so remember each reader's session forever. A node that has no room
-// for more sessions serves the reads of new clients under one session of its own.
+// Most protocols log reads, and so remember each reader's session. A node that refuses new sessions
+// serves the reads of new clients under one session of its own.
 import type { Effect, Protocol } from "../../runtime/core.ts";
 import { createSessionId } from "../../runtime/session.ts";
 import type { RequestId } from "../protocol.ts";

@@ -89,6 +89,12 @@ const createGauges = () => {
     ),
     silent: gauge("peer_silent_seconds", "Seconds since the peer's last heartbeat.", ["peer"]),
   };
+  const sessions = {
+    count: gauge("sessions", "Clients and idempotency keys that the node remembers."),
+    max: gauge("sessions_max", "How many of the latest clients and keys are kept."),
+    evicted: gauge("sessions_evicted", "Clients and keys that the cluster has ever evicted."),
+    windowSeconds: gauge("sessions_window_seconds", "How far back the keys reach, at least."),
+  };
   const state = gauge("state", "Protocol-specific values, by name.", ["name"]);
 
   const update = (status: NodeStatus): void => {
@@ -104,6 +110,10 @@ const createGauges = () => {
     numbers.clients.set(requests.clients);
     numbers.alarms.set(status.alarms?.length ?? 0);
     numbers.rejected.set(status.rejected);
+    for (const [name, metric] of Object.entries(sessions)) {
+      if (status.sessions === undefined) metric.remove();
+      else metric.set(status.sessions[name as keyof typeof sessions]);
+    }
     peers.behind.reset();
     for (const [peer, { connected, waiting, dropped, behind, silentSeconds = 0 }] of Object.entries(
       status.peers,

@@ -6,9 +6,10 @@
 // closes the connection without naming it, so the client then sends one at a time.
 import type { NodeId, Protocol } from "../core.ts";
 import { createDeadlines, type HasDeadline, MAX_TIMEOUT_MS, onAbort } from "../deadlines.ts";
-import { isNoAnswer } from "../no-answer.ts";
+import { isNoAnswer, type NoAnswer } from "../no-answer.ts";
 import { RequestTable } from "../request-table.ts";
-import { createSessionId } from "../session.ts";
+import { createClientSessionId } from "../session.ts";
+import { SessionRenewal } from "../session-renewal.ts";
 import type { Address } from "./address.ts";
 import type { Connection } from "./connection.ts";
 import { type DialFailure, formatDialFailure, startDialer } from "./dialer.ts";
@@ -54,11 +55,13 @@ interface RequestInit {
 /** This is a class because closures for each request would cost as much as encoding it. */
 export class PendingRequest<Result> implements Pending<Result> {
   declare readonly seq: number;
-  declare readonly frame: Buffer;
+  declare frame: Buffer;
   declare readonly once: boolean;
   declare readonly isBound: boolean;
   declare readonly deadline: number;
   declare sent: boolean;
+  /** How often it was sent in its session. An earlier request with its number counts once. */
+  declare timesSent: number;
   /** The number of the connection that last carried it, or -1. */
   declare sentOn: number;
   /** Why a node last gave up on it. */
@@ -82,6 +85,7 @@ export class PendingRequest<Result> implements Pending<Result> {
     this.isBound = init.isBound;
     this.deadline = init.deadline;
     this.sent = false;
+    this.timesSent = init.wasAsked ? 1 : 0;
     this.sentOn = -1;
     this.delayReason = undefined;
     this.wasAsked = init.wasAsked;
@@ -181,6 +185,9 @@ export interface Client<P extends Protocol> {
 
 const writeRequestHeader = createHeaderWriter("request");
 
+const encodeRequest = (seq: number, command: unknown): Buffer =>
+  encodePayload([seq, command], MAX_DEPTH.request, HEADER_BYTES, writeRequestHeader);
+
 /** Creates a client, which connects at once and keeps the process alive until it is closed. */
 export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P> => {
   if (options.addresses.length === 0)
@@ -190,12 +197,13 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     protocol,
     version,
     addresses,
-    session = createSessionId(),
+    session = createClientSessionId(),
     timeoutMs = 10_000,
   } = options;
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
   const pending = new RequestTable<PendingRequest<P["result"]>>();
   const deadlines = createDeadlines(() => pending.values());
+  const renewal = new SessionRenewal();
   let current: Connection | undefined;
   /** The node that is connected, or was connected last. */
   let currentNode: KnownNode | undefined;
@@ -232,7 +240,12 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     request.sent = true;
     if (request.sentOn !== connectionId) inFlight++;
     request.sentOn = connectionId;
-    current.write(request.frame);
+    write(request);
+  };
+
+  const write = (request: PendingRequest<P["result"]>): void => {
+    request.timesSent++;
+    current?.write(request.frame);
   };
 
   /** A node rejected some request as malformed. If only one was in flight, that one fails. */
@@ -268,16 +281,24 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     dialer.again(`a request must be retried at ${others[0].node}`);
   };
 
+  const onNoAnswer = (request: PendingRequest<P["result"]>, reply: NoAnswer): void => {
+    request.delayReason = reply.why;
+    if (renewal.handle(reply, request.timesSent)) {
+      const { value: command } = parseNumbered(decodePayload(request.frame.subarray(HEADER_BYTES)));
+      request.frame = encodeRequest(request.seq, renewal.mark(command));
+      request.timesSent = 0;
+      write(request);
+    } else if (reply.canRetry && !request.once) write(request);
+    else request.fail(reply.why);
+  };
+
   const onReply = ({ type, payload }: Frame): void => {
     if (type !== "reply") throw new Malformed(`a ${type} to a client`);
     const { seq, value } = parseNumbered(decodePayload(payload));
     const request = pending.get(seq);
     if (!request) return;
-    if (isNoAnswer(value)) {
-      request.delayReason = value.why;
-      if (value.canRetry && !request.once) current?.write(request.frame);
-      else request.fail(value.why);
-    } else if (options.isResult(value)) request.resolve(value);
+    if (isNoAnswer(value)) onNoAnswer(request, value);
+    else if (options.isResult(value)) request.resolve(value);
     else request.fail(`the answer is not a valid result of ${protocol}`);
   };
 
@@ -365,13 +386,11 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       const { signal } = requestOptions;
       if (signal?.aborted) throw new RequestFailed(seq, wasAsked ? "unknown" : "not-sent", ABORTED);
       if (pending.get(seq)) throw new Error(`request ${seq} of this session is already pending`);
+      // The earlier attempt may belong to another session, where it may have run.
+      if (wasAsked && renewal.isRenewed)
+        throw new RequestFailed(seq, "unknown", "the cluster has evicted this client's session");
       lastSeq = Math.max(lastSeq, seq);
-      const frame = encodePayload(
-        [seq, command],
-        MAX_DEPTH.request,
-        HEADER_BYTES,
-        writeRequestHeader,
-      );
+      const frame = encodeRequest(seq, renewal.mark(command));
       const bytes = frame.length - HEADER_BYTES;
       if (bytes > limits.requestBytes)
         throw new Error(`the request has ${bytes} bytes, but the limit is ${limits.requestBytes}`);

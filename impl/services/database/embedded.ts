@@ -1,6 +1,7 @@
 // The database's API for programs: run a node in this process, or connect to remote nodes.
 import { type ClientOptions, type CommandInput, connect } from "../../kit/client.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
+import type { SessionOptions } from "../../kit/supervisor/session-limit.ts";
 import { createGroupClient } from "./client/group-client.ts";
 import { type Database, openDatabase } from "./client/open.ts";
 import { database } from "./database.ts";
@@ -9,7 +10,9 @@ import type { Isolation } from "./directory.ts";
 /**
  * Options of `startDatabase`: the node's identity, peers and folder, and the database's settings.
  */
-export type DatabaseOptions = CommonStartOptions & CommandInput<typeof database.schema.config>;
+export type DatabaseOptions = CommonStartOptions &
+  SessionOptions &
+  CommandInput<typeof database.schema.config>;
 
 /** A client of the database whose node runs in this process. */
 export interface RunningDatabase extends Database {

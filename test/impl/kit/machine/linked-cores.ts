@@ -7,6 +7,8 @@ import type { Untyped } from "./clusters.ts";
 
 export const linkCores = (protocol: Untyped, ids: string[], config: object = {}) => {
   let installed = protocol;
+  /** Further options of each node, for its next start. Tests edit them. */
+  const options: Record<string, object> = {};
   let now = 0;
   performance.now = () => now;
   onTestFinished(() => void Reflect.deleteProperty(performance, "now"));
@@ -73,15 +75,18 @@ export const linkCores = (protocol: Untyped, ids: string[], config: object = {})
   return {
     links,
     disks,
+    options,
     runUntil,
     runFor: (ms: number, end = now + ms) => runUntil(() => now >= end),
     stateOf: (id: string) => nodes[id].memory.state,
+    statusOf: (id: string) => nodes[id].core.standing(nodes[id].memory),
     start: (...started: string[]) => {
       for (const self of started) {
-        const options: Untyped = buildNodeOptions(installed, { self, peers, data: "", config });
-        nodes[self] = { core: options.core, timers: new Map() };
+        const placement = { self, peers, data: "", config, ...options[self] };
+        const built: Untyped = buildNodeOptions(installed, placement);
+        nodes[self] = { core: built.core, timers: new Map() };
         const disk = { lsn: disks[self].length, records: [...disks[self]] };
-        perform(self, options.core.boot(options.config, self, disk));
+        perform(self, built.core.boot(built.config, self, disk));
       }
     },
     /** Gives other code to the nodes that start from now on. */

@@ -101,10 +101,12 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
     expect(stateOf("a").machine.version).toBe(90);
   });
 
-  test("serves the reads of new clients at the limit of sessions, and remembers none of them", () => {
+  test("without eviction, serves the reads of new clients at the limit, and remembers none", () => {
     lowerLimits({ sessions: 1 });
     const ids = ["a", "b", "c"];
-    const { start, request, stateOf, runFor } = linkCores((logs[log] as Untyped)(keyValue), ids);
+    const cluster = linkCores((logs[log] as Untyped)(keyValue), ids);
+    const { start, request, stateOf, runFor, options } = cluster;
+    for (const id of ids) options[id] = { evictSessions: false };
     const put = { type: "put", key: "k", value: "v" };
     start(...ids);
     request("a", put);
@@ -170,9 +172,10 @@ test("results of 200 characters count toward the limit", () => {
   expect(request("a", put, 1).type).toBe("$no-answer");
 });
 
-test("a node that is full of sessions refuses only the writes of new ones", () => {
+test("a full node that must not evict sessions refuses only the writes of new ones", () => {
   lowerLimits({ sessions: 3 });
-  const { start, request } = linkCores(logs.raft(keyValue), ["a"]);
+  const { start, request, options } = linkCores(logs.raft(keyValue), ["a"]);
+  options.a = { evictSessions: false };
   const put = { type: "put", key: "k", value: "" };
   const putOnce = (key: string) => request("a", { ...put, $idempotencyKey: key });
   start("a");
@@ -185,10 +188,11 @@ test("a node that is full of sessions refuses only the writes of new ones", () =
 
 const toDirectory = (type: string) => ({ type: "directory", of: 0, command: { type } });
 
-test("a group of the database that is full of sessions refuses only the writes of new ones", () => {
+test("a full group of the database that must not evict refuses only the writes of new ones", () => {
   // The directory and the shard get half each, and the node uses one session itself.
   lowerLimits({ sessions: 4 });
-  const { start, request } = linkCores(database, ["a"], { shards: 1 });
+  const { start, request, options } = linkCores(database, ["a"], { shards: 1 });
+  options.a = { evictSessions: false };
   start("a");
   request("a", toDirectory("tick"));
   expect(request("a", toDirectory("tick"), 1, "~new").why).toContain(

@@ -63,6 +63,8 @@ test("status and metrics report a node's role, log, requests and peers", async (
   const metrics = await serveMetrics(nodes[0].node, 0);
   const text = await (await fetch(`http://127.0.0.1:${metrics.port}/metrics`)).text();
   expect(text).toContain("quorate_requests_taken 1");
+  expect(text).toMatch(/^quorate_sessions_max [1-9]\d*$/m);
+  expect(text).toMatch(/^quorate_sessions_window_seconds \d+$/m);
   expect(text).toContain('quorate_peer_connected{peer="b"} 1');
   expect(text).toMatch(
     /quorate_info\{node="a",cluster="quorate",protocol="raft-key-value",version="2",role="\w+"\} 1/,

@@ -82,6 +82,19 @@ export const checkAlarms = async ({ cluster, members }: Model): Promise<void> =>
     assertNone(`${id} has alarms`, (await cluster.nodes[id].status()).alarms ?? []);
 };
 
+/** The table of each replica is back at its limit, and the status counts it correctly. */
+export const checkSessions = async ({ cluster, members }: Model): Promise<void> => {
+  for (const id of members)
+    await eventually(async () => {
+      const { sessions } = await cluster.nodes[id].status();
+      if (sessions === undefined) return;
+      const names = Object.keys(cluster.stateOf(id).answered);
+      const { length } = names.filter((name) => name !== "" && !name.startsWith("~$"));
+      assert.equal(sessions.count, length, `${id} miscounts its sessions`);
+      assert(length <= (cluster.options.maxSessions ?? Infinity), `${id} has ${length} sessions`);
+    });
+};
+
 /** A watcher sees each write once, or is told that it cannot. */
 export const checkWatchers = ({ watchers, acknowledged }: Model): Promise<void> =>
   eventually(() => {

@@ -47,6 +47,8 @@ export class Cluster {
   /** The errors with which nodes have stopped by themselves. */
   readonly failures: string[] = [];
   readonly lines: string[] = [];
+  /** Further options of `start`, for the nodes that start from now on. */
+  options: { maxSessions?: number | undefined; config?: object } = {};
   #paths = 0;
 
   constructor(log: LogName) {
@@ -87,6 +89,7 @@ export class Cluster {
       ...this.installed[id].options,
       config: CONFIGS[this.log] as never,
       timeoutMs: TIMEOUT_MS,
+      ...(this.options as object),
       log: (line) => this.note(`${id}: ${line}`),
     });
     this.nodes[id] = node;

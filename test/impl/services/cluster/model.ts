@@ -59,12 +59,31 @@ export class Model {
   }
 
   /** Sends a valid write, and records its acknowledgement. */
-  async write(client: Untyped, fields: object = {}, id = this.createId(), options?: object) {
+  async write(
+    client: Untyped,
+    fields: object = {},
+    id = this.createId(),
+    options?: object,
+  ): Promise<void> {
     const watchers = [...this.watchers];
-    const result = await this.service.write(client, id, fields, options);
+    const result = await this.unlessEvicted(this.service.write(client, id, fields, options));
+    // The write may have run, but only once. The client must now be able to make another.
+    if (result === undefined) return this.write(client, fields);
     assert.notEqual(result.type, "refused", `a valid write was refused: ${result.why}`);
     this.acknowledged.add(id);
     for (const { expected } of watchers) expected.add(id);
+  }
+
+  /** Returns undefined if the request ends unknown because its client was evicted. */
+  async unlessEvicted<T>(request: Promise<T>): Promise<T | undefined> {
+    try {
+      return await request;
+    } catch (error) {
+      const isEvicted = error instanceof RequestFailed && /has evicted/.test(error.message);
+      if (!isEvicted || this.cluster.options.maxSessions === undefined) throw error;
+      assert.equal(error.outcome, "unknown");
+      return undefined;
+    }
   }
 
   /** Lets requests overlap the next operations, which may leave them without an answer. */

@@ -60,6 +60,20 @@ const requests: Record<string, Operation> = {
       return Promise.all([write(), write()]);
     },
   },
+  /** Evicts every client, also those whose writes are still pending at a slow or cut-off node. */
+  floodWithKeys: {
+    weight: 4,
+    when: (model) => model.mustServe && model.cluster.options.maxSessions !== undefined,
+    run: async (model, choose) => {
+      const node = chooseNode(model, choose);
+      const ids = Array.from({ length: model.cluster.options.maxSessions! + 2 }, () =>
+        model.createId(),
+      );
+      const write = (id: string) => model.write(node, {}, id, { idempotencyKey: id });
+      for (const id of ids) await write(id);
+      await write(ids.at(-2)!);
+    },
+  },
   writeInBackground: {
     weight: 3,
     run: (model, choose) => {
@@ -89,7 +103,10 @@ const requests: Record<string, Operation> = {
     when: (model) =>
       model.mustServe && model.service === services.store && model.watchers.length < 2,
     run: async (model, choose) => {
-      const { version } = await chooseNode(model, choose).put({ key: "mark", value: "" });
+      const mark = { key: "mark", value: "" };
+      const { version } = await chooseNode(model, choose).put(mark, {
+        idempotencyKey: model.createId(),
+      });
       const client = model.cluster.connect(
         [choose(model.healthy), ...NODE_NAMES],
         model.machine,

@@ -7,6 +7,7 @@ import {
   checkAlarms,
   checkReplicas,
   checkRetainedBytes,
+  checkSessions,
   checkViews,
   checkWatchers,
   checkWrites,
@@ -20,6 +21,8 @@ import { sleep } from "./virtual-clock.ts";
 export interface Sequence {
   readonly log: LogName;
   readonly service: keyof typeof services;
+  /** With a low limit, the nodes evict clients and keys all the time. */
+  readonly maxSessions?: number | undefined;
   /** Decides the timeouts and the delays of messages. */
   readonly seed: number;
   /** Each step names an operation, and has a seed for its choices. */
@@ -42,6 +45,7 @@ export const anySequence: fc.Arbitrary<Sequence> = fc.noBias(
       fc.constantFrom(...(Object.keys(logs) as LogName[])),
     ),
     service: fc.constantFrom("store", "ledger"),
+    maxSessions: fc.constantFrom(undefined, 12, 12),
     seed: anySeed,
     steps: fc.array(fc.tuple(anyOperation, anySeed), { maxLength: 40, size: "max" }),
   }),
@@ -50,10 +54,11 @@ export const anySequence: fc.Arbitrary<Sequence> = fc.noBias(
 /** Long enough for the supervisors to compare their replicas. */
 const COMPARISON_MS = 1_200;
 
-export const runSequence = ({ log, service, seed, steps }: Sequence): Promise<void> =>
+export const runSequence = ({ log, service, maxSessions, seed, steps }: Sequence): Promise<void> =>
   withCluster(
     log,
     async (cluster) => {
+      cluster.options = { maxSessions };
       const model = new Model(cluster, services[service], NODE_NAMES.slice(0, 3));
       await cluster.create(model.voters, model.machine);
       await heal(model);
@@ -67,6 +72,7 @@ export const runSequence = ({ log, service, seed, steps }: Sequence): Promise<vo
       await checkWatchers(model);
       await sleep(COMPARISON_MS);
       await checkAlarms(model);
+      await checkSessions(model);
       checkRetainedBytes(model);
     },
     seed,

@@ -1,0 +1,292 @@
+// Tests the eviction of clients and idempotency keys. `linkCores` runs nodes in virtual time, and
+// test/impl/services/cluster/evictions.ci.test.ts adds real clients and disks.
+import fc from "fast-check";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
+import { dictionary } from "../../../../impl/kit/fields.ts";
+import {
+  EntryNumbers,
+  ReferenceMachine,
+} from "../../../../impl/kit/log/reference-machine.mapping.ts";
+import { applyOnce, markChangeStarted } from "../../../../impl/kit/log/sessions.ts";
+import { retentionLimits } from "../../../../impl/kit/retention.ts";
+import { SessionOrder } from "../../../../impl/kit/supervisor/session-order.ts";
+import { addBirth } from "../../../../impl/runtime/session-birth.ts";
+import { database } from "../../../../impl/services/database/database.ts";
+import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { type LogName, logs, type Untyped } from "./clusters.ts";
+import { linkCores } from "./linked-cores.ts";
+
+const IDS = ["a", "b", "c"];
+const put = { type: "put", key: "k", value: "v" };
+const nameClient = (name: string, birth: number) => addBirth(`~${name.padEnd(16, "-")}`, birth);
+
+const lowerHeapLimit = (sessions: number) => {
+  const before = retentionLimits.sessions;
+  retentionLimits.sessions = sessions;
+  onTestFinished(() => void Object.assign(retentionLimits, { sessions: before }));
+};
+
+const createStore = (log: LogName, options: object, ids = IDS) => {
+  const cluster = linkCores((logs[log] as Untyped)(keyValue), ids);
+  for (const id of ids) cluster.options[id] = options;
+  let keys = 0;
+  const putOnce = (key: number, id = "a") =>
+    cluster.request(id, { ...put, $idempotencyKey: `key ${key}` });
+  const putNewKeys = (count: number, id = "a") =>
+    Array.from({ length: count }, () => putOnce(keys++, id));
+  return { ...cluster, putOnce, putNewKeys };
+};
+
+describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
+  test("honors the latest maxSessions keys at every moment, and forgets older ones", () => {
+    const { start, putOnce, putNewKeys, stateOf, statusOf, runFor } = createStore(log, {
+      maxSessions: 20,
+    });
+    start(...IDS);
+    for (let key = 0; key < 60; key++) {
+      expect(putNewKeys(1, IDS[key % 3])[0].version).toBe(key + 1);
+      const oldest = Math.max(0, key - 19);
+      expect(putOnce(oldest).version).toBe(oldest + 1);
+    }
+    runFor(1_000);
+    expect(statusOf("a").sessions).toMatchObject({ count: 20, max: 20, evicted: 40 });
+    expect(statusOf("a").alarms).toBeUndefined();
+    expect(stateOf("b").answered).toEqual(stateOf("a").answered);
+    expect(putOnce(0).version).toBe(61);
+  });
+
+  test("never runs a request of an evicted client again, and serves it in a new session", () => {
+    const { start, request, putNewKeys, stateOf, runFor } = createStore(log, { maxSessions: 3 });
+    const client = nameClient("idle", 100);
+    start(...IDS);
+    request("a", put, 1, client);
+    putNewKeys(5);
+    runFor(1_000);
+    for (const id of IDS)
+      expect(request(id, put, 1, client)).toMatchObject({
+        type: "$no-answer",
+        canRetry: false,
+        evicted: { minBirth: 101 },
+      });
+    expect(stateOf("a").machine.version).toBe(6);
+    for (const id of IDS) expect(request(id, { ...put, $birth: 101 }, 2, client).version).toBe(7);
+  });
+
+  test("does not run a request again that a peer forwards after the eviction", () => {
+    const { start, request, putNewKeys, stateOf, runFor, send } = createStore(log, {
+      maxSessions: 3,
+    });
+    const client = nameClient("late", 100);
+    start(...IDS);
+    request("a", put, 1, client);
+    putNewKeys(5);
+    // Only the request of the client that was born later may run.
+    for (const session of [client, nameClient("new", 101)])
+      send("b", "a", { type: "Ask", request: { session, seq: 1 }, command: put });
+    runFor(1_000);
+    expect(stateOf("a").machine.version).toBe(7);
+  });
+
+  test("a single node evicts, and replays its evictions after a restart", () => {
+    const { start, putOnce, putNewKeys, statusOf, runFor } = createStore(log, { maxSessions: 5 }, [
+      "a",
+    ]);
+    start("a");
+    putNewKeys(20);
+    start("a");
+    expect(putOnce(19).version).toBe(20);
+    runFor(100);
+    expect(statusOf("a").sessions).toMatchObject({ count: 5, evicted: 15 });
+  });
+});
+
+test("a client that keeps writing outlives newer keys", () => {
+  const { start, request, putNewKeys } = createStore("raft", { maxSessions: 4 });
+  start(...IDS);
+  for (let seq = 1; seq <= 10; seq++) {
+    expect(request("a", put, seq, nameClient("busy", 1)).type).toBe("value");
+    putNewKeys(2);
+  }
+});
+
+test("a full cluster refuses new keys while a peer runs an earlier release, and then recovers", () => {
+  lowerHeapLimit(8);
+  const { start, putNewKeys, putOnce, statusOf, runFor, links } = createStore("raft", {});
+  links.a.loses = (message) => {
+    delete message.maxSessions;
+    return false;
+  };
+  start(...IDS);
+  expect(putNewKeys(9).at(-1).why).toMatch(/room for 8\. Node . runs an earlier release/);
+  runFor(1_000);
+  expect(statusOf("a").alarms).toEqual([expect.stringContaining("earlier release")]);
+  links.a.loses = () => false;
+  runFor(1_000);
+  expect(putNewKeys(20).at(-1).version).toBe(28);
+  expect(putOnce(28).version).toBe(28);
+  expect(statusOf("a").alarms).toBeUndefined();
+});
+
+test("the first eviction waits for a silent peer, but later ones do not", () => {
+  lowerHeapLimit(8);
+  const { start, stop, putNewKeys, runFor } = createStore("raft", {});
+  start("a", "b");
+  expect(putNewKeys(9).at(-1).why).toContain("node c has not said so");
+  start("c");
+  runFor(1_000);
+  putNewKeys(3);
+  stop("c");
+  start("a", "b");
+  runFor(3_000);
+  expect(putNewKeys(20).filter(({ type }) => type !== "value")).toEqual([]);
+});
+
+test("a lowered maxSessions refuses nothing while evictions must wait", () => {
+  const { start, putNewKeys, statusOf } = createStore("raft", { maxSessions: 2 });
+  start("a", "b");
+  expect(putNewKeys(10).at(-1).version).toBe(10);
+  expect(statusOf("a").sessions).toMatchObject({ count: 10, evicted: 0 });
+});
+
+test("the lowest maxSessions of all nodes applies", () => {
+  const { start, putNewKeys, statusOf, options, runFor } = createStore("raft", {});
+  options.c = { maxSessions: 4 };
+  start(...IDS);
+  putNewKeys(10);
+  runFor(1_000);
+  for (const id of IDS) expect(statusOf(id).sessions).toMatchObject({ count: 4, max: 4 });
+});
+
+test("one node with evictSessions off keeps the whole cluster from forgetting keys", () => {
+  const { start, putNewKeys, putOnce, options, runFor } = createStore("raft", { maxSessions: 4 });
+  options.c = { maxSessions: 4, evictSessions: false };
+  start(...IDS);
+  putNewKeys(10);
+  runFor(1_000);
+  expect(putOnce(0).version).toBe(1);
+  expect(putNewKeys(1, "c")[0].why).toContain("It has eviction turned off");
+});
+
+const tick = { type: "directory", of: 0, command: { type: "tick" } };
+
+test("each group of the database evicts its own sessions", () => {
+  const { start, request, statusOf, options } = linkCores(database, ["a"], { shards: 1 });
+  options.a = { maxSessions: 8 };
+  start("a");
+  for (let birth = 1; birth <= 20; birth++)
+    expect(request("a", tick, 1, nameClient("client", birth)).result.time).toBe(birth);
+  expect(statusOf("a").sessions.count).toBeLessThanOrEqual(8);
+  expect(request("a", tick, 1, nameClient("client", 1)).evicted).toBeDefined();
+  const forget = { type: "shard", of: 0, command: { type: "forget", transactions: [] } };
+  expect(request("a", forget, 2, nameClient("client", 1)).result.type).toBe("done");
+});
+
+test("a node warns once that a client of an earlier release writes to a cluster that evicts", () => {
+  const warnings: string[] = [];
+  const onEvent = ({ text }: Untyped) => warnings.push(text);
+  const { start, request, putNewKeys } = createStore("raft", { maxSessions: 3, onEvent }, ["a"]);
+  start("a");
+  request("a", put);
+  putNewKeys(5);
+  request("a", { type: "get", key: "k" });
+  request("a", put, 1, nameClient("new", 1));
+  expect(warnings).toEqual([]);
+  expect([request("a", put).version, request("a", put).version]).toEqual([8, 9]);
+  expect(warnings).toEqual([expect.stringContaining("Upgrade the client")]);
+});
+
+test.for([
+  { type: "$evictSessions", round: 0, sessions: [], replica: 0 },
+  { ...put, $birth: -1 },
+  { ...put, $birth: "1" },
+  { ...put, $birth: 2 ** 53 },
+])("a node refuses %j from a client", (command) => {
+  const { start, request } = createStore("raft", {}, ["a"]);
+  start("a");
+  expect(request("a", command, 1, nameClient("client", 1)).type).toBe("refused");
+});
+
+test.for([
+  [{ maxSessions: 0 }, "maxSessions: expected a whole number of at least 1, but got 0"],
+  [{ maxSessions: "5" }, 'but got "5"'],
+  [{ maxSessions: 9e6 }, "heap has room for"],
+  [{ evictSessions: "no" }, "evictSessions: expected true or false"],
+] as const)("a node does not start with %j", ([options, error]) => {
+  expect(() => createStore("raft", options).start("a")).toThrow(error);
+});
+
+test("a protocol without a state machine rejects maxSessions", () => {
+  const { start, options } = linkCores(casPaxos, ["a"]);
+  options.a = { maxSessions: 5 };
+  expect(() => start("a")).toThrow("maxSessions: cas-paxos does not run a state machine");
+});
+
+test("a stored $evictSessions forgets a key, and turns its client away", () => {
+  const replica = { machine: keyValue.initial(), answered: dictionary<never>() };
+  const sessions = ["~AAAAAAAAAAAAAAAA@5", "~key"];
+  const write = (session: string) => applyOnce(replica, keyValue, { session, seq: 1 }, put);
+  sessions.forEach(write);
+  const stored =
+    '{"type":"$evictSessions","round":0,"sessions":[["~AAAAAAAAAAAAAAAA@5",1],["~key",1]],"replica":0}';
+  applyOnce(replica, keyValue, { session: "~$leader", seq: 1 }, JSON.parse(stored));
+  expect(sessions.map(write)).toMatchObject([undefined, { version: 3 }]);
+});
+
+test("the session table agrees with the reference machine, and runs no client's request twice", () => {
+  const clients = [nameClient("a", 1), nameClient("b", 2), addBirth(nameClient("a", 1), 3)];
+  const anySession = fc.constantFrom(...clients, "~key", "client of the first release");
+  const anyEviction = fc.record({
+    type: fc.constant("$evictSessions"),
+    round: fc.nat(2),
+    sessions: fc.array(fc.tuple(anySession, fc.nat(4)), { maxLength: 3 }),
+  });
+  const anyStep = fc.tuple(
+    anySession,
+    fc.integer({ min: 1, max: 3 }),
+    fc.oneof(fc.constant(put), fc.constant(put), fc.constant("change" as const), anyEviction),
+  );
+  fc.assert(
+    fc.property(fc.array(anyStep, { maxLength: 25, size: "max" }), (steps) => {
+      const replica = { machine: keyValue.initial(), answered: dictionary<never>() };
+      const numbers = new EntryNumbers();
+      const reference = new ReferenceMachine(keyValue, numbers);
+      const log: number[] = [];
+      const writes = new Set<string>();
+      for (const [session, seq, command] of steps) {
+        const request = { session, seq: command === "change" ? seq + 10 : seq };
+        const { version } = replica.machine;
+        if (command === "change") markChangeStarted(replica, request);
+        else applyOnce(replica, keyValue, request, command);
+        log.push(
+          numbers.numberOf(command === "change" ? { request, members: [] } : { request, command }),
+        );
+        // Going back first also tests that the reference machine undoes evictions.
+        reference.replace(log.slice(0, -3));
+        reference.replace(log);
+        expect(reference.compareReplica("node", replica, log.length)).toEqual([]);
+        if (replica.machine.version === version || !clients.includes(session)) continue;
+        expect(writes).not.toContain(`${seq} ${session}`);
+        writes.add(`${seq} ${session}`);
+      }
+    }),
+    { numRuns: 300 },
+  );
+});
+
+test("SessionOrder lists sessions as an array does that moves each used one to its end", () => {
+  const anyStep = fc.tuple(fc.boolean(), fc.constantFrom("a", "b", "c", "d", "~$supervisor"));
+  fc.assert(
+    fc.property(fc.array(anyStep, { maxLength: 30, size: "max" }), (steps) => {
+      const order = new SessionOrder(["b", "a"], []);
+      let expected = ["b", "a"];
+      for (const [isUsed, session] of steps) {
+        expected = [...expected.filter((other) => other !== session), ...(isUsed ? [session] : [])];
+        if (isUsed) order.use(session);
+        else order.remove(session);
+        expect([...order.list()]).toEqual(expected);
+        expect(order.count).toBe(expected.filter((name) => name !== "~$supervisor").length);
+      }
+    }),
+  );
+});

@@ -1,0 +1,72 @@
+// Compares the replicated logs with their specs in runs that evict sessions. A supervisor submits
+// that command on a running node. Here clients do, with any round and any sessions.
+import { expect, test } from "vitest";
+import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
+import type { ConformanceSetup } from "../../../impl/kit/conformance-plan.mapping.ts";
+import { evictCommands, getEvictions } from "../../../impl/kit/machine/evictions.ts";
+import { createLeaderFollowerPlan } from "../../../impl/replication/leader-follower/leader-follower-plan.mapping.ts";
+import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { createMultiPaxosPlan } from "../../../impl/services/key-value/multi-paxos-plan.mapping.ts";
+import { createPrimaryBackupPlan } from "../../../impl/services/key-value/primary-backup-plan.mapping.ts";
+import { createRaftPlan } from "../../../impl/services/key-value/raft-plan.mapping.ts";
+import { createZabPlan } from "../../../impl/services/key-value/zab-plan.mapping.ts";
+import { isLarge, seedCount } from "../../large.ts";
+import { type LogName, logs, type Untyped } from "../kit/machine/clusters.ts";
+import { expectConformingRun, listMixedRuns } from "./runs.ts";
+
+const createPlan = {
+  raft: createRaftPlan,
+  multiPaxos: createMultiPaxosPlan,
+  zab: createZabPlan,
+  primaryBackup: createPrimaryBackupPlan,
+  leaderFollower: createLeaderFollowerPlan,
+};
+
+/** The simulator appends c0, c1 and so on, which then read as births. */
+const SESSION_PREFIX = "~simulatedclients@";
+
+const drawEviction = (draw: Chooser) => ({
+  type: "$evictSessions",
+  round: draw.choose(2),
+  sessions: [0, 1].map(() => [`${SESSION_PREFIX}c${draw.choose(4)}`, draw.choose(20)]),
+  replica: 0,
+});
+
+const addEvictions = (setup: ConformanceSetup, onState: (state: Untyped) => void) => ({
+  ...setup,
+  simulation: (swarm?: Chooser): Untyped => {
+    const { core, workload, ...rest } = setup.simulation(swarm);
+    const next = (draw: Chooser, client: number) => {
+      const request = workload.next(draw, client);
+      return draw.chance(0.2) ? { ...request, command: drawEviction(draw) } : request;
+    };
+    const step: typeof core.step = (memory, input) => {
+      onState((memory as Untyped).state);
+      return core.step(memory, input);
+    };
+    return {
+      ...rest,
+      core: { ...core, step },
+      workload: { ...workload, next, sessionPrefix: SESSION_PREFIX },
+    };
+  },
+});
+
+test.for(Object.keys(logs) as LogName[])(
+  "%s conforms to its spec while it evicts sessions",
+  (log) => {
+    const protocol = (logs[log] as Untyped)(keyValue);
+    const commands = { ...protocol.schema.commands, ...evictCommands };
+    const plan = createPlan[log]({ ...protocol, schema: { ...protocol.schema, commands } });
+    let hasEvictedClient = false;
+    const onState = (state: Untyped) => {
+      hasEvictedClient ||= getEvictions(state).minBirth > 0;
+    };
+    for (const { setup, source, label } of listMixedRuns(plan, isLarge ? seedCount(40) : 3)) {
+      const maxSteps = isLarge ? 3_000 : 600;
+      expectConformingRun(runSetup(addEvictions(setup, onState), source, { maxSteps }), label);
+    }
+    expect(hasEvictedClient).toBe(true);
+  },
+);
