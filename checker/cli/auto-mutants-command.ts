@@ -19,6 +19,7 @@ import { createStatusLine, type StatusLine } from "./status-line.ts";
 import { findTargets } from "./targets/find-targets.ts";
 import { type AnyInstance, classifyExports } from "./targets/module-exports.ts";
 import { resolveTargets } from "./targets/resolve-targets.ts";
+import { reportSkippedFiles } from "./targets/skipped-files.ts";
 import { createTargetSources, type TargetSources } from "./targets/target-sources.ts";
 
 interface MutationContext {
@@ -40,6 +41,7 @@ export const autoMutantsCommand = async (
     );
   const loader = new InstrumentingLoader();
   const sources = createInstrumentedSources(process.cwd(), loader);
+  await reportSkippedFiles(targets, createTargetSources(sources.cwd));
   const instances = await findTargets({ targets }, sources);
   const unselected = (await resolveTargets(targets, sources))
     .flatMap(({ name, exports }) => (name === undefined ? [...exports.instances.values()] : []))

@@ -17,6 +17,7 @@ import {
   type ResolvedTarget,
   resolveTargets,
 } from "./targets/resolve-targets.ts";
+import { reportSkippedFiles } from "./targets/skipped-files.ts";
 import { findProjectSpecFiles } from "./targets/spec-files.ts";
 import { createTargetSources, type TargetSources } from "./targets/target-sources.ts";
 
@@ -29,6 +30,7 @@ export const listCommand = async (
   { json }: ListFlags,
 ): Promise<number> => {
   const sources = createTargetSources(process.cwd());
+  if (targets.length > 0) await reportSkippedFiles(targets, sources, { usesAllExports: true });
   const resolved = await markHidden(await resolveTargets(targets, sources), targets, sources);
   const protocols = resolved.map(describeProtocol);
   const colors = chooseColors(process.stdout, process.env);

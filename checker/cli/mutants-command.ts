@@ -16,8 +16,11 @@ import type { MutantsFlags } from "./flags.ts";
 import { toSearchOptions } from "./flags.ts";
 import { runEachTarget } from "./interrupt.ts";
 import { findMutants } from "./targets/find-targets.ts";
-import type { AnyInstance } from "./targets/module-exports.ts";
+import type { AnyInstance, AnyMutant } from "./targets/module-exports.ts";
+import { OnlyScenariosError } from "./targets/resolve-targets.ts";
+import { reportSkippedFiles } from "./targets/skipped-files.ts";
 import { createTargetSources } from "./targets/target-sources.ts";
+import { TypeErrorPrinter } from "./type-errors.ts";
 
 /** Checks one mutant at a time, and prints its row as soon as the result is known. */
 export const mutantsCommand = async (
@@ -30,7 +33,13 @@ export const mutantsCommand = async (
     throw new SpecError("--at selects among generated mutants. Add --auto.");
   if (flags.randomTime !== undefined)
     throw new SpecError("--random-time applies to generated mutants. Add --auto.");
-  const mutants = await findMutants(targets, createTargetSources(process.cwd()));
+  const sources = createTargetSources(process.cwd());
+  await reportSkippedFiles(targets, sources, { usesAllExports: true });
+  const mutants: AnyMutant[] = await findMutants(targets, sources).catch((error) => {
+    // With other targets, this would hide their mutants.
+    if (flags.ifPresent && error instanceof OnlyScenariosError && targets.length === 1) return [];
+    throw error;
+  });
   if (mutants.length === 0 && flags.ifPresent) {
     if (!flags.json) process.stdout.write("there are no mutants to check\n");
     return 0;
@@ -42,6 +51,7 @@ export const mutantsCommand = async (
   const colors = chooseColors(process.stdout, process.env);
   const columns = measureColumns(mutants);
   const statuses: MutantStatus[] = [];
+  const typeErrors = new TypeErrorPrinter(sources.cwd);
   const bases = new Map<AnyInstance, Result>();
   const { interrupted } = await runEachTarget(mutants, async (mutant, { signal, status }) => {
     const onProgress: MutantOptions["onProgress"] = (progress) =>
@@ -58,6 +68,7 @@ export const mutantsCommand = async (
       `${flags.json ? JSON.stringify(result) : formatMutantResult(result, columns, colors).join("\n")}\n`,
     );
     statuses.push(getMutantStatus(result));
+    if (statuses.at(-1) === "error") typeErrors.printForInstance(mutant);
   });
   if (!flags.json) process.stdout.write(`${formatMutantSummary(statuses, mutants.length)}\n`);
   return getExitStatus(statuses, interrupted);

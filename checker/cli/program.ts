@@ -34,7 +34,7 @@ import {
 } from "./commands.ts";
 import { reportError } from "./errors.ts";
 import { isDocumentReporter, type ReporterName } from "./flags.ts";
-import { loadModule } from "./targets/load-module.ts";
+import { findLoadError, loadModule } from "./targets/load-module.ts";
 import { readVersion } from "./version.ts";
 
 /** Runs the command line and returns the exit status. Invalid arguments give status 2. */
@@ -48,7 +48,10 @@ export const run = async (argv: readonly string[]): Promise<number> => {
     return status;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-    return reportError(error, argv.includes("--stack"));
+    const status = reportError(error, argv.includes("--stack"));
+    if (findLoadError(error) !== undefined)
+      new (await import("./type-errors.ts")).TypeErrorPrinter(process.cwd()).printForError(error);
+    return status;
   }
 };
 

@@ -4,10 +4,12 @@
 // module. A worker thread or process (start-worker.ts) finds an instance again through
 // instance-locator.ts, and digest/ checks that it got the same code. source-text.ts reads the
 // sources for reports.
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isInstance } from "./exported-instances.ts";
-import { importSingleFile, registerCommonJsLoader } from "./single-file.ts";
+import { findPackageType, importSingleFile, registerCommonJsLoader } from "./single-file.ts";
 
 export type Module = Record<string, unknown>;
 type Import = (url: string) => Promise<Module>;
@@ -26,7 +28,23 @@ export const importModule: Import = async (url) => {
  * loader already, and a second one would conflict with it.
  */
 export const needsLoader = (url: string): boolean =>
-  /\.[cm]?ts$/.test(url) && !import.meta.url.endsWith(".ts");
+  (/\.[cm]?ts$/.test(url) || isModuleInCommonJs(url)) && !import.meta.url.endsWith(".ts");
+
+/** Whether Node recognizes an ES module by its syntax, in a package without a `"type"`. */
+const DETECTS_MODULES = Reflect.get(process.features, "require_module") === true;
+
+/** Node refuses a `.js` file with `import` or `export` in a package that `npm init` has made. */
+const isModuleInCommonJs = (url: string): boolean => {
+  if (!url.startsWith("file:") || !url.endsWith(".js")) return false;
+  try {
+    const path = fileURLToPath(url);
+    const type = findPackageType(dirname(path)) ?? (DETECTS_MODULES ? "module" : "commonjs");
+    return type !== "module" && /^(import|export)\b(?!\()/m.test(readFileSync(path, "utf8"));
+  } catch {
+    // The import will report the problem.
+    return false;
+  }
+};
 
 let typeScriptImporter: Promise<Import> | undefined;
 

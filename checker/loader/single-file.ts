@@ -31,7 +31,7 @@ const prepare = async (url: string): Promise<(() => Exports) | undefined> => {
   const source = readFileSync(path, "utf8");
   if (!path.endsWith(".ts") || NEEDS_FULL_LOADER.test(source.replace(QUORATE_IMPORT, "")))
     return undefined;
-  if (!isInModulePackage(dirname(path))) {
+  if (findPackageType(dirname(path)) !== "module") {
     await registerCommonJsLoader();
     return () => require(path);
   }
@@ -48,10 +48,11 @@ let registration: Promise<unknown> | undefined;
 export const registerCommonJsLoader = (): Promise<unknown> =>
   (registration ??= import("tsx/cjs/api").then(({ register }) => register()));
 
-const isInModulePackage = (folder: string): boolean => {
+/** Returns the `"type"` of the package that contains the folder, if it declares one. */
+export const findPackageType = (folder: string): string | undefined => {
   const manifest = join(folder, "package.json");
-  if (existsSync(manifest)) return JSON.parse(readFileSync(manifest, "utf8")).type === "module";
-  return dirname(folder) !== folder && isInModulePackage(dirname(folder));
+  if (existsSync(manifest)) return JSON.parse(readFileSync(manifest, "utf8")).type;
+  return dirname(folder) === folder ? undefined : findPackageType(dirname(folder));
 };
 
 /** Uses the compiler and the options of tsx, because checkpoints hash the compiled functions. */

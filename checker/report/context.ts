@@ -4,6 +4,7 @@ import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { DECLARED } from "../../specs/language/spec.ts";
 import type { Trace } from "../result.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
+import { removeAcceptedWarnings } from "./source/accepted-warnings.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "./source/definitions.ts";
 import { createErrorLocator, type ErrorLocator, findCallerFile } from "./source/error-location.ts";
 import { createOriginalTextFinder, type OriginalTextFinder } from "./source/original-text.ts";
@@ -67,7 +68,8 @@ export const createReportContext = (
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),
-    listWarnings: () => listProgramWarnings(module, instance.spec, cwd),
+    listWarnings: () =>
+      removeAcceptedWarnings(listProgramWarnings(module, instance.spec, cwd), cwd),
   };
 };
 

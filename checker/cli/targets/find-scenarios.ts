@@ -4,24 +4,20 @@ import { basename } from "node:path";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isScenarioDefinition, type ScenarioDefinition } from "../../async/definition.ts";
-import { findExportedInstances } from "../../loader/exported-instances.ts";
+import { readLines } from "../../report/source/accepted-warnings.ts";
 import { toPortablePath } from "../paths.ts";
+import { SCENARIO_FILE, SpecFinder } from "./discovery/spec-finder.ts";
 import { loadModule } from "./load-module.ts";
-import { parseTarget } from "./parse-target.ts";
-import { findProjectSpecs } from "./project-specs.ts";
-import {
-  classifyTarget,
-  findProjectSpecFiles,
-  findSpecFiles,
-  isScenarioFile,
-  SCENARIO_FILE,
-} from "./spec-files.ts";
-import { createTargetSources } from "./target-sources.ts";
+import { isSpecName } from "./project-specs.ts";
+import { classifyTarget, findProjectRoot, findScenarioFiles, findSpecFiles } from "./spec-files.ts";
+import type { TargetSources } from "./target-sources.ts";
 
 export interface FoundScenario {
   /** Its name in reports, such as `payments/checkout`. */
   readonly target: string;
   readonly path: string;
+  /** The line that exports it. */
+  readonly line: number;
   /** The argument that selects it alone, such as `payments.scenario.ts#checkout`. */
   readonly argument: string;
   readonly definition: ScenarioDefinition;
@@ -36,33 +32,42 @@ export interface SplitTargets {
 /** With `discovers`, the scenario files in folders and in the project count as well as named ones. */
 export const findScenarios = async (
   targets: readonly string[],
-  cwd: string,
+  sources: TargetSources,
   discovers: boolean,
 ): Promise<SplitTargets> => {
-  const loadAll = async (paths: readonly string[]) =>
-    (await Promise.all(paths.map((path) => loadScenarios(path, cwd)))).flat();
+  const { cwd, finder = new SpecFinder() } = sources;
+  const searchFolder = async (folder: string | undefined) => {
+    const files = discovers ? findScenarioFiles(folder, finder) : [];
+    const { found, hasFailed } = await loadDiscoveredScenarios(files, sources);
+    const hasScenarios = found.length > 0 || hasFailed;
+    return {
+      found,
+      hasSpecs: !hasScenarios || (await hasInstances(findSpecFiles(folder, finder), sources)),
+    };
+  };
   if (targets.length === 0) {
-    const scenarios = discovers ? await loadAll(findProjectSpecFiles(cwd, isScenarioFile)) : [];
-    const hasSpecs = scenarios.length === 0 || (await hasInstances(findProjectSpecFiles(cwd), cwd));
-    return { scenarios: makeNamesUnique(scenarios), specTargets: hasSpecs ? [] : undefined };
+    const { found, hasSpecs } = await searchFolder(findProjectRoot(cwd));
+    return { scenarios: makeNamesUnique(found), specTargets: hasSpecs ? [] : undefined };
   }
+  const isScenarioFile = (path: string) =>
+    SCENARIO_FILE.test(path) || finder.selectScenarioFiles([path]).length > 0;
   const scenarios = new Map<string, FoundScenario>();
   const specTargets: string[] = [];
   for (const text of targets) {
-    const target = classifyTarget(text, cwd);
+    const target = classifyTarget(text, cwd, finder);
     let found: FoundScenario[] = [];
-    let hasSpecs = false;
-    if (target.kind === "file" && SCENARIO_FILE.test(target.path)) {
-      found = await selectScenarios(target.path, target.name, cwd);
-      hasSpecs = target.name === undefined && (await hasInstances([target.path], cwd));
-    } else if (target.kind === "folder" && discovers && isFolder(target.path)) {
-      found = await loadAll(findSpecFiles(target.path, isScenarioFile));
+    let hasSpecs = true;
+    if (target.kind === "file" && isScenarioFile(target.path)) {
+      found = await selectScenarios(target.path, target.name, sources);
       hasSpecs =
-        found.length > 0 &&
-        ((await hasInstances(findSpecFiles(target.path), cwd)) || (await isSpecName(text, cwd)));
+        found.length === 0 ||
+        (target.name === undefined && (await hasInstances([target.path], sources)));
+    } else if (target.kind === "folder" && isFolder(target.path)) {
+      ({ found, hasSpecs } = await searchFolder(target.path));
+      hasSpecs ||= await isSpecName(text, sources);
     }
     for (const scenario of found) scenarios.set(scenario.argument, scenario);
-    if (hasSpecs || found.length === 0) specTargets.push(text);
+    if (hasSpecs) specTargets.push(text);
   }
   return {
     scenarios: makeNamesUnique([...scenarios.values()]),
@@ -70,12 +75,30 @@ export const findScenarios = async (
   };
 };
 
-/** A scenario file may build an instance only to follow it, so its exports decide, not its text. */
-const hasInstances = async (specFiles: readonly string[], cwd: string): Promise<boolean> => {
-  for (const path of specFiles) {
-    if (!SCENARIO_FILE.test(path)) return true;
-    if (findExportedInstances(await loadModule(path, cwd)).length > 0) return true;
+const loadDiscoveredScenarios = async (
+  paths: readonly string[],
+  { cwd, onLoadError }: TargetSources,
+): Promise<{ found: FoundScenario[]; hasFailed: boolean }> => {
+  const found: FoundScenario[] = [];
+  let hasFailed = false;
+  for (const path of paths) {
+    try {
+      for (const scenario of await loadScenarios(path, cwd))
+        if (!found.some(({ definition }) => definition === scenario.definition))
+          found.push(scenario);
+    } catch (error) {
+      if (onLoadError === undefined) throw error;
+      onLoadError(error);
+      hasFailed = true;
+    }
   }
+  return { found, hasFailed };
+};
+
+/** A file that cannot be loaded counts, so that its error is reported with those of the specs. */
+const hasInstances = async (files: readonly string[], sources: TargetSources): Promise<boolean> => {
+  for (const path of files)
+    if ((await sources.load(path).catch(() => undefined))?.names.size !== 0) return true;
   return false;
 };
 
@@ -87,22 +110,19 @@ const makeNamesUnique = (scenarios: readonly FoundScenario[]): FoundScenario[] =
       : scenario,
   );
 
-const isSpecName = async (text: string, cwd: string): Promise<boolean> =>
-  parseTarget(text, cwd).kind === "protocol" &&
-  (await findProjectSpecs(text, createTargetSources(cwd))).length > 0;
-
 const isFolder = (path: string): boolean => existsSync(`${path}/.`);
 
 /** Returns none for a file of specs that merely has the name of a scenario file. */
 const selectScenarios = async (
   path: string,
   name: string | undefined,
-  cwd: string,
+  sources: TargetSources,
 ): Promise<FoundScenario[]> => {
+  const { cwd } = sources;
   const all = await loadScenarios(path, cwd);
   const getExportName = ({ argument }: FoundScenario) => argument.split("#").at(-1)!;
   const selected = all.filter((scenario) => name === undefined || getExportName(scenario) === name);
-  if (selected.length > 0 || (await hasInstances([path], cwd))) return selected;
+  if (selected.length > 0 || (await hasInstances([path], sources))) return selected;
   const file = toPortablePath(cwd, path);
   throw new SpecError(
     all.length === 0
@@ -114,12 +134,22 @@ const selectScenarios = async (
 const loadScenarios = async (path: string, cwd: string): Promise<FoundScenario[]> => {
   // The code under test may keep a reference to a timer function, which must be the virtual one.
   await import("../../async/index.ts");
-  const stem = basename(path).replace(SCENARIO_FILE, "");
+  const stem = basename(path).replace(/(\.scenario)?\.\w+$/, "");
   const module = await loadModule(path, cwd);
   const exported = isScenarioDefinition(module) ? { default: module } : module;
   return Object.entries(exported).flatMap(([name, definition]) => {
     if (!isScenarioDefinition(definition)) return [];
     const target = definition.options.name ?? (name === "default" ? stem : `${stem}/${name}`);
-    return [{ target, path, argument: `${toPortablePath(cwd, path)}#${name}`, definition }];
+    const argument = `${toPortablePath(cwd, path)}#${name}`;
+    return [{ target, path, line: findExportLine(path, name), argument, definition }];
   });
+};
+
+const DECLARED_NAME = /\b(?:export (default)\b|(?:const |let |var |exports\.)([\w$]+))/;
+
+const findExportLine = (path: string, name: string): number => {
+  const lines = readLines(path);
+  const declares = (line: string) => DECLARED_NAME.exec(line)?.slice(1).includes(name);
+  const exported = lines.findIndex((line) => /^\s*export/.test(line) && declares(line));
+  return Math.max(exported < 0 ? lines.findIndex(declares) : exported, 0) + 1;
 };

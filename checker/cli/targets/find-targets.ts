@@ -36,10 +36,12 @@ export const findTargets = async (
     );
   }
   const found = await resolveTargets(targets, sources);
+  // Every file failed to load, which has been reported.
+  if (found.length === 0) return [];
   if (mutant !== undefined) return selectMutantsByName(mutant, found);
   if (constants !== undefined)
     return found.map((resolved) => instantiateWithConstants(resolved, constants, sources.notify));
-  const instances = [...new Set(found.flatMap(selectInstances))];
+  const instances = removeDuplicates(found.flatMap(selectInstances));
   if (instances.length === 0) {
     throw new SpecError(
       `there is no default instance in ${found.map(({ text }) => text).join(", ")}. Name a file to use all of its instances.`,
@@ -52,9 +54,21 @@ export const findTargets = async (
 export const findMutants = async (
   targets: readonly string[],
   sources: TargetSources,
-): Promise<AnyMutant[]> => [
-  ...new Set((await resolveTargets(targets, sources)).flatMap(selectMutants)),
-];
+): Promise<AnyMutant[]> =>
+  removeDuplicates((await resolveTargets(targets, sources)).flatMap(selectMutants));
+
+/** Two files may export one instance. Each then has a copy, which differs only in its address. */
+const removeDuplicates = <I extends AnyInstance>(all: readonly I[]): I[] => {
+  const isCopy = (one: I, other: I) =>
+    (Object.keys(one) as (keyof I)[]).every((key) => key === "address" || one[key] === other[key]);
+  const bySpec = new Map<unknown, I[]>();
+  return all.filter((instance) => {
+    const seen = bySpec.get(instance.spec) ?? [];
+    if (seen.some((other) => isCopy(instance, other) && isCopy(other, instance))) return false;
+    bySpec.set(instance.spec, [...seen, instance]);
+    return true;
+  });
+};
 
 const selectInstances = (resolved: ResolvedTarget): AnyInstance[] => {
   const { text, exports, name, isFile } = resolved;
@@ -137,7 +151,7 @@ const selectMutants = (resolved: ResolvedTarget): AnyMutant[] => {
 
 /** Selects mutants by their description, or else by their export name. */
 const selectMutantsByName = (name: string, found: readonly ResolvedTarget[]): AnyMutant[] => {
-  const all = [...new Set(found.flatMap(selectMutants))];
+  const all = removeDuplicates(found.flatMap(selectMutants));
   const selected = all.filter(({ mutant }) => mutant === name);
   if (selected.length > 0) return selected;
   const exported = all.filter((mutant) =>

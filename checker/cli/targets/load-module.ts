@@ -1,9 +1,19 @@
 // Imports a user's file, and turns a failure into an error that names the file.
 import { existsSync } from "node:fs";
-import { relative } from "node:path";
+import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { importModule, type Module } from "../../loader/import-module.ts";
+
+/** A file threw while it was imported, or could not be compiled. */
+export class LoadError extends SpecError {
+  readonly path: string;
+
+  constructor(path: string, message: string, cause: unknown) {
+    super(message, { cause });
+    this.path = path;
+  }
+}
 
 /** Imports a JavaScript or TypeScript module by its path. */
 export const loadModule = async (path: string, cwd: string): Promise<Module> => {
@@ -13,6 +23,27 @@ export const loadModule = async (path: string, cwd: string): Promise<Module> => 
     return await importModule(pathToFileURL(path).href);
   } catch (cause) {
     const { explainLoadError } = await import("../../report/source/load-errors.ts");
-    throw new SpecError(`cannot load ${displayPath}: ${explainLoadError(cause, cwd)}`, { cause });
+    throw new LoadError(path, `cannot load ${displayPath}: ${explainLoadError(cause, cwd)}`, cause);
   }
+};
+
+/** Finds the `LoadError` that an error is, or was caused by. */
+export const findLoadError = (error: unknown): LoadError | undefined => {
+  if (error instanceof LoadError) return error;
+  return error instanceof SpecError ? findLoadError(error.cause) : undefined;
+};
+
+/** A location as Quorate appends it to a message, or as esbuild reports a syntax error. */
+const LOCATION = /^ +at (.+):(\d+)$|^(.+):(\d+):\d+: ERROR: /m;
+
+/** Returns the line that an error's message points to, or else the start of the unloadable file. */
+export const locateError = (
+  error: unknown,
+  cwd: string,
+): { readonly path: string; readonly line: number } | undefined => {
+  const match = LOCATION.exec(error instanceof Error ? error.message : "");
+  if (match !== null)
+    return { path: resolve(cwd, match[1] ?? match[3]), line: Number(match[2] ?? match[4]) };
+  const path = findLoadError(error)?.path;
+  return path === undefined ? undefined : { path, line: 1 };
 };

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { toPortablePath } from "../paths.ts";
 import type { AnyInstance, ModuleExports } from "./module-exports.ts";
+import { parseTarget } from "./parse-target.ts";
 import { listCandidateFiles } from "./spec-files.ts";
 import type { TargetSources } from "./target-sources.ts";
 
@@ -28,7 +29,7 @@ export const findProjectSpecs = async (
   const select = <I extends AnyInstance>(all: ReadonlyMap<string, I>) =>
     new Map([...all].filter(([, instance]) => isNamed(instance)));
   const found: ProjectSpec[] = [];
-  for (const path of listCandidateFiles(name, sources.cwd)) {
+  for (const path of listCandidateFiles(name, sources.cwd, sources.finder)) {
     const file = toPortablePath(sources.cwd, path);
     let all: ModuleExports;
     try {
@@ -51,3 +52,8 @@ export const findProjectSpecs = async (
   }
   return found;
 };
+
+/** Whether a target is the name of a spec of the project, which comes before a folder of that name. */
+export const isSpecName = async (text: string, sources: TargetSources): Promise<boolean> =>
+  parseTarget(text, sources.cwd).kind === "protocol" &&
+  (await findProjectSpecs(text, { ...sources, notify: () => {} })).length > 0;

@@ -8,7 +8,7 @@ import { toPortablePath } from "../paths.ts";
 import { type AnyInstance, classifyExports, type ModuleExports } from "./module-exports.ts";
 import { type ParsedTarget, parseTarget } from "./parse-target.ts";
 import { findProjectSpecs, type ProjectSpec } from "./project-specs.ts";
-import { classifyTarget, findSpecFiles, isSpecFile } from "./spec-files.ts";
+import { classifyTarget, findScenarioFiles, findSpecFiles } from "./spec-files.ts";
 import type { CatalogueEntry, TargetSources } from "./target-sources.ts";
 
 /** A loaded module, and the name that the target selects in it, if any. */
@@ -29,6 +29,9 @@ export interface ResolvedTarget {
   readonly specName?: string;
   readonly hasCataloguePrefix?: true;
 }
+
+/** A folder has scenarios, but no specs. */
+export class OnlyScenariosError extends SpecError {}
 
 /**
  * Loads the targets' modules. Without targets, it loads the project's spec files, or the whole
@@ -66,22 +69,22 @@ const resolveCatalogue = async (sources: TargetSources): Promise<ResolvedTarget[
     ),
   );
 
-const resolveDiscoveredFiles = (
+const resolveDiscoveredFiles = async (
   files: readonly string[],
   sources: TargetSources,
-): Promise<ResolvedTarget[]> =>
-  Promise.all(
-    files.map(async (path) => {
-      const text = toPortablePath(sources.cwd, path);
-      return {
-        text,
-        exports: await sources.load(path),
-        name: undefined,
-        isFile: false,
-        isDiscovered: true,
-      };
-    }),
-  );
+): Promise<ResolvedTarget[]> => {
+  const resolved: ResolvedTarget[] = [];
+  for (const path of files) {
+    try {
+      const [text, exports] = [toPortablePath(sources.cwd, path), await sources.load(path)];
+      resolved.push({ text, exports, name: undefined, isFile: false, isDiscovered: true });
+    } catch (error) {
+      if (sources.onLoadError === undefined) throw error;
+      sources.onLoadError(error);
+    }
+  }
+  return resolved;
+};
 
 const resolveTarget = async (
   parsed: ParsedTarget,
@@ -96,7 +99,11 @@ const resolveTarget = async (
   }
   if (!existsSync(parsed.path))
     throw new SpecError(`no such folder: ${parsed.text} (in ${sources.cwd})`);
-  const files = findSpecFiles(parsed.path);
+  const files = findSpecFiles(parsed.path, sources.finder);
+  if (files.length === 0 && findScenarioFiles(parsed.path, sources.finder).length > 0)
+    throw new OnlyScenariosError(
+      `no file in ${parsed.text} exports an instance. Its scenarios can only be run by quorate check, without the options for specs.`,
+    );
   if (files.length === 0)
     throw new SpecError(
       `no file in ${parsed.text} exports an instance. Add one, for example: export const small = instance(spec, constants)`,
@@ -110,15 +117,21 @@ export const CATALOGUE_PREFIX = "catalogue/";
 /** Looks for a spec of the project, then for a folder, and then in the catalogue. */
 const resolveName = async (text: string, sources: TargetSources): Promise<ResolvedTarget[]> => {
   const skipped = new Map<string, unknown>();
-  const specs = await findProjectSpecs(text, sources, (file, error) => skipped.set(file, error));
-  const own = specs.flatMap((spec) => selectInProject(spec, text, specs.length > 1));
-  const folder = classifyTarget(text, sources.cwd, isSpecFile);
-  if (own.length === 0 && folder.kind === "folder")
-    own.push(...(await resolveTarget(folder, sources)));
   const [protocol] = text.split("/");
   const isBuiltIn = (await sources.catalogue()).some((entry) => entry.protocol === protocol);
-  if (own.length > 0) {
-    if (isBuiltIn)
+  const hint = `For the built-in spec, use ${CATALOGUE_PREFIX}${text}.`;
+  const onSkipped = (file: string, error: unknown) => skipped.set(file, error);
+  const specs = await findProjectSpecs(text, sources, onSkipped).catch((cause) => {
+    throw isBuiltIn && cause instanceof SpecError
+      ? new SpecError(`${cause.message}\n${hint}`, { cause })
+      : cause;
+  });
+  const own = specs.flatMap((spec) => selectInProject(spec, text, specs.length > 1));
+  const folder = classifyTarget(text, sources.cwd, sources.finder, findSpecFiles);
+  const isFolder = own.length === 0 && folder.kind === "folder";
+  if (isFolder) own.push(...(await resolveTarget(folder, sources)));
+  if (own.length > 0 || isFolder) {
+    if (isBuiltIn && own.length > 0)
       sources.notify?.(
         `note: ${text} selects ${own.map((each) => each.text).join(", ")}, which hides the built-in ${protocol}. For that one, use ${CATALOGUE_PREFIX}${protocol}.`,
       );
@@ -129,7 +142,6 @@ const resolveName = async (text: string, sources: TargetSources): Promise<Resolv
     return [{ ...resolved, hasCataloguePrefix: true }];
   }
   // A verdict on the built-in spec would look like one on the user's, so there is no fallback.
-  const hint = `For the built-in spec, use ${CATALOGUE_PREFIX}${text}.`;
   if (specs.length > 0) {
     const known = specs.flatMap(({ exports }) =>
       [...exports.instances.values()].map(({ target }) => target),

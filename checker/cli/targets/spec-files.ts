@@ -1,15 +1,21 @@
-// Finds the spec files of a user's project by looking for exported instances in their text.
-// Importing a file would run it, so no other file is imported.
-import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+// Lists the spec and scenario files in a folder or a project. discovery/ decides what a file is.
+import {
+  accessSync,
+  constants,
+  type Dirent,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+} from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { SpecFinder } from "./discovery/spec-finder.ts";
 import { type ParsedTarget, parseTarget } from "./parse-target.ts";
 
-const SKIPPED_FOLDERS = new Set(["node_modules", "dist", "build", "coverage"]);
-const MODULE_FILE = /(?<!\.d|\.test)\.[cm]?[jt]s$/;
-const EXPORTS_INSTANCE = /^export\b.*\binstance\s*\(/m;
-const IMPORTS_INSTANCE = /^import\s*\{[^}]*\binstance(sOf)?\b/m;
-
-export const SCENARIO_FILE = /\.scenario\.[cm]?[jt]s$/;
+const GENERATED_FOLDERS = new Set(["dist", "build", "coverage"]);
+const FOREIGN_FOLDERS = new Set(["node_modules", ".git"]);
+const MODULE_FILE = /(?<!\.d)\.[cm]?[jt]s$/;
+export const TEST_FILE = /\.test\.[cm]?[jt]s$/;
 
 /** A project may contain folders of other users, such as the volume of a container. */
 const isReadableFolder = (path: string): boolean => {
@@ -21,11 +27,60 @@ const isReadableFolder = (path: string): boolean => {
   }
 };
 
+export interface FolderContents {
+  /** The modules, including tests, sorted by path. */
+  readonly files: string[];
+  /** The folders that were not searched: hidden ones, those of generated files, and links. */
+  readonly omittedFolders: string[];
+}
+
+export const readFolder = (
+  folder: string,
+  contents: FolderContents = { files: [], omittedFolders: [] },
+): FolderContents => {
+  const entries = readdirSync(folder, { withFileTypes: true });
+  for (const entry of entries.sort((one, other) => (one.name < other.name ? -1 : 1))) {
+    const path = join(folder, entry.name);
+    if (entry.isFile() || !isReadableFolder(path)) {
+      if (MODULE_FILE.test(entry.name)) contents.files.push(path);
+    } else if (FOREIGN_FOLDERS.has(entry.name)) continue;
+    else if (isOmittedFolder(entry)) contents.omittedFolders.push(path);
+    else readFolder(path, contents);
+  }
+  return contents;
+};
+
+const isOmittedFolder = (entry: Dirent): boolean =>
+  entry.isSymbolicLink() || entry.name.startsWith(".") || GENERATED_FOLDERS.has(entry.name);
+
+const listModules = (folder: string | undefined): string[] =>
+  folder === undefined ? [] : readFolder(folder).files.filter((path) => !TEST_FILE.test(path));
+
+/** Finds the files under a folder that may export instances or mutants, sorted by path. */
+export const findSpecFiles = (folder: string | undefined, finder = new SpecFinder()): string[] =>
+  finder.selectSpecFiles(listModules(folder));
+
+export const findScenarioFiles = (
+  folder: string | undefined,
+  finder = new SpecFinder(),
+): string[] => finder.selectScenarioFiles(listModules(folder));
+
+const findSpecAndScenarioFiles = (folder: string | undefined, finder: SpecFinder): string[] => [
+  ...new Set([...findSpecFiles(folder, finder), ...findScenarioFiles(folder, finder)]),
+];
+
+export const isSpecOrScenarioFile = (path: string): boolean => {
+  if (!MODULE_FILE.test(path) || TEST_FILE.test(path)) return false;
+  const finder = new SpecFinder();
+  return finder.selectSpecFiles([path]).length + finder.selectScenarioFiles([path]).length > 0;
+};
+
 /** Like `parseTarget`, but a bare name such as `specs` is a folder if it holds a wanted file. */
 export const classifyTarget = (
   text: string,
   cwd: string,
-  isWanted = isSpecOrScenarioFile,
+  finder = new SpecFinder(),
+  findWanted = findSpecAndScenarioFiles,
 ): ParsedTarget => {
   const parsed = parseTarget(text, cwd);
   const path = resolve(cwd, text);
@@ -33,57 +88,22 @@ export const classifyTarget = (
     parsed.kind === "protocol" &&
     text !== "" &&
     isReadableFolder(path) &&
-    findSpecFiles(path, isWanted).length > 0;
+    findWanted(path, finder).length > 0;
   return isFolder ? { kind: "folder", text, path } : parsed;
 };
 
-/** Finds the files under a folder that export instances, or else match `isWanted`, sorted by path. */
-export const findSpecFiles = (folder: string, isWanted = isSpecFile): string[] =>
-  readdirSync(folder, { withFileTypes: true })
-    .sort((one, other) => (one.name < other.name ? -1 : 1))
-    .flatMap((entry) => {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory())
-        return entry.name.startsWith(".") ||
-          SKIPPED_FOLDERS.has(entry.name) ||
-          !isReadableFolder(path)
-          ? []
-          : findSpecFiles(path, isWanted);
-      return entry.isFile() && isWanted(path) ? [path] : [];
-    });
-
-export const isSpecFile = (path: string): boolean =>
-  MODULE_FILE.test(path) &&
-  existsSync(path) &&
-  mayExportInstances(readFileSync(path, "utf8").trimStart());
-
-/** Other tools use this file name too, so the file must also mention the module. */
-export const isScenarioFile = (path: string): boolean =>
-  SCENARIO_FILE.test(path) &&
-  existsSync(path) &&
-  /["']quorate\/async["']/.test(readFileSync(path, "utf8"));
-
-export const isSpecOrScenarioFile = (path: string): boolean =>
-  isSpecFile(path) || isScenarioFile(path);
-
 /**
- * An exported array or object may be filled anywhere in the file, so the call and the export need
- * not be on one line.
+ * Finds the root of the project that contains `folder`. There is none in a clone of Quorate, whose
+ * specs are the catalogue.
  */
-const mayExportInstances = (text: string): boolean =>
-  EXPORTS_INSTANCE.test(text) ||
-  (IMPORTS_INSTANCE.test(text) && /\binstance\s*\(/.test(text) && /^export\b/m.test(text));
-
-/**
- * Finds the spec files of the project that contains `folder`. There are none outside a project, or
- * in a clone of Quorate, whose specs are the catalogue.
- */
-export const findProjectSpecFiles = (folder: string, isWanted = isSpecFile): string[] => {
+export const findProjectRoot = (folder: string): string | undefined => {
   const manifest = join(folder, "package.json");
-  if (existsSync(manifest))
-    return readPackageName(manifest) === "quorate" ? [] : findSpecFiles(folder, isWanted);
-  return dirname(folder) === folder ? [] : findProjectSpecFiles(dirname(folder), isWanted);
+  if (existsSync(manifest)) return readPackageName(manifest) === "quorate" ? undefined : folder;
+  return dirname(folder) === folder ? undefined : findProjectRoot(dirname(folder));
 };
+
+export const findProjectSpecFiles = (folder: string, finder?: SpecFinder): string[] =>
+  findSpecFiles(findProjectRoot(folder), finder);
 
 const LITERAL_NAME = /\bname:\s*["'][^"'\\]*["']\s*[,}]/g;
 const OTHER_MODULE = /\b(?:from\s*|(?:import|require)\s*\(\s*)["'`](?!quorate["'`]|node:)/;
@@ -92,8 +112,8 @@ const OTHER_MODULE = /\b(?:from\s*|(?:import|require)\s*\(\s*)["'`](?!quorate["'
  * Lists the project's files that may export a spec with this name. Importing a file runs it, so one
  * that spells out other names and imports no spec is left out.
  */
-export const listCandidateFiles = (name: string, cwd: string): string[] =>
-  findProjectSpecFiles(cwd).filter((path) => {
+export const listCandidateFiles = (name: string, cwd: string, finder?: SpecFinder): string[] =>
+  findProjectSpecFiles(cwd, finder).filter((path) => {
     const source = readFileSync(path, "utf8");
     const computesName = /\bname\s*[:,}]/.test(source.replace(LITERAL_NAME, ""));
     return source.includes(name) || computesName || OTHER_MODULE.test(source);
@@ -109,13 +129,14 @@ const readPackageName = (manifest: string): unknown => {
 
 /** Lists the spec and scenario files that the targets name, or may name. */
 export const listNamedFiles = (targets: readonly string[], cwd: string): readonly string[] => {
-  if (targets.length === 0) return findProjectSpecFiles(cwd, isSpecOrScenarioFile);
+  const finder = new SpecFinder();
+  if (targets.length === 0) return findSpecAndScenarioFiles(findProjectRoot(cwd), finder);
   return targets.flatMap((text) => {
-    const named = classifyTarget(text, cwd);
-    if (named.kind === "protocol") return listCandidateFiles(named.protocol, cwd);
+    const named = classifyTarget(text, cwd, finder);
+    if (named.kind === "protocol") return listCandidateFiles(named.protocol, cwd, finder);
     if (named.kind === "file") return [named.path];
     return named.kind === "folder" && existsSync(named.path)
-      ? findSpecFiles(named.path, isSpecOrScenarioFile)
+      ? findSpecAndScenarioFiles(named.path, finder)
       : [];
   });
 };

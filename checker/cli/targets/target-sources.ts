@@ -1,6 +1,7 @@
 // The places where targets are looked up: the built-in catalogue and the file system. Tests and
 // `mutants --auto` substitute their own.
 import { relative } from "node:path";
+import { SpecFinder } from "./discovery/spec-finder.ts";
 import type { ModuleExports } from "./module-exports.ts";
 
 /** A protocol of the catalogue, whose module is loaded on demand. */
@@ -18,6 +19,10 @@ export interface TargetSources {
    * Finds the spec files to use if no target is given. If there are none, the catalogue is used.
    */
   readonly findProjectFiles?: () => Promise<readonly string[]>;
+  /** Shared, so that a command reads each file of the project once. */
+  readonly finder?: SpecFinder;
+  /** If present, a file that was found in a folder and cannot be loaded does not end the command. */
+  readonly onLoadError?: (error: unknown) => void;
   /** Shows a note that is not part of the result. */
   readonly notify?: (message: string) => void;
 }
@@ -25,26 +30,38 @@ export interface TargetSources {
 export const createTargetSources = (cwd: string): TargetSources => {
   // The folder is scanned, and its files are announced, only once.
   let projectFiles: Promise<readonly string[]> | undefined;
+  const finder = new SpecFinder();
+  // A CommonJS module that throws would run again at each import.
+  const loaded = new Map<string, Promise<ModuleExports>>();
   return {
     cwd,
+    finder,
     notify: (message) => process.stderr.write(`${message}\n`),
     catalogue: async () => (await import("../../../specs/index.ts")).catalogue,
-    load: async (path) => {
-      const [{ loadModule }, { classifyExports }] = await Promise.all([
-        import("./load-module.ts"),
-        import("./module-exports.ts"),
-      ]);
-      return classifyExports(await loadModule(path, cwd), path);
+    load: (path) => {
+      if (!loaded.has(path)) loaded.set(path, loadExports(path, cwd));
+      return loaded.get(path)!;
     },
     findProjectFiles: () => {
-      projectFiles ??= announceProjectFiles(cwd);
+      projectFiles ??= announceProjectFiles(cwd, finder);
       return projectFiles;
     },
   };
 };
 
-const announceProjectFiles = async (cwd: string): Promise<readonly string[]> => {
-  const files = (await import("./spec-files.ts")).findProjectSpecFiles(cwd);
+const loadExports = async (path: string, cwd: string): Promise<ModuleExports> => {
+  const [{ loadModule }, { classifyExports }] = await Promise.all([
+    import("./load-module.ts"),
+    import("./module-exports.ts"),
+  ]);
+  return classifyExports(await loadModule(path, cwd), path);
+};
+
+const announceProjectFiles = async (
+  cwd: string,
+  finder: SpecFinder,
+): Promise<readonly string[]> => {
+  const files = (await import("./spec-files.ts")).findProjectSpecFiles(cwd, finder);
   const names = files.map((file) => relative(cwd, file)).join(", ");
   if (files.length > 0)
     process.stderr.write(

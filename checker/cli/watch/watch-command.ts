@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { CheckFlags } from "../flags.ts";
-import { classifyTarget, isSpecFile, listNamedFiles } from "../targets/spec-files.ts";
+import { classifyTarget, isSpecOrScenarioFile, listNamedFiles } from "../targets/spec-files.ts";
 import { FileWatcher } from "./file-watcher.ts";
 
 /** The message that starts a check in the child process. */
@@ -21,7 +21,7 @@ export interface CheckRequest {
 /** The child's reply: the files that the targets depend on. */
 export interface DependencyReport {
   readonly files: readonly string[];
-  /** False if a target could not be loaded, so that nothing was checked. */
+  /** False if a target could not be loaded. */
   readonly isLoaded: boolean;
 }
 
@@ -54,7 +54,7 @@ export const watchCommand = async (
     (path) =>
       isConfigFile(path) ||
       (hasFailedToLoad && /\.([cm]?[jt]sx?)$/.test(path)) ||
-      (isFolder && isSpecFile(path)),
+      (isFolder && isSpecOrScenarioFile(path)),
     (files) => {
       log(`\n${files.map((file) => relative(cwd, file)).join(", ")} saved`);
       pending =
@@ -83,7 +83,7 @@ export const watchCommand = async (
       running = undefined;
       spare = startProcess();
       if (signal === "SIGKILL" || isOutdated) return check();
-      // If a module did not load, nothing was checked.
+      // If a module did not load, its targets were not checked.
       pending = isLoaded ? new Set() : "everything";
       hasFailedToLoad = !isLoaded;
       log(

@@ -32,16 +32,25 @@ process.once("message", async ({ targets, flags, changed }: CheckRequest) => {
   const isAffected = (module: string | undefined) =>
     module !== undefined && graph.listFiles([module]).some((file) => changed?.includes(file));
 
-  const selectAffected = async (instances: AnyInstance[]): Promise<AnyInstance[]> => {
+  const selectAffected = async (
+    instances: AnyInstance[],
+    hasLoadErrors: boolean,
+  ): Promise<AnyInstance[]> => {
     for (const module of instances.map(findInstanceModule))
       if (module !== undefined) modules.add(module);
-    isLoaded = true;
+    isLoaded = !hasLoadErrors;
     await sendFiles();
     if (changed === undefined || flags.constants !== undefined) return instances;
     // The file that exports an instance may not be the one that its address names.
-    const affected = await Promise.all(named.filter(isAffected).map(createTargetSources(cwd).load));
+    const affected = await Promise.allSettled(
+      named.filter(isAffected).map(createTargetSources(cwd).load),
+    );
     const specs = new Set(
-      affected.flatMap(({ names }) => [...names.values()].map(({ spec }) => spec)),
+      affected
+        .flatMap((module) =>
+          module.status === "fulfilled" ? [...module.value.names.values()] : [],
+        )
+        .map(({ spec }) => spec),
     );
     return instances.filter(
       (instance) => specs.has(instance.spec) || isAffected(findInstanceModule(instance)),

@@ -22,10 +22,19 @@ export interface FileLocation {
 
 export interface CiFinding {
   readonly target: string;
-  /** The name of the failed property, or else `error`, `incomplete` or `expectation`. */
+  /** The name of the failed property, or else `error`, `incomplete`, `expectation` or `warning`. */
   readonly rule: string;
   readonly isProperty: boolean;
-  readonly type: "violated" | "deadlocked" | "unwitnessed" | "error" | "incomplete" | "expectation";
+  readonly type:
+    | "violated"
+    | "deadlocked"
+    | "unwitnessed"
+    | "error"
+    | "incomplete"
+    | "expectation"
+    | "warning";
+  /** Set on a warning that fails the run. */
+  readonly isFatal?: boolean;
   /** A one-line description. */
   readonly message: string;
   /** The counterexample as the command line prints it. */
@@ -33,6 +42,9 @@ export interface CiFinding {
   readonly steps: readonly { readonly text: string; readonly at?: FileLocation }[];
   readonly at?: FileLocation;
 }
+
+export const getLevel = ({ type, isFatal }: CiFinding): "error" | "warning" =>
+  type === "incomplete" || (type === "warning" && !isFatal) ? "warning" : "error";
 
 /** Returns no findings if the result is as expected. Locations are relative to `root`. */
 export const collectFindings = (

@@ -1,12 +1,12 @@
 // Formats findings as workflow commands, which GitHub Actions shows as annotations.
-import type { CiFinding } from "./findings.ts";
+import { type CiFinding, getLevel } from "./findings.ts";
 
 /** GitHub shows at most this many errors and this many warnings per step, and drops the rest. */
 const MAX_ANNOTATIONS = 10;
 const MAX_MESSAGE_LENGTH = 4000;
 
 export const formatGithubAnnotations = (findings: readonly CiFinding[]): readonly string[] => {
-  const isWarning = ({ type }: CiFinding) => type === "incomplete";
+  const isWarning = (finding: CiFinding) => getLevel(finding) === "warning";
   return [
     ...formatWithinLimit(
       "error",

@@ -16,10 +16,15 @@ export interface SummaryEntry extends ReportedResult {
   readonly instance?: Instance<AnySpec>;
 }
 
-export const formatJobSummary = (reported: readonly SummaryEntry[]): string => {
+export const formatJobSummary = (
+  reported: readonly SummaryEntry[],
+  warnings: readonly CiFinding[] = [],
+): string => {
   const results = reported.map(({ result }) => result);
   const found = reported.flatMap((entry) =>
-    entry.findings.map((finding) => ({ ...entry, finding })),
+    entry.findings
+      .filter(({ type }) => type !== "warning")
+      .map((finding) => ({ ...entry, finding })),
   );
   const head = [
     `### quorate check: ${formatSummaryLine(results, results.length)}`,
@@ -34,6 +39,7 @@ export const formatJobSummary = (reported: readonly SummaryEntry[]): string => {
     .map(({ finding, result, instance }) => formatDetails(finding, result, instance));
   if (found.length > MAX_FINDINGS)
     parts.push(`${found.length - MAX_FINDINGS} more are in the log.\n`);
+  if (warnings.length > 0) parts.push("\n", ...warnings.map(formatWarning));
   // Add only whole sections, so that no diagram is cut off.
   let text = head.join("\n");
   for (const part of parts) if (Buffer.byteLength(text + part) <= MAX_SUMMARY_BYTES) text += part;
@@ -47,6 +53,9 @@ const formatTableRow = (result: ResultSummary): string => {
   const verdictText = verdict === expected ? verdict : `${verdict}, expected ${expected}`;
   return `| ${isGood ? "✓" : "✗"} | ${escapeMarkdown(name)} | ${verdictText} | ${states.toLocaleString("en")} |`;
 };
+
+const formatWarning = ({ target, message, at }: CiFinding): string =>
+  `- warning: ${escapeMarkdown(`${at === undefined ? target : `${at.file}:${at.line}`}: ${message}`)}\n`;
 
 const formatDetails = (
   { target, rule, message, traceLines, at }: CiFinding,

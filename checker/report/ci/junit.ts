@@ -14,22 +14,36 @@ interface TestCase {
   readonly body: string;
 }
 
-/** Each target is a test suite, with one case per property and one for the overall result. */
-export const formatJunitReport = (reported: readonly ReportedResult[]): string => {
-  const suites = reported.map(({ result, findings }) => ({
-    result,
-    cases: buildTestCases(result, findings),
-  }));
+/**
+ * Each target is a test suite, with one case per property, one for the overall result, and one per
+ * warning. A warning about a file that was not checked gets a suite of its own.
+ */
+export const formatJunitReport = (
+  reported: readonly ReportedResult[],
+  fileWarnings: readonly CiFinding[] = [],
+): string => {
+  const suites = [
+    ...reported.map(({ result, findings }) => ({
+      name: formatSuiteName(result),
+      seconds: result.seconds,
+      cases: buildTestCases(result, findings),
+    })),
+    ...fileWarnings.map((warning) => ({
+      name: warning.target,
+      seconds: 0,
+      cases: [buildWarningCase(warning)],
+    })),
+  ];
   const all = suites.flatMap(({ cases }) => cases);
   const seconds = reported.reduce((sum, { result }) => sum + result.seconds, 0);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="quorate" ${formatCounts(all)} time="${seconds.toFixed(3)}">`,
-    ...suites.flatMap(({ result, cases }) => [
-      `  <testsuite name="${escapeXml(formatSuiteName(result))}" ${formatCounts(cases)} skipped="${countOutcome(cases, "skipped")}" time="${result.seconds.toFixed(3)}">`,
+    ...suites.flatMap(({ name, seconds, cases }) => [
+      `  <testsuite name="${escapeXml(name)}" ${formatCounts(cases)} skipped="${countOutcome(cases, "skipped")}" time="${seconds.toFixed(3)}">`,
       ...cases.map(
         (testCase) =>
-          `    <testcase classname="${escapeXml(formatSuiteName(result))}" name="${escapeXml(testCase.name)}" time="${testCase.seconds.toFixed(3)}"${testCase.body === "" ? "/>" : `>${testCase.body}</testcase>`}`,
+          `    <testcase classname="${escapeXml(name)}" name="${escapeXml(testCase.name)}" time="${testCase.seconds.toFixed(3)}"${testCase.body === "" ? "/>" : `>${testCase.body}</testcase>`}`,
       ),
       "  </testsuite>",
     ]),
@@ -57,10 +71,25 @@ const buildTestCases = (
     };
   }),
   buildOverallCase(result, findings),
+  ...findings.filter(({ type }) => type === "warning").map(buildWarningCase),
 ];
 
+/** JUnit has no warnings. Services show the name and the output of a case that passes. */
+const buildWarningCase = (warning: CiFinding): TestCase => {
+  const { at, message, isFatal } = warning;
+  const name = `(warning) ${at === undefined ? "" : `${at.file}:${at.line}: `}${message}`;
+  return isFatal
+    ? { name, seconds: 0, ...describeFailure(warning) }
+    : {
+        name,
+        seconds: 0,
+        outcome: "passed",
+        body: `<system-out>${escapeXml(message)}</system-out>`,
+      };
+};
+
 const buildOverallCase = ({ seconds }: ResultSummary, findings: readonly CiFinding[]): TestCase => {
-  const found = findings.find(({ isProperty }) => !isProperty);
+  const found = findings.find(({ isProperty, type }) => !isProperty && type !== "warning");
   const name = "(result)";
   return found === undefined
     ? { name, seconds, outcome: "passed", body: "" }

@@ -70,7 +70,7 @@ test("the CI reporters show the failure at its line", async () => {
     (await runCli(cwd, "check", `${file}#racing`, `${file}#alone`, "--reporter", reporter)).stdout;
   expect(await report("junit")).toMatch(/tests="2" failures="1" errors="0".*an update &#60;b/s);
   const [result] = JSON.parse(await report("sarif")).runs[0].results;
-  expect(result.locations[0].physicalLocation).toEqual({
+  expect(result.locations[0].physicalLocation).toMatchObject({
     artifactLocation: { uri: file },
     region: { startLine: 7 },
   });

@@ -74,7 +74,8 @@ test("a project's spec that fails to load is an error, unless the target names t
 
 test("a built-in spec does not replace a copy whose imported module is broken", async () => {
   const cwd = createProject({
-    "specs/model.mjs": 'export const model = () => spec({ name: "two-phase-commit", ',
+    "specs/model.mjs":
+      'import { spec } from "quorate";\nexport const model = () => spec({ name: "two-phase-commit", ',
     "specs/sizes.mjs":
       'import { model } from "./model.mjs";\nexport const two = instance(model, {});',
   });

@@ -99,7 +99,10 @@ test("a SARIF log has the counterexample as its code flow", async () => {
   const [{ tool, results }] = runs;
   expect(tool.driver.rules.map(({ id }: { id: string }) => id)).toEqual(["lamp/low", "odd/a:b"]);
   const at = (startLine: number) => ({
-    physicalLocation: { artifactLocation: { uri: lamp }, region: { startLine } },
+    physicalLocation: {
+      artifactLocation: { uri: lamp },
+      region: { startLine, startColumn: 1, endLine: startLine, endColumn: 1 },
+    },
   });
   expect(results[0]).toMatchObject({ ruleId: "lamp/low", level: "error", locations: [at(12)] });
   const steps = results[0].codeFlows[0].threadFlows[0].locations;
@@ -171,7 +174,10 @@ test("every SARIF result has a location, and braces in messages are doubled", ()
   };
   const [result] = JSON.parse(formatSarifReport([withoutLocation], "1.2.3")).runs[0].results;
   const location = {
-    physicalLocation: { artifactLocation: { uri: "package.json" }, region: { startLine: 1 } },
+    physicalLocation: {
+      artifactLocation: { uri: "package.json" },
+      region: { startLine: 1, startColumn: 1, endLine: 1, endColumn: 1 },
+    },
   };
   expect(result).toMatchObject({
     message: { text: "odd/1,2: seen is {{0}}" },

@@ -1,0 +1,206 @@
+// Decides which files of a project are specs or scenarios. Importing a file runs it, and it may
+// start a server, so this only reads.
+//
+// 1. import-graph.ts finds the modules whose imports reach the spec language or scenarios. All
+//    others are ruled out. resolve-import.ts finds the file behind each import.
+// 2. An application that follows a spec reaches the language too. So export-tracer.ts follows each
+//    call of `instance` or `scenario` to the exports, using the summaries of module-flows.ts.
+//
+// A file is loaded if an instance or a scenario reaches its exports. ../skipped-files.ts names the
+// other files of step 1, so that a spec which step 2 misses is not left out in silence.
+import * as language from "../../../../specs/language/index.ts";
+import { ExportTracer, type Origin, type TracedKind } from "./export-tracer.ts";
+import {
+  collectImported,
+  collectImporters,
+  ImportGraph,
+  importsEntry,
+  type ProjectModule,
+  readModuleText,
+} from "./import-graph.ts";
+import { findModuleFlows, type ModuleFlows } from "./module-flows.ts";
+
+export const SCENARIO_FILE = /\.scenario\.[cm]?[jt]s$/;
+
+const INSTANCES: TracedKind = {
+  factories: ["instance", "instancesOf", "mutant"],
+  entries: ["main", "language", "instances"],
+};
+const SCENARIOS: TracedKind = { factories: ["scenario"], entries: ["scenarios"] };
+const CALLS_INSTANCE = /(?<![.\w$])instance\s*\(/;
+
+/** What reading a file shows about it, apart from what it exports. */
+export interface FileDescription {
+  readonly realPath: string;
+  /** Its imports reach the spec language or scenarios, and not only through an application. */
+  readonly isCandidate: boolean;
+  /** It defines a spec, or creates an instance or a scenario. */
+  readonly definesSpec: boolean;
+  /** It follows or checks a spec itself, or runs an implementation. */
+  readonly usesRuntime: boolean;
+  readonly importsScenarios: boolean;
+  /** It exports instances or scenarios, even if another file created them. */
+  readonly hasExports: boolean;
+  readonly missingImport: string | undefined;
+  readonly isUnreadable: boolean;
+}
+
+/** Remembers the files that it has read, so create one for each command. */
+export class SpecFinder {
+  readonly #graph = new ImportGraph();
+  readonly #flows = new Map<ProjectModule, ModuleFlows | undefined>();
+  /** Results that depend on all modules read so far, and the number of those modules. */
+  #cache = { size: 0, values: new Map<string, unknown>() };
+
+  /** Selects the files that may export instances or mutants. */
+  selectSpecFiles(paths: readonly string[]): string[] {
+    return this.#select(paths, (module, all) => {
+      const trace = this.#instances.traces.get(module);
+      if (trace === undefined) return false;
+      // The tracer loses a value that is passed to a helper. Outside an application, loading is safe.
+      const isLikely =
+        trace.creates && this.#exportsData(module) && !this.#applications.has(module);
+      return isLikely || exportsOwnValue(this.#instances, module, all);
+    });
+  }
+
+  selectScenarioFiles(paths: readonly string[]): string[] {
+    return this.#select(paths, (module, all, path) => {
+      if (!this.#scenarioImporters.has(module)) return false;
+      return SCENARIO_FILE.test(path) || exportsOwnValue(this.#scenarios, module, all);
+    });
+  }
+
+  /** Selects the files that none of `importers` is or imports, directly or through others. */
+  selectUnimported(paths: readonly string[], importers: readonly string[]): string[] {
+    const imported = collectImported(importers.flatMap((path) => this.#graph.add(path) ?? []));
+    return this.#select(paths, (module) => !imported.has(module));
+  }
+
+  describe(path: string): FileDescription | undefined {
+    const module = this.#graph.add(path);
+    if (module === undefined) return undefined;
+    const traces = [this.#instances, this.#scenarios].map(({ traces }) => traces.get(module));
+    const definesSpec = () =>
+      this.#listImportedNames(module).some((name) => name === "spec" || name === "program");
+    const isCandidate = this.#candidates.has(module);
+    return {
+      realPath: module.path,
+      isCandidate,
+      importsScenarios: importsEntry(module, "scenarios"),
+      definesSpec: traces.some((trace) => trace?.creates) || (isCandidate && definesSpec()),
+      usesRuntime: isCandidate && this.#usesRuntime(module),
+      hasExports: [this.#instances, this.#scenarios].some(
+        (tracer) => listValueOrigins(tracer, module).length > 0,
+      ),
+      missingImport: module.missingImport,
+      isUnreadable: module.isUnreadable === true,
+    };
+  }
+
+  #select(
+    paths: readonly string[],
+    isWanted: (module: ProjectModule, all: ReadonlySet<unknown>, path: string) => boolean,
+  ): string[] {
+    const modules = paths.map((path) => this.#graph.add(path));
+    const all = new Set(modules);
+    return paths.filter((path, i) => modules[i] !== undefined && isWanted(modules[i], all, path));
+  }
+
+  get #instances(): ExportTracer {
+    return this.#remember("instances", () => {
+      const direct = new Set(this.#listImporters(INSTANCES));
+      const starts = [...collectImporters(direct)].filter(
+        (module) => direct.has(module) || CALLS_INSTANCE.test(readModuleText(module)),
+      );
+      return new ExportTracer(INSTANCES, starts, (module) => this.#getFlows(module));
+    });
+  }
+
+  get #scenarios(): ExportTracer {
+    return this.#remember("scenarios", () => {
+      const starts = this.#listImporters(SCENARIOS);
+      return new ExportTracer(SCENARIOS, starts, (module) => this.#getFlows(module));
+    });
+  }
+
+  get #scenarioImporters(): ReadonlySet<ProjectModule> {
+    return this.#remember("scenarioImporters", () =>
+      collectImporters(this.#listImporters(SCENARIOS)),
+    );
+  }
+
+  get #applications(): ReadonlySet<ProjectModule> {
+    return this.#remember("applications", () =>
+      collectImporters([...this.#graph.modules.values()].filter((each) => this.#usesRuntime(each))),
+    );
+  }
+
+  get #candidates(): ReadonlySet<ProjectModule> {
+    return this.#remember("candidates", () =>
+      collectImporters(
+        [...this.#listImporters(INSTANCES), ...this.#listImporters(SCENARIOS)],
+        (module) =>
+          !this.#usesRuntime(module) || Boolean(this.#instances.traces.get(module)?.exports.size),
+      ),
+    );
+  }
+
+  #listImporters({ entries }: TracedKind): ProjectModule[] {
+    return [...this.#graph.modules.values()].filter((module) => importsEntry(module, ...entries));
+  }
+
+  /** A module that exports all of `quorate` again may pass `follow` on. */
+  #usesRuntime(module: ProjectModule): boolean {
+    if (importsEntry(module, "runtime")) return true;
+    if (!importsEntry(module, "main")) return false;
+    const isMain = (specifier: string) => module.imports.get(specifier) === "main";
+    return (
+      this.#getFlows(module)?.reexported.some(isMain) ||
+      this.#listImportedNames(module).some((name) => !Object.hasOwn(language, name))
+    );
+  }
+
+  /** Lists the names of `quorate` and `quorate/language` that a module uses or exports again. */
+  #listImportedNames(module: ProjectModule): string[] {
+    const flows = importsEntry(module, "main", "language") ? this.#getFlows(module) : undefined;
+    return [...(flows?.uses ?? []), ...(flows?.exports.values() ?? [])].flatMap(
+      ({ specifier = "", name }) => {
+        const target = module.imports.get(specifier);
+        return target === "main" || target === "language" ? [name] : [];
+      },
+    );
+  }
+
+  /** Whether the module exports anything of its own that is not a function. */
+  #exportsData(module: ProjectModule): boolean {
+    const { exports, flows } = this.#getFlows(module) ?? { exports: [], flows: [] };
+    const functions = new Set(flows.filter(({ isFunction }) => isFunction).map(({ to }) => to));
+    return [...exports.values()].some(({ specifier, name }) => !specifier && !functions.has(name));
+  }
+
+  #getFlows(module: ProjectModule): ModuleFlows | undefined {
+    if (!this.#flows.has(module)) this.#flows.set(module, findModuleFlows(readModuleText(module)));
+    return this.#flows.get(module);
+  }
+
+  #remember<T>(key: string, compute: () => T): T {
+    const { size } = this.#graph.modules;
+    if (this.#cache.size !== size) this.#cache = { size, values: new Map() };
+    if (!this.#cache.values.has(key)) this.#cache.values.set(key, compute());
+    return this.#cache.values.get(key) as T;
+  }
+}
+
+const listValueOrigins = ({ traces }: ExportTracer, module: ProjectModule): Origin[] =>
+  [...(traces.get(module)?.exports.values() ?? [])]
+    .flatMap((origins) => [...origins])
+    .filter((origin) => origin !== "factory");
+
+/** A module that only passes on the values of other files in `all` adds nothing to them. */
+const exportsOwnValue = (
+  tracer: ExportTracer,
+  module: ProjectModule,
+  all: ReadonlySet<unknown>,
+): boolean =>
+  listValueOrigins(tracer, module).some((origin) => origin === module || !all.has(origin));

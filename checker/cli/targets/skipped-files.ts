@@ -1,0 +1,175 @@
+// Names the files in a folder that use Quorate but are not checked, and says why. Otherwise a spec
+// whose instance is not exported would let CI pass in silence.
+import { existsSync } from "node:fs";
+import { basename, relative } from "node:path";
+import { removeAcceptedWarnings } from "../../report/source/accepted-warnings.ts";
+import { escapeControlCharacters } from "../../report/text-layout.ts";
+import { type FileDescription, SCENARIO_FILE, SpecFinder } from "./discovery/spec-finder.ts";
+import type { ModuleExports } from "./module-exports.ts";
+import { parseTarget } from "./parse-target.ts";
+import { isSpecName } from "./project-specs.ts";
+import { classifyTarget, findProjectRoot, readFolder, TEST_FILE } from "./spec-files.ts";
+import type { TargetSources } from "./target-sources.ts";
+
+export interface SkippedFile {
+  readonly path: string;
+  readonly reason: string;
+  /** Whether the file looks like a spec that its author expects to be checked. */
+  readonly isSuspect: boolean;
+}
+
+export interface SkipOptions {
+  /** The files whose scenarios are checked, or fail to load. Only `quorate check` has any. */
+  readonly scenarioFiles?: readonly string[];
+  /** Whether the command uses a file's mutants and all its instances, not only the default ones. */
+  readonly usesAllExports?: boolean;
+}
+
+/** The names that test runners look for. A spec may have the last two as well. */
+const LIKELY_TEST = /\.(test|spec)\.\w+$|[/\\]__tests__[/\\]/;
+
+/**
+ * Prints a line for each skipped file in the folders that the targets name. Returns those that are
+ * warnings, which start with their location.
+ */
+export const reportSkippedFiles = async (
+  targets: readonly string[],
+  sources: TargetSources,
+  options: SkipOptions = {},
+): Promise<string[]> => {
+  const warnings: string[] = [];
+  for (const { path, reason, isSuspect } of await findSkippedFiles(targets, sources, options)) {
+    const file = relative(sources.cwd, path);
+    const warning = `${file}:1: this file is not checked, because ${reason}`;
+    const warns = isSuspect && removeAcceptedWarnings([warning], sources.cwd).length > 0;
+    if (warns) warnings.push(warning);
+    const line = warns ? `warning: ${warning}` : `note: ${file} is not checked, because ${reason}`;
+    sources.notify?.(escapeControlCharacters(line));
+  }
+  return warnings;
+};
+
+export const findSkippedFiles = async (
+  targets: readonly string[],
+  sources: TargetSources,
+  { scenarioFiles, usesAllExports = false }: SkipOptions = {},
+): Promise<SkippedFile[]> => {
+  const { cwd, finder = new SpecFinder() } = sources;
+  const contents = (await listFolders(targets, sources, finder)).map((each) => readFolder(each));
+  if (contents.length === 0) return [];
+  const files = [...new Set(contents.flatMap((each) => each.files))];
+  const modules = files.filter((path) => !TEST_FILE.test(path));
+
+  const checked = [...(scenarioFiles ?? []), ...listNamedPaths(targets, cwd)];
+  const unusedExports = new Map<string, string>();
+  for (const path of finder.selectSpecFiles(modules)) {
+    // A file that cannot be loaded is reported as an error.
+    const exports = await sources.load(path).catch(() => undefined);
+    if (exports?.names.size === 0) continue;
+    const reason = exports && !usesAllExports ? explainUnusedExports(exports) : undefined;
+    if (reason !== undefined) unusedExports.set(path, reason);
+    else checked.push(path);
+  }
+  if (scenarioFiles === undefined)
+    for (const path of finder.selectScenarioFiles(modules))
+      unusedExports.set(path, "only quorate check runs scenarios.");
+
+  const isChecked = new Set(checked);
+  const loaded = new Set([
+    ...finder.selectSpecFiles(modules),
+    ...finder.selectScenarioFiles(modules),
+  ]);
+  const skipped = [
+    ...[...unusedExports]
+      .filter(([path]) => !isChecked.has(path))
+      .map(([path, reason]) => ({ path, reason, isSuspect: false })),
+    ...finder
+      .selectUnimported(files, [...checked, ...unusedExports.keys()])
+      .flatMap((path) => explainSkip(path, finder.describe(path)!, loaded.has(path)) ?? []),
+  ];
+  // A whole project has many files that are not meant to be checked.
+  if (targets.length === 0)
+    return skipped.filter(({ path, isSuspect }) => isSuspect && finder.describe(path)!.isCandidate);
+  const omittedFolders = contents.flatMap((each) => each.omittedFolders);
+  return [...skipped, ...explainOmittedFolders(omittedFolders, checked, cwd, finder)];
+};
+
+const listFolders = async (
+  targets: readonly string[],
+  sources: TargetSources,
+  finder: SpecFinder,
+): Promise<string[]> => {
+  const root = targets.length === 0 ? findProjectRoot(sources.cwd) : undefined;
+  const folders = root === undefined ? [] : [root];
+  for (const text of targets) {
+    const target = classifyTarget(text, sources.cwd, finder);
+    if (target.kind !== "folder" || !existsSync(`${target.path}/.`)) continue;
+    if (!(await isSpecName(text, sources))) folders.push(target.path);
+  }
+  return folders;
+};
+
+const listNamedPaths = (targets: readonly string[], cwd: string): string[] =>
+  targets.flatMap((text) => {
+    const target = parseTarget(text, cwd);
+    return target.kind === "file" ? [target.path] : [];
+  });
+
+const explainUnusedExports = ({ instances }: ModuleExports): string | undefined => {
+  if (instances.size === 0) return "it exports only mutants, which quorate mutants checks.";
+  return [...instances.values()].every(({ options }) => options.default === false)
+    ? "all its instances have default: false. Name the file to check them."
+    : undefined;
+};
+
+/** Returns undefined for a file that has nothing to do with specs, and for an ordinary test. */
+const explainSkip = (
+  path: string,
+  file: FileDescription,
+  wasLoaded: boolean,
+): SkippedFile | undefined => {
+  const skip = (reason: string, isSuspect: boolean) => ({ path, reason, isSuspect });
+  if (file.isUnreadable) return skip("it cannot be read.", true);
+  if (TEST_FILE.test(path))
+    return file.hasExports ? skip("it is a test. Name the file to check it.", false) : undefined;
+  if (LIKELY_TEST.test(path) && (file.usesRuntime || !file.definesSpec)) return undefined;
+  if (file.missingImport !== undefined)
+    return skip(`it imports ${file.missingImport}, which does not exist.`, true);
+  // What such a file exports comes from other files of the folder, and is checked there.
+  if (!file.isCandidate || (file.hasExports && !wasLoaded)) return undefined;
+  if (SCENARIO_FILE.test(path) || file.importsScenarios)
+    return skip(
+      "it exports no scenario. Export one with: export const name = scenario(async (world) => { … })",
+      SCENARIO_FILE.test(path) || (file.definesSpec && !file.usesRuntime),
+    );
+  if (file.usesRuntime) return skip("it only uses Quorate, and exports no instance.", false);
+  if (!file.definesSpec) return skip("no exported instance was found in it.", wasLoaded);
+  return skip(
+    "it exports no instance. Export one with: export const small = instance(spec, constants)",
+    true,
+  );
+};
+
+/** A file there with the name of a checked one is probably its compiled copy. */
+const explainOmittedFolders = (
+  folders: readonly string[],
+  checked: readonly string[],
+  cwd: string,
+  finder: SpecFinder,
+): SkippedFile[] => {
+  const getStem = (path: string) => basename(path).replace(/\.\w+$/, "");
+  const checkedStems = new Set(checked.map(getStem));
+  const folderByFile = new Map(
+    folders.flatMap((folder) => readFolder(folder).files.map((path) => [path, folder])),
+  );
+  const files = [...folderByFile.keys()].filter((path) => !TEST_FILE.test(path));
+  const found = new Set([...finder.selectSpecFiles(files), ...finder.selectScenarioFiles(files)]);
+  const isChecked = new Set(checked.map((path) => finder.describe(path)?.realPath));
+  return [...found]
+    .filter((path) => !isChecked.has(finder.describe(path)!.realPath))
+    .map((path) => ({
+      path,
+      reason: `the folder ${relative(cwd, folderByFile.get(path)!)} is searched only if you name it.`,
+      isSuspect: !checkedStems.has(getStem(path)),
+    }));
+};

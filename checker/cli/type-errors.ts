@@ -1,0 +1,181 @@
+// After an error in a spec, shows what the project's own TypeScript says about its file. The types
+// explain most mistakes better than the exception that they cause.
+//
+// This runs the `tsc` command, because TypeScript 5 and 7 have no programming interface in common.
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join, parse, relative, resolve, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { DECLARED } from "../../specs/language/spec.ts";
+import { findInstanceModule } from "../report/context.ts";
+import { readLines } from "../report/source/accepted-warnings.ts";
+import { findCallerFile } from "../report/source/error-location.ts";
+import { escapeControlCharacters } from "../report/text-layout.ts";
+import { findLoadError, locateError } from "./targets/load-module.ts";
+import type { AnyInstance } from "./targets/module-exports.ts";
+
+const TIMEOUT_MS = 60_000;
+const MAX_DIAGNOSTICS = 5;
+/** A message may go on to explain, level by level, why two types differ. */
+const MAX_MESSAGE_LINES = 3;
+const MAX_LINE_LENGTH = 300;
+
+/** For a project without a tsconfig.json. */
+const DEFAULT_OPTIONS = { strict: true, lib: ["es2023", "dom"] };
+
+/**
+ * These replace the project's options. Modules are resolved as Quorate loads them, and checks that
+ * a correct spec may fail are off, since they would crowd out the cause of the error.
+ */
+const OVERRIDES = {
+  target: "es2022",
+  module: "preserve",
+  moduleResolution: "bundler",
+  allowImportingTsExtensions: true,
+  verbatimModuleSyntax: false,
+  noUncheckedIndexedAccess: false,
+  noUnusedLocals: false,
+  noUnusedParameters: false,
+  skipLibCheck: true,
+  noEmit: true,
+  emitDeclarationOnly: false,
+  declaration: false,
+  declarationMap: false,
+  declarationDir: null,
+  isolatedDeclarations: false,
+  composite: false,
+  incremental: false,
+  tsBuildInfoFile: null,
+};
+const JAVASCRIPT_OVERRIDES = { allowJs: true, checkJs: true, noImplicitAny: false };
+
+interface Diagnostic {
+  readonly path: string;
+  readonly line: number;
+  readonly column: number;
+  /** Starts with the code, such as `TS2554: `. */
+  readonly message: string;
+}
+
+/** Prints type errors to stderr. Many instances share a file, so each file is reported once. */
+export class TypeErrorPrinter {
+  readonly #cwd: string;
+  readonly #linesByFile = new Map<string, readonly string[]>();
+
+  constructor(cwd: string) {
+    this.#cwd = cwd;
+  }
+
+  /** Explains the verdict `error` of an instance. Returns the lines, for a CI report. */
+  printForInstance(instance: AnyInstance): readonly string[] {
+    const { [DECLARED]: declared } = instance.spec as { readonly [DECLARED]?: Error };
+    return this.print([findInstanceModule(instance), findCallerFile(declared?.stack)]);
+  }
+
+  /** Explains an error that ended a command, if a file could not be loaded. */
+  printForError(error: unknown): readonly string[] {
+    const loadError = findLoadError(error);
+    return loadError === undefined
+      ? []
+      : this.print([locateError(loadError, this.#cwd)?.path, loadError.path]);
+  }
+
+  /** Takes paths or URLs. */
+  print(modules: readonly (string | undefined)[]): readonly string[] {
+    const files = [...new Set(modules.flatMap(toProjectFile))];
+    const unseen = files.filter((file) => !this.#linesByFile.has(file));
+    const diagnostics = unseen.length === 0 ? [] : findDiagnostics(unseen);
+    for (const file of unseen) {
+      const own = diagnostics.filter(({ path }) => path === file);
+      const lines = formatDiagnostics(own, relative(this.#cwd, file));
+      this.#linesByFile.set(file, lines);
+      if (lines.length > 0) process.stderr.write(`\n${lines.join("\n")}\n`);
+    }
+    return files.flatMap((file) => this.#linesByFile.get(file)!);
+  }
+}
+
+/** The specs of the catalogue and of other packages are not the user's to correct. */
+const toProjectFile = (module: string | undefined): string[] => {
+  if (module === undefined) return [];
+  const path = module.startsWith("file:") ? fileURLToPath(module) : module;
+  return path.split(sep).includes("node_modules") || !existsSync(path) ? [] : [path];
+};
+
+/** Returns none if TypeScript is not installed, or cannot be run. */
+const findDiagnostics = (files: readonly string[]): Diagnostic[] => {
+  const folder = dirname(files[0]);
+  try {
+    const tsc = join(
+      dirname(createRequire(files[0]).resolve("typescript/package.json")),
+      "bin/tsc",
+    );
+    const tsconfig = findAbove(folder, "tsconfig.json");
+    const output = runCompiler(tsc, files, tsconfig);
+    // If the compiler rejects its options, it reports nothing else.
+    const isRejected = tsconfig !== undefined && /^(.*\.json\(\d+,\d+\): )?error TS/m.test(output);
+    return parseDiagnostics(isRejected ? runCompiler(tsc, files, undefined) : output, folder);
+  } catch {
+    return [];
+  }
+};
+
+const findAbove = (folder: string, name: string): string | undefined => {
+  if (existsSync(join(folder, name))) return join(folder, name);
+  return dirname(folder) === folder ? undefined : findAbove(dirname(folder), name);
+};
+
+/** `tsc` cannot combine a tsconfig.json with a list of files, so this writes one that has both. */
+const runCompiler = (tsc: string, files: readonly string[], base: string | undefined): string => {
+  const cwd = dirname(files[0]);
+  // From there, the compiler finds the project's @types.
+  const cache = join(findAbove(cwd, "node_modules") ?? cwd, ".cache");
+  mkdirSync(cache, { recursive: true });
+  const folder = mkdtempSync(join(cache, "quorate-tsc-"));
+  const compilerOptions = {
+    ...(base === undefined && DEFAULT_OPTIONS),
+    ...OVERRIDES,
+    ...(files.some((file) => file.endsWith("js")) && JAVASCRIPT_OVERRIDES),
+    rootDir: parse(cwd).root,
+  };
+  try {
+    const config = { extends: base, compilerOptions, files, include: [] };
+    writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
+    const args = [tsc, "--project", folder, "--pretty", "false"];
+    return spawnSync(process.execPath, args, { cwd, encoding: "utf8", timeout: TIMEOUT_MS }).stdout;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+};
+
+const DIAGNOSTIC = /^(\S.*)\((\d+),(\d+)\): error (TS\d+: .*(?:\n +.*)*)/gm;
+
+const parseDiagnostics = (output: string, cwd: string): Diagnostic[] =>
+  [...output.replaceAll("\r", "").matchAll(DIAGNOSTIC)].map(([, file, line, column, message]) => ({
+    path: resolve(cwd, file),
+    line: Number(line),
+    column: Number(column),
+    message,
+  }));
+
+const formatDiagnostics = (diagnostics: readonly Diagnostic[], file: string): string[] => {
+  if (diagnostics.length === 0) return [];
+  const source = readLines(diagnostics[0].path);
+  const shown = diagnostics.slice(0, MAX_DIAGNOSTICS).flatMap(({ line, column, message }) => {
+    const [first, ...rest] = message.split("\n").slice(0, MAX_MESSAGE_LINES);
+    return [
+      `  ${file}:${line}:${column}: ${first}`,
+      ...rest.map((text) => `  ${text}`),
+      `    > ${source[line - 1]?.trim() ?? ""}`,
+    ];
+  });
+  const omitted = diagnostics.length - MAX_DIAGNOSTICS;
+  return [
+    `TypeScript finds these errors in ${file}:`,
+    ...shown.map((text) =>
+      text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text,
+    ),
+    ...(omitted > 0 ? [`  and ${omitted} more, which tsc lists`] : []),
+  ].map(escapeControlCharacters);
+};

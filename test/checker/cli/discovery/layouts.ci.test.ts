@@ -1,0 +1,28 @@
+// Compares the search for specs with the real loader, and with the catalogue.
+import { basename, join } from "node:path";
+import { expect, test } from "vitest";
+import { findSpecFiles } from "../../../../checker/cli/targets/spec-files.ts";
+import { catalogue } from "../../../../specs/index.ts";
+import { createProject, writeFiles } from "../create-project.ts";
+import { ROOT, runCliProcess } from "../spawn-cli.ts";
+import { LIBRARY, SPEC_LAYOUTS } from "./layouts.ts";
+
+test("check finds the violation in every layout", async () => {
+  // One process loads them all. Each layout has a folder, except that the loader reads one tsconfig.
+  const project = createProject({});
+  const folders = Object.values(SPEC_LAYOUTS).map((files, i) => {
+    const folder = "tsconfig.json" in files ? "." : `layout${i}`;
+    writeFiles(join(project, folder), { ...LIBRARY, ...files });
+    return `./${folder}/specs`;
+  });
+  const { stdout, stderr } = await runCliProcess(project, "check", ...folders);
+  expect(stderr).toBe("");
+  expect(stdout.match(/^violated gate\/2 /gm)).toHaveLength(folders.length);
+});
+
+test("the instances of every protocol in the catalogue are found", () => {
+  const found = findSpecFiles(join(ROOT, "specs")).map((path) => basename(path));
+  expect(found).toEqual(
+    expect.arrayContaining(catalogue.map(({ protocol }) => `${protocol}.instances.ts`)),
+  );
+});
