@@ -54,7 +54,7 @@ const runOrThrow = (folder: string, command: string, ...args: readonly string[])
 };
 
 /** Packs the package from a copy of the sources, because other tests use `dist` meanwhile. */
-const pack = (folder: string): string => {
+export const pack = (folder: string): string => {
   const copy = join(folder, "copy");
   mkdirSync(copy);
   for (const source of sources.filter((name) => existsSync(join(root, name)))) {

@@ -1,4 +1,5 @@
 // Tests `quorate init`, which adds a first spec, its test and a CI workflow to a project.
+import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { expect, test, vi } from "vitest";
@@ -7,6 +8,7 @@ import { initCommand } from "../../../checker/cli/init-command.ts";
 import { catalogue } from "../../../specs/index.ts";
 import * as language from "../../../specs/language/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { type ProjectFiles, writeFiles } from "./create-project.ts";
 import { LIGHT_SPEC } from "./fixtures.ts";
 import { runCli } from "./run-cli.ts";
 
@@ -126,4 +128,102 @@ test("the CI job checks types, and accepts specs without mutants", async () => {
   writeFileSync(join(cwd, "specs/lock.ts"), LIGHT_SPEC);
   expect((await runCli(cwd, "mutants", "./specs", "--if-present")).status).toBe(0);
   expect((await runCli(cwd, "mutants", "./specs")).status).toBe(2);
+});
+
+/** Runs `init` in a folder of a new repository. */
+const initIn = async (folder: string, files: ProjectFiles, ...args: string[]) => {
+  const root = temporaryFolder();
+  execFileSync("git", ["init", "--quiet"], { cwd: root });
+  writeFiles(root, files);
+  const { stdout } = await runCli(join(root, folder), "init", ...args);
+  const read = (file: string) => readFileSync(join(root, file), "utf8");
+  /** Lists the job's commands, each with its folder. */
+  const listSteps = (name: string) =>
+    [
+      ...read(`.github/workflows/${name}.yml`).matchAll(
+        /- run: (.*)(?:\n +working-directory: "(.*)")?/g,
+      ),
+    ].map(([, command, directory = "."]) => `${directory}: ${command}`);
+  return { stdout, read, listSteps };
+};
+
+test("in a pnpm workspace, the job installs at the root and checks in the package", async () => {
+  const { stdout, read, listSteps } = await initIn("packages/api", {
+    "package.json":
+      '{ "packageManager": "pnpm@10.30.1", "devDependencies": { "typescript": "5" } }',
+    "pnpm-lock.yaml": "",
+    "pnpm-workspace.yaml": "packages: [packages/*]",
+    "packages/api/package.json": "{}",
+  });
+  expect(listSteps("specs-packages-api")).toEqual([
+    ".: npm install --global pnpm@10.30.1",
+    ".: pnpm install --frozen-lockfile",
+    "packages/api: pnpm exec tsc -p ./specs",
+    "packages/api: pnpm exec quorate check ./specs --fail-on-warnings",
+    "packages/api: pnpm exec quorate mutants ./specs --if-present",
+  ]);
+  expect(read("packages/api/specs/lock.test.ts")).toContain("pnpm dlx tsx --test");
+  expect(stdout).toContain("add this to ../../pnpm-workspace.yaml");
+});
+
+test.for([
+  ["its own lock file", { "api/package-lock.json": "" }, "api: npm ci"],
+  ["no lock file", { "package.json": "{}", "package-lock.json": "" }, "api: npm install"],
+  [
+    "a workspace",
+    { "package.json": '{ "workspaces": ["api"] }', "package-lock.json": "" },
+    ".: npm ci",
+  ],
+] as const)(
+  "a package in a subfolder with %s is installed accordingly",
+  async ([, files, step]) => {
+    const { listSteps } = await initIn("api", { "api/package.json": "{}", ...files });
+    expect(listSteps("specs-api")[0]).toBe(step);
+  },
+);
+
+test("in a Jest project, init writes a test that does not import Quorate", async () => {
+  const { stdout, read } = await initIn(".", {
+    "package.json": '{ "devDependencies": { "jest": "30" } }',
+  });
+  expect(stdout).not.toContain(".test.ts");
+  expect(read("specs/lock.test.js")).not.toMatch(/node:test|^import|require\("quorate"\)/m);
+});
+
+test.for([
+  [
+    "a tarball outside the repository",
+    { "package.json": '{ "dependencies": { "quorate": "file:../clone/quorate-1.0.0.tgz" } }' },
+    "  cp ../clone/quorate-1.0.0.tgz vendor/\n  npm install --save-dev ./vendor/quorate-1.0.0.tgz\n",
+  ],
+  [
+    "an ignored tarball and lock file",
+    {
+      "package.json": '{ "devDependencies": { "quorate": "file:vendor/q.tgz" } }',
+      "package-lock.json": "",
+      ".gitignore": "*.tgz\n*-lock.json",
+    },
+    "git add --force vendor/q.tgz package-lock.json\n",
+  ],
+  [
+    "a tsconfig.json that compiles everything",
+    { "tsconfig.json": "{}" },
+    'add "specs" to "exclude"',
+  ],
+  [
+    "a job for another folder",
+    { ".github/workflows/specs.yml": "- run: npx quorate check ./specs-old" },
+    "does not check ./specs. Add these steps",
+  ],
+] as const)("init says what to do about %s", async ([, files, advice]) => {
+  expect((await initIn(".", { "package.json": "{}", ...files })).stdout).toContain(advice);
+});
+
+test("init gives no advice in a project that is installed as the README says", async () => {
+  const { stdout } = await initIn(".", {
+    "package.json": '{ "devDependencies": { "quorate": "file:vendor/quorate-1.0.0.tgz" } }',
+    "package-lock.json": "",
+    "tsconfig.json": '{ "include": ["src"] }',
+  });
+  expect(stdout).toMatch(/^(written .*\n)+\nnext: .*\n$/);
 });

@@ -1,8 +1,8 @@
 // The scenario that `quorate init --app` writes.
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import { SpecError } from "../../specs/language/spec-error.ts";
-import { toPortablePath } from "./paths.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { toPortablePath } from "../paths.ts";
 
 export const generateAppScenario = (cwd: string, entry: string): string => {
   const path = resolve(cwd, entry);

@@ -1,0 +1,136 @@
+// Finds out how a project is installed and tested, so that what `quorate init` writes fits it.
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { readJson } from "../read-json.ts";
+
+export type ManagerName = "npm" | "pnpm" | "yarn" | "bun";
+
+export interface PackageManager {
+  readonly name: ManagerName;
+  readonly lockFiles: readonly string[];
+  /** The prefix that runs the command of an installed package. */
+  readonly run: string;
+  /** The prefix that runs a package, and downloads it if necessary. */
+  readonly download: string;
+  /** The command that adds a development dependency. */
+  readonly add: string;
+}
+
+const NPM: PackageManager = {
+  name: "npm",
+  lockFiles: ["package-lock.json", "npm-shrinkwrap.json"],
+  run: "npx",
+  download: "npx",
+  add: "npm install --save-dev",
+};
+const PACKAGE_MANAGERS: readonly PackageManager[] = [
+  {
+    name: "pnpm",
+    lockFiles: ["pnpm-lock.yaml"],
+    run: "pnpm exec",
+    download: "pnpm dlx",
+    add: "pnpm add --save-dev",
+  },
+  { name: "yarn", lockFiles: ["yarn.lock"], run: "yarn", download: "npx", add: "yarn add --dev" },
+  {
+    name: "bun",
+    lockFiles: ["bun.lock", "bun.lockb"],
+    run: "bunx",
+    download: "bunx",
+    add: "bun add --dev",
+  },
+  NPM,
+];
+
+export interface ProjectSetup {
+  /** The folder of the package that gets the specs. */
+  readonly packageFolder: string;
+  /** Where dependencies are installed: the root of the workspace, or else the package's folder. */
+  readonly installFolder: string;
+  /** Where GitHub looks for workflows. Without a Git repository, it is the install folder. */
+  readonly repositoryRoot: string;
+  readonly manager: PackageManager;
+  /** The version that the project declares, or else the one that it was installed with. */
+  readonly managerVersion: string | undefined;
+  readonly lockFile: string | undefined;
+  readonly testRunner: "vitest" | "jest" | "node";
+  readonly isModule: boolean;
+  /** The dependencies of the package and of its workspace's root, with their versions. */
+  readonly dependencies: ReadonlyMap<string, Dependency>;
+}
+
+export interface Dependency {
+  readonly version: string;
+  /** The folder of the package.json that declares it. */
+  readonly folder: string;
+}
+
+export const inspectProject = (packageFolder: string): ProjectSetup => {
+  const folders = listFoldersUpToRepository(packageFolder);
+  const installFolder =
+    findLockFile(packageFolder) === undefined
+      ? (folders.find(isWorkspaceRoot) ?? packageFolder)
+      : packageFolder;
+  const lockFile = findLockFile(installFolder);
+  const declared = String(readManifest(installFolder).packageManager ?? "");
+  const manager =
+    PACKAGE_MANAGERS.find(({ name }) => declared.startsWith(`${name}@`)) ??
+    PACKAGE_MANAGERS.find(({ lockFiles }) => lockFiles.includes(lockFile ?? "")) ??
+    (existsSync(join(installFolder, "pnpm-workspace.yaml")) ? PACKAGE_MANAGERS[0] : NPM);
+  const own = listDependencies(packageFolder);
+  const dependencies = new Map([...listDependencies(installFolder), ...own]);
+  return {
+    packageFolder,
+    installFolder,
+    repositoryRoot: folders.find(isRepositoryRoot) ?? installFolder,
+    manager,
+    managerVersion: findManagerVersion(manager.name, declared, installFolder),
+    lockFile: findLockFile(installFolder, [manager]),
+    testRunner: findTestRunner(own) ?? findTestRunner(dependencies) ?? "node",
+    isModule: readManifest(packageFolder).type === "module",
+    dependencies,
+  };
+};
+
+const readManifest = (folder: string) => readJson(join(folder, "package.json"));
+
+const isRepositoryRoot = (folder: string): boolean => existsSync(join(folder, ".git"));
+
+const isWorkspaceRoot = (folder: string): boolean =>
+  existsSync(join(folder, "pnpm-workspace.yaml")) || "workspaces" in readManifest(folder);
+
+const listFoldersUpToRepository = (folder: string): string[] =>
+  isRepositoryRoot(folder) || dirname(folder) === folder
+    ? [folder]
+    : [folder, ...listFoldersUpToRepository(dirname(folder))];
+
+const findLockFile = (folder: string, managers = PACKAGE_MANAGERS): string | undefined =>
+  managers.flatMap(({ lockFiles }) => lockFiles).find((file) => existsSync(join(folder, file)));
+
+const listDependencies = (folder: string): Map<string, Dependency> => {
+  const { dependencies, devDependencies } = readManifest(folder) as Record<string, object>;
+  return new Map(
+    Object.entries({ ...dependencies, ...devDependencies }).map(([name, version]) => [
+      name,
+      { version: String(version), folder },
+    ]),
+  );
+};
+
+const findTestRunner = (dependencies: ReadonlyMap<string, Dependency>) => {
+  if (dependencies.has("vitest")) return "vitest";
+  return dependencies.has("jest") || dependencies.has("ts-jest") ? "jest" : undefined;
+};
+
+/** A package manager tells its children its version, and pnpm also records it in node_modules. */
+const findManagerVersion = (name: ManagerName, declared: string, folder: string) => {
+  const record = join(folder, "node_modules/.modules.yaml");
+  const texts = [
+    declared,
+    process.env.npm_config_user_agent ?? "",
+    existsSync(record) ? readFileSync(record, "utf8") : "",
+  ];
+  return new RegExp(`(?:^|packageManager\\W+)${name}[@/](\\d+\\.\\d+\\.\\d+)`, "m").exec(
+    texts.join("\n"),
+  )?.[1];
+};

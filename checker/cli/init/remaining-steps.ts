@@ -1,0 +1,101 @@
+// What the user must still do after `quorate init`, which changes no existing file, for the job to
+// pass in a fresh clone and for the project's own build to keep working.
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { basename, isAbsolute, join, posix, resolve } from "node:path";
+import { quoteForShell, toPortablePath } from "../paths.ts";
+import { readJson } from "../read-json.ts";
+import type { ProjectSetup } from "./project-setup.ts";
+import { getWorkflowPath, listCheckCommands } from "./workflow.ts";
+
+/** pnpm asks whether each package may run its install scripts. esbuild works without them. */
+export const ALLOW_BUILDS = "allowBuilds:\n  esbuild: false\n";
+
+/** Versions before 10 never ask, and reject a pnpm-workspace.yaml without `packages`. */
+export const asksAboutBuilds = ({ manager, managerVersion = "10" }: ProjectSetup): boolean =>
+  manager.name === "pnpm" && Number.parseInt(managerVersion, 10) >= 10;
+
+/** Returns a paragraph for each step. Call it after the files are written. */
+export const listRemainingSteps = (folder: string, setup: ProjectSetup): string[] =>
+  [
+    explainPackageSource(setup),
+    explainIgnoredFiles(setup),
+    explainAllowBuilds(setup),
+    explainExclusion(folder, setup),
+    explainKeptWorkflow(folder, setup),
+  ].flatMap((step) => step ?? []);
+
+/** Returns the path of the tarball or folder that Quorate is installed from, if it is local. */
+const findLocalSource = ({ dependencies }: ProjectSetup): string | undefined => {
+  const { version = "", folder = "" } = dependencies.get("quorate") ?? {};
+  const [, path] = /^(?:file:|link:|portal:|(?=[./]))(.+)$/.exec(version) ?? [];
+  return path === undefined ? undefined : resolve(folder, path);
+};
+
+const isInRepository = (path: string, { repositoryRoot }: ProjectSetup): boolean => {
+  const relativePath = toPortablePath(repositoryRoot, path);
+  return !/^\.\.(\/|$)/.test(relativePath) && !isAbsolute(relativePath);
+};
+
+const explainPackageSource = (setup: ProjectSetup): string | undefined => {
+  const { manager, packageFolder } = setup;
+  const source = findLocalSource(setup);
+  if (source === undefined || isInRepository(source, setup)) return undefined;
+  const path = quoteForShell(toPortablePath(packageFolder, source));
+  const isTarball = source.endsWith(".tgz");
+  const copy = `./vendor/${isTarball ? quoteForShell(basename(source)) : "quorate-*.tgz"}`;
+  return [
+    `The job cannot install Quorate from ${path}, which is outside the repository. Commit a tarball:`,
+    "  mkdir -p vendor",
+    isTarball ? `  cp ${path} vendor/` : `  npm pack ${path} --pack-destination vendor`,
+    `  ${manager.add} ${copy}`,
+    `  git add --force ${copy}`,
+  ].join("\n");
+};
+
+/** The usual .gitignore for Node has `*.tgz`. */
+const explainIgnoredFiles = (setup: ProjectSetup): string | undefined => {
+  const { packageFolder, installFolder, lockFile } = setup;
+  const source = findLocalSource(setup);
+  const ignored = [source, lockFile && join(installFolder, lockFile)]
+    .flatMap((path) =>
+      path && isInRepository(path, setup) ? [toPortablePath(packageFolder, path)] : [],
+    )
+    .filter(
+      (path) =>
+        spawnSync("git", ["check-ignore", "--quiet", "--", path], { cwd: packageFolder }).status ===
+        0,
+    );
+  return ignored.length === 0
+    ? undefined
+    : `The job needs files that Git ignores. Commit them:\n  git add --force ${ignored.map(quoteForShell).join(" ")}`;
+};
+
+const explainAllowBuilds = (setup: ProjectSetup): string | undefined => {
+  const settings = join(setup.installFolder, "pnpm-workspace.yaml");
+  if (!asksAboutBuilds(setup) || /\besbuild\b/.test(readFileSync(settings, "utf8")))
+    return undefined;
+  const file = toPortablePath(setup.packageFolder, settings);
+  return `add this to ${file}, or pnpm will ask about esbuild at every install:\n${ALLOW_BUILDS.trimEnd()}`;
+};
+
+/** Without `include` or `files`, a tsconfig.json compiles every folder with its own options. */
+const explainExclusion = (folder: string, { packageFolder }: ProjectSetup): string | undefined => {
+  const path = join(packageFolder, "tsconfig.json");
+  if (!existsSync(path) || folder === ".") return undefined;
+  const { include, files, exclude = [] } = readJson(path);
+  const [top] = posix.normalize(folder).split("/");
+  if (include !== undefined || files !== undefined || JSON.stringify(exclude).includes(top))
+    return undefined;
+  return `The specs have their own tsconfig.json. To keep them out of your build, add "${folder}" to "exclude" in tsconfig.json.`;
+};
+
+const explainKeptWorkflow = (folder: string, setup: ProjectSetup): string | undefined => {
+  const path = getWorkflowPath(setup);
+  const text = readFileSync(path, "utf8");
+  if (text.split(/\s+/).includes(`./${folder}`)) return undefined;
+  return [
+    `${toPortablePath(setup.packageFolder, path)} does not check ./${folder}. Add these steps to it:`,
+    ...listCheckCommands(folder, setup).map((command) => `  - run: ${command}`),
+  ].join("\n");
+};
