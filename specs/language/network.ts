@@ -10,9 +10,12 @@ type Tag<M> = M extends { readonly type: infer T } ? T : never;
 export type OfType<M, T> = Extract<M, { readonly type: T }>;
 type Without<M, K extends PropertyKey> = M extends unknown ? Omit<M, K> : never;
 
-/** A network as guards and properties see it. `[...s.network]` is an array of its messages. */
+/**
+ * A network as guards and properties see it. `[...s.network]` is an array of its messages. A message that is in flight twice
+ * counts twice there, and in `size`, `count`, `filter` and `where`.
+ */
 export interface Messages<M> extends ReadSet<M> {
-  /** The messages of one type with these fields, each once: `s.network.where({ type: "Vote", to: n })`. */
+  /** The messages of one type with these fields: `s.network.where({ type: "Vote", to: n })`. */
   where<T extends Tag<M>>(fields: { readonly type: T } & Partial<Omit<OfType<M, T>, "type">>): readonly OfType<M, T>[];
 }
 

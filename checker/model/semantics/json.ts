@@ -77,11 +77,7 @@ const fieldsToJson = (fields: Fields, value: Untyped): { readonly [name: string]
 
 const messagesToJson = (network: NetworkSchema, messages: Untyped): Json => {
   const messageSchema = getMessageSchema(network);
-  if (network.discipline !== "unordered")
-    return Array.from(messages, (message) => toJson(messageSchema, message));
-  return Array.from(messages, (message) =>
-    Array<Json>(messages.copies(message)).fill(toJson(messageSchema, message)),
-  ).flat();
+  return Array.from(messages, (message) => toJson(messageSchema, message));
 };
 
 /** Parses and validates a value. `path` names it in errors. */

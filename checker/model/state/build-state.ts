@@ -16,12 +16,7 @@ import { findTypeMismatch } from "../schema/type-check.ts";
 import { canonicalize } from "../schema/values.ts";
 import type { Variables } from "../schema/variables.ts";
 import { createPlainSet } from "./collections.ts";
-import {
-  createCopyCounter,
-  createPlainBag,
-  createPlainChannels,
-  createPlainSent,
-} from "./networks.ts";
+import { createPlainBag, createPlainChannels, createPlainSent } from "./networks.ts";
 import { createPlainMap, createPlainRecord, type PlainState } from "./plain-state.ts";
 
 /** Validates the description and builds the state. `location` names its source in errors. */
@@ -129,13 +124,12 @@ const buildNetwork = (
     case "ordered":
       return createPlainChannels(schema, messages, path);
     case "unordered":
-      return createPlainBag(schema, pairWithCopies(messages), path);
+      return createPlainBag(
+        schema,
+        Array.from(messages, (message) => [message, 1]),
+        path,
+      );
   }
-};
-
-const pairWithCopies = function* (messages: Untyped): Iterable<readonly [unknown, number]> {
-  const copies = createCopyCounter(messages);
-  for (const message of messages) yield [message, copies(message)];
 };
 
 const buildElement = (schema: Schema, input: unknown, path: string, location: string): unknown => {

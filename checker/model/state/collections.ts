@@ -120,28 +120,31 @@ export abstract class PlainCollection implements ReadSet<Untyped> {
     return this.contains(value);
   }
   some(holds: (value: Untyped) => boolean): boolean {
-    return some(this.collectionType.name, this.contents.members, holds);
+    return some(this.collectionType.name, this.listAll(), holds);
   }
   every(holds: (value: Untyped) => boolean): boolean {
-    return every(this.collectionType.name, this.contents.members, holds);
+    return every(this.collectionType.name, this.listAll(), holds);
   }
   filter(keep: (value: Untyped) => boolean): Untyped[] {
-    return filter(this.collectionType.name, this.contents.members, keep);
+    return filter(this.collectionType.name, this.listAll(), keep);
   }
   count(keep: (value: Untyped) => boolean): number {
-    return count(this.collectionType.name, this.contents.members, keep);
+    return count(this.collectionType.name, this.listAll(), keep);
   }
   [Symbol.iterator](): IterableIterator<Untyped> {
-    return this.contents.members[Symbol.iterator]();
+    return this.listAll()[Symbol.iterator]();
   }
   get [COLLECTION_KIND](): CollectionKind {
     const { schema } = this.collectionType;
     return schema.kind === "set" ? "set" : schema.discipline;
   }
-  /** Returns the members as an array, with a message repeated for each copy. */
   toJSON(): unknown[] {
-    const { members, copies } = this.contents;
-    return members.flatMap((member, i) => Array(copies[i] ?? 1).fill(member));
+    return [...this.listAll()];
+  }
+
+  /** Lists the members, with a message repeated for each copy, so that the length is `size`. */
+  protected listAll(): readonly unknown[] {
+    return this.contents.members;
   }
 
   protected contains(value: unknown): boolean {

@@ -37,9 +37,10 @@ export abstract class PlainNetwork extends PlainCollection implements Messages<U
    * Lists the messages that can be received now, in declared order. `type` limits them to one type.
    */
   receivable(type?: string): readonly Untyped[] {
+    const { members } = this.contents;
     return type === undefined
-      ? this.distinct()
-      : this.distinct().filter((message: Untyped) => message.type === type);
+      ? members
+      : members.filter((message: Untyped) => message.type === type);
   }
 
   /** Whether `receivable` lists this canonical message. */
@@ -47,13 +48,9 @@ export abstract class PlainNetwork extends PlainCollection implements Messages<U
     return this.contains(message);
   }
 
-  protected distinct(): readonly Untyped[] {
-    return this.contents.members;
-  }
-
-  /** Lists distinct messages in order, including all that have the given values in these fields. */
+  /** Lists messages in order, including every copy that has the given values in these fields. */
   protected listCandidates(_fields: Untyped, _names: readonly string[]): readonly Untyped[] {
-    return this.distinct();
+    return this.listAll();
   }
 }
 
@@ -168,10 +165,7 @@ export abstract class PlainFlight extends PlainNetwork implements InFlightMessag
   }
 }
 
-/**
- * A multiset of messages, which are delivered in any order. Iteration yields each distinct message
- * once.
- */
+/** A multiset of messages, which are delivered in any order. */
 export class PlainBag extends PlainFlight {
   override get size(): number {
     return this.contents.copies.reduce((total, copies) => total + copies, 0);
@@ -197,6 +191,12 @@ export class PlainBag extends PlainFlight {
         : new CollectionContents(members, copies.with(position, copies[position] - 1));
   }
 
+  protected override listAll(): readonly unknown[] {
+    const { members, copies } = this.contents;
+    if (copies.every((count) => count === 1)) return members;
+    return members.flatMap((member, i) => Array(copies[i]).fill(member));
+  }
+
   protected insert(message: Untyped): void {
     const position = this.position(message);
     const { members, copies } = this.contents;
@@ -216,7 +216,7 @@ export class PlainBag extends PlainFlight {
 
 /**
  * A FIFO queue for each pair of processes. All queues share one array, ordered by sender, then by
- * receiver, then by the time of sending. Iteration yields every copy of a message.
+ * receiver, then by the time of sending.
  */
 export class PlainChannels extends PlainFlight {
   copies(message: Untyped): number {
@@ -246,13 +246,6 @@ export class PlainChannels extends PlainFlight {
       : -1;
     if (head < 0 || !this.isSame(members[head], message)) this.throwNotReceivable(message);
     this.contents = new CollectionContents(members.toSpliced(head, 1));
-  }
-
-  protected override distinct(): readonly Untyped[] {
-    const { members } = this.contents;
-    return members.filter(
-      (message, i) => members.findIndex((other) => this.isSame(other, message)) === i,
-    );
   }
 
   protected insert(message: Untyped): void {
@@ -329,13 +322,4 @@ export const createPlainChannels = (
   const channels = new PlainChannels(getCollectionType(schema, variable), EMPTY_CONTENTS);
   for (const message of messages) channels.send(message);
   return freezeCollection(channels);
-};
-
-/**
- * Returns a function that tells how many copies each iterated message stands for. An unordered
- * network yields a message once however many copies it has; any other iterable yields every copy.
- */
-export const createCopyCounter = (messages: Untyped): ((message: unknown) => number) => {
-  const yieldsDistinct = "copies" in Object(messages) && messages.size !== [...messages].length;
-  return yieldsDistinct ? (message) => messages.copies(message) : () => 1;
 };

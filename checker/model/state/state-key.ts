@@ -57,9 +57,7 @@ const createEncoder = (schema: Schema): KeyEncoder => {
     }
     case "network": {
       const of = getEncoder(getMessageSchema(schema));
-      const isCounted = schema.discipline === "unordered";
-      return (value) =>
-        `{${concatKeys([...value], (message) => (isCounted ? `${value.copies(message)}*${of(message)}` : of(message)))}}`;
+      return (value) => `{${concatKeys([...value], of)}}`;
     }
   }
 };

@@ -156,8 +156,9 @@ export const toTreeCollection = (plain: PlainCollection): PlainCollection => {
 
 /** Returns a frozen plain copy of a result of `toTreeCollection`. */
 export const toPlainCollection = (tree: PlainCollection): PlainCollection => {
-  const members = [...tree];
-  const copies = tree instanceof PlainBag ? members.map((member) => tree.copies(member)) : [];
+  const isBag = tree instanceof PlainBag;
+  const members = isBag ? tree.receivable().slice() : [...tree];
+  const copies = isBag ? members.map((member) => tree.copies(member)) : [];
   const contents = new CollectionContents(members, copies);
   return freezeCollection(new CLASSES[tree[COLLECTION_KIND]].Plain(tree.collectionType, contents));
 };

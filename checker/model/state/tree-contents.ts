@@ -75,7 +75,7 @@ export class TreeContents {
 
   /** As in `CollectionContents`. It lists all members, so use it only to visit them all. */
   get members(): readonly Untyped[] {
-    return this.#listRange(this.#all, 0, this.size, this.#layout.order);
+    return this.#layout.isBag ? this.#listDistinct() : listItems(this.#all, 0, this.size);
   }
 
   /** As in `CollectionContents`. It is as slow as `members`. */
@@ -83,15 +83,10 @@ export class TreeContents {
     return this.#layout.isBag ? this.members.map((member) => this.count(member)) : [];
   }
 
-  /** Yields `members` in short arrays, so that a search which stops early does not list them all. */
+  /** Yields every copy in short arrays, so that a search which stops early does not list them all. */
   *chunks(): Generator<readonly Untyped[]> {
-    const { isBag, order } = this.#layout;
-    for (let start = 0; start < this.size; ) {
-      const end = Math.min(start + CHUNK_LENGTH, this.size);
-      const chunk = this.#listRange(this.#all, start, end, order);
-      yield chunk;
-      start = isBag ? findEnd(this.#all, order, chunk.at(-1)) : end;
-    }
+    for (let start = 0; start < this.size; start += CHUNK_LENGTH)
+      yield listItems(this.#all, start, Math.min(start + CHUNK_LENGTH, this.size));
   }
 
   /** Counts the copies of a valid member. In an ordered network, it counts its whole queue. */
@@ -107,14 +102,14 @@ export class TreeContents {
     return first !== undefined && order(first, member) === 0 ? first : undefined;
   }
 
-  /** Lists the distinct messages of `query.type` that have the query's values in these fields. */
+  /** Lists the messages of `query.type` that have the query's values in these fields. */
   listMatches(query: Untyped, names: readonly string[]): Untyped[] {
     const match = this.#findMatches(query, names);
     if (match === undefined) return [];
-    return [...new Set(this.#listRange(match.messages, match.start, match.end, match.order))];
+    return listItems(match.messages, match.start, match.end);
   }
 
-  /** Counts every copy of the messages that `listMatches` lists. */
+  /** Counts the messages that `listMatches` lists. */
   countMatches(query: Untyped, names: readonly string[]): number {
     const match = this.#findMatches(query, names);
     return match === undefined ? 0 : match.end - match.start;
@@ -154,11 +149,11 @@ export class TreeContents {
     return new TreeContents(layout, edit(this.#all, layout.order), indexed);
   }
 
-  /** Lists a range of sorted members. It skips further copies in an unordered network. */
-  #listRange(items: Sequence<Untyped>, start: number, end: number, order: Order): Untyped[] {
-    if (!this.#layout.isBag) return listItems(items, start, end);
+  #listDistinct(): Untyped[] {
+    const items = this.#all;
+    const { order } = this.#layout;
     const distinct: Untyped[] = [];
-    for (let i = start; i < end; ) {
+    for (let i = 0; i < this.size; ) {
       const member = getItem(items, i);
       distinct.push(member);
       i = getItem(items, i + 1) === member ? findEnd(items, order, member) : i + 1;
@@ -174,7 +169,7 @@ export class TreeContents {
     const messages = this.#getIndexed(index);
     const start = findStart(messages, index.compareFields, query);
     const end = findEnd(messages, index.compareFields, query);
-    return { messages, start, end, order: index.order };
+    return { messages, start, end };
   }
 
   #getIndex(type: string, names: readonly string[]): Index {

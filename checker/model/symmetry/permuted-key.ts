@@ -124,11 +124,7 @@ const encodeMessages = (
   const tags = Object.keys(schema.shapes);
   const encode = (message: Untyped) =>
     `${tags.indexOf(message.type)},${encodeFields(schema.shapes[message.type], message, permutation)}`;
-  if (schema.discipline !== "ordered") {
-    const copies = (message: unknown) =>
-      schema.discipline === "unordered" ? `${messages.copies(message)}*` : "";
-    return encodeUnordered(Array.from(messages, (message) => copies(message) + encode(message)));
-  }
+  if (schema.discipline !== "ordered") return encodeUnordered(Array.from(messages, encode));
   const queues = new Map<string, string>();
   for (const message of messages) {
     const channel =

@@ -41,7 +41,7 @@ import { buildQueries, type QueriesByKind } from "./queries.ts";
 /** The methods of a network's view that are used here. */
 interface NetworkView {
   heads(): { readonly type: string }[];
-  members(): unknown[];
+  members(): { readonly type: string }[];
   where(query: { readonly type: string | undefined }): unknown[];
 }
 
@@ -59,7 +59,10 @@ export const createMessageLister = (
       ? () => networkView.heads()
       : () => networkView.heads().filter((message) => message.type === tag);
   }
-  return tag === undefined ? () => networkView.members() : () => networkView.where(query);
+  if (tag === undefined) return () => networkView.members();
+  if (network.discipline === "sent") return () => networkView.where(query);
+  // Equal messages are one choice.
+  return () => networkView.members().filter((message) => message.type === tag);
 };
 
 /** Creates a function that lists the values of a `from` parameter, in the domain's order. */

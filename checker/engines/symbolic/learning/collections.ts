@@ -34,6 +34,12 @@ export const writeNumber = (bits: BitAccess, { firstBit, width }: Cell, value: n
 type Predicate = (value: never) => boolean;
 type Message = Readonly<Record<string, unknown>>;
 
+/** One copy of a member. Only an unordered network has an `index` above 0. */
+interface Copy {
+  readonly rank: number;
+  readonly index: number;
+}
+
 /** Finds the ranks of the messages that match a query. Queries repeat on every path. */
 const getQueryIndex = memoizeByObject(({ part, members }: CollectionCells) => {
   const compileQuery = createQueryCompiler(part.schema as NetworkSchema);
@@ -65,12 +71,38 @@ class Members {
     this.#bits = bits;
     this.#ranks = new Map(layout.members.map((member, rank) => [member, rank]));
     this.quantifiers = quantifiers;
-    const all = quantifiers.select(layout.members, (rank) => this.#isPresent(rank));
+    const all = this.#select([...layout.members.keys()]);
     this.all = layout.total ? { ...all, listTests: () => undefined } : all;
   }
 
-  #isPresent(rank: number): boolean {
-    return this.#bits.read(this.#layout.cells[rank].firstBit) === 1;
+  /** Selects every copy of the members with these ranks. */
+  #select(ranks: readonly number[]): Selection {
+    const { cells, members } = this.#layout;
+    const select = (copies: readonly Copy[]) =>
+      this.quantifiers.select(
+        copies.map(({ rank }) => members[rank]),
+        (i) => this.#isPresent(copies[i]),
+      );
+    const distinct = select(ranks.map((rank) => ({ rank, index: 0 })));
+    if (ranks.every((rank) => cells[rank].width === 1)) return distinct;
+    const copies = ranks.flatMap((rank) =>
+      Array.from({ length: cells[rank].width }, (_, index) => ({ rank, index })),
+    );
+    const all = select(copies);
+    // Unless a test has side effects, further copies cannot change whether some or all pass it.
+    const getTested = () => (this.quantifiers.isPure ? distinct : all);
+    return {
+      ...all,
+      every: (holds) => getTested().every(holds),
+      some: (holds) => getTested().some(holds),
+    };
+  }
+
+  /** It reads the earlier copies first, so that no path has a gap that a valid state cannot have. */
+  #isPresent({ rank, index }: Copy): boolean {
+    const { firstBit } = this.#layout.cells[rank];
+    for (let i = 0; i <= index; i++) if (this.#bits.read(firstBit + i) !== 1) return false;
+    return true;
   }
 
   #findCell(value: unknown): Cell | undefined {
@@ -100,11 +132,7 @@ class Members {
   }
 
   where(query: Message): unknown[] {
-    const ranks = getQueryIndex(this.#layout)(query);
-    const messages = ranks.map((rank) => this.#layout.members[rank]);
-    return this.quantifiers.toArray(
-      this.quantifiers.select(messages, (i) => this.#isPresent(ranks[i])),
-    );
+    return this.quantifiers.toArray(this.#select(getQueryIndex(this.#layout)(query)));
   }
 
   #requireCell(value: unknown): Cell {

@@ -36,6 +36,11 @@ export class Quantifiers implements QuantifierEvaluator {
     this.#canMerge = canMerge;
   }
 
+  /** Whether the function of the spec that is running has no side effects. */
+  get isPure(): boolean {
+    return this.#canMerge();
+  }
+
   every<V>(values: readonly V[], holds: (value: V) => boolean): boolean {
     return this.selectAll(values).every(this.requireBoolean(holds));
   }

@@ -10,7 +10,6 @@ import {
   type Schema,
   type Untyped,
 } from "../../../model/schema/schema.ts";
-import { createCopyCounter } from "../../../model/state/networks.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import {
   type BitField,
@@ -211,10 +210,13 @@ export class BitLayout {
     for (const { field, cell } of this.#fields.values()) addNumber(cell, readField(words, field));
     for (const { part, cells, total } of this.collections.values()) {
       const collection: Untyped = decodeWhole(part, words, "");
-      const countCopies = createCopyCounter(collection);
-      for (const member of collection)
-        for (let copy = 0; copy < countCopies(member); copy++)
-          bits.push(cells[part.codec.rank(member)].firstBit + copy);
+      const copiesSoFar = new Map<number, number>();
+      for (const member of collection) {
+        const rank = part.codec.rank(member);
+        const copy = copiesSoFar.get(rank) ?? 0;
+        copiesSoFar.set(rank, copy + 1);
+        bits.push(cells[rank].firstBit + copy);
+      }
       if (total) addNumber(total, collection.size);
     }
     return bits.sort((a, b) => a - b);

@@ -163,11 +163,11 @@ describe("a bag", () => {
   // A bag is created from pairs of a message and its number of copies.
   const twoCopies = createPlainBag(bagSchema(), [[request, 2]], "network");
 
-  test("counts copies, and iterates each message once", () => {
+  test("counts and iterates every copy", () => {
     expect(twoCopies.size).toBe(2);
     expect(twoCopies.copies(request)).toBe(2);
     expect(twoCopies.copies({ ...request, term: 1 })).toBe(0);
-    expect([...twoCopies]).toHaveLength(1);
+    expect([...twoCopies]).toHaveLength(2);
 
     // Consuming removes one copy, and the entry goes with its last copy.
     const after = applyEdit(twoCopies, (draft) => {
@@ -230,11 +230,11 @@ describe("channels", () => {
     expect(channels.copies(vote(1, 0, 2))).toBe(1);
   });
 
-  test("keep duplicates, which where() returns only once", () => {
+  test("keep duplicates, which where() also returns", () => {
     const twice = createPlainChannels(queuesSchema(), [ping(0, 1), ping(0, 1)], "network");
     expect([...twice]).toHaveLength(2);
     expect(twice.copies(ping(0, 1))).toBe(2);
-    expect(twice.where({ type: "Ping" })).toHaveLength(1);
+    expect(twice.where({ type: "Ping" })).toHaveLength(2);
     expect(twice.size).toBe(2);
     expect([...applyEdit(twice, (draft) => draft.consume(ping(0, 1)))]).toEqual([ping(0, 1)]);
   });

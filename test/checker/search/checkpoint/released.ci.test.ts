@@ -1,4 +1,4 @@
-// Checkpoints that the release 1d859d69 wrote. They hash compiled text, so these tests use the build.
+// Checkpoints that earlier releases wrote. They hash compiled text, so these tests use the build.
 //
 // A checkpoint is the saved progress of a search. In a result, `checkpoint.from` is the number of
 // states that it resumed from. If a later fix in Quorate changed the meaning of a spec, the saved
@@ -18,13 +18,13 @@ import { runCliProcess } from "../../cli/spawn-cli.ts";
 const stored = join(import.meta.dirname, "stored");
 
 /** Creates a project with the stored specs and checkpoints. Its `check` stops at 300 states. */
-const createProject = () => {
+const createProject = (release = "1d859d69") => {
   const cwd = temporaryFolder();
   mkdirSync(join(cwd, "node_modules"));
   symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
-  for (const file of ["shop.mjs", "relay.mjs", "late-owner.mjs"])
+  for (const file of ["shop.mjs", "relay.mjs", "late-owner.mjs", "late-payout.mjs"])
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
-  cpSync(join(stored, "1d859d69"), join(cwd, "saved"), { recursive: true });
+  cpSync(join(stored, release), join(cwd, "saved"), { recursive: true });
   const check = async (target: string) => {
     const { stdout } = await runCliProcess(
       cwd,
@@ -87,6 +87,15 @@ test("a released checkpoint that verified a truth test of an id resumes to an er
     verdict: "error",
     message: expect.stringContaining("is used as a truth value"),
     checkpoint: { from: expect.any(Number) },
+  });
+});
+
+test("a released checkpoint that counted equal messages once leads to the violation", async () => {
+  const args = ["check", "./late-payout.mjs", "--checkpoint", "saved", "--json"];
+  const { stdout } = await runCliProcess(createProject("11b5da1a").cwd, ...args);
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: "violated",
+    checkpoint: { restarted: expect.stringContaining("now behaves differently") },
   });
 });
 

@@ -136,13 +136,10 @@ class QueuesView {
   count(keep: MemberPredicate): number {
     return this.filter(keep).length;
   }
-  /** Lists the matching messages. One that is in its queue several times is listed once. */
   where(query: Message): Message[] {
     const matches = this.#compileQuery(query);
-    const isFirst = (row: Row, i: number, rows: readonly Row[]) =>
-      rows.findIndex((other) => areRowsEqual(other, row)) === i;
     return this.#queuesBetween(query)
-      .flatMap((queue) => this.rows(queue).filter(isFirst))
+      .flatMap((queue) => this.rows(queue))
       .map((row) => this.messageOf(row))
       .filter(matches);
   }

@@ -56,26 +56,39 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
       const slot = this.#slots.find(value);
       return slot < 0 ? 0 : this.#slots.copiesAt(slot);
     }
+    /** Lists each member once, as a parameter takes them. */
     members(): unknown[] {
       const members: unknown[] = [];
       for (let i = 0, n = this.#slots.distinct; i < n; i++) members.push(this.#slots.valueAt(i));
       return members;
     }
+    /** Lists the members, with a message repeated for each copy. */
+    #listAll(): unknown[] {
+      const all: unknown[] = [];
+      for (let i = 0, n = this.#slots.distinct; i < n; i++)
+        this.#pushCopies(all, i, this.#slots.valueAt(i));
+      return all;
+    }
+    #pushCopies(list: unknown[], slot: number, value: unknown): void {
+      for (let copies = this.#slots.copiesAt(slot); copies > 0; copies--) list.push(value);
+    }
     some(holds: MemberPredicate): boolean {
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
-        if (requireBoolean(holds(this.#slots.valueAt(i)))) return true;
+        for (let copies = this.#slots.copiesAt(i); copies > 0; copies--)
+          if (requireBoolean(holds(this.#slots.valueAt(i)))) return true;
       return false;
     }
     every(holds: MemberPredicate): boolean {
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
-        if (!requireBoolean(holds(this.#slots.valueAt(i)))) return false;
+        for (let copies = this.#slots.copiesAt(i); copies > 0; copies--)
+          if (!requireBoolean(holds(this.#slots.valueAt(i)))) return false;
       return true;
     }
     filter(keep: MemberPredicate): unknown[] {
-      return this.members().filter((value) => requireBoolean(keep(value)));
+      return this.#listAll().filter((value) => requireBoolean(keep(value)));
     }
     count(keep: MemberPredicate): number {
-      return this.members().filter((value) => requireBoolean(keep(value))).length;
+      return this.#listAll().filter((value) => requireBoolean(keep(value))).length;
     }
     where(query: Message): unknown[] {
       const sent = this.#lookups?.where(query);
@@ -84,12 +97,12 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
       const found: unknown[] = [];
       for (let i = 0, n = this.#slots.distinct; i < n; i++) {
         const message = this.#slots.valueAt(i) as Message;
-        if (matches(message)) found.push(message);
+        if (matches(message)) this.#pushCopies(found, i, message);
       }
       return found;
     }
     [Symbol.iterator](): IterableIterator<unknown> {
-      return this.members()[Symbol.iterator]();
+      return this.#listAll()[Symbol.iterator]();
     }
     protected put(value: unknown): void {
       if (!this.#slots.put(value)) this.#overflow();

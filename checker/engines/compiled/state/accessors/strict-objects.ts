@@ -59,10 +59,7 @@ const NO_REFLECTION: ProxyHandler<object> = { ownKeys: rejectReflection };
  */
 export const wrapCollection = (collection: Untyped, schema: SetSchema | NetworkSchema): object => {
   const kind = schema.kind === "set" ? "set" : schema.discipline;
-  const toJSON = (): unknown[] =>
-    kind === "unordered"
-      ? [...collection].flatMap((member) => Array(collection.copies(member)).fill(member))
-      : [...collection];
+  const toJSON = (): unknown[] => [...collection];
   const members: PropertyDescriptorMap = {
     [COLLECTION_KIND]: { value: kind },
     toJSON: { value: toJSON },

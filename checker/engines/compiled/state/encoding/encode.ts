@@ -1,7 +1,6 @@
 // Encodes states into packed words, either whole or as the changes that one step made.
 
 import type { Untyped } from "../../../../model/schema/schema.ts";
-import { createCopyCounter } from "../../../../model/state/networks.ts";
 import { type BitField, writeField } from "./bit-fields.ts";
 import type { Codec } from "./codec.ts";
 import { SpecRuleError } from "./errors.ts";
@@ -96,7 +95,7 @@ const encodeSlots = (
       .forEach((rank, i) => void writeField(packed, slots[i][0], rank + 1));
     return;
   }
-  const entries = countMembers(value, createCopyCounter(value), codec, path);
+  const entries = countMembers(value, codec, path);
   const rows = entries.map(([member, copies]) => [
     ...splitValue(codec, member, path),
     ...(isBag ? [copies - 1] : []),
@@ -123,7 +122,6 @@ const encodeBitset = (
 /** Counts the copies of each member. Members that differ only in undeclared fields are equal. */
 const countMembers = (
   members: Iterable<unknown>,
-  copies: (member: unknown) => number,
   codec: Codec,
   path: string,
 ): [unknown, number][] => {
@@ -131,8 +129,8 @@ const countMembers = (
   for (const member of members) {
     const key = splitValue(codec, member, path).join();
     const known = counts.get(key);
-    if (known) known[1] += copies(member);
-    else counts.set(key, [member, copies(member)]);
+    if (known) known[1]++;
+    else counts.set(key, [member, 1]);
   }
   return [...counts.values()];
 };
