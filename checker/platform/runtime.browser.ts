@@ -16,6 +16,8 @@ export const yieldToEventLoop: typeof node.yieldToEventLoop = () =>
 /** Browsers do not report CPU time, so this is the elapsed time. */
 export const getCpuTimeMs: typeof node.getCpuTimeMs = () => performance.now();
 
+export const cryptoModule: typeof node.cryptoModule = undefined;
+
 export const colorText: typeof node.colorText = (_, text) => text;
 
 /** A browser cannot interrupt synchronous code. A page can only terminate the whole worker. */

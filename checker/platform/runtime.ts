@@ -2,7 +2,9 @@
 //
 // A bundler that targets browsers replaces `x.ts` with `x.browser.ts`, as the `browser` field of
 // package.json tells it to. Node and test runners ignore that field, even if they emulate a DOM.
+import crypto from "node:crypto";
 import { url } from "node:inspector";
+import { syncBuiltinESMExports } from "node:module";
 import { styleText } from "node:util";
 import { Script } from "node:vm";
 
@@ -14,6 +16,12 @@ export const yieldToEventLoop = (): Promise<void> =>
 export const getCpuTimeMs = (): number => {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
+};
+
+/** Lets an audit replace the random functions of `node:crypto`. */
+export const cryptoModule: { exports: object; updateImports(): void } | undefined = {
+  exports: crypto,
+  updateImports: syncBuiltinESMExports,
 };
 
 /** Always adds the terminal's escape codes, because the checks in `styleText` vary by version. */

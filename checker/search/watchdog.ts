@@ -3,11 +3,13 @@
 // there is no watchdog in a browser.
 
 import { setAuditTimer } from "../model/audit/function-audit.ts";
+import { setCryptoModule } from "../model/audit/outside-world.ts";
 import { endAudit } from "../model/audit/spec-audit.ts";
-import { getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
+import { cryptoModule, getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
 
 // Every search imports this file, and the audit has a short timeout of its own.
 setAuditTimer({ getCpuTimeMs, runWithTimeout });
+setCryptoModule(cryptoModule);
 
 /**
  * The default timeout. Watched work normally takes milliseconds, but growing a table of many

@@ -79,9 +79,9 @@ export class FunctionAudit {
     const world = new OutsideWorld();
     try {
       const real = this.#run(call);
-      if (world.hasSetTimer)
+      if (world.usedTimer !== undefined)
         throw new SpecError(
-          "it calls setTimeout, but a step is atomic. Make the delayed work a step of its own.",
+          `it calls ${world.usedTimer}, but a step is atomic. Make the delayed work a step of its own.`,
         );
       while (world.usedInput !== undefined && ++world.sample < SAMPLE_COUNT)
         if (!this.#run(call).hasSameLog(real))
