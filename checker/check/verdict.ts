@@ -2,13 +2,17 @@
 // each property, counterexamples, coverage, and differences from the instance's `expect`.
 
 import {
+  AT,
   getProgramChecks,
+  getRole,
   INTERNAL,
   isImplicitAction,
 } from "../../specs/language/process-metadata.ts";
 import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { listPartsWithInternals } from "../model/definition/part-internals.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
+import { countValues, type Schema } from "../model/schema/schema.ts";
+import { listLeaves } from "../model/state/leaves.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey, hashStateKeys } from "../model/state/state-key.ts";
 import { findConstantLeaves, findConstantMappings } from "../model/symmetry/never-changed.ts";
@@ -52,7 +56,25 @@ export const measureStrength = (
         .map(([name, { depth }]) => [name, depth! - 1]),
     ),
   };
-  return { ...strength, variablesNeverChanged: strength.variablesNeverChanged.filter(isPublic) };
+  const fixedPositions = listFixedPositions(model);
+  return {
+    ...strength,
+    variablesNeverChanged: strength.variablesNeverChanged.filter(
+      (path) => isPublic(path) && !fixedPositions.has(path),
+    ),
+  };
+};
+
+/** Lists the paths of the positions that cannot change, because their loop has only one step. */
+const listFixedPositions = ({ variables }: Model): Set<string> => {
+  const isProcess = (schema: Schema) =>
+    getRole(schema.kind === "map" ? schema.values : schema) === "process";
+  const paths = listLeaves(variables.filter(({ schema }) => isProcess(schema)))
+    .filter(
+      ({ group, schema }) => group.replace(/^[^.]*\./, "") === AT && countValues(schema) === 1,
+    )
+    .map(({ path }) => path);
+  return new Set(paths);
 };
 
 /** A value that is constant among the representatives may still vary within their orbits. */

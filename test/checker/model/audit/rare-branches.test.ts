@@ -6,6 +6,7 @@ import {
   instance,
   mapOf,
   optional,
+  program,
   range,
   spec,
 } from "../../../../specs/language/index.ts";
@@ -59,6 +60,25 @@ test("a large instance states the assumption even if no id is optional", async (
     });
   const { assumptions } = await check(instance(counters, {}));
   expect(assumptions).toEqual([expect.stringContaining("no id is used as a truth value")]);
+});
+
+test("a small program with many choices is audited in full, and assumes nothing", async () => {
+  const relay = () =>
+    program({
+      name: "relay",
+      state: { last: range(0, 29) },
+      init: { last: 0 },
+      processes: (process) => ({
+        relay: process({
+          each: Node,
+          loop: { set: { choose: { to: range(0, 29) }, effect: (s, me) => void (s.last = me.to) } },
+        }),
+      }),
+    });
+  const { verdict, assumptions, strength } = await check(instance(relay, {}));
+  expect([verdict, assumptions]).toEqual(["verified", undefined]);
+  // The loop has one step, so its position is not reported as constant.
+  expect(strength?.variablesNeverChanged).toEqual([]);
 });
 
 test("check rejects a truth test of an id in init", async () => {
