@@ -2,14 +2,15 @@
 // files is passed in as a function, so that the formatters stay pure.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { DECLARED } from "../../specs/language/spec.ts";
+import { isFromCatalogue } from "../loader/catalogue-origin.ts";
 import type { Trace } from "../result.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
 import { removeAcceptedWarnings } from "./source/accepted-warnings.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "./source/definitions.ts";
 import { createErrorLocator, type ErrorLocator, findCallerFile } from "./source/error-location.ts";
 import { createOriginalTextFinder, type OriginalTextFinder } from "./source/original-text.ts";
-import { listProgramWarnings } from "./source/program-warnings.ts";
 import { createReceivedFormatter, type ReceivedLines } from "./trace-text.ts";
+import { listSpecWarnings } from "./warnings/spec-warnings.ts";
 
 /** The context for results of `check`, `simulate` and `replay`. */
 export interface ReportContext {
@@ -24,7 +25,7 @@ export interface ReportContext {
   /** Describes the messages that steps received from a network that never removes them. */
   readonly formatReceived?: (trace: Trace, hidden?: readonly string[]) => ReceivedLines;
   readonly locateError?: ErrorLocator;
-  /** Lists the likely mistakes in the source of a program. */
+  /** Lists the likely mistakes in the source of the spec. */
   readonly listWarnings?: () => readonly string[];
   readonly findOriginal?: OriginalTextFinder;
   /** Returns the command that replays a trace, or the reason why there is none. */
@@ -68,8 +69,11 @@ export const createReportContext = (
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),
+    // A test shows that the catalogue has no warnings, so its files need not be parsed.
     listWarnings: () =>
-      removeAcceptedWarnings(listProgramWarnings(module, instance.spec, cwd), cwd),
+      isFromCatalogue({ instance })
+        ? []
+        : removeAcceptedWarnings(listSpecWarnings(module, instance.spec, cwd), cwd),
   };
 };
 

@@ -1,6 +1,7 @@
 // Parses the source files that reports quote.
 import type { ParserPlugin } from "@babel/parser";
 import type { Node } from "@babel/types";
+import type { Untyped } from "../../model/schema/schema.ts";
 import { loadParser } from "../../platform/files.ts";
 
 /** JSX comes second, because it conflicts with TypeScript's `<T>(x) => …`. */
@@ -33,11 +34,19 @@ const parseAnyDialect = (text: string): Node | undefined => {
   return undefined;
 };
 
+const isNode = (value: Untyped): value is Node =>
+  typeof value?.type === "string" && !value.type.startsWith("Comment");
+
 /** Lists the direct children of a node, without comments. */
-export const listChildren = (node: Node): Node[] =>
-  Object.values(node)
-    .flat()
-    .filter((child) => typeof child?.type === "string" && !child.type.startsWith("Comment"));
+export const listChildren = (node: Node): Node[] => {
+  const children: Node[] = [];
+  for (const value of Object.values(node)) {
+    if (typeof value !== "object") continue;
+    if (isNode(value)) children.push(value);
+    else if (Array.isArray(value)) for (const item of value) if (isNode(item)) children.push(item);
+  }
+  return children;
+};
 
 /** Lists all nodes below a node, breadth first. */
 export const listDescendants = (node: Node): Node[] => {

@@ -1,0 +1,180 @@
+// Finds the comparisons that do not mean for the state what they would for ordinary objects.
+import type { Node } from "@babel/types";
+import type { AnySpec } from "../../../specs/language/index.ts";
+import { unwrapType } from "../../model/audit/id-types.ts";
+import type { Schema, Untyped } from "../../model/schema/schema.ts";
+import type { Comparison, Observations, Operand, Warning } from "./observations.ts";
+import { quote } from "./syntax.ts";
+import { getOrigin, hasType, isComposite, isNullable, listOptions, type Value } from "./values.ts";
+
+/** One side of a comparison, and what it is compared with. */
+export interface Side {
+  readonly comparison: Comparison;
+  readonly subject: Operand;
+  readonly other: Operand;
+}
+
+export const listSides = ({ comparisons }: Observations): Side[] =>
+  comparisons.flatMap((comparison) => {
+    const [left, right] = comparison.operands;
+    return [
+      { comparison, subject: left, other: right },
+      { comparison, subject: right, other: left },
+    ];
+  });
+
+/**
+ * Returns the warnings about the literals in comparisons. A helper may compare a literal with
+ * several things, so it gets a warning only if `judge` finds each of them wrong.
+ */
+export const findAlwaysWrong = (
+  seen: Observations,
+  getLiteral: (value: Value) => Node | undefined,
+  judge: (side: Side, literal: Value) => Warning | undefined,
+): Warning[] => {
+  const verdicts = new Map<string, (Warning | undefined)[]>();
+  for (const side of listSides(seen)) {
+    const options = listOptions(side.other.value);
+    // A literal beside other values is a default, as in `s.status === (last ?? "none")`.
+    if (!options.every(getLiteral)) continue;
+    for (const literal of options) {
+      const { start, end } = side.comparison.node;
+      const key = `${start} ${end} ${getLiteral(literal)?.start}`;
+      if (!verdicts.has(key)) verdicts.set(key, []);
+      verdicts.get(key)?.push(judge(side, literal));
+    }
+  }
+  return [...verdicts.values()].flatMap((all) => (all.includes(undefined) ? [] : all[0]!));
+};
+
+/** Finds `a !== b` for two rows of one list, which is meant to ask whether they are two rows. */
+export const findRowComparisons = (seen: Observations, text: string): Warning[] =>
+  seen.comparisons.flatMap((comparison) => {
+    const [{ value: a }, { value: b }] = comparison.operands;
+    if (!hasType(a, isComposite) || !hasType(b, isComposite)) return [];
+    if (a.rowOf === undefined || a.rowOf !== b.rowOf) return [];
+    if ((a.isIndexed && b.isIndexed) || asksForContent(comparison, seen)) return [];
+    const { node, operands } = comparison;
+    const [left, right] = operands.map((operand) => quote(text, operand.node));
+    const isList = hasType(a.rowOf, (type) => unwrapType(type).kind === "list");
+    return {
+      node,
+      text: `${quote(text, node)} cannot tell two equal ${isList ? "rows" : "messages"} apart, because they are one object. Compare their indexes, as in ${isList ? "rows" : "[...network]"}.some((row, i) => ...). To compare their content, write equal(${left}, ${right}).`,
+    };
+  });
+
+/** Recognizes `rows.filter((b) => a === b)` and `rows.some((b) => a !== b)`. */
+const asksForContent = ({ node, scope: { call } }: Comparison, seen: Observations): boolean => {
+  if (node.type !== "BinaryExpression" || call?.node.body !== node) return false;
+  const method = seen.callbacks.get(call.node);
+  return node.operator.startsWith("=") ? method !== undefined : method === "some";
+};
+
+/** Finds `s.order === CANCELLED` and `s.rows.includes({ ... })`. */
+export const findOwnObjectComparisons = (
+  seen: Observations,
+  text: string,
+  spec: AnySpec,
+): Warning[] => {
+  const shared = listSharedObjects(spec);
+  return findAlwaysWrong(
+    seen,
+    (value) => getOrigin(value)?.node,
+    ({ comparison: { node, by }, subject, other }, object) => {
+      const origin = getOrigin(object)!;
+      if (by === "content" || !hasType(subject.value, isComposite) || origin.isStored) return;
+      if (!origin.isInStep && shared.some((listed) => mayEqual(object, listed))) return;
+      const [left, right] = [quote(text, subject.node), quote(text, other.node)];
+      const isSearch =
+        node.type.endsWith("CallExpression") && !quote(text, node).startsWith("Object");
+      const [list, item] = subject.node.start! < other.node.start! ? [left, right] : [right, left];
+      const fix = isSearch ? `${list}.some((x) => equal(x, ${item}))` : `equal(${left}, ${right})`;
+      return {
+        node,
+        text: `${quote(text, node)} compares by identity, but the state holds a copy of your object, so they never match. Write ${fix}.`,
+      };
+    },
+  );
+};
+
+/** Lists the objects in arrays of parameters. The state shares those, so `===` works on them. */
+const listSharedObjects = ({ actions, init }: AnySpec): unknown[] => {
+  const lists = [...Object.values<Untyped>(actions), init as Untyped]
+    .flatMap((action) => Object.values<Untyped>(action?.params ?? {}))
+    .map((declared) => (declared?.from === undefined ? declared : declared.of))
+    .filter(Array.isArray);
+  const found = new Set<Untyped>(lists.flat());
+  for (const value of found)
+    if (Object(value) === value) for (const part of Object.values(value)) found.add(part);
+  return [...found].filter((value) => Object(value) === value);
+};
+
+const mayEqual = (value: Value, actual: Untyped): boolean => {
+  if (value.kind === "constant") return value.value === actual;
+  if (value.kind === "array") return value.items.every((item, i) => mayEqual(item, actual?.[i]));
+  if (value.kind !== "object") return true;
+  return [...value.members].every(
+    ([name, member]) =>
+      typeof name === "symbol" || (name in Object(actual) && mayEqual(member, actual[name])),
+  );
+};
+
+/** Finds `s.owner !== undefined` for an optional, and `rows.find(...) !== null`. */
+export const findWrongMissingValues = (seen: Observations, text: string): Warning[] => {
+  const sides = listSides(seen).filter(
+    ({ other: { node, value } }) =>
+      // A member of an object may get another value later, so the constant must be written here.
+      value.kind === "constant" && value.node === node && (value.value ?? null) === null,
+  );
+  const isNullTest = ({ other }: Side) => other.node.type === "NullLiteral";
+  const getKey = ({ comparison, subject }: Side, isNull: boolean) =>
+    `${comparison.scope.call?.node.start} ${isNull} ${quote(text, subject.node)}`;
+  const tests = new Set(sides.map((side) => getKey(side, isNullTest(side))));
+  return sides.flatMap((side) => {
+    const { comparison, subject } = side;
+    const { value } = subject;
+    const isNull = isNullTest(side);
+    // Code that tests for both is right.
+    if (tests.has(getKey(side, !isNull))) return [];
+    if (comparison.by === "loose" || value.kind !== "typed") return [];
+    const isWrong = isNull
+      ? value.mayBeUndefined && !value.schemas.some(isNullable)
+      : !value.mayBeUndefined && value.schemas.every(isNullable);
+    if (!isWrong) return [];
+    const [wrong, right] = isNull ? ["null", "undefined"] : ["undefined", "null"];
+    return {
+      node: comparison.node,
+      text: `${quote(text, comparison.node)}: a missing value is ${right} here, never ${wrong}. Compare with ${right}.`,
+    };
+  });
+};
+
+const isPartialMap = (type: Schema): boolean => type.kind === "map" && isNullable(type.values);
+
+/** Finds `key in s.files` and `Object.keys(s.files).length`. */
+export const findKeyTests = ({ keyTests }: Observations, text: string): Warning[] =>
+  keyTests
+    .filter(({ value }) => hasType(value, isPartialMap))
+    .map(({ node }) => {
+      const isIn = node.type === "BinaryExpression";
+      const has = isIn
+        ? `${quote(text, node.right)}.has(${quote(text, node.left)})`
+        : "map.has(key)";
+      const fix = node.type.endsWith("MemberExpression") ? `Key.count((key) => ${has})` : has;
+      return {
+        node,
+        text: `${quote(text, node)} also sees the keys without a value, because a partial map keeps them with null. Write ${fix}.`,
+      };
+    });
+
+/** Finds `if (s.owner)`. The audit reports that as an error, but only in the calls that it samples. */
+export const findTruthTestsOfIds = ({ truthTests }: Observations, text: string): Warning[] =>
+  truthTests.flatMap(({ node, value }) => {
+    if (!hasType(value, (type) => unwrapType(type).kind === "ids")) return [];
+    const id = quote(text, node);
+    const missing = value.schemas.some(isNullable) ? "null" : "undefined";
+    return {
+      node,
+      text: `${id} is used as a truth value, but the first id is 0, which is false. Write ${id} !== ${missing}, or ?? for a default.`,
+    };
+  });

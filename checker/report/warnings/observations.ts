@@ -1,0 +1,46 @@
+// What the interpreter sees in steps and properties. A helper is seen once for each call.
+import type { Function as FunctionNode, Node } from "@babel/types";
+import type { Scope } from "./scope.ts";
+import type { Value } from "./values.ts";
+
+export interface Operand {
+  readonly node: Node;
+  readonly value: Value;
+}
+
+/** An equality operator, a `case`, or a call such as `includes`. */
+export interface Comparison {
+  readonly node: Node;
+  readonly scope: Scope;
+  readonly operands: readonly [Operand, Operand];
+  /** "loose" is `==`. Sets and networks compare by "content". */
+  readonly by: "identity" | "loose" | "content";
+}
+
+/** An assignment, or a call of a method such as `push`. */
+export interface Write {
+  readonly node: Node;
+  readonly scope: Scope;
+  /** The assigned variable, or the object that is changed. */
+  readonly target: Operand;
+  /** The operator or the method. */
+  readonly operation: string;
+  /** Whether the variable itself gets another value. */
+  readonly isVariable: boolean;
+}
+
+export class Observations {
+  readonly comparisons: Comparison[] = [];
+  /** Tests of which keys a map has, each with the map as its value. */
+  readonly keyTests: Operand[] = [];
+  readonly truthTests: Operand[] = [];
+  readonly writes: Write[] = [];
+  readonly functions: Set<FunctionNode> = new Set();
+  /** The name of the array method, for each function that was its callback. */
+  readonly callbacks: Map<Node, string> = new Map();
+}
+
+export interface Warning {
+  readonly node: Node;
+  readonly text: string;
+}

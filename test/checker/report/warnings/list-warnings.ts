@@ -1,0 +1,29 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { transformSync } from "esbuild";
+import { listSpecWarnings } from "../../../../checker/report/warnings/spec-warnings.ts";
+import * as language from "../../../../specs/language/index.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+
+/**
+ * Runs the source of a file, and returns the specs that it builds and their warnings. Every import
+ * gives the language, unless it is among `modules`.
+ */
+export const examineSource = (source: string, modules: Record<string, object> = {}) => {
+  const specs: language.AnySpec[] = [];
+  const collect = (declare: (definition: never) => unknown) => (definition: never) => {
+    specs.push(declare(definition) as language.AnySpec);
+    return specs.at(-1);
+  };
+  const quorate = { ...language, spec: collect(language.spec), program: collect(language.program) };
+  const folder = temporaryFolder();
+  const file = join(folder, "spec.ts");
+  writeFileSync(file, source);
+  const define = { "import.meta.url": JSON.stringify(`file://${file}`) };
+  const { code } = transformSync(source, { loader: "ts", format: "cjs", define });
+  new Function("require", "module", code)((name: string) => modules[name] ?? quorate, {});
+  return {
+    specs,
+    warnings: [...new Set(specs.flatMap((one) => listSpecWarnings(file, one, folder)))],
+  };
+};

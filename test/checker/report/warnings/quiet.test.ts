@@ -1,0 +1,32 @@
+// The specs of the catalogue and the manual are correct, so none may get a warning. None is searched.
+import { expect, test } from "vitest";
+import { findInstanceModule } from "../../../../checker/report/context.ts";
+import { listSpecWarnings } from "../../../../checker/report/warnings/spec-warnings.ts";
+import { catalogue } from "../../../../specs/index.ts";
+import { blocks } from "../../../docs/pages.ts";
+import { isInstance } from "../../../support/is-instance.ts";
+import { examineSource } from "./list-warnings.ts";
+
+test("no instance of the catalogue gets a warning", async () => {
+  const warnings = new Set<string>();
+  for (const { load } of catalogue)
+    for (const instance of Object.values(await load()).filter(isInstance))
+      if (instance.mutant === undefined)
+        for (const line of listSpecWarnings(findInstanceModule(instance), instance.spec, "."))
+          warnings.add(line);
+  expect([...warnings]).toEqual([]);
+});
+
+const examples = blocks.filter(
+  ({ kind, text }) => (kind === "file" || kind === "draft") && /\b(spec|program)\(\{/.test(text),
+);
+
+test("no spec of the manual gets a warning", () => {
+  expect(examples.length).toBeGreaterThan(10);
+  for (const { page, name, text } of examples) {
+    // An example that is a test file only has to build its spec.
+    const { specs, warnings } = examineSource(text, { vitest: { test: () => {} } });
+    expect(specs.length, `${page}: ${name}`).toBeGreaterThan(0);
+    expect(warnings, `${page}: ${name}`).toEqual([]);
+  }
+});
