@@ -3,11 +3,14 @@ import {
   type CommandRow,
   commonOptions,
   type LoadModule,
+  positiveIntegerParser,
   positiveNumberParser,
 } from "./command-table.ts";
 import { type BackupFlags, type RestoreFlags, runOptions, tlsOptions } from "./node-options.ts";
 
 const json = { flags: "--json", description: "describe the backup as one line of JSON" };
+
+const parseIndex = positiveIntegerParser("the indexes of log entries, such as 12 or 12,15");
 
 export const backupRow: CommandRow<BackupFlags> = {
   usage: "backup <file>",
@@ -64,6 +67,12 @@ Exit status:
     machine: {
       flags: "--machine <file>",
       description: "the module that exports the state machine, if the cluster ran your own",
+    },
+    skip: {
+      flags: "--skip <list>",
+      description:
+        "comma-separated indexes of log entries whose commands throw, to leave those out",
+      parse: (text, before = []) => [...before, ...text.split(",").map(parseIndex)],
     },
     json,
     ...commonOptions,

@@ -53,6 +53,7 @@ export interface RestoreFlags
   extends CommonFlags,
     Pick<RunFlags, "id" | "peers" | "data" | "cluster"> {
   readonly machine?: string;
+  readonly skip?: readonly number[];
   readonly json?: true;
 }
 export interface AskFlags extends ClusterFlags {

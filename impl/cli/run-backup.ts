@@ -62,7 +62,8 @@ export const runRestore = async (
         `${file} holds ${header.protocol}, not ${protocol.name}; pass --machine with the module that exports its state machine`,
       );
     const cluster = flags.cluster ?? DEFAULT_CLUSTER;
-    const result = await restore(protocol, { file: files, id, peers, data, cluster });
+    const { skip } = flags;
+    const result = await restore(protocol, { file: files, id, peers, data, cluster, skip });
     if (result.warning !== undefined) process.stderr.write(`quorate: WARNING: ${result.warning}\n`);
     const text =
       `restored ${result.entries} entries of ${result.protocol} into ${data}, from the backup of ${result.time} (${result.files.join(", ")}; term ${result.term})\n` +

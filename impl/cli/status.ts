@@ -53,6 +53,9 @@ export const formatStatus = (status: NodeStatus): string => {
     ...(status.sessions ? [["sessions", formatSessions(status.sessions)]] : []),
     ["running for", formatDuration(seconds)],
     ...(status.alarms ?? []).map((alarm) => ["ALARM", alarm]),
+    ...Object.entries(peers).flatMap(([peer, { refusal }]) =>
+      refusal === undefined ? [] : [["refused", `${peer}: ${refusal}`]],
+    ),
   ];
   const peerRows = Object.entries(peers).map(
     ([peer, { address, connected, waiting, dropped, behind, silentSeconds }]) => {

@@ -126,13 +126,16 @@ export const sliceText = (text: string, at: number, length: number): string => {
 
 const FRAGMENT_TYPE = "$fragment";
 
-interface FragmentRecord extends Fragment {
+export interface FragmentRecord extends Fragment {
   readonly type: typeof FRAGMENT_TYPE;
   /** Position in the run, from 0. */
   readonly index: number;
   /** Length of the run. */
   readonly count: number;
 }
+
+export const isFragment = (record: Tagged): record is FragmentRecord =>
+  record.type === FRAGMENT_TYPE;
 
 /** The records to write in place of one that is larger than `maxSize`. */
 export const splitRecord = (record: Tagged, maxSize: number): Tagged[] =>

@@ -34,3 +34,9 @@ export const logEvent = <P extends Protocol>(
   const { kind, ...fields } = event;
   logger[LEVELS[kind] ?? "warn"]({ ...fields, node, event: kind }, message);
 };
+
+/** For a node without a logger, whose failure would otherwise go unnoticed. */
+export const printIfError = <P extends Protocol>(node: string, event: NodeEvent<P>): void => {
+  if (event.kind === "failed" || (event.kind === "machine" && event.level === "alarm"))
+    process.stderr.write(`quorate: node ${node} ${formatNodeEvent(event)}\n`);
+};

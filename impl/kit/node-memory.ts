@@ -44,6 +44,11 @@ export interface NodeMemory<S> {
   } | null;
   /** Servers only: the checkpoint in progress, if it streams a large state machine. */
   streaming?: StreamedCheckpoint | undefined;
+  /**
+   * Servers only: set while a checkpoint that was due at the start has not begun. It holds the log's
+   * size and each replica's index at the start.
+   */
+  overdue?: { readonly logSize: number; readonly indexes: readonly number[] } | undefined;
   /** Messages from the node to itself that wait for the disk. */
   toItself: { readonly message: Tagged; readonly after: Lsn }[];
   requests: RequestCache;

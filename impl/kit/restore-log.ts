@@ -18,7 +18,8 @@ import { applyRestoreMarker, type RestoreMarker } from "./restore-marker.ts";
 import { fitRetentionToHeap } from "./retention.ts";
 import type { AnyHandlers } from "./runner.ts";
 import type { Schema, Tagged } from "./schema.ts";
-import { orderForReplay, wrapCheckpoint } from "./streamed-checkpoint.ts";
+import { replayWithSkips, WriteFilter } from "./skip-commands.ts";
+import { orderForReplay, takeCheckpoint } from "./streamed-checkpoint.ts";
 import { ReplicaMonitor } from "./supervisor/replica-monitor.ts";
 import { reiterable } from "./values.ts";
 
@@ -48,11 +49,15 @@ export interface RestoredLog {
   readonly records: Iterable<Tagged>;
 }
 
-/** The order of `backups` does not matter. @throws BackupError if they cannot be restored. */
+/**
+ * The order of `backups` does not matter. `skip` lists the entries whose commands throw.
+ * @throws BackupError if they cannot be restored.
+ */
 export const restoreLog = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   backups: readonly LoadedBackup[],
   target: RestoreTarget,
+  skip: readonly number[] = [],
 ): RestoredLog => {
   const ordered = backups
     .map((backup) => ({ ...backup, records: toReplayOrder(backup.records) }))
@@ -65,24 +70,32 @@ export const restoreLog = <W extends Schema, S>(
   const { node, committed } = used[0].header;
   const source: BackupSource = { node, committed: used.length === 1 ? committed : null };
   const identity = [used.map(({ header }) => header.id), target.cluster, target.members.toSorted()];
+  // Nodes that skip different entries have different states, and must not form a cluster.
+  if (skip.length > 0) identity.push([...new Set(skip)].map(String).sort());
   const origin = createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 16);
 
-  const { handlers, memory, position } = replayBackup(protocol, records, target);
-  const ranks = Object.values(protocol.backup?.rank?.(memory.state, source) ?? {});
+  const { result, skipped } = replayWithSkips(skip, (filter) => {
+    const { handlers, memory, position } = replayBackup(protocol, records, target, filter);
+    const ranks = Object.values(protocol.backup?.rank?.(memory.state, source) ?? {});
+    const { nodes } = target;
+    const marker: RestoreMarker = { type: "$restored", position, source, nodes, origin };
+    const entries = applyRestoreMarker(handlers, memory, marker);
+    return { handlers, memory, ranks, marker, entries };
+  });
+  const { handlers, memory, ranks, marker, entries } = result;
   const term = Math.max(0, ...ranks.map((rank) => rank.term));
-  const warnings = ranks.flatMap(({ warning }) => warning ?? []);
-  const marker: RestoreMarker = {
-    type: "$restored",
-    position,
-    source,
-    nodes: target.nodes,
-    origin,
-  };
-  const entries = applyRestoreMarker(handlers, memory, marker);
+  const warnings = [
+    ...ranks.flatMap(({ warning }) => warning ?? []),
+    ...skipped.map(({ index, message }) => `Skipped in entry ${index}: ${message}.`),
+  ];
 
   const checkpoint = reiterable(() => takeCheckpoint(handlers, memory.state));
   const problem = findSaveProblem(checkpoint);
   if (problem === undefined) return { used, origin, entries, term, warnings, records: checkpoint };
+  if (skipped.length > 0)
+    throw new BackupError(
+      `${problem} Without a snapshot, the new node would run the skipped commands again. Restore with an \`apply\` that checks for them`,
+    );
   warnings.push(`${problem} The node got the backup's whole log instead, so nothing is lost.`);
   return { used, origin, entries, term, warnings, records: concatenate(records, [marker]) };
 };
@@ -96,6 +109,7 @@ export const replayBackup = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   records: Iterable<Tagged>,
   { self, nodes }: Pick<RestoreTarget, "self" | "nodes">,
+  filter: WriteFilter = new WriteFilter(),
 ): { handlers: AnyHandlers<S>; memory: NodeMemory<S>; position: number } => {
   const config = resolveConfig(protocol, { nodes });
   const handlers = prepareHandlers(protocol);
@@ -105,17 +119,9 @@ export const replayBackup = <W extends Schema, S>(
   // With a monitor, a replica is bounded and saved as on a running node.
   fitRetentionToHeap(getUsableHeapBytes());
   const views = protocol.replicas?.(memory.state) ?? [];
-  for (const view of views) new ReplicaMonitor(view, self, false, () => undefined, views.length);
+  for (const [replica, view] of views.entries())
+    filter.attach(new ReplicaMonitor(view, self, false, () => undefined, views.length), replica);
   return { handlers, memory, position: applyRecords(handlers, memory, records) };
-};
-
-const takeCheckpoint = <S>(
-  { checkpoint, replicas }: AnyHandlers<S>,
-  state: S,
-): Iterable<Tagged> => {
-  const streams: Iterable<Tagged>[] = [];
-  const records = [...checkpoint(state, replicas && ((stream) => void streams.push(stream)))];
-  return streams.length === 0 ? records : wrapCheckpoint([...streams, records]);
 };
 
 /** Takes a checkpoint without keeping it, because its last chunk may be the one that fails. */

@@ -16,7 +16,10 @@ type CheckpointRecord =
 /** The characters that are written whenever the disk has caught up. */
 const PORTION_SIZE = 2 ** 18;
 /** The checkpoint grows this much faster than the rest of the log, so that it ends under any load. */
-const SPEEDUP = 4;
+export const SPEEDUP = 4;
+
+/** Takes the place of a record of an interrupted checkpoint. No `begin` precedes it, so it is ignored. */
+export const ABANDONED_RECORD = { type: TYPE, step: "record", record: null } as Tagged;
 
 export class StreamedCheckpoint {
   readonly #records: Iterator<CheckpointRecord>;
@@ -62,6 +65,22 @@ export function* wrapCheckpoint(sources: readonly Iterable<Tagged>[]): Generator
   yield { type: TYPE, step: "end" };
 }
 
+interface CheckpointHandlers<S> {
+  readonly checkpoint: (state: S, stream?: (records: Iterable<Tagged>) => void) => Iterable<Tagged>;
+  readonly replicas?: unknown;
+}
+
+/** Yields the records of a checkpoint without interruption. The state must not change meanwhile. */
+export function* takeCheckpoint<S>(
+  { checkpoint, replicas }: CheckpointHandlers<S>,
+  state: S,
+): Iterable<Tagged> {
+  if (replicas === undefined) return yield* checkpoint(state);
+  const streams: Iterable<Tagged>[] = [];
+  const records = [...checkpoint(state, (stream) => void streams.push(stream))];
+  yield* streams.length === 0 ? records : wrapCheckpoint([...streams, records]);
+}
+
 /** Splits a log into its last complete streamed checkpoint, if any, and the records that follow. */
 export const separateCheckpoint = <R extends Tagged>(
   records: Iterable<R>,
@@ -101,7 +120,7 @@ export const orderForReplay = (records: Iterable<Tagged>): Iterable<Tagged> => {
   });
 };
 
-const isWrapper = (record: Tagged): record is CheckpointRecord => record.type === TYPE;
+export const isWrapper = (record: Tagged): record is CheckpointRecord => record.type === TYPE;
 
 function* numberRecords(records: Iterable<Tagged>): Iterable<[at: number, record: Tagged]> {
   let at = 0;

@@ -13,7 +13,7 @@ export interface SessionStatus {
 
 /** The part of the status that the protocol supplies. */
 export interface CoreStatus {
-  /** The node's role in one word, such as leader, follower or replica. */
+  /** The node's role in one word, such as leader, follower, replica, stopped or failed. */
   readonly role: string;
   /** How many entries or keys each peer lags behind, as far as this node knows. */
   readonly behind?: Readonly<Record<string, number>>;
@@ -47,6 +47,8 @@ export interface PeerStatus {
   readonly behind?: number;
   /** The time since its last heartbeat: 0 or 1 for a healthy peer. Earlier releases omit it. */
   readonly silentSeconds?: number;
+  /** Why the two nodes refuse each other, if they do. */
+  readonly refusal?: string;
 }
 
 export interface NodeStatus extends Partial<CoreStatus> {

@@ -14,6 +14,7 @@
  * Spec:   specs/transactions/lock-service.ts, in which a lease may end at any time.
  */
 import { z } from "zod";
+import { trustReads } from "../kit/built-in-machines.ts";
 import { dictionary, name as nameField, natural } from "../kit/fields.ts";
 import { replicated } from "../kit/state-machine.ts";
 
@@ -87,6 +88,8 @@ export const lockService = replicated({
     },
   },
 });
+
+trustReads(lockService);
 
 const getLock = ({ locks }: LockService, name: string): Lock | undefined => locks[name];
 

@@ -12,6 +12,8 @@
  *         2.1, for a coordinator whose state is replicated.
  * Spec:   specs/commit/two-phase-commit.ts, of which this is the transaction manager.
  */
+
+import { trustReads } from "../../kit/built-in-machines.ts";
 import { clock } from "../../kit/clock.ts";
 import { name, natural, z } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
@@ -127,3 +129,5 @@ export const coordinator = replicated({
     },
   },
 });
+
+trustReads(coordinator);

@@ -29,6 +29,8 @@ export interface ReplicaObserver {
   beforeCommand(command: Tagged): void;
   /** Called with the result of that command, unless the machine did not run it. */
   afterCommand(result: Tagged): void;
+  /** Called in place of each write, which `apply` runs. Only a restore has this. */
+  runWrite?(apply: () => Tagged): Tagged;
   /** Called when a snapshot replaces the state. */
   restored(sessionTimes?: SessionTimes): void;
   /** Reports why the state cannot be saved, or undefined once it can. */
@@ -84,10 +86,14 @@ export class ReplicaError extends Error {
   readonly #replica: Replica;
   readonly #restoreCount: number | undefined;
 
-  constructor(replica: Replica, message: string) {
-    super(message);
+  constructor(replica: Replica, message: string, options?: ErrorOptions) {
+    super(message, options);
     this.#replica = replica;
     this.#restoreCount = restoreCounts.get(replica);
+  }
+
+  isOfSameReplica(other: ReplicaError): boolean {
+    return this.#replica === other.#replica;
   }
 
   get isSuperseded(): boolean {

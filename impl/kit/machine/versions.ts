@@ -9,8 +9,9 @@ import { isDeepEqual } from "../../runtime/plain-data.ts";
 import { clock } from "../clock.ts";
 import { type CommandParser, createCommandParser, parseOmitted } from "../command-parser.ts";
 import { type Tagged, unionOf, type Variants } from "../schema.ts";
-import { type AnyStateMachine, applyCommand, listVersions } from "../state-machine.ts";
+import { type AnyStateMachine, ApplyError, applyCommand, listVersions } from "../state-machine.ts";
 import { requireSync } from "../synchronous.ts";
+import { explainApplyError } from "./command-error.ts";
 import { evictCommands } from "./evictions.ts";
 import { getObserver, type Replica, ReplicaError } from "./replica.ts";
 import { trimCommands } from "./trim-results.ts";
@@ -219,9 +220,18 @@ export const runLoggedCommand = (
   if (typeof command === "string") return refuse(command);
   const isObserved = observer !== undefined && !active.reads.includes(command.type);
   if (isObserved) observer.beforeCommand(command);
-  const result = applyCommand(active, replica.machine, command);
-  if (isObserved) observer.afterCommand(result);
-  return result;
+  try {
+    const result =
+      isObserved && observer.runWrite !== undefined
+        ? observer.runWrite(() => applyCommand(active, replica.machine, command))
+        : applyCommand(active, replica.machine, command);
+    if (isObserved) observer.afterCommand(result);
+    return result;
+  } catch (error) {
+    throw error instanceof ApplyError
+      ? explainApplyError(error, replica, observer?.index())
+      : error;
+  }
 };
 
 /** Runs a read that is not in the log. */

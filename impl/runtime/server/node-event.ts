@@ -28,7 +28,7 @@ export type NodeEvent<P extends Protocol> =
     }
   /** The core rejected an input as invalid. */
   | { readonly kind: "rejected"; readonly from: NodeId; readonly why: string }
-  /** A report about the node's state machines. An alarm also appears in the node's status. */
+  /** A report about the node's state machines or its peers. An alarm also appears in the node's status. */
   | {
       readonly kind: "machine";
       readonly level: "info" | "warning" | "alarm";

@@ -2,7 +2,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Core, Protocol } from "../core.ts";
-import type { NodeStatus } from "../status.ts";
+import type { CoreStatus, NodeStatus } from "../status.ts";
 import { formatAddress } from "../tcp/address.ts";
 import type { Transport } from "../tcp/transport.ts";
 import type { Log } from "../wal/log.ts";
@@ -34,14 +34,35 @@ export interface StatusSources<P extends Protocol> {
   readonly taken: number;
   readonly answered: number;
   readonly rejected: number;
+  /** Alarms that the core does not know of. */
+  readonly alarms?: readonly string[];
+  /** Set once the core takes no more steps. */
+  readonly end?: "stopped" | "failed" | undefined;
 }
+
+/** A core that has ended still holds its last role, and what it knew about the leader and the peers. */
+const describeCore = <P extends Protocol>({
+  core,
+  state,
+  alarms: others = [],
+  end,
+}: StatusSources<P>): Partial<CoreStatus> => {
+  const status: Partial<CoreStatus> = core.standing?.(state) ?? {};
+  const alarms = [...others, ...(status.alarms ?? [])];
+  return {
+    ...status,
+    ...(alarms.length > 0 && { alarms }),
+    ...(end && { role: end, behind: {} }),
+    ...(end && status.also?.leader !== undefined && { also: { ...status.also, leader: "none" } }),
+  };
+};
 
 export const buildNodeStatus = async <P extends Protocol>(
   sources: StatusSources<P>,
 ): Promise<NodeStatus> => {
-  const { core, state, log, transport, data, startedAt, taken, answered, rejected } = sources;
+  const { log, transport, data, startedAt, taken, answered, rejected } = sources;
   const { node, protocol, version, cluster, incarnation } = log.identity;
-  const { behind = {}, ...coreStatus } = core.standing?.(state) ?? {};
+  const { behind = {}, ...coreStatus } = describeCore(sources);
   const peers = Object.entries(transport.peers()).map(([peer, status]) => {
     return [peer, peer in behind ? { ...status, behind: behind[peer] } : status];
   });

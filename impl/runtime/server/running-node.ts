@@ -4,7 +4,15 @@ import type { NodeStatus } from "../status.ts";
 import type { Address } from "../tcp/address.ts";
 import type { Limits } from "../tcp/limits.ts";
 import type { TlsCredentials } from "../tcp/tls.ts";
+import type { LogOptions } from "../wal/open-log.ts";
 import type { NodeEvent } from "./node-event.ts";
+
+/** What the protocol knows about the space that its log takes. */
+export interface LogUpkeep<P extends Protocol>
+  extends Pick<LogOptions, "prepareRecord" | "findReplacements"> {
+  /** Returns the free bytes that the node needs until it has compacted its log. It may throw. */
+  measureNeededSpace(state: P["state"]): number;
+}
 
 export interface NodeOptions<P extends Protocol> {
   readonly core: Core<P>;
@@ -31,6 +39,7 @@ export interface NodeOptions<P extends Protocol> {
   /** Whether the node answers a command from its own state, which only a member keeps current. */
   isStaleRead?(command: P["command"]): boolean;
   readonly limits?: Partial<Limits>;
+  readonly upkeep?: LogUpkeep<P>;
   /** Mutual TLS for peers and clients. Without it, nothing is encrypted or authenticated. */
   readonly security?: TlsCredentials | undefined;
   /** Intercepts incoming messages. It may pass each to `deliver`, or change, delay or drop it. */

@@ -8,6 +8,7 @@ export interface Shutdown {
   stop(): Promise<void>;
   /** Resolves when everything is closed, with the failure if there was one. */
   readonly ended: Promise<Error | undefined>;
+  readonly failure: Error | undefined;
 }
 
 export interface ShutdownHooks {
@@ -15,6 +16,8 @@ export interface ShutdownHooks {
   drain(): Promise<void>;
   /** Closes everything; it may reject. */
   close(): Promise<void>;
+  /** May add to the error of a failure. */
+  explain?(error: Error): Error;
   event(
     event:
       | { readonly kind: "stopping" | "stopped" }
@@ -22,7 +25,7 @@ export interface ShutdownHooks {
   ): void;
 }
 
-export const createShutdown = ({ drain, close, event }: ShutdownHooks): Shutdown => {
+export const createShutdown = ({ drain, close, event, explain }: ShutdownHooks): Shutdown => {
   let failure: Error | undefined;
   let closing: Promise<void> | undefined;
   let resolveEnded: (failure: Error | undefined) => void = () => undefined;
@@ -32,7 +35,8 @@ export const createShutdown = ({ drain, close, event }: ShutdownHooks): Shutdown
 
   const recordFailure = (reason: unknown): void => {
     if (failure) return;
-    failure = reason instanceof Error ? reason : new Error(String(reason));
+    const error = reason instanceof Error ? reason : new Error(String(reason));
+    failure = explain?.(error) ?? error;
     event({ kind: "failed", error: failure });
   };
 
@@ -55,6 +59,9 @@ export const createShutdown = ({ drain, close, event }: ShutdownHooks): Shutdown
     },
     stop: () => (closing ??= drainAndFinish()),
     ended,
+    get failure() {
+      return failure;
+    },
   };
 };
 

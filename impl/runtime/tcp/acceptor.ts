@@ -59,8 +59,8 @@ export interface Acceptor {
 const MAX_BACKUPS = 4;
 
 /** A node without a leader refuses clients as `late`, but it can still answer stale reads. */
-export const isTurnedAway = (hello: Hello | undefined, { code }: Refusal): boolean =>
-  hello?.role === "client" && !(hello.staleReads && code === "late");
+export const isTurnedAway = (hello: Hello | undefined, { code, hasFailed }: Refusal): boolean =>
+  hello?.role === "client" && !(hello.staleReads && code === "late" && !hasFailed);
 
 /** Rejects if the address cannot be bound. */
 export const startAcceptor = async (

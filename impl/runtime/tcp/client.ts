@@ -37,7 +37,7 @@ export interface Pending<Result> extends HasDeadline {
 export interface RequestOwner<Result> {
   /** The request was answered or has failed. */
   settled(request: PendingRequest<Result>, isAnswered: boolean): void;
-  /** Returns why the client is not connected, or undefined if it is. */
+  /** Returns why the client is not connected or a node has failed, if either is so. */
   trouble(): string | undefined;
 }
 
@@ -212,6 +212,8 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   let lastSeq = 0;
   let closed = false;
   let connectionError: string | undefined;
+  /** Why a node has failed, unless another has answered since. */
+  let nodeFailure: string | undefined;
   /** The hello of the node to which the client is connecting. */
   let lastHello: NodeHello | undefined;
   /** The addresses that refused this client permanently. If all did, waiting is pointless. */
@@ -346,6 +348,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       frame: onReply,
       lost: (why, refusal) => {
         [current, connectionError] = [undefined, why];
+        if (refusal?.hasFailed) [nodeFailure, connectionError] = [refusal.why, undefined];
         if (refusal?.code === "malformed") onMalformed(refusal);
         for (const request of [...pending.values()])
           if (request.once && request.sent)
@@ -366,9 +369,10 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
         if (isIsolating) sendUnsent();
         switchNodeIfNeeded();
       }
+      if (isAnswered) nodeFailure = undefined;
       if (isAnswered && boundTo.size > 0) boundTo.delete(request.seq);
     },
-    trouble: () => connectionError,
+    trouble: () => [connectionError, nodeFailure].filter(Boolean).join("; ") || undefined,
   };
 
   const request = (

@@ -17,8 +17,8 @@ export class RequestFailed extends Error {
    */
   readonly outcome: "unknown" | "not-sent";
 
-  constructor(seq: number, outcome: keyof typeof OUTCOME_TEXT, why: string) {
-    super(`${why}: ${OUTCOME_TEXT[outcome]}`);
+  constructor(seq: number, outcome: keyof typeof OUTCOME_TEXT, why: string, cause?: Error) {
+    super(`${why}: ${OUTCOME_TEXT[outcome]}`, cause && { cause });
     this.seq = seq;
     this.outcome = outcome === "refused" ? "not-sent" : outcome;
   }

@@ -17,6 +17,9 @@ import { createSegment, parseSegmentName, readSegmentHeader, type Segment } from
 /** The subfolder that holds the lock's links and sockets (see lock.ts). */
 export const LOCK_FOLDER = "lock";
 
+/** Marks a complete file that replaces its segment and all later ones (see rewrite-tail.ts). */
+export const REWRITTEN_SUFFIX = ".rewritten";
+
 /** The files of a log's directory, by kind. */
 export interface DirectoryListing {
   /** Oldest first. */
@@ -25,6 +28,8 @@ export interface DirectoryListing {
   readonly unfinished: readonly string[];
   /** Names of files that do not belong to a log. */
   readonly foreign: readonly string[];
+  /** A rewrite that was interrupted: the path that its file will get, and the segments to delete. */
+  readonly rewrite?: { readonly path: string; readonly superseded: readonly string[] };
 }
 
 /** Returns undefined if the directory does not exist. Dotfiles and lost+found are ignored. */
@@ -37,14 +42,31 @@ export const listDirectory = async (
   const segments: Segment[] = [];
   const unfinished: string[] = [];
   const foreign: string[] = [];
+  let rewritten: Segment | undefined;
   for (const name of [...names].sort()) {
-    const firstLsn = parseSegmentName(name);
-    if (firstLsn !== undefined) segments.push({ path: join(directory, name), firstLsn });
+    const isRewritten = name.endsWith(REWRITTEN_SUFFIX);
+    const firstLsn = parseSegmentName(isRewritten ? name.slice(0, -REWRITTEN_SUFFIX.length) : name);
+    if (firstLsn !== undefined && isRewritten)
+      rewritten = { path: join(directory, name), firstLsn };
+    else if (firstLsn !== undefined) segments.push({ path: join(directory, name), firstLsn });
     else if (isUnfinished(name)) unfinished.push(join(directory, name));
     else if (!isKnown(name)) foreign.push(name);
   }
-  return { segments, unfinished, foreign };
+  return { segments, unfinished, foreign, ...(rewritten && applyRewrite(segments, rewritten)) };
 };
+
+const applyRewrite = (
+  segments: readonly Segment[],
+  rewritten: Segment,
+): Pick<DirectoryListing, "segments" | "rewrite"> => ({
+  segments: [...segments.filter(({ firstLsn }) => firstLsn < rewritten.firstLsn), rewritten],
+  rewrite: {
+    path: rewritten.path.slice(0, -REWRITTEN_SUFFIX.length),
+    superseded: segments
+      .filter(({ firstLsn }) => firstLsn > rewritten.firstLsn)
+      .map(({ path }) => path),
+  },
+});
 
 /** An unknown file may mean that this is the wrong directory, or that a segment was renamed. */
 export const rejectForeignFiles = (directory: string, { foreign }: DirectoryListing): void => {

@@ -21,6 +21,8 @@ export interface Files {
    * been interrupted.
    */
   makeFolder(folder: string): Promise<void>;
+  /** Returns the bytes that can still be written to the folder's disk. */
+  freeBytes?(folder: string): Promise<number>;
 }
 
 export interface OpenFile {

@@ -48,13 +48,14 @@ export class LogError extends Error {
   }
 }
 
+export const isDiskFull = (error: unknown): boolean =>
+  ["ENOSPC", "EDQUOT"].includes((error as NodeJS.ErrnoException | undefined)?.code ?? "");
+
 /** Wraps a file system error with context and advice. A `LogError` passes through unchanged. */
 export const asLogError = (error: unknown, context: string, advice: string): LogError => {
   if (error instanceof LogError) return error;
   const detail = error instanceof Error ? error.message : String(error);
-  const isFull = ["ENOSPC", "EDQUOT"].includes(
-    (error as NodeJS.ErrnoException | undefined)?.code ?? "",
-  );
+  const isFull = isDiskFull(error);
   const problem = isFull
     ? `${context}: the disk is full (${detail}). Free some space.`
     : `${context}: ${detail}.`;

@@ -2,9 +2,9 @@
 //
 // A log is a directory (directory.ts) of segment files (segment.ts) and a few JSON files
 // (metadata.ts). A segment is a sequence of checksummed frames (frame.ts). Opening takes the lock
-// (lock.ts), reads the segments and repairs a torn tail (recover.ts, read-segment.ts). It returns a
-// `Log` (log.ts), which batches records for the segment writer (writer.ts). Apart from the lock,
-// all I/O goes through the interface in files.ts.
+// (lock.ts), reads the segments and repairs a torn tail (recover.ts, read-segment.ts), and may free
+// the space of useless records (rewrite-tail.ts). It returns a `Log` (log.ts), which batches records
+// for the segment writer (writer.ts). Apart from the lock, all I/O goes through files.ts.
 import type { Durable, Lsn, Protocol } from "../core.ts";
 import { requireSupportedPlatform } from "../platform.ts";
 import {
@@ -25,7 +25,8 @@ import {
   requireOwner,
 } from "./metadata.ts";
 import { realFiles } from "./real-files.ts";
-import { recover, type TornTail } from "./recover.ts";
+import { type RecoveredLog, recover, type TornTail } from "./recover.ts";
+import { finishRewrite, rewriteTail } from "./rewrite-tail.ts";
 import { createSegmentWriter } from "./writer.ts";
 
 /** The options of `openLog`. */
@@ -49,6 +50,15 @@ export interface LogOptions extends LogOwner {
    * has is faster, because the file system need not journal a new length. Default: 0.
    */
   readonly aheadBytes?: number;
+  /** Receives each record as it is read, and may change how it is held in memory. */
+  prepareRecord?(record: Protocol["record"]): void;
+  /**
+   * Returns small records, by position, to write in place of large ones that are no longer needed.
+   * The log keeps the old ones if the disk has no room to make the change.
+   */
+  findReplacements?(
+    records: readonly Protocol["record"][],
+  ): ReadonlyMap<number, Protocol["record"]>;
 }
 
 /** The result of `openLog`. */
@@ -118,16 +128,26 @@ const openLocked = async <P extends Protocol>(
   for (const path of before.listing.unfinished) await files.remove(path);
   const identity =
     before.identity ?? (await initialiseDirectory(files, directory, options, before.listing));
-  const { listing } = before.identity
-    ? before
-    : await inspectDirectory(files, directory, { ...options, initialise: false });
+  const { rewrite } = before.listing;
+  if (rewrite) await finishRewrite(files, directory, rewrite);
+  const { listing } =
+    before.identity && !rewrite
+      ? before
+      : await inspectDirectory(files, directory, { ...options, initialise: false });
   const peers = await readPeers(files, directory);
-  const { records, sealed, tail, torn, endsInZeros } = await recover(
+  const recovered = await recover(
     files,
     directory,
     identity,
     listing,
     options.reached?.(identity.incarnation),
+    options.prepareRecord,
+  );
+  const { records, sealed, tail, torn, endsInZeros } = await replaceRecords(
+    files,
+    directory,
+    recovered,
+    options,
   );
   const { aheadBytes = 0 } = options;
   const writerOptions = {
@@ -147,6 +167,21 @@ const openLocked = async <P extends Protocol>(
   const durable: Durable<P> = { lsn: tail.lsn, records: records as readonly P["record"][] };
   // Preallocated zeros are expected at the end, so they are not reported as a torn write.
   return torn && !(endsInZeros && aheadBytes > 0) ? { log, durable, torn } : { log, durable };
+};
+
+const replaceRecords = async (
+  files: Files,
+  directory: string,
+  log: RecoveredLog,
+  { findReplacements }: LogOptions,
+): Promise<RecoveredLog> => {
+  try {
+    const replacements = findReplacements?.(log.records as Protocol["record"][]);
+    return replacements?.size ? await rewriteTail(files, directory, log, replacements) : log;
+  } catch (error) {
+    await log.tail.file.close().catch(() => {});
+    throw error;
+  }
 };
 
 const DEFAULT_SEGMENT_BYTES = 1 << 24;

@@ -1,5 +1,5 @@
 // Implements the log's `Files` interface on the real file system.
-import { constants, write } from "node:fs";
+import { constants, statfsSync, write } from "node:fs";
 import { type FileHandle, mkdir, open, readdir, rename, stat, unlink } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { promisify } from "node:util";
@@ -64,6 +64,19 @@ export const realFiles: Files = {
       make: async (path) => void (await mkdir(path, { recursive: true })),
       sync: realFiles.syncFolder,
     }),
+  freeBytes: async (folder) => readFreeBytes(folder),
+};
+
+/** Returns the bytes that this process can still write to a folder's disk, or Infinity if unknown. */
+export const readFreeBytes = (folder: string): number => {
+  try {
+    const { bavail, bfree, blocks, bsize } = statfsSync(folder);
+    // Some network and virtual file systems report no size at all.
+    if (blocks === 0) return Number.POSITIVE_INFINITY;
+    return bsize * (process.getuid?.() === 0 ? bfree : bavail);
+  } catch {
+    return Number.POSITIVE_INFINITY;
+  }
 };
 
 /** Reads a file in chunks, because Node.js reads at most 2 GiB in one call. */

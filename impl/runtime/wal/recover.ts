@@ -39,13 +39,17 @@ export const recover = async (
   identity: LogIdentity,
   listing: DirectoryListing,
   reached: Lsn = 0,
+  prepareRecord?: (record: never) => void,
 ): Promise<RecoveredLog> => {
   // A directory entry that is visible may not be durable yet.
   await files.syncFolder(directory);
   const records: unknown[] = [];
   let loaded: LoadedSegment | undefined;
   for await (loaded of readSegments(files, directory, identity, listing, reached))
-    for (const record of loaded.contents.records) records.push(record);
+    for (const record of loaded.contents.records) {
+      prepareRecord?.(record as never);
+      records.push(record);
+    }
   const { bytes, header, contents } = loaded as LoadedSegment;
   const sealed = listing.segments.slice(0, -1);
   const last = listing.segments[sealed.length];

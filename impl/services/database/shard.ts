@@ -8,6 +8,7 @@
  *       commit, with presumed abort.
  */
 import { z } from "zod";
+import { trustReads } from "../../kit/built-in-machines.ts";
 import { dictionary, natural } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { ownedRanges } from "../../partitioning/owned-ranges.ts";
@@ -249,3 +250,5 @@ export const shard = replicated({
     },
   },
 });
+
+trustReads(shard);

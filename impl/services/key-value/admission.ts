@@ -1,21 +1,20 @@
 // Checks a write before it is logged, on the node that the client called. Unlike the store's
 // commands, these checks depend on the node: on its memory and its clock.
-import { getHeapStatistics } from "node:v8";
 import { MAX_CLOCK_SKEW_MS } from "../../kit/clock.ts";
+import { getUsableHeapBytes } from "../../kit/heap.ts";
 import { REQUEST_DEADLINE_MS } from "../../kit/log/forwarding.ts";
 import type { AdmitContext } from "../../kit/state-machine.ts";
-import { findKey, getKeys, getTime, type Store } from "./store.ts";
+import { estimateSize } from "../../kit/values.ts";
+import { findKey, getKeys, getTime, getWriteCount, type Store } from "./store.ts";
 import { MAX_VALUE_BYTES } from "./string-commands.ts";
 
 /**
- * A node that restarts holds its whole log in memory. That can be a checkpoint, as many writes
- * again, and most of the next checkpoint.
+ * A node that restarts holds its state, and the writes since its last complete checkpoint. Those can
+ * be a quarter larger than the state, and take two bytes for each character.
  */
 const HEAP_PER_STORED_BYTE = 3.5;
 
-export const MAX_STORE_BYTES: number = Math.floor(
-  getHeapStatistics().heap_size_limit / HEAP_PER_STORED_BYTE,
-);
+export const MAX_STORE_BYTES: number = Math.floor(getUsableHeapBytes() / HEAP_PER_STORED_BYTE);
 
 /** The Redis commands that can add data. A full store still accepts all others. */
 const GROWING_COMMANDS = new Set(
@@ -31,6 +30,9 @@ interface Write {
 
 const canGrow = ({ value, calls = [] }: Write): boolean =>
   typeof value === "string" || calls.some(([name]) => GROWING_COMMANDS.has(name.toUpperCase()));
+
+/** Padding consists of zeros, which count as their JSON form `\u0000`. */
+const BYTES_PER_ZERO = 6;
 
 /** The bytes that a command may add to the store beyond its own length. */
 const estimatePadding = (store: Store, [name, key = "", offset]: readonly string[]): number => {
@@ -50,7 +52,8 @@ const recentPadding = new WeakMap<Store, { period: number; current: number; prev
  * before the store's size shows it. Returns whether the padding of these commands fits.
  */
 const reservePadding = (store: Store, calls: NonNullable<Write["calls"]>): boolean => {
-  const padding = calls.reduce((sum, call) => sum + estimatePadding(store, call), 0);
+  const padding =
+    BYTES_PER_ZERO * calls.reduce((sum, call) => sum + estimatePadding(store, call), 0);
   const canPad = calls.some(([name]) => name.toUpperCase() === "SETRANGE");
   if (padding === 0 && !canPad) return true;
   const period = Math.floor(performance.now() / REQUEST_DEADLINE_MS);
@@ -62,6 +65,49 @@ const reservePadding = (store: Store, calls: NonNullable<Write["calls"]>): boole
   const total = getKeys(store).bytes + recent.previous + recent.current + padding;
   if (canPad && total >= MAX_STORE_BYTES) return false;
   recent.current += padding;
+  return true;
+};
+
+/** Smaller writes are not worth counting, because it takes thousands of them at once to matter. */
+const MIN_RESERVED_LENGTH = 2 ** 12;
+/** Writes under way may overwrite keys instead of adding them, so they may exceed the limit a little. */
+const MAX_OVERSHOOT = 1 / 8;
+
+/** The large writes that were admitted and are probably not applied yet, oldest first. */
+interface WritesUnderWay {
+  readonly lengths: number[];
+  totalLength: number;
+  /** The store's count of writes, and the time, when the last one was admitted. */
+  writeCount: number;
+  admittedAt: number;
+}
+
+const writesUnderWay = new WeakMap<Store, WritesUnderWay>();
+
+const measureWrite = ({ value, calls }: Write): number =>
+  calls === undefined ? (value?.length ?? 0) : estimateSize(calls);
+
+/**
+ * Many large writes at once would all be admitted before the store's size shows any of them. Returns
+ * whether this one fits beside the others.
+ */
+const reserveWrite = (store: Store, write: Write): boolean => {
+  const length = measureWrite(write);
+  if (length < MIN_RESERVED_LENGTH || !canGrow(write)) return true;
+  const [writeCount, now] = [getWriteCount(store), performance.now()];
+  let underWay = writesUnderWay.get(store);
+  if (underWay === undefined || now - underWay.admittedAt > REQUEST_DEADLINE_MS) {
+    underWay = { lengths: [], totalLength: 0, writeCount, admittedAt: now };
+    writesUnderWay.set(store, underWay);
+  }
+  for (const applied of underWay.lengths.splice(0, writeCount - underWay.writeCount))
+    underWay.totalLength -= applied;
+  underWay.writeCount = writeCount;
+  if (getKeys(store).bytes + underWay.totalLength >= (1 + MAX_OVERSHOOT) * MAX_STORE_BYTES)
+    return false;
+  underWay.lengths.push(length);
+  underWay.totalLength += length;
+  underWay.admittedAt = now;
   return true;
 };
 
@@ -79,6 +125,8 @@ export const admitWrite = <W extends Write>(
   if (write.rewind !== undefined) return "rewind: only a node may set this field";
   if (write.calls !== undefined && !reservePadding(store, write.calls))
     return `the padding of this and other recent SETRANGE commands may not fit into the ${toMiB(MAX_STORE_BYTES)} MiB that this node's memory allows. Send fewer of them, or try again later`;
+  if (!reserveWrite(store, write))
+    return `the store is full if the writes that are under way add to it: this node's memory allows ${toMiB(MAX_STORE_BYTES)} MiB. Send fewer large writes at once, or delete keys`;
   const aheadMs = getTime(store) - (write.now ?? Number.POSITIVE_INFINITY);
   if (aheadMs <= MAX_CLOCK_SKEW_MS || !context.isClockConfirmed) return write;
   context.warn(

@@ -1,6 +1,6 @@
 // The latest changes to a store, for `watch`. Each node keeps its own history in memory. It starts
 // at the snapshot that the node loaded, and is not part of the replicated state.
-import { getHeapStatistics } from "node:v8";
+import { getUsableHeapBytes } from "../../kit/heap.ts";
 
 /** A change to the store. */
 export type Change =
@@ -27,10 +27,9 @@ export const isBefore = (a: Cursor, b: Cursor): boolean => (a[0] - b[0] || a[1] 
 
 export const MAX_RETAINED_CHANGES = 20_000;
 /** In characters of keys and values. A small heap allows less. */
-export const MAX_RETAINED_CHANGE_SIZE: number = Math.min(
-  2 ** 25,
-  getHeapStatistics().heap_size_limit / 32,
-);
+export const MAX_RETAINED_CHANGE_SIZE: number = Math.min(2 ** 25, getUsableHeapBytes() / 32);
+
+const MILESTONES_PER_HISTORY = 8;
 
 const MAX_CHANGES_PER_PAGE = 10_000;
 const PAGE_SIZE = 2 ** 18;
@@ -50,11 +49,19 @@ export class ChangeHistory {
   #size = 0;
   /** The cursor before the oldest retained change. */
   start: Cursor;
+  /**
+   * Moves to the latest change whenever an eighth of the history's capacity has been added. A watch
+   * that waits must then catch up, or changes to other keys would push its cursor out of the history.
+   */
+  milestone: Cursor;
+  /** The part of the capacity that has been added since `milestone`. */
+  #shareSinceMilestone = 0;
   /** The store has skipped the versions between these two. */
   gap: readonly [before: number, after: number] = [0, 0];
 
   constructor(start: Cursor) {
     this.start = start;
+    this.milestone = start;
   }
 
   add(change: Change, expiries: number): void {
@@ -63,6 +70,14 @@ export class ChangeHistory {
     const size = measureChange(change);
     this.#sizes.push(size);
     this.#size += size;
+    this.#shareSinceMilestone += Math.max(
+      1 / MAX_RETAINED_CHANGES,
+      size / MAX_RETAINED_CHANGE_SIZE,
+    );
+    if (this.#shareSinceMilestone >= 1 / MILESTONES_PER_HISTORY) {
+      this.milestone = [change.version, expiries];
+      this.#shareSinceMilestone = 0;
+    }
     while (
       this.#changes.length - this.#first > MAX_RETAINED_CHANGES ||
       this.#size > MAX_RETAINED_CHANGE_SIZE
@@ -82,14 +97,29 @@ export class ChangeHistory {
     return [(this.#changes[index] as Change).version, this.#expiries[index]];
   }
 
-  /** Returns a page of the changes after `cursor`. `next` is undefined if it is the last page. */
-  read(cursor: Cursor, prefix: string): { changes: Change[]; next: Cursor | undefined } {
+  #findFirstAfter(cursor: Cursor): number {
     let [low, high] = [this.#first, this.#changes.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (isBefore(cursor, this.#cursorAfter(middle))) high = middle;
       else low = middle + 1;
     }
+    return low;
+  }
+
+  /** Returns the keys of the changes after `cursor`, or "all" if one of them is a flush. */
+  listKeys(cursor: Cursor): string[] | "all" {
+    const keys: string[] = [];
+    for (const change of this.#changes.slice(this.#findFirstAfter(cursor)) as Change[]) {
+      if (change.type === "flush") return "all";
+      keys.push(change.key);
+    }
+    return keys;
+  }
+
+  /** Returns a page of the changes after `cursor`. `next` is undefined if it is the last page. */
+  read(cursor: Cursor, prefix: string): { changes: Change[]; next: Cursor | undefined } {
+    const low = this.#findFirstAfter(cursor);
     const changes: Change[] = [];
     let size = 0;
     for (let index = low; index < this.#changes.length; index++) {

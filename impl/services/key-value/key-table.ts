@@ -36,8 +36,18 @@ const toSigned = (hash: number): number => hash - 2 ** 31;
 /** The approximate memory of a key, apart from its name and value. */
 const KEY_OVERHEAD_BYTES = 200;
 
-/** One character beyond Latin-1 makes V8 use two bytes for every character of a string. */
-const measureText = (text: string): number => (/[\u0100-\uffff]/.test(text) ? 2 : 1) * text.length;
+const WIDE_CHARACTER = /[\u0100-\uffff]/;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: JSON escapes the control characters.
+const WIDE_OR_ESCAPED_CHARACTER = /[\x00-\x1f"\\\u0100-\uffff]/;
+
+/**
+ * The log holds text as JSON, in which a zero byte takes six characters. One character beyond
+ * Latin-1 makes V8 use two bytes for every character of a string.
+ */
+const measureText = (text: string): number =>
+  WIDE_OR_ESCAPED_CHARACTER.test(text)
+    ? (WIDE_CHARACTER.test(text) ? 2 : 1) * (JSON.stringify(text).length - 2)
+    : text.length;
 
 const measureKey = (name: string, entry: StoredValue | undefined): number =>
   entry === undefined ? 0 : measureText(name) + measureText(entry.value) + KEY_OVERHEAD_BYTES;

@@ -4,8 +4,9 @@
 // It has its own commands (`get`, `put`, …), and it executes batches of Redis commands (`run` and
 // `read`) through `execute.ts` and the `*-commands.ts` tables. `store.ts` holds the data for both.
 // `store-chunks.ts` streams it, `admission.ts` checks writes before they are logged, and `watch.ts`
-// follows its changes. `redis/` is the server that speaks the Redis protocol.
+// and `waiting.ts` follow its changes. `redis/` is the server that speaks the Redis protocol.
 
+import { addWatchSupport, trustReads } from "../../kit/built-in-machines.ts";
 import { clock, clockRewind } from "../../kit/clock.ts";
 import { feedCursor } from "../../kit/feed.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
@@ -20,6 +21,7 @@ import { isFromOtherRestore, skipVersions, skipVersionsAtFirstWrite } from "./re
 import {
   advanceTime,
   capExpiry,
+  countWrite,
   emptyStore,
   findKey,
   getCursor,
@@ -35,6 +37,7 @@ import {
 } from "./store.ts";
 import { storeChunks } from "./store-chunks.ts";
 import { MAX_VALUE_BYTES } from "./string-commands.ts";
+import { shouldWatchWait, watchSupport } from "./waiting.ts";
 import { openWatch } from "./watch.ts";
 
 const key = name(1_024);
@@ -90,6 +93,7 @@ const readKey = (store: Store, key: string, now?: number): Answer => {
 };
 
 const beginWrite = (store: Store, now: number | undefined, rewind?: boolean): void => {
+  countWrite(store);
   skipVersionsAtFirstWrite(store, now);
   advanceTime(store, now, rewind);
 };
@@ -186,11 +190,7 @@ export const keyValue = replicated({
     command.type === "run"
       ? admitWrite(store, command, context)
       : command,
-  shouldWait: (store, command) =>
-    command.type === "watch" &&
-    command.cursor !== undefined &&
-    !isBefore(command.cursor, getCursor(store)) &&
-    !hasExpired(store, getTime(store, command.now)),
+  shouldWait: (store, command) => command.type === "watch" && shouldWatchWait(store, command),
   apply: {
     get: (store, { key, now }) => readKey(store, key, now),
     put: (store, { key, value, ttl, now, rewind }) => {
@@ -248,3 +248,6 @@ export const keyValue = replicated({
     },
   },
 });
+
+trustReads(keyValue);
+addWatchSupport(keyValue, watchSupport);

@@ -7,6 +7,7 @@
 
 import { isDraft } from "immer";
 import { dictionary } from "../../kit/fields.ts";
+import { unwrapView } from "../../kit/reads/copy-on-write.ts";
 import { undraft } from "../../runtime/plain-data.ts";
 import { fromStoredKey } from "./binary-text.ts";
 import { type Change, ChangeHistory, type Cursor } from "./change-history.ts";
@@ -42,6 +43,8 @@ interface Tables {
   readonly history: ChangeHistory;
   /** Whether `held` is a plain object that must follow every change. */
   isMirrored: boolean;
+  /** The number of write commands that this node has applied to the store. */
+  writeCount: number;
 }
 
 const MAX_MIRRORED_KEYS = 4_096;
@@ -50,13 +53,20 @@ const tablesOfStores = new WeakMap<Store, Tables>();
 
 const getTables = (store: Store): Tables => {
   let tables = tablesOfStores.get(store);
+  // A program's machine may contain a store, and pass it on from a read of its own.
+  if (tables === undefined && unwrapView(store) !== store) return getTables(unwrapView(store));
   if (tables === undefined) {
     const { held } = store;
     // In a draft of a large store, `held` is a temporary copy that must become the real field.
     if (isDraft(store) && !isDraft(held)) store.held = held;
     const keys = new KeyTable();
     for (const [name, entry] of Object.entries(undraft(held))) keys.set(name, entry);
-    tables = { keys, history: new ChangeHistory(getCursor(store)), isMirrored: true };
+    tables = {
+      keys,
+      history: new ChangeHistory(getCursor(store)),
+      isMirrored: true,
+      writeCount: 0,
+    };
     tablesOfStores.set(store, tables);
   }
   return tables;
@@ -65,6 +75,10 @@ const getTables = (store: Store): Tables => {
 export const getKeys = (store: Store): KeyTable => getTables(store).keys;
 
 export const getHistory = (store: Store): ChangeHistory => getTables(store).history;
+
+export const countWrite = (store: Store): void => void getTables(store).writeCount++;
+
+export const getWriteCount = (store: Store): number => getTables(store).writeCount;
 
 /** Returns the cursor after the latest change. */
 export const getCursor = ({ version, expired }: Store): Cursor => [

@@ -37,7 +37,7 @@ type WatchResult =
   | { readonly type: "refused"; readonly why: string };
 
 /** A write without effect, which logs the time so that keys expire. */
-const ADVANCE_TIME = { type: "run", calls: [["EXISTS", ""]] } as Tagged;
+export const ADVANCE_TIME: Tagged = { type: "run", calls: [["EXISTS", ""]] } as Tagged;
 
 export const openWatch: OpenFeed<WatchOptions, Change> = (request, options = {}) => {
   const { prefix = "", from, signal } = options;

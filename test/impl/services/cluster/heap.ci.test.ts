@@ -19,3 +19,13 @@ test.each([
     expect(retentionLimits.sessions).toBe(sessions);
   }),
 );
+
+test("the store's limits follow the old generation, and not V8's whole heap", async () => {
+  vi.stubEnv("NODE_OPTIONS", "--max-old-space-size=128");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.resetModules();
+  const admission = await import("../../../../impl/services/key-value/admission.ts");
+  const history = await import("../../../../impl/services/key-value/change-history.ts");
+  expect(Math.floor(admission.MAX_STORE_BYTES / 2 ** 20)).toBe(27);
+  expect(history.MAX_RETAINED_CHANGE_SIZE / 2 ** 20).toBe(3);
+});

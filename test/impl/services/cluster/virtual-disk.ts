@@ -8,6 +8,9 @@ const fs: typeof import("node:fs") = createRequire(import.meta.url)("node:fs");
 
 const WRITE_MS = 2;
 
+/** Lets a test fill the disk. Unless `isReported`, the limit is like a quota that `statfs` omits. */
+export const diskLimit: { freeBytes?: (() => number) | undefined; isReported?: boolean } = {};
+
 /** Offers the synchronous functions of these names as asynchronous ones. */
 const wrapSync = (names: string[]) =>
   Object.fromEntries(
@@ -39,14 +42,25 @@ export const promises = { ...wrapSync(Object.keys(fs.promises)), open };
 /** Replaces `node:fs`. */
 export const callbacks: object = {
   ...fs,
+  statfsSync: (path: string) => {
+    const free = diskLimit.isReported ? diskLimit.freeBytes?.() : undefined;
+    return free === undefined
+      ? fs.statfsSync(path)
+      : { bsize: 1, blocks: 1, bavail: free, bfree: free };
+  },
   write: (
     fd: number,
     bytes: Buffer,
     offset: number,
     length: number,
     position: number,
-    done: (error: null, result: object) => void,
+    done: (error: Error | null, result: object) => void,
   ) => {
+    const { freeBytes } = diskLimit;
+    if (freeBytes && position + length - fs.fstatSync(fd).size > freeBytes())
+      return schedule(WRITE_MS, () =>
+        done(Object.assign(new Error("ENOSPC"), { code: "ENOSPC" }), {}),
+      );
     const bytesWritten = fs.writeSync(fd, bytes, offset, length, position);
     schedule(WRITE_MS, () => done(null, { bytesWritten }));
   },

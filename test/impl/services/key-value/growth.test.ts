@@ -103,17 +103,42 @@ test("a full store refuses what would add data, and accepts what frees it", () =
   const store = keyValue.initial();
   const context = { isClockConfirmed: true, warn: () => {} };
   const value = "x".repeat(500_000);
+  // Filling all of a large heap would take seconds.
+  const room = 100 * value.length;
+  getKeys(store).bytes = MAX_STORE_BYTES - room;
   let count = 0;
   // `admitWrite` returns the write, or a string with the reason for refusing it.
   for (; typeof admitWrite(store, { value }, context) !== "string"; count++)
     keyValue.apply.put(store, { type: "put", key: `k${count}`, value });
-  expect(count * value.length).toBeGreaterThan(0.99 * MAX_STORE_BYTES);
-  expect(count * value.length).toBeLessThan(1.01 * MAX_STORE_BYTES);
+  expect(count * value.length).toBeGreaterThan(0.99 * room);
+  expect(count * value.length).toBeLessThan(1.01 * room);
   expect(admitWrite(store, { calls: [["append", "k", "v"]] }, context)).toMatch(/store is full/);
   for (const write of [{ value: null }, { calls: [["DEL", "k0", "k1"]] }])
     expect(admitWrite(store, write, context)).toBe(write);
   run(store, "DEL k0 k1");
   expect(admitWrite(store, { value }, context)).toEqual({ value });
+});
+
+test("large writes count toward the limit from when they are admitted", () => {
+  const store = keyValue.initial();
+  const admit = (write: { value: string }) =>
+    admitWrite(store, write, { isClockConfirmed: true, warn: () => {} });
+  const write = { value: "x".repeat(500_000) };
+  const fitting = Math.floor(MAX_STORE_BYTES / write.value.length);
+  const results = Array.from({ length: 2 * fitting }, () => admit(write));
+  expect(results[fitting]).toBe(write);
+  expect(results[Math.ceil(1.2 * fitting)]).toMatch("writes that are under way");
+  // This one fails and adds nothing, so its room is free again.
+  keyValue.apply.cas(store, { type: "cas", key: "k", expected: "other", ...write });
+  expect(admit(write)).toBe(write);
+});
+
+test("a character that JSON escapes counts as its escape", () => {
+  const table = new KeyTable();
+  table.set("k", { value: "abc", version: 1 });
+  const plain = table.bytes;
+  table.set("k", { value: '\0"c', version: 2 });
+  expect(table.bytes - plain).toBe(5 + 1);
 });
 
 test("a value with one character beyond Latin-1 counts two bytes for each character", () => {
