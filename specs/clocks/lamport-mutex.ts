@@ -145,6 +145,7 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
     },
 
     invariants: {
+      /** At most one process is in the critical section. */
       mutualExclusion: (s) => Process.count((p) => s.process[p].critical) <= 1,
     },
 
@@ -182,6 +183,7 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
     },
 
     witnesses: {
+      /** A process enters the critical section. */
       entered: (s) => Process.some((p) => s.process[p].critical),
       /** Two processes have requests with the same timestamp. */
       tied: (s) =>

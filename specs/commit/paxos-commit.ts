@@ -180,6 +180,7 @@ export const plainPaxosCommit = ({ resourceManagers, acceptors, ballots, maxMess
     },
 
     witnesses: {
+      /** Every RM commits. */
       everyoneCommits: (s) => RM.every((rm) => s.rm[rm].state === "committed"),
       everyoneAborts: (s) => RM.every((rm) => s.rm[rm].state === "aborted"),
     },

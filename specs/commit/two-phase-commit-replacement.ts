@@ -187,6 +187,7 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
     invariants: {
       /** The client and all stores, including the lost one, see the same outcome. */
       agreement: (s) => !Outcome.every((outcome) => s.done.has(outcome) || s.outside.has(outcome)),
+      /** The transaction is begun at most once. */
       once: (s) => s.begun <= 1,
     },
 

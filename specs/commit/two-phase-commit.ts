@@ -126,6 +126,7 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
       /** Atomicity: no RM aborts if another commits. */
       consistent: (s) => !(RM.some((rm) => s.rm[rm].state === "aborted") && RM.some((rm) => s.rm[rm].state === "committed")),
 
+      /** The TM commits only after every RM has prepared. */
       commitNeedsAll: implies(
         (s) => s.tm.state === "committed",
         (s) => RM.every((rm) => s.tm.prepared.has(rm)),
@@ -138,6 +139,7 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
     },
 
     witnesses: {
+      /** Every RM commits. */
       everyoneCommits: (s) => RM.every((rm) => s.rm[rm].state === "committed"),
       everyoneAborts: (s) => RM.every((rm) => s.rm[rm].state === "aborted"),
     },

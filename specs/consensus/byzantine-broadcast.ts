@@ -122,6 +122,7 @@ export const byzantineBroadcast = (constants: ByzantineBroadcast) => {
     terminal: () => true,
 
     invariants: {
+      /** No two correct nodes deliver different values. */
       agreement: (s) => Value.count((value) => Correct.some((n) => s.node[n].delivered === value)) <= 1,
 
       /** If the sender is correct, only its value is delivered. */
@@ -146,6 +147,7 @@ export const byzantineBroadcast = (constants: ByzantineBroadcast) => {
     },
 
     witnesses: {
+      /** Every correct node delivers a value. */
       everyoneDelivers: (s) => Correct.every((n) => hasDelivered(s, n)),
     },
   });

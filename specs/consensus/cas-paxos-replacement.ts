@@ -155,6 +155,7 @@ export const casPaxosReplacement = (constants: CasPaxos) => {
     },
 
     invariants: {
+      /** Each operation appears to take effect at a single point between its call and its return. */
       linearizable: (s) => paxos.invariants!.linearizable(s),
     },
 

@@ -193,6 +193,7 @@ export const casPaxos = (constants: CasPaxos) => {
     },
 
     witnesses: {
+      /** Every client gets its result. */
       everyoneIsAnswered: (s) => Operation.every((op) => isIn(s, op, "done")),
 
       /** A compare-and-set fails because it finds an unexpected value. */

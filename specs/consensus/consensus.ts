@@ -33,10 +33,12 @@ export const consensus = (constants: { values: number }) => {
     },
 
     invariants: {
+      /** At most one value is chosen. */
       agreement: (s) => s.chosen.size <= 1,
     },
 
     steps: {
+      /** A chosen value stays chosen. */
       stable: (before, after) => before.chosen.every((val) => after.chosen.has(val)),
     },
 

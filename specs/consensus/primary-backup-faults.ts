@@ -126,6 +126,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
     fairness: { changeView: "weak", learnView: "weak", giveState: "weak", forward: "weak", answer: "weak" },
 
     liveness: {
+      /** Every operation is eventually answered. */
       answered: when(exact, leadsTo(somePending, nonePending)),
     },
 

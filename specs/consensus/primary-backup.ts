@@ -196,9 +196,13 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
       /** Linearizability: to the clients, the servers behave like a single register. */
       singleCopy: register.linearizable,
 
+      /** At most one server is able to answer clients. */
       onePrimaryServes: (s) => Server.count((p) => serves(s, p)) <= 1,
     },
 
-    witnesses: { allAnswered: (s) => Operation.every((op) => s.operation[op] === "done") },
+    witnesses: {
+      /** Every client gets its result. */
+      allAnswered: (s) => Operation.every((op) => s.operation[op] === "done"),
+    },
   });
 };

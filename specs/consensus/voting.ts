@@ -124,6 +124,7 @@ export const voting = (constants: { acceptors: number; values: number; ballots: 
       /** Every vote is for a value that is safe at its ballot. */
       votesSafe: (s) => Acceptor.every((acc) => s.acceptor[acc].votes.every(({ bal, val }) => safeAt(s, bal, val))),
 
+      /** All votes in a ballot are for the same value. */
       oneValuePerBallot: (s) =>
         Ballot.every((bal) => Value.count((val) => Acceptor.some((acc) => votedFor(s, acc, bal, val))) <= 1),
     },

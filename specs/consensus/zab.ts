@@ -227,6 +227,7 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
     },
 
     witnesses: {
+      /** Every server delivers a transaction. */
       everyoneDelivers: (s) => Server.every((one) => s.server[one].delivered.length > 0),
 
       /** Some server delivers every transaction of every leader. */

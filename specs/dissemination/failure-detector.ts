@@ -118,6 +118,7 @@ export const failureDetector = ({ detector, delay, late = false }: FailureDetect
     },
 
     witnesses: {
+      /** The process crashes, and the watcher suspects it. */
       noticed: (s) => !s.process.up && s.watcher.suspects,
 
       /** A slow process is suspected for a while. */

@@ -161,6 +161,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
       /** All observers eventually detect a crash. */
       deathIsNoticed: eventuallyAlways((s) => s.member.up || everyoneSays(s, "dead")),
 
+      /** Eventually, everyone takes a member that is up for alive. */
       noFalseDeathForever: eventuallyAlways((s) => !s.member.up || everyoneSays(s, "alive")),
     },
 

@@ -98,10 +98,12 @@ export const gossip = ({ nodes, updates, antiEntropy, rumour = 0 }: Gossip) => {
     terminal: () => true,
 
     invariants: {
+      /** No node has a version that was never written. */
       nothingInvented: (s) => Node.every((n) => s.node[n].version <= s.latest),
     },
 
     steps: {
+      /** A node never goes back to an older version. */
       neverOlder: (before, after) => Node.every((n) => before.node[n].version <= after.node[n].version),
     },
 
@@ -109,10 +111,12 @@ export const gossip = ({ nodes, updates, antiEntropy, rumour = 0 }: Gossip) => {
     fairness: { compare: "weak", spreadRumour: "weak" },
 
     liveness: {
+      /** Eventually, every node has the latest version. */
       everyoneInformed: eventuallyAlways((s) => Node.every((n) => isInformed(s, n))),
     },
 
     witnesses: {
+      /** Every node has the last update. */
       allKnow: (s) => s.latest === updates && Node.every((n) => isInformed(s, n)),
 
       /** A rumour dies out before it reaches all nodes. */

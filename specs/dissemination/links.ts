@@ -119,8 +119,10 @@ export const links = ({ link, messages }: Links) => {
     terminal: (s) => !isStubborn && s.network.size === 0,
 
     invariants: {
+      /** Only messages that were sent are delivered. */
       noCreation: (s) => s.receiver.delivered.every((message) => s.sender.sent.has(message)),
 
+      /** No message is delivered twice. */
       noDuplication: when(isPerfect, (s) => Message.every((message) => s.history.deliveries[message] <= 1)),
     },
 
@@ -128,11 +130,13 @@ export const links = ({ link, messages }: Links) => {
     fairness: { sendAgain: { weak: ["message"] }, deliver: { strong: ["m"] } },
 
     liveness: {
+      /** A message that was sent is delivered again and again. */
       stubbornDelivery: when(
         link === "stubborn",
         infinitelyOften((s) => !s.sender.sent.has(some) || s.history.latest.has(some)),
       ),
 
+      /** A message that was sent is eventually delivered. */
       reliableDelivery: when(
         isPerfect,
         leadsTo(
@@ -143,6 +147,7 @@ export const links = ({ link, messages }: Links) => {
     },
 
     witnesses: {
+      /** Every message is delivered. */
       everythingDelivered: (s) => Message.every((message) => s.receiver.delivered.has(message)),
 
       /** A message is delivered twice, which only a perfect link prevents. */

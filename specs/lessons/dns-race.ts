@@ -82,6 +82,7 @@ export const dnsRace = ({ fixed, enactors = 2, plans = 2 }: DnsRace) => {
     },
 
     liveness: {
+      /** Eventually, the latest plan stays active. */
       converges: eventuallyAlways((s) => s.active === s.latest),
     },
 

@@ -72,6 +72,7 @@ export const earlyReply = ({ fixed, entries }: EarlyReply) => {
     terminal: (s) => s.applied === s.log,
 
     invariants: {
+      /** Every acknowledged write is in the log. */
       acknowledgedIsKept: (s) => s.history.acknowledged <= s.log,
     },
 

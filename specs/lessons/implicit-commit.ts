@@ -105,6 +105,7 @@ export const implicitCommit = ({ fixed, writes = 2 }: ImplicitCommit) => {
       /** A committed transaction is never aborted, even if it was committed implicitly. */
       commitIsFinal: (s) => !s.history.wasCommitted || s.record !== "aborted",
 
+      /** A transaction is committed only if all its writes have succeeded. */
       commitNeedsAllWrites: (s) => s.record !== "committed" || allWritten(s),
     },
 

@@ -114,6 +114,7 @@ export const kafkaTruncation = ({ fixed, epochs = 3, messages = 2 }: KafkaTrunca
     },
 
     invariants: {
+      /** The leader has every acknowledged message. */
       acknowledgedIsKept: (s) => isPrefix(s.history.acknowledged, s.broker[s.leader].log),
     },
 

@@ -91,12 +91,14 @@ export const partialPartition = ({ fixed, outside = 2 }: PartialPartition) => {
     terminal: (s) => s.leader !== null,
 
     invariants: {
+      /** A leader can reach a majority. */
       leaderReachesMajority: (s) => s.leader === null || isMajority((j) => hearsLeader(s, j)),
     },
 
     fairness: { timeOut: "weak", elect: "weak" },
 
     liveness: {
+      /** Eventually, there is a leader for good. */
       someLeaderStays: eventuallyAlways((s) => s.leader !== null),
     },
 

@@ -150,6 +150,7 @@ export const consistentHashing = (constants: ConsistentHashing) => {
     },
 
     invariants: {
+      /** Every key is stored on some node. */
       noKeyLost: (s) => Key.every((key) => Node.some((n) => s.node[n].holds.has(key))),
 
       /** The owner of each key has its latest value. */
@@ -174,6 +175,7 @@ export const consistentHashing = (constants: ConsistentHashing) => {
     },
 
     witnesses: {
+      /** A node has joined or left, and its keys have moved. */
       moved: (s) => !isChanging(s) && Node.some((n) => s.ring.has(n) !== members.includes(n)),
     },
   });

@@ -174,10 +174,12 @@ export const distributedQuery = (constants: DistributedQuery) => {
     },
 
     invariants: {
+      /** The answer has the same rows as it would have if one site stored everything. */
       sameAsAtOneSite: implies(isDone, (s) =>
         Order.every((order) => s.coordinator.answer.has(order) === atOneSite.includes(order)),
       ),
 
+      /** The sites' partial counts add up to the count at one site. */
       countsTheSame: when(
         joined,
         implies(isDone, (s) => s.coordinator.count === atOneSite.length),
@@ -185,6 +187,7 @@ export const distributedQuery = (constants: DistributedQuery) => {
     },
 
     witnesses: {
+      /** The coordinator has the answer to the query. */
       answered: isDone,
     },
   });

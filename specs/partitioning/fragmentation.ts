@@ -152,8 +152,11 @@ export const fragmentation = (constants: Fragmentation) => {
     },
 
     invariants: {
+      /** Every value is in some listed fragment. */
       complete: (s) => isComplete(relation, fragments(s), "key"),
+      /** No value is in two listed fragments. */
       disjoint: (s) => isDisjoint(relation, fragments(s), "key"),
+      /** The listed fragments combine into the relation, with its latest values. */
       reconstructed: (s) => isReconstructed(relation, fragments(s), "key"),
 
       /** Existing programs still find all values of each fragment. */
@@ -169,6 +172,7 @@ export const fragmentation = (constants: Fragmentation) => {
     },
 
     witnesses: {
+      /** Every value is listed at its new site. */
       migrated: (s) => cells.every((at) => isListed(s, target(at), at)),
     },
   });

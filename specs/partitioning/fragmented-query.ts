@@ -165,10 +165,12 @@ export const fragmentedQuery = ({ strategy, employees, inLondon }: FragmentedQue
     },
 
     invariants: {
+      /** The answer has the same rows as it would have if one site stored everything. */
       sameAsAtOneSite: implies(isDone, (s) =>
         Employee.every((employee) => s.coordinator.answer.has(employee) === isWanted(employee)),
       ),
 
+      /** The sites' partial sums add up to the sum at one site. */
       sumIsSame: when(
         exchangesKeys,
         implies(isDone, (s) => s.coordinator.sum === sumOf(inLondon)),

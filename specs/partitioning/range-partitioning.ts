@@ -164,6 +164,7 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
     },
 
     invariants: {
+      /** No key is served by two nodes at once. */
       oneOwner: (s) => Key.every((key) => Node.count((n) => s.node[n].serves.has(key)) <= 1),
 
       /** A key that no node serves is in transit to a node that will accept it. */

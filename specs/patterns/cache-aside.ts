@@ -76,6 +76,9 @@ export const cacheAside = ({ readers, writes, leases }: CacheAside) => {
       noStaleCache: (s) => s.writer.at === "invalidate" || s.cached === null || s.cached === s.db,
     },
 
-    witnesses: { lastWriteCached: (s) => s.cached === writes },
+    witnesses: {
+      /** The cache holds the last write. */
+      lastWriteCached: (s) => s.cached === writes,
+    },
   });
 };

@@ -92,6 +92,9 @@ export const idempotencyKeys = ({ events, handlers, insertsFirst, atomicIncremen
       answeredIsStored: (s) => s.answered.every((e) => s.db.keys[e]),
     },
 
-    witnesses: { allAnswered: (s) => s.answered.size === events },
+    witnesses: {
+      /** Every event is answered. */
+      allAnswered: (s) => s.answered.size === events,
+    },
   });
 };

@@ -89,12 +89,16 @@ export const jobQueue = ({ jobs, workers, timeout, fencing, pauses, live }: JobQ
     fairness: { work: { strong: ["self", "finished"] } },
 
     liveness: {
+      /** Every job is eventually committed. */
       finishes: when(
         live,
         forEach(Job, (j) => eventually((s) => s.commits[j] > 0)),
       ),
     },
 
-    witnesses: { allDone: (s) => Job.every((j) => s.commits[j] === 1) },
+    witnesses: {
+      /** Every job is committed. */
+      allDone: (s) => Job.every((j) => s.commits[j] === 1),
+    },
   });
 };

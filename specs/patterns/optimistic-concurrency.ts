@@ -79,8 +79,14 @@ export const optimisticConcurrency = ({ editors, conditionalUpdate, isolation }:
       noLostUpdate: (s) => Editor.every((e) => s.editor[e].at !== "done" || s.db.documents.readme.edits.includes(e)),
     },
 
-    liveness: { allSaved: eventually((s) => Editor.every((e) => s.editor[e].at === "done")) },
+    liveness: {
+      /** Every editor eventually saves. */
+      allSaved: eventually((s) => Editor.every((e) => s.editor[e].at === "done")),
+    },
 
-    witnesses: { conflictDetected: (s) => Editor.some((e) => s.editor[e].at === "retry") },
+    witnesses: {
+      /** An editor finds that the document has changed, and must try again. */
+      conflictDetected: (s) => Editor.some((e) => s.editor[e].at === "retry"),
+    },
   });
 };

@@ -122,6 +122,7 @@ export const outbox = ({ orders, consumers, usesOutbox, atomicDedupe, timeouts }
     },
 
     liveness: {
+      /** Every saved order eventually gets its email. */
       delivered: when(
         !timeouts,
         forEach(Order, (o) =>

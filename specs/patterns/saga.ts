@@ -99,8 +99,14 @@ export const saga = ({ services, tombstones }: Saga) => {
         Service.every((service) => (s.work[service] === "applied") === (s.status === "completed")),
     },
 
-    liveness: { ends: eventually((s) => s.status === "completed" || s.status === "aborted") },
+    liveness: {
+      /** The saga is eventually completed or aborted. */
+      ends: eventually((s) => s.status === "completed" || s.status === "aborted"),
+    },
 
-    witnesses: { completes: (s) => s.status === "completed" },
+    witnesses: {
+      /** Every service does its work. */
+      completes: (s) => s.status === "completed",
+    },
   });
 };

@@ -123,6 +123,9 @@ export const schemaMigration = ({ servers, values, awaitsRollout, atomicCopy }: 
       noMissingColumn: (s) => s.oldColumn !== null || Server.every((n) => s.running[n] === "newOnly"),
     },
 
-    witnesses: { migrated: (s) => s.migration.at === "done" && s.oldColumn === null },
+    witnesses: {
+      /** The migration ends, and the old column is gone. */
+      migrated: (s) => s.migration.at === "done" && s.oldColumn === null,
+    },
   });
 };

@@ -108,6 +108,7 @@ export const cap = (constants: Cap) => {
     },
 
     invariants: {
+      /** Consistency: to the clients, the two sites behave like a single register. */
       linearizable: when(constants.promises !== "available", clients.linearizable),
     },
 
@@ -123,6 +124,7 @@ export const cap = (constants: Cap) => {
     },
 
     witnesses: {
+      /** Every client gets its result. */
       allAnswered: (s) => Operation.every((op) => isAnswered(s, op)),
       /** A site has accepted a write during a partition. */
       copiesDiffer: when(constants.partitions, (s) => Site.some((a) => Site.some((b) => s.site[a].value !== s.site[b].value))),

@@ -184,6 +184,7 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
     },
 
     witnesses: {
+      /** Every write is acknowledged. */
       allAcknowledged: (s) => s.client.acknowledged.size === constants.writes,
       /** A follower has become leader, and a write that it accepted has been acknowledged. */
       nextLeaderServes: when(!leaderStays, (s) => leaderLog(s).some((e) => e.epoch > 1 && s.client.acknowledged.has(e.write))),

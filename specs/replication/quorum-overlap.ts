@@ -42,6 +42,7 @@ export const quorumOverlap = (constants: { replicas: number; write: number; read
     },
 
     invariants: {
+      /** The writer's and the reader's quorums share a replica. */
       quorumsMeet: implies(
         (s) => s.writeQuorum.size > 0 && s.readQuorum.size > 0,
         (s) => Replica.some((r) => s.writeQuorum.has(r) && s.readQuorum.has(r)),

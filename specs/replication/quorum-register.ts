@@ -225,14 +225,18 @@ export const quorumRegister = (constants: QuorumRegister) => {
           return written(s, op).counter === 0 || !Operation.some((other) => isWrite(other) && isUndone(other));
         }),
 
+      /** A client that has written does not read an older value afterwards. */
       readYourWrites: (s) => readYourWrites(operations(s), object, byVersion(s)),
 
       // These need write-back. Without it, one read may return a write in progress and a later read the older value.
 
+      /** Each operation appears to take effect at a single point between its call and its return. */
       linearizable: when(writeBack, (s) => linearizable(operations(s), object)),
 
+      /** All operations fit into one sequence that keeps each client's order. */
       sequentiallyConsistent: when(writeBack, (s) => sequentiallyConsistent(operations(s), object)),
 
+      /** A client never reads an older value after a newer one. */
       monotonicReads: when(writeBack, (s) => monotonicReads(operations(s), object, byVersion(s))),
 
       /** No operation completes if more replicas are permanently down from the start than are tolerated. */

@@ -126,6 +126,7 @@ export const quorumReplacement = (given: QuorumRegister) => {
     },
 
     invariants: {
+      /** A read that starts after a write was acknowledged returns that write or a newer one. */
       readsSeeAcknowledged: (s) => register.invariants!.readsSeeAcknowledged(s),
 
       /** Once the replica has rejoined, at least W replicas hold each acknowledged write or a newer one. */

@@ -170,8 +170,11 @@ export const readConcerns = (constants: ReadConcerns) => {
     },
 
     invariants: {
+      /** A client that has written does not read an older value afterwards. */
       readYourWrites: (s) => readYourWrites(operations(s), object, updates),
+      /** A client never reads an older value after a newer one. */
       monotonicReads: (s) => monotonicReads(operations(s), object, updates),
+      /** Each operation appears to take effect at a single point between its call and its return. */
       linearizable: (s) => linearizable(operations(s), object),
     },
 

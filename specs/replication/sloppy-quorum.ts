@@ -164,6 +164,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
     },
 
     steps: {
+      /** A read returns the latest acknowledged write, or a newer one. */
       readsSeeAcknowledged: when(read > 0, (before, after, { name }) => name !== "clientReads" || isFresh(before, after)),
     },
 
@@ -180,6 +181,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
       /** Every write is eventually acknowledged. */
       answers: eventuallyAlways((s) => s.client.acknowledged === s.client.written),
 
+      /** Every hint is eventually handed to its replica. */
       hintsAreDelivered: when(isSloppy && !forGood, eventuallyAlways(hasNoHints)),
 
       /** All replicas eventually have the latest write. */

@@ -119,6 +119,7 @@ export const shadowCopy = (constants: { saves: number }) => {
     },
 
     witnesses: {
+      /** Every save is reported as done. */
       replaced: (s) => s.history.acknowledged === constants.saves,
 
       /** A crash has undone a save that was not yet acknowledged. */

@@ -138,6 +138,7 @@ export const commitWait = ({ transactions, nodes, uncertainty, error, time }: Co
     },
 
     witnesses: {
+      /** Every transaction commits. */
       allCommit: (s) => Txn.every((t) => s.txn[t].state === "committed"),
 
       /** Two transactions overlap, and the one that began later has the smaller timestamp. */

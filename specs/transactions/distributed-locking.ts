@@ -159,8 +159,10 @@ export const distributedLocking = ({ programs, sites, crashes = false }: Distrib
     },
 
     invariants: {
+      /** No committed transaction has read a write that was not committed. */
       readCommitted: (s) => readCommitted(transactions.of(s.history)),
 
+      /** The committed transactions could have run one after the other, in an order that respects real time. */
       strictSerializable: (s) => strictSerializable(transactions.of(s.history)),
 
       /** No site aborts a transaction that another site commits. */

@@ -137,15 +137,25 @@ export const isolationLevels = ({ level, anomalies = ANOMALIES, writers = 0 }: I
     },
 
     invariants: {
+      /** No two transactions overwrite each other's writes. */
       noDirtyWrite: free("dirtyWrite"),
+      /** No committed transaction has read a write that was not committed. */
       noDirtyRead: free("dirtyRead"),
+      /** No transaction overwrites a version that it has not seen. */
       noLostUpdate: free("lostUpdate"),
+      /** A transaction that reads a key twice gets the same version. */
       noNonRepeatableRead: free("nonRepeatableRead"),
+      /** No transaction sees only some of another's writes. */
       noReadSkew: free("readSkew"),
+      /** A transaction that scans twice finds the same rows. */
       noPhantom: free("phantom"),
+      /** No two transactions each overwrite what the other has read. */
       noWriteSkew: free("writeSkew"),
+      /** No reader sees a state that contradicts the order of the writers. */
       noReadOnlyAnomaly: free("readOnlyAnomaly"),
+      /** No two readers see two writes in opposite orders. */
       noLongFork: free("longFork"),
+      /** A transaction sees every commit from before it began. */
       noStaleRead: free("staleRead"),
     },
 

@@ -165,6 +165,7 @@ export const lockService = ({ clients, fencing }: LockService) => {
     },
 
     witnesses: {
+      /** Every client finishes, and the disk has the write of the last holder. */
       allWrite: (s) => s.disk.version === clients && Client.every((c) => s.client[c].state === "done"),
 
       /** Two clients believe that they hold the lock. */

@@ -113,10 +113,13 @@ export const parallelSnapshotStore = ({ programs, at, promised }: ParallelSnapsh
     },
 
     invariants: {
+      /** Every transaction reads a snapshot that respects cause and effect, and concurrent ones do not write the same key. */
       parallelSnapshotIsolation: (s) => parallelSnapshotIsolation(transactions.of(s.history)),
 
+      /** No transaction overwrites a version that it has not seen. */
       noLostUpdate: (s) => isFreeOf(transactions.of(s.history), "lostUpdate"),
 
+      /** All snapshots are prefixes of one order of the commits. */
       snapshotIsolation: when(promised === "snapshotIsolation", (s) => snapshotIsolation(transactions.of(s.history))),
     },
 

@@ -136,10 +136,13 @@ export const snapshotIsolationStore = ({ programs, nodes, level, promised }: Sna
     },
 
     invariants: {
+      /** No committed transaction has read a write that was not committed. */
       readCommitted: (s) => readCommitted(transactions.of(s.history)),
 
+      /** Every transaction reads one snapshot, and concurrent ones do not write the same key. */
       snapshotIsolation: (s) => snapshotIsolation(transactions.of(s.history)),
 
+      /** No transaction overwrites a version that it has not seen. */
       noLostUpdate: (s) => isFreeOf(transactions.of(s.history), "lostUpdate"),
 
       /** Every read of a transaction, at any node, comes from the snapshot that the transaction began with. */
@@ -151,14 +154,17 @@ export const snapshotIsolationStore = ({ programs, nodes, level, promised }: Sna
           }),
         ),
 
+      /** The committed transactions could have run one after the other. */
       serializable: when(level === "serializable" || promised === "serializable", (s) =>
         serializable(transactions.of(s.history)),
       ),
 
+      /** The committed transactions could have run one after the other, in an order that respects real time. */
       strictSerializable: when(level === "serializable", (s) => strictSerializable(transactions.of(s.history))),
     },
 
     witnesses: {
+      /** Every transaction commits. */
       allCommit: (s) => s.commits.length === programs.length,
       /** One node has applied a commit that another has not. */
       apart: when(nodes > 1, (s) => Node.some((n) => Node.some((m) => s.node[n].safeTime < s.node[m].safeTime))),

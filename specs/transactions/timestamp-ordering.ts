@@ -164,14 +164,18 @@ export const timestampOrdering = ({ programs, clocks, ignoresLateWrites = false 
     },
 
     invariants: {
+      /** No committed transaction has read a write that was not committed. */
       readCommitted: (s) => readCommitted(transactions.of(s.history)),
 
+      /** The committed transactions could have run one after the other. */
       serializable: (s) => serializable(transactions.of(s.history)),
 
+      /** The committed transactions could have run one after the other, in the order of their timestamps. */
       inOrderOfTimestamps: (s) => serializableInOrder(transactions.of(s.history), (one, other) => precedes(s, one, other)),
     },
 
     witnesses: {
+      /** Every transaction commits. */
       allCommit: (s) => Txn.every((t) => s.txn[t].state === "committed"),
 
       /** A transaction can never perform its next write, because a later transaction has read the key. */

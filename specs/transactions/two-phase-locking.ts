@@ -159,6 +159,7 @@ export const twoPhaseLocking = ({ programs, early = false, aborts = false, rowLo
       /** No transaction commits after reading a write that is rolled back. */
       readCommitted: (s) => readCommitted(transactions.of(s.history)),
 
+      /** The committed transactions could have run one after the other. */
       serializable: (s) => serializable(transactions.of(s.history)),
 
       /**
@@ -169,6 +170,7 @@ export const twoPhaseLocking = ({ programs, early = false, aborts = false, rowLo
     },
 
     witnesses: {
+      /** Every transaction commits. */
       allCommit: (s) => Txn.every((t) => s.txn[t].state === "committed"),
       /** A transaction that has begun has to wait for another's lock. */
       waits: (s) => Txn.some((t) => s.txn[t].done > 0 && isWaiting(s, t)),

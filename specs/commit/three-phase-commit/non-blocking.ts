@@ -102,6 +102,7 @@ export const threePhaseCommit = (constants: ThreePhaseCommit) => {
     },
 
     steps: {
+      /** A site never changes its decision. */
       decisionIsFinal: (before, after) =>
         Site.every((one) => !isDecided(before, one) || after.site[one].state === before.site[one].state),
     },

@@ -268,6 +268,7 @@ export const threePhaseCommitRecovery = ({ sites, refines = false }: ThreePhaseC
         (s) => Site.every((site) => !isIn(s, site, "committed")),
       ),
 
+      /** A site commits only if every site has voted yes. */
       commitNeedsEveryVote: implies(
         (s) => Site.some((site) => isIn(s, site, "committed")),
         (s) => Site.every((from) => s.messages.has({ type: "Yes", from })),
@@ -275,6 +276,7 @@ export const threePhaseCommitRecovery = ({ sites, refines = false }: ThreePhaseC
     },
 
     steps: {
+      /** A site never changes its decision. */
       decisionIsFinal: (before, after) =>
         Site.every((site) => isUndecided(before, { site }) || after.site[site].state === before.site[site].state),
     },

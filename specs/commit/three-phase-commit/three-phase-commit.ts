@@ -187,6 +187,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
     },
 
     witnesses: {
+      /** Every site commits. */
       everyoneCommits: (s) => Site.every((one) => s.site[one].state === "committed"),
       everyoneAborts: (s) => Site.every((one) => s.site[one].state === "aborted"),
     },

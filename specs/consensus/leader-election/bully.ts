@@ -177,6 +177,7 @@ export const bullyElection = ({ nodes, faults, partitions = false, majority = fa
     terminal: (s) => Node.every((n) => !isUp(s, n) || isLed(s, n)),
 
     invariants: {
+      /** No two nodes lead in the same term. */
       oneLeaderATerm: (s) =>
         s.history.leaders.every(([term, n]) => s.history.leaders.every(([other, m]) => term !== other || n === m)),
 

@@ -161,8 +161,10 @@ export const ringElection = ({ order }: Ring) => {
       oneLeader: (s) =>
         Node.every((n) => Node.every((m) => s.node[n].leader === null || [null, s.node[n].leader].includes(s.node[m].leader))),
 
+      /** No node takes any but the highest for the leader. */
       highestWins: (s) => Node.every((n) => s.node[n].leader === null || s.node[n].leader === highest),
 
+      /** An election needs a bounded number of messages. */
       messagesBounded: (s) => s.history.messages <= mostMessages,
     },
 
@@ -175,6 +177,7 @@ export const ringElection = ({ order }: Ring) => {
     },
 
     witnesses: {
+      /** Every node knows the leader. */
       elected: everyoneKnows,
 
       /** The bound is tight: if ids descend along the ring, an election can need the maximum number of messages. */

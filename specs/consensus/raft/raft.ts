@@ -227,6 +227,7 @@ export const raft = (constants: Constants) => {
 
       leaderInTerm2: (s) => Server.some((i) => s.server[i].role === "leader" && s.server[i].currentTerm === 2),
 
+      /** A leader commits an entry. */
       committed: (s) => s.history.committed.length > 0,
 
       /** Two different servers have been leader. */

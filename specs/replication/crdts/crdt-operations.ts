@@ -131,6 +131,7 @@ export const crdtOperations = ({ type, order, replicas, updates }: Operations) =
     fairness: { replicaExecutes: { weak: ["r", "m"] } },
 
     liveness: {
+      /** Eventually, every replica has executed every operation. */
       converges: eventuallyAlways((s) => Replica.every((r) => s.replica[r].executed.size === s.made)),
     },
 

@@ -165,6 +165,7 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
     },
 
     invariants: {
+      /** A replica's value is the result of exactly the updates that it has seen. */
       showsWhatItHasSeen: (s) =>
         Replica.every((r) =>
           type.isRight(
@@ -195,6 +196,7 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
     fairness: { replicaMerges: { weak: ["r", "m"] } },
 
     liveness: {
+      /** Eventually, every replica has seen every update. */
       converges: eventuallyAlways((s) => Replica.every((r) => s.replica[r].seen.size === s.made)),
     },
 
@@ -208,6 +210,7 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
               s.replica[other].seen.some((update) => !s.replica[one].seen.has(update)),
           ),
         ),
+      /** Every update reaches every replica. */
       allSeen: (s) => Replica.every((r) => s.replica[r].seen.size === constants.updates),
     },
 

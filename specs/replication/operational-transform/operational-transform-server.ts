@@ -139,6 +139,7 @@ export const operationalTransformServer = ({ sites, length, edits }: Operational
     fairness: { serverReceives: { weak: ["site"] }, siteReceives: { weak: ["site"] } },
 
     liveness: {
+      /** Eventually, every site has applied every edit. */
       everyoneHasAll: eventuallyAlways((s) => Site.every((site) => isUpToDate(s, site))),
     },
 

@@ -118,6 +118,7 @@ export const operationalTransform = ({ sites, length }: OperationalTransform) =>
     fairness: { siteReceives: { weak: ["site", "from"] } },
 
     liveness: {
+      /** Eventually, every site has applied every edit. */
       everyoneHasAll: eventuallyAlways((s) => Site.every((site) => hasAll(s, site))),
     },
 
