@@ -1,4 +1,4 @@
-// Checks handwritten mutants. A mutant is an instance with a deliberate bug, and declares which
+// Checks declared mutants. A mutant is an instance with a deliberate bug, and declares which
 // property the bug breaks. Killing it shows that the property is strong enough to catch that bug.
 import type { AnySpec, Mutant } from "../../specs/language/index.ts";
 import { buildModel } from "../model/definition/build-model.ts";

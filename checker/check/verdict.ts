@@ -104,10 +104,25 @@ export const concludeSearch = (
 ): Conclusion => ({
   ...decideVerdict(model, search, outcome, options),
   ...listAssumptions(model, outcome),
+  ...buildWitnessRuns(model, search, options),
   ...(options.hash && search.stored
     ? { stateHash: hashStateKeys(generateStateKeys(model, search.stored())) }
     : {}),
 });
+
+/** A witness that the instance lists in `outOfReach` is reported as an error instead. */
+const buildWitnessRuns = (
+  model: Model,
+  { witnessed }: SearchSummary,
+  { properties = [] }: CheckOptions,
+): Pick<Result, "witnessRuns"> => {
+  const { outOfReach = [] } = model.instance.options;
+  const witnessRuns = [...new Set(properties)].flatMap((property) => {
+    const run = outOfReach.includes(property) ? undefined : witnessed.get(property)?.run();
+    return run ? [buildTrace(model, run, { verdict: "verified", kind: "witness", property })] : [];
+  });
+  return witnessRuns.length === 0 ? {} : { witnessRuns };
+};
 
 const listAssumptions = (model: Model, outcome: SearchFindings): Pick<Result, "assumptions"> => {
   if (outcome.ending !== "exhausted") return {};

@@ -41,9 +41,11 @@ export const list: CommandRow<ListFlags> = {
   helpText: `${TARGETS_HELP}
 
 Without a target, it lists your project's specs, or the catalogue if there are none.
+A common name, such as 2pc, mvcc or write-skew, lists the built-in specs on that topic.
 
 Examples:
   quorate list
+  quorate list 2pc
   quorate list ./specs
   quorate list --json | jq -r '.instances[].target'`,
   options: listOptions,
@@ -56,6 +58,7 @@ export const check: CommandRow<CheckFlags> = {
   helpText: `${TARGETS_HELP}
 
 Examples:
+  quorate check --quick
   quorate check two-phase-commit/3
   quorate check two-phase-commit --constants '{"resourceManagers":4}'
   quorate check two-phase-commit/3 --property consistent --property deadlock
@@ -77,7 +80,8 @@ Exit status (the first that applies to any target):
     const { checkCommand } = await import("./check-command.ts");
     return async (targets, flags) => {
       // V8 is tuned once the targets are loaded, or the TypeScript loader would start slowly.
-      if (!flags.watch) return checkCommand(targets, flags, async (all) => tuneForSearch(all));
+      if (!flags.watch || flags.quick)
+        return checkCommand(targets, flags, async (all) => tuneForSearch(all));
       const { watchCommand } = await import("./watch/watch-command.ts");
       return watchCommand(targets, flags, process.cwd());
     };

@@ -12,7 +12,7 @@ const OTHER_IMPLEMENTATIONS: Readonly<Record<string, readonly string[]>> = {
   "two-phase-commit-recovery": ["quorate run two-phase-commit"],
   "three-phase-commit-recovery": ["quorate run three-phase-commit"],
   paxos: ["quorate run multi-paxos"],
-  "paxos-roles": ["quorate run paxos", "quorate run multi-paxos"],
+  "paxos-roles": ["quorate run multi-paxos"],
   "raft-stable": ["quorate run raft"],
   "raft-disk": ["quorate run raft"],
   "multi-paxos-on-disk": ["quorate run multi-paxos"],

@@ -2,6 +2,7 @@
 // them.
 import { dirname } from "node:path";
 import type { AnySpec } from "../../specs/language/index.ts";
+import { findTopicSpec, findTopics, topics } from "../../specs/topics.ts";
 import { chooseColors } from "../report/colors.ts";
 import {
   formatOverview,
@@ -16,6 +17,7 @@ import {
   CATALOGUE_PREFIX,
   type ResolvedTarget,
   resolveTargets,
+  UnknownProtocolError,
 } from "./targets/resolve-targets.ts";
 import { reportSkippedFiles } from "./targets/skipped-files.ts";
 import { findProjectSpecFiles } from "./targets/spec-files.ts";
@@ -31,11 +33,12 @@ export const listCommand = async (
 ): Promise<number> => {
   const sources = createTargetSources(process.cwd());
   if (targets.length > 0) await reportSkippedFiles(targets, sources, { usesAllExports: true });
-  const resolved = await markHidden(await resolveTargets(targets, sources), targets, sources);
+  const { found, hasCommonName } = await resolveNames(targets, sources);
+  const resolved = await markHidden(found, targets, sources);
   const protocols = resolved.map(describeProtocol);
   const colors = chooseColors(process.stdout, process.env);
   const isCatalogue =
-    targets.every((target) => target === "catalogue") &&
+    (hasCommonName || targets.every((target) => target === "catalogue")) &&
     resolved.every(({ family }) => family !== undefined);
   const lines = json
     ? protocols.map(formatProtocolJson)
@@ -44,6 +47,29 @@ export const listCommand = async (
       : formatProtocols(protocols, colors);
   process.stdout.write(lines.map((line) => `${line}\n`).join(""));
   return 0;
+};
+
+/** A name that selects no spec may be a common name of a topic, such as `2pc`. */
+const resolveNames = async (
+  targets: readonly string[],
+  sources: TargetSources,
+): Promise<{ found: ResolvedTarget[]; hasCommonName: boolean }> => {
+  if (targets.length === 0)
+    return { found: await resolveTargets([], sources), hasCommonName: false };
+  const found: ResolvedTarget[] = [];
+  let hasCommonName = false;
+  for (const target of targets) {
+    try {
+      found.push(...(await resolveTargets([target], sources)));
+    } catch (error) {
+      const names = findTopics(target).flatMap(({ specs }) => specs.map(({ name }) => name));
+      if (!(error instanceof UnknownProtocolError) || names.length === 0) throw error;
+      const catalogue = await resolveTargets(["catalogue"], sources);
+      found.push(...names.flatMap((name) => catalogue.filter(({ text }) => text === name)));
+      hasCommonName = true;
+    }
+  }
+  return { found, hasCommonName };
 };
 
 /** In a list of the catalogue, marks the protocols whose names the project's specs have taken. */
@@ -73,6 +99,7 @@ const describeProtocol = ({
   return {
     family: family ?? dirname(text),
     protocol: prefix + text,
+    ...(family !== undefined && describeTopic(text)),
     instances: [...instances.values()].map(({ target, constants, options }) => ({
       target: prefix + target,
       constants: constants as Json,
@@ -89,6 +116,14 @@ const describeProtocol = ({
     })),
     ...(family !== undefined && { implementations: listImplementations(text) }),
   };
+};
+
+const describeTopic = (name: string): Pick<ListedProtocol, "description" | "related"> => {
+  const { specs = [] } =
+    topics.find((topic) => topic.specs.some((spec) => spec.name === name)) ?? {};
+  const { description } = findTopicSpec(name) ?? {};
+  const related = specs.map((spec) => spec.name).filter((other) => other !== name);
+  return description === undefined ? {} : { description, related };
 };
 
 const listProperties = ({ invariants, steps, witnesses, refines, liveness }: AnySpec) => {

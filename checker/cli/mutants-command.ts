@@ -1,4 +1,4 @@
-// `quorate mutants`: checks the handwritten mutants of the targets.
+// `quorate mutants`: checks the declared mutants of the targets.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { checkMutant, type MutantOptions } from "../check/mutants.ts";

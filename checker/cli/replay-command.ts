@@ -38,6 +38,6 @@ export const replayCommand = async (
     );
   else if (result.confirmed && format !== "text") printTrace(format, trace, instance);
   if (html !== undefined)
-    saveTracePage(html, trace, instance, cwd, `quorate replay ${quoteForShell(file)}`);
+    saveTracePage(html, trace, instance, cwd, `quorate replay ${quoteForShell(file)}`, hide);
   return result.confirmed ? 0 : 1;
 };

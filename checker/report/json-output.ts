@@ -24,6 +24,7 @@ export const formatResultJson = (result: Result, saved: readonly string[] = []):
     actions: result.actions,
     strength: result.strength,
     violations: result.violations,
+    ...(result.witnessRuns === undefined ? {} : { witnessRuns: result.witnessRuns }),
     ...(saved.length === 0 ? {} : { saved }),
     ...(result.symmetric === undefined ? {} : { symmetric: result.symmetric }),
     ...(result.partialOrder === undefined ? {} : { partialOrder: result.partialOrder }),

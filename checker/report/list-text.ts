@@ -1,12 +1,17 @@
 // Formats the output of `quorate list`.
 import type { Json, PropertyKind, Verdict } from "../result.ts";
 import type { Colors } from "./colors.ts";
-import { formatRows } from "./text-layout.ts";
+import { escapeControlCharacters, formatRows } from "./text-layout.ts";
+import { isObject } from "./value-text.ts";
 
 /** A description of a protocol or spec file. These are also the fields of `list --json`. */
 export interface ListedProtocol {
   readonly family: string;
   readonly protocol: string;
+  /** For a catalogue protocol: what it is, in a line. */
+  readonly description?: string;
+  /** For a catalogue protocol: the other specs on its topic. */
+  readonly related?: readonly string[];
   readonly instances: readonly {
     readonly target: string;
     readonly constants: Json;
@@ -27,27 +32,25 @@ export interface ListedProtocol {
 
 const COLUMNS = ["protocol", "specified", "checked", "runs"] as const;
 
-/** Formats the catalogue as a table, with each protocol's counts and its implementation. */
+/** Formats the catalogue as a table, with each protocol's counts, implementation and description. */
 export const formatOverview = (protocols: readonly ListedProtocol[], colors: Colors): string[] => {
   const families = [...new Set(protocols.map(({ family }) => family))];
   const cellsByProtocol = new Map(protocols.map((listed) => [listed, buildOverviewCells(listed)]));
   const widths = COLUMNS.map((column, i) =>
     Math.max(column.length, ...[...cellsByProtocol.values()].map((cells) => cells[i].length)),
   );
-  const lastColumnIndent = " ".repeat(
-    2 + widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 0),
-  );
   const formatLine = (cells: readonly string[]) =>
-    `  ${cells.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`
-      .trimEnd()
-      .replaceAll("\n", `\n${lastColumnIndent}`);
+    `  ${cells.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`.trimEnd();
   return [
     colors.dim(formatLine(COLUMNS)),
     ...families.flatMap((family) => [
       family,
       ...[...cellsByProtocol]
         .filter(([listed]) => listed.family === family)
-        .map(([, cells]) => formatLine(cells)),
+        .flatMap(([{ description }, cells]) => [
+          formatLine(cells),
+          ...(description === undefined ? [] : [colors.dim(`    ${description}`)]),
+        ]),
     ]),
   ];
 };
@@ -62,7 +65,7 @@ const buildOverviewCells = ({
   protocol,
   pluralize(properties.length, "property", "properties"),
   `${pluralize(instances.length, "instance")}, ${pluralize(mutants.length, "mutant")}`,
-  implementations.length === 0 ? "-" : implementations.join("\n"),
+  implementations.length === 0 ? "-" : implementations.join(", "),
 ];
 
 const pluralize = (count: number, one: string, many = `${one}s`): string =>
@@ -80,10 +83,18 @@ export const formatProtocols = (protocols: readonly ListedProtocol[], colors: Co
   ]);
 
 const formatProtocol = (
-  { protocol, instances, properties, mutants, implementations }: ListedProtocol,
+  {
+    protocol,
+    description,
+    related,
+    instances,
+    properties,
+    mutants,
+    implementations,
+  }: ListedProtocol,
   colors: Colors,
 ): string[] => [
-  `  ${protocol}`,
+  `  ${protocol}${description === undefined ? "" : `: ${description}`}`,
   ...formatRows(
     [
       ["targets", instances.map(formatInstance).join("\n")],
@@ -95,6 +106,7 @@ const formatProtocol = (
       ],
       ["mutants", mutants.map(formatMutant).join("\n")],
       ["runs", implementations?.join("\n")],
+      ["see also", related?.join(", ")],
     ],
     colors,
   ).map((formatLine) => `  ${formatLine}`),
@@ -105,8 +117,16 @@ const formatInstance = (instance: ListedProtocol["instances"][number]): string =
     ...(instance.default ? [] : ["not checked by default"]),
     ...(instance.expected === "verified" ? [] : [`expects ${instance.expected}`]),
   ];
-  return `${instance.target}${remarks.length > 0 ? ` (${remarks.join(", ")})` : ""}`;
+  const name = `${instance.target}${remarks.length > 0 ? ` (${remarks.join(", ")})` : ""}`;
+  return `${name}  ${formatConstants(instance.constants)}`.trimEnd();
 };
+
+/** Formats the constants that are numbers, words or switches, such as `servers=3 crashes=true`. */
+export const formatConstants = (constants: Json): string =>
+  Object.entries(isObject(constants) ? constants : {})
+    .filter(([, value]) => ["number", "string", "boolean"].includes(typeof value))
+    .map(([name, value]) => escapeControlCharacters(`${name}=${value}`))
+    .join(" ");
 
 const formatMutant = ({
   mutant,

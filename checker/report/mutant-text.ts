@@ -1,4 +1,4 @@
-// Formats the output of `quorate mutants`, for handwritten mutants and for those of `--auto`.
+// Formats the output of `quorate mutants`, for declared mutants and for those of `--auto`.
 import { match } from "ts-pattern";
 import type { MutantResult } from "../check/mutants.ts";
 import type { AutoMutantResult, AutoMutantSummary, SurvivorKind } from "../mutation/results.ts";

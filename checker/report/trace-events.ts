@@ -40,6 +40,12 @@ type Network = { readonly name: string; readonly schema: NetworkSchema };
 const getMessages = (state: State, { name }: Network): readonly Json[] =>
   state[name] as readonly Json[];
 
+const SENDER_FIELDS = ["from", "by", "sender"];
+
+/** Whether an action such as `coordinatorCommits` is named after a process such as `coordinator`. */
+export const isNamedAfter = (action: string, process: string): boolean =>
+  action.startsWith(process) && /^[A-Z]/.test(action.slice(process.length));
+
 export class TraceEvents {
   readonly steps: StepEvent[] = [{}];
   readonly messages: TracedMessage[] = [];
@@ -81,14 +87,15 @@ export class TraceEvents {
     const by =
       isLoss || fault === "duplicates"
         ? undefined
-        : this.#findActor(action, args, step.args, names);
+        : (this.#findActor(action, args, step.args, names) ?? this.#findSender(before, step));
     this.steps.push(this.#buildEvent(by, names, action, fault));
     for (const network of this.#networks) {
       const removed = subtractValues(
         getMessages(before, network),
         getMessages(step.state, network),
       );
-      const read = fault === undefined ? this.#findReceived(network, action, before, step) : [];
+      const needed = fault === undefined ? this.#findReceived(network, action, before, step) : [];
+      const read = needed.length > 0 ? needed : this.#findStored(network, by, before, step.state);
       this.#recordDelivery(
         [...read, ...subtractValues(removed, read)],
         removed,
@@ -136,7 +143,8 @@ export class TraceEvents {
 
   /**
    * Guesses the acting process. In order of preference: the action's `by`, the recipient of a
-   * message argument, the only process that changed, and a process among the arguments.
+   * message argument, the only process that changed, a process among the arguments, and the process
+   * with whose name the action's name starts.
    */
   #findActor(
     action: ModelAction,
@@ -158,9 +166,38 @@ export class TraceEvents {
     if (onlyChanged !== undefined && !named.includes(onlyChanged))
       this.#lastActorByAction.set(action.name, onlyChanged);
     const inferred = changed.length === 0 ? this.#lastActorByAction.get(action.name) : onlyChanged;
-    return [this.#findDeclaredActor(action, args, json), ...addressed, inferred, ...named].find(
-      isProcess,
+    const namesake = this.#processes.find(({ name }) => isNamedAfter(action.name, name))?.name;
+    const declared = this.#findDeclaredActor(action, args, json);
+    return [declared, ...addressed, inferred, ...named, namesake].find(isProcess);
+  }
+
+  /** A step that changes no process may send a message that names its sender, or resend one. */
+  #findSender(before: State, { state }: TraceStep): string | undefined {
+    const sent = this.#networks.flatMap((network) =>
+      subtractValues(getMessages(state, network), getMessages(before, network)),
     );
+    const senders = sent.flatMap((message) => [
+      ...SENDER_FIELDS.map((field) => String((message as State)[field])),
+      ...this.messages
+        .filter(({ value }) => isSameJson(value, message))
+        .map((earlier) => this.steps[earlier.sent].by),
+    ]);
+    return senders.find((sender) => this.#processes.some(({ name }) => name === sender));
+  }
+
+  /**
+   * A spec may let a process copy a sent value without taking the message as an argument. The
+   * process has then received it, if it is another process than the sender.
+   */
+  #findStored(network: Network, by: string | undefined, before: State, after: State): Json[] {
+    const path = this.#processes.find(({ name }) => name === by)?.at;
+    if (path === undefined) return [];
+    const [old, now] = [before, after].map((state) => getValueAtPath(state, path) as State);
+    const stored = Object.keys(now).filter((field) => !isSameJson(old[field], now[field]));
+    return this.#inFlight
+      .filter((message) => message.kept && message.in === network.name && message.from !== by)
+      .map(({ value }) => value)
+      .filter((value) => stored.some((field) => isSameJson(now[field], value)));
   }
 
   /**

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { findNearestNames, suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { findTopics } from "../../../specs/topics.ts";
 import { toPortablePath } from "../paths.ts";
 import { type AnyInstance, classifyExports, type ModuleExports } from "./module-exports.ts";
 import { type ParsedTarget, parseTarget } from "./parse-target.ts";
@@ -225,6 +226,9 @@ const resolveBySpecName = async (
   return undefined;
 };
 
+/** Thrown for a name that is neither a spec of the project nor one of the catalogue. */
+export class UnknownProtocolError extends SpecError {}
+
 const throwUnknownProtocol = (
   text: string,
   protocol: string,
@@ -234,14 +238,13 @@ const throwUnknownProtocol = (
   const files = [".ts", ".js"]
     .map((extension) => `./${text}${extension}`)
     .filter((file) => existsSync(resolve(cwd, file)));
+  const names = entries.map((entry) => entry.protocol);
+  const byTopic = findTopics(protocol).map(({ specs }) => specs[0].name);
   const suggestions = [
     ...files,
-    ...findNearestNames(
-      protocol,
-      entries.map((entry) => entry.protocol),
-    ),
+    ...(byTopic.length > 0 ? byTopic : findNearestNames(protocol, names)),
   ];
-  throw new SpecError(
+  throw new UnknownProtocolError(
     `unknown protocol "${protocol}"${text === protocol ? "" : ` (of "${text}")`}${suggestions.length > 0 ? `; did you mean ${suggestions.join(" or ")}?` : "."} \`quorate list catalogue\` lists all protocols. To use a file, give its path: ./path/to/spec.ts`,
   );
 };

@@ -8,6 +8,7 @@ import { findExportedInstances } from "../../loader/exported-instances.ts";
 import { importModule } from "../../loader/import-module.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { formatTestFile, type InstanceImport } from "../../report/formats/test-file.ts";
+import { isWitnessRun } from "../../report/witness-run.ts";
 import type { Trace } from "../../result.ts";
 import { buildRoute } from "../../trace/route.ts";
 import type { TestRunner } from "../flags.ts";
@@ -21,7 +22,7 @@ export const generateTest = async (
   runner: TestRunner,
   cwd: string,
 ): Promise<string> => {
-  if (trace.property === undefined)
+  if (trace.property === undefined || isWitnessRun(trace))
     throw new SpecError(
       "--emit-test needs a trace that violates a property, but this trace violates none.",
     );

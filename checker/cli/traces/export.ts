@@ -30,10 +30,11 @@ export const saveTracePage = (
   instance: AnyInstance,
   cwd: string,
   replayCommand: string,
+  hidden: readonly string[],
 ): void => {
   writePage(
     file,
-    renderTracePage(trace, instance, createPageSources(instance, cwd), replayCommand),
+    renderTracePage(trace, instance, createPageSources(instance, cwd), replayCommand, hidden),
     cwd,
   );
   process.stderr.write(`${trace.target}: wrote the trace to ${file}\n`);

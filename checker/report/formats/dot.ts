@@ -4,20 +4,19 @@ import type { Trace } from "../../result.ts";
 import { formatState, formatStateChanges } from "../state-text.ts";
 import { escapeControlCharacters } from "../text-layout.ts";
 import { formatAction } from "../value-text.ts";
+import { formatEnding, isWitnessRun } from "../witness-run.ts";
 
 export const formatDot = (trace: Trace, { spec }: Instance<AnySpec>): string => {
-  const { steps, loop, verdict, property } = trace;
-  const endsInViolation = verdict !== "incomplete" && loop === undefined;
+  const { steps, loop, verdict } = trace;
+  const hasEnding = verdict !== "incomplete" && loop === undefined;
+  const color = isWitnessRun(trace) ? "darkgreen" : "red";
   const nodes = steps.map(({ state }, i) => {
     const lines =
       i === 0
         ? formatState(state, spec.state)
         : formatStateChanges(steps[i - 1].state, state, spec.state);
-    const end =
-      endsInViolation && i === steps.length - 1
-        ? [property === undefined ? verdict : `${verdict}: ${property}`]
-        : [];
-    return `  s${i} [label=${quoteLabel([`${i}`, ...lines, ...end])}${end.length > 0 ? ", color=red" : ""}];`;
+    const end = hasEnding && i === steps.length - 1 ? [formatEnding(trace)] : [];
+    return `  s${i} [label=${quoteLabel([`${i}`, ...lines, ...end])}${end.length > 0 ? `, color=${color}` : ""}];`;
   });
   const edges = steps
     .slice(1)

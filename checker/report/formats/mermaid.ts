@@ -6,6 +6,7 @@ import { findProcesses, getVariableShapes } from "../state-shape.ts";
 import { escapeControlCharacters } from "../text-layout.ts";
 import { type TracedMessage, TraceEvents } from "../trace-events.ts";
 import { formatAction, formatValue } from "../value-text.ts";
+import { formatEnding } from "../witness-run.ts";
 
 /** Mermaid does not render a longer diagram unless its `maxTextSize` is raised. */
 export const MAX_MERMAID_LENGTH = 50_000;
@@ -69,7 +70,7 @@ export const formatSequenceDiagram = (trace: Trace, instance: Instance<AnySpec>)
     const isSent = (line: string) => line.includes("--)");
     return [...drawn.filter((line) => !isSent(line)), ...actionNote, ...drawn.filter(isSent)];
   });
-  const { property, verdict, loop } = trace;
+  const { loop } = trace;
   return [
     "sequenceDiagram",
     ...names.map((name, i) => `  participant p${i} as ${escapeMermaid(name)}`),
@@ -77,10 +78,7 @@ export const formatSequenceDiagram = (trace: Trace, instance: Instance<AnySpec>)
     ...(loop === undefined
       ? []
       : [note(undefined, `back to the state after step ${loop}; this loop repeats forever`)]),
-    note(
-      undefined,
-      property === undefined || property === verdict ? verdict : `${verdict}: ${property}`,
-    ),
+    note(undefined, formatEnding(trace)),
     "",
   ].join("\n");
 };

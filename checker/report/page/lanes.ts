@@ -2,7 +2,7 @@
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
 import { findProcesses, type Process, type Shape } from "../state-shape.ts";
-import { type StepEvent, type TracedMessage, TraceEvents } from "../trace-events.ts";
+import { isNamedAfter, type StepEvent, type TracedMessage, TraceEvents } from "../trace-events.ts";
 
 export interface Lanes {
   readonly processes: readonly Process[];
@@ -30,7 +30,7 @@ export const findLanes = (
 
 /**
  * A table of jobs has the same type as a group of processes. It counts as data if the steps of other
- * processes write to it, while it changes no other variable's process and no action names it in `by`.
+ * processes write to it, while it changes no other variable's process and no action names it as its actor.
  */
 const findSharedRecords = (
   { steps }: Trace,
@@ -45,7 +45,9 @@ const findSharedRecords = (
     const own = getVariable(by);
     const others = also.map(getVariable).filter((variable) => variable !== own);
     for (const variable of others) written.add(variable);
-    const isDeclared = actions.find(({ name }) => name === steps[i].action)?.by !== undefined;
+    const { action } = steps[i];
+    const isDeclared =
+      actions.find(({ name }) => name === action)?.by !== undefined || isNamedAfter(action, by);
     if (isDeclared || others.length > 0) acting.add(own);
   }
   return new Set([...written].filter((variable) => !acting.has(variable)));

@@ -57,10 +57,13 @@ export interface TraceFacts {
 }
 
 export interface TraceData extends Pick<Trace, "target" | "mutant" | "kind" | "property" | "loop"> {
+  readonly verdict?: Trace["verdict"];
   readonly why?: Partial<ViolationExplanation>;
   readonly facts: TraceFacts;
   readonly initial: State;
   readonly steps: readonly PageStep[];
+  /** The variables and fields that `--hide` removes from the diagram. */
+  readonly hidden?: readonly string[];
   /** The command that replays the trace. */
   readonly command?: string;
   readonly explore?: ExploreData;

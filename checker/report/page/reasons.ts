@@ -1,4 +1,4 @@
-// Builds the "because …" part of a page's headline: the failing condition, with the values that
+// Builds the reasons below a page's headline: the failing condition, with the values that
 // decided it substituted in.
 import type { AnySpec } from "../../../specs/language/index.ts";
 import type { Json, QuantifierResult, Trace, TraceStep } from "../../result.ts";

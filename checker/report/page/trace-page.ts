@@ -11,6 +11,7 @@ export const renderTracePage = (
   instance: Instance<AnySpec>,
   sources: PageSources,
   replayCommand: string,
+  hidden: readonly string[] = [],
 ): string => {
   const model = buildModel(
     instance,
@@ -19,7 +20,7 @@ export const renderTracePage = (
   );
   const title = `${trace.property ?? trace.verdict} – ${trace.target}`;
   return renderDocument(
-    { ...buildTraceData(trace, model, sources), command: replayCommand },
+    { ...buildTraceData(trace, model, sources), command: replayCommand, hidden },
     title,
     "trace",
   );

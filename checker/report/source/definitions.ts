@@ -157,7 +157,12 @@ const chooseEntry = (entries: readonly Entry[], running: Untyped): Entry | undef
   const isRunning = ({ source, node }: Entry) =>
     code !== undefined && findOriginalText(String(code), source.text, node) !== undefined;
   const own = entries.filter(({ isOwn }) => isOwn);
-  const chosen = own.find(isRunning) ?? own[0] ?? entries.find(isRunning);
+  // Variants of a spec in several files may share its name, so another's entry can look like its own.
+  const chosen =
+    own.find(isRunning) ??
+    own.find((entry) => !isInlineFunction(entry)) ??
+    entries.find(isRunning) ??
+    own[0];
   if (chosen !== undefined) return chosen;
   const isForeign = (entry: Entry) =>
     code !== undefined && entry.call !== undefined && isInlineFunction(entry);

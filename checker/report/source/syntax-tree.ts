@@ -11,7 +11,7 @@ const DIALECTS: readonly ParserPlugin[][] = [
 ];
 
 /** A report looks up many names in the same few files. */
-const MAX_CACHED_TREES = 8;
+const MAX_CACHED_TREES = 64;
 const treeByText = new Map<string, Node | undefined>();
 
 /** Returns undefined if the text cannot be parsed, so that a report only loses its quote. */

@@ -56,5 +56,39 @@ test("check --json saves the trace and gives its path", async () => {
 test("check --format prints no trace if nothing is violated", async () => {
   const { stdout, stderr } = await runCli(cwd, "check", `${counters}#good`, "--format", "dot");
   expect(stdout).toBe("");
-  expect(stderr).toContain("no property is violated, so there is no trace to print as dot\n");
+  expect(stderr).toContain(
+    "no property is violated, so there is no trace to print as dot. To print",
+  );
+});
+
+const GOOD_RUN = ["check", "two-phase-commit/2", "--property", "everyoneCommits"];
+
+test.each([
+  ["mermaid", /tmCommit[\s\S]*reached: everyoneCommits\n$/],
+  ["dot", /reached: everyoneCommits\\l", color=darkgreen/],
+  ["json", /"kind": "witness"[\s\S]*"action": "tmCommit"/],
+  ["itf", /"action":"tmCommit\(\)"/],
+  ["shiviz", /^5 tmCommit\(\)$/m],
+  ["tla", /5 tmCommit\(\)/],
+])("check --property prints the run to a witness as %s", async (format, pattern) => {
+  const { status, stdout } = await runCli(cwd, ...GOOD_RUN, "--format", format);
+  expect([status, stdout]).toEqual([0, expect.stringMatching(pattern)]);
+});
+
+test("the run to a witness is printed, drawn and replayed as a success", async () => {
+  const { stdout } = await runCli(cwd, ...GOOD_RUN, "--html", "good.html");
+  expect(stdout).toMatch(/✓ the witness everyoneCommits is reached\n[\s\S]*\nverified .*\n$/);
+  expect(readFileSync(join(cwd, "good.html"), "utf8")).toContain('"kind":"witness"');
+  const [, file] = /quorate replay (\S+)/.exec(stdout) ?? [];
+  expect((await runCli(cwd, "replay", file)).stdout).toMatch(/✓[\s\S]*^confirmed /m);
+});
+
+test("a later target's counterexample is exported in place of the run to a witness", async () => {
+  const targets = ["three-phase-commit/2", "three-phase-commit/partition"];
+  const properties = ["--property", "everyoneCommits", "--property", "consistent"];
+  const { stdout } = await runCli(cwd, "check", ...targets, ...properties, "--format", "mermaid");
+  expect(stdout.match(/sequenceDiagram|reached: .*|violated: .*/g)).toEqual([
+    "sequenceDiagram",
+    "violated: consistent",
+  ]);
 });

@@ -145,7 +145,7 @@ describe("in Chromium", () => {
     expect(await readBox("server2", 0)).toMatch(/^role=follower.*currentTerm=3.*log=\[\]/);
     expect(await readBox("server3", 0)).toMatch(/^role=follower.*currentTerm=2.*log=\[\{term: 2,/);
     expect(await readBox("server2", 4)).toMatch(/^log=\[\{term: 1,/);
-    expect(await readBox("server3", 11)).toBe("role=leader");
+    expect(await readBox("server3", 11)).toMatch(/^role=leader.*nextIndex\[server1\]=2/);
 
     const why = await page.locator(".why").innerText();
     expect(why).toMatch(/^Why\s+server3\s+role=leader\s+currentTerm=4\s+log=\[\{term: 2,/);

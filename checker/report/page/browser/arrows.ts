@@ -1,10 +1,11 @@
 // The arrows of the messages in the diagram of a trace, with their labels and tooltips.
 
 import type { TracedMessage } from "../../trace-events.ts";
+import type { TraceData } from "../page-data.ts";
 import { el, svg } from "./dom.ts";
 import { type Box, type DiagramContent, type Layout, measure } from "./layout.ts";
 import type { OccupiedSpace, Point, Segment } from "./occupied-space.ts";
-import { formatValue, getMessageType, listMessageFields } from "./values.ts";
+import { formatValue, getMessageType, isSame, listMessageFields } from "./values.ts";
 
 interface ArrowEnd {
   readonly step: number;
@@ -36,15 +37,23 @@ export type ArrowHandler = (arrow: Arrow, isByKeyboard: boolean) => void;
 
 /** Lists an arrow for each receiver of each message, or for its loss, or for its being in flight. */
 export const listArrows = (
-  messages: readonly TracedMessage[],
+  { facts, steps }: TraceData,
   getLane: DiagramContent["getLane"],
 ): Arrow[] =>
-  messages.flatMap((message) => {
-    const from = message.from === undefined && message.sent === 0 ? -1 : getLane(message.from);
+  facts.messages.flatMap((message) => {
+    if (message.from === undefined && message.sent === 0) return [];
+    // A message may name its ends in other terms than the processes have.
+    const isProcess = getLane(message.from) >= 0 || message.sent === 0;
+    const from = getLane(isProcess ? message.from : facts.steps[message.sent].by);
     if (from === -1) return [];
-    const to = message.to === undefined ? undefined : getLane(message.to);
+    const to = message.to === undefined || !isProcess ? undefined : getLane(message.to);
+    // A sender that only looks up its own message in a set of sent ones does not receive it.
+    const isDelivery = ({ step, by }: TracedMessage["received"][number]) =>
+      by !== message.from ||
+      Object.values(steps[step].args).some((arg) => isSame(arg, message.value));
     const seen = new Set();
     const ends: ArrowEnd[] = message.received
+      .filter((receipt) => !message.kept || isDelivery(receipt))
       .filter(({ by }) => !seen.has(by) && seen.add(by))
       .map(({ step, by }) => ({ step, lane: getLane(by) }));
     if (message.lost !== undefined)
@@ -133,7 +142,7 @@ export const routeArrow = (
 const placeLabel = (
   text: string,
   { ends, curve, segments, lost, flying }: RoutedArrow,
-  { gap = 0 }: Layout,
+  { gap = 0, canvasWidth }: Layout,
   space: OccupiedSpace,
 ) => {
   const [x1, y1, x2, y2] = ends;
@@ -145,7 +154,8 @@ const placeLabel = (
   const halfHeight = isAlong ? 5 + (textWidth / 2) * Math.sin(Math.abs(slope)) : 7;
   const beyond = (x2 < x1 ? -1 : 1) * (10 + textWidth / 2);
   const places: Point[] = isOpen
-    ? [x2 + beyond, x2 - beyond].map((px) => [px, y2])
+    ? // On the near side, a long label would cover the arrow.
+      (text.includes("=") ? [x2 + beyond] : [x2 + beyond, x2 - beyond]).map((px) => [px, y2])
     : [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74]
         .map(curve.point)
         .map(([px, py]) => [px, py - (isAlong ? 9 : 0)]);
@@ -156,21 +166,32 @@ const placeLabel = (
     py + halfHeight,
   ];
   const fits = isOpen || 2 * halfWidth <= Math.max(Math.abs(x2 - x1), gap) - (isAlong ? 20 : 8);
-  const spot = fits ? places.find((place) => space.isFree(boxAt(place, 0), segments)) : undefined;
+  const isFree = (box: Box) => box[0] >= 0 && box[2] <= canvasWidth && space.isFree(box, segments);
+  const spot = fits ? places.find((place) => isFree(boxAt(place, 0))) : undefined;
   const degrees = isAlong ? ((x2 < x1 ? -slope : slope) * 180) / Math.PI : 0;
   const transform = `translate(${(spot ?? places[0]).join(" ")}) rotate(${degrees})`;
   return { text, transform, box: spot && boxAt(spot, 2) };
 };
 
+/** The fields that a label has room for: no collections, and no ids that the arrow's ends show. */
+const listLabelFields = (message: TracedMessage): string[] => {
+  const ends: unknown[] = [message.from, ...message.received.map(({ by }) => by)];
+  return listMessageFields(message)
+    .filter(([, value]) => typeof value !== "object" && !ends.includes(value))
+    .map(([name, value]) => `${name}=${formatValue(value)}`);
+};
+
 /**
- * Writes the message type, or as many of its words as fit. A label without any room shows only while
- * its arrow is selected.
+ * Writes the message's type and its simple fields, or as many of them as fit. A label without any
+ * room shows only while its arrow is selected.
  */
 const drawLabel = (arrow: RoutedArrow, layout: Layout, space: OccupiedSpace) => {
-  const words = getMessageType(arrow.message).split(" ");
+  const type = getMessageType(arrow.message).split(" ");
+  const words = [...type, ...listLabelFields(arrow.message)];
   let label = placeLabel(words.join(" "), arrow, layout, space);
   for (let count = words.length - 1; count > 0 && label.box === undefined; count--) {
-    const shorter = placeLabel(`${words.slice(0, count).join(" ")}…`, arrow, layout, space);
+    const text = words.slice(0, count).join(" ") + (count < type.length ? "…" : "");
+    const shorter = placeLabel(text, arrow, layout, space);
     if (shorter.box !== undefined) label = shorter;
   }
   const { text, transform, box } = label;

@@ -1,10 +1,11 @@
 // The texts in the diagram of a trace: the labels of the steps, and the columns of the shared
 // variables. Nothing here touches the DOM.
 
+import { INTERNAL } from "../../../../specs/language/process-metadata.ts";
 import type { Json, StateRead } from "../../../result.ts";
 import type { Process, Shape } from "../../state-shape.ts";
 import type { State, TraceData, TraceFacts } from "../page-data.ts";
-import { type FieldValue, getProcessShape } from "./process-state.ts";
+import { type FieldValue, getProcessShape, isHidden } from "./process-state.ts";
 import {
   type Change,
   formatMapKey,
@@ -77,7 +78,8 @@ const listSharedVariables = ({ shapes, processes }: TraceFacts) =>
       shape.fields === undefined
         ? [{ path: [name], shape }]
         : Object.entries(shape.fields).map(([field, of]) => ({ path: [name, field], shape: of })),
-    );
+    )
+    .filter(({ path }) => path[1] !== INTERNAL);
 
 /** Turns `[job1].owner` into `job1.owner: `, which the column's heading completes. */
 const formatKey = (path: string) =>
@@ -127,25 +129,37 @@ const describeReads = (
       return rest.length === 0 ? value : rest.map(formatMapKey).join(".") + separator + value;
     });
 
+/** More values than this below a column would hide the ones that matter. The details have them all. */
+const MAX_COLUMN_READS = 4;
+
+/** Whether a value holds nothing but zeros, `false`, `null` and empty collections. */
+const isBlank = (value: Json): boolean =>
+  isObject(value) ? Object.values(value).every(isBlank) : !value || isSame(value, []);
+
 /**
  * Builds a column for each shared variable, with those that the property read first. `cells` has
  * the texts of each step: the initial value, and then what changed. `reads` has what the property
- * read.
+ * read. A ghost that never changes gets no column, nor does a blank variable that stays so unread.
  */
 export const buildColumns = (data: TraceData, states: readonly State[]): Track[] => {
-  const columns = listSharedVariables(data.facts).map(({ path, shape }) => {
+  const columns = listSharedVariables(data.facts).flatMap(({ path, shape }) => {
     const values = states.map((state) => getAtPath(state, path));
-    return {
-      name: path.join("."),
-      cells: values.map((value, step) =>
-        step === 0
-          ? describeValue(value, shape)
-          : listChanges("", values[step - 1], value, shape).flatMap(describeChange),
-      ),
-      reads: describeReads(listReads(data), path, shape),
-    };
+    const reads = describeReads(listReads(data), path, shape);
+    const isGhost = data.facts.shapes[path[0]].kind === "ghost";
+    const isNeeded = data.explore !== undefined || (reads.length > 0 && !isGhost);
+    const isConstant = values.every((value) => isSame(value, values[0]));
+    const isDull = isConstant && (isGhost || isBlank(values[0]));
+    if (isHidden(data, path[0], path[1]) || (isDull && !isNeeded)) return [];
+    const cells = values.map((value, step) =>
+      step === 0
+        ? describeValue(value, shape)
+        : listChanges("", values[step - 1], value, shape).flatMap(describeChange),
+    );
+    return [{ name: path.join("."), cells, reads }];
   });
-  return columns.sort((a, b) => Number(b.reads.length > 0) - Number(a.reads.length > 0));
+  return columns
+    .sort((a, b) => Number(b.reads.length > 0) - Number(a.reads.length > 0))
+    .map((column) => (column.reads.length > MAX_COLUMN_READS ? { ...column, reads: [] } : column));
 };
 
 /** Describes what the property read of one process. */

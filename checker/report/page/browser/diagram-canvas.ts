@@ -91,7 +91,7 @@ export const drawCanvas = (
   followArrow: ArrowHandler,
 ): { nodes: SVGElement[]; marks: SVGElement[][] } => {
   const { data, getLane, isRace, layout, space } = scene;
-  const { steps: events, messages } = data.facts;
+  const events = data.facts.steps;
   const marks = events.map((): SVGElement[] => []);
   const boxes = events.map((_, step) =>
     layout.lanes
@@ -108,7 +108,7 @@ export const drawCanvas = (
   });
   // Boxes, arrows and dots have fixed places, so they take their space before the labels do.
   for (const box of boxes.flat()) space.addBox(box);
-  const routed = listArrows(messages, getLane).map((arrow) =>
+  const routed = listArrows(data, getLane).map((arrow) =>
     routeArrow(arrow, obstacles, layout, space),
   );
   const drawnSteps = [...events.keys()].filter(

@@ -1,5 +1,6 @@
 // Decides which lanes and columns the diagram of a trace has, and collects their texts.
 
+import type { Process } from "../../state-shape.ts";
 import type { StepEvent } from "../../trace-events.ts";
 import type { State, TraceData, TraceFacts } from "../page-data.ts";
 import {
@@ -7,6 +8,7 @@ import {
   describeAction,
   describeProcessReads,
   type LaneName,
+  listCulprits,
   listExtraArgs,
 } from "./captions.ts";
 import type { DiagramContent } from "./layout.ts";
@@ -17,6 +19,26 @@ const FAULTS = ["crashes", "restarts", "loses", "duplicates"];
 
 export const isFault = ({ environment, fault }: StepEvent): boolean =>
   environment || FAULTS.includes(fault ?? "");
+
+/** With more processes than this, those that take no part in the trace give up their lanes. */
+const MAX_LANES_WITH_IDLE = 5;
+
+const listIdleProcesses = (data: TraceData): string[] => {
+  const { processes, messages, steps } = data.facts;
+  // The explore page keeps every lane, so that the lanes stay in place from step to step.
+  if (processes.length <= MAX_LANES_WITH_IDLE || data.explore !== undefined) return [];
+  const active = new Set<unknown>([
+    ...steps.flatMap(listParticipants),
+    ...messages.flatMap(({ from, to }) => [from, to]),
+    ...data.steps.flatMap(({ args }) => Object.values(args).flat()),
+    ...listCulprits(data),
+  ]);
+  return processes
+    .filter(
+      (process) => !active.has(process.name) && describeProcessReads(data, process).length === 0,
+    )
+    .map(({ name }) => name);
+};
 
 const listLanes = ({ processes, messages, steps }: TraceFacts): LaneName[] => {
   const hasOthers =
@@ -37,15 +59,22 @@ export const formatExtraArgs = (data: TraceData, step: number): string =>
     .map(([name, value]) => (value === true ? ` ${name}` : ` ${name}=${formatValue(value)}`))
     .join("");
 
+/** A number alone would not say what the lane is, so it gets its variable's name: `cell 1`. */
+const nameLane = ({ processes }: TraceFacts, process: Process | undefined): string => {
+  if (process === undefined) return processes.length === 0 ? "steps" : "others";
+  return /^\d+$/.test(process.name) ? process.at.join(" ") : process.name;
+};
+
 export const buildContent = (data: TraceData, states: readonly State[]): DiagramContent => {
   const { facts, steps } = data;
   const isRace = facts.messages.length === 0;
-  const laneNames = listLanes(facts);
+  const idleProcesses = listIdleProcesses(data);
+  const laneNames = listLanes(facts).filter((name) => !idleProcesses.some((idle) => idle === name));
   const lanes = laneNames.map((name) => {
     const process = facts.processes.find((one) => one.name === name);
     const fields = process === undefined ? [] : listFieldValues(data, states, process);
     return {
-      name: name ?? (facts.processes.length === 0 ? "steps" : "others"),
+      name: nameLane(facts, process),
       cells: facts.steps.map(({ by }, step) => {
         const stored = fields[step] ?? [];
         const isNamedHere = isRace && step > 0 && by === name;
@@ -59,6 +88,7 @@ export const buildContent = (data: TraceData, states: readonly State[]): Diagram
     isRace,
     hasLoop: data.loop !== undefined,
     lanes,
+    idleProcesses,
     getLane: (name) => laneNames.indexOf(name as LaneName),
     columns: buildColumns(data, states),
     actorLanes: facts.steps.map(({ by, environment, fault }, step) =>

@@ -4,6 +4,7 @@
 // steps are written in the lanes.
 
 import type { StepEvent } from "../../trace-events.ts";
+import { isWitnessRun } from "../../witness-run.ts";
 import type { State, TraceData } from "../page-data.ts";
 import type { ArrowHandler } from "./arrows.ts";
 import { listCulprits } from "./captions.ts";
@@ -73,7 +74,9 @@ const sizeRows = (
     place(row.querySelector<HTMLElement>(".number")!, { width: gutter });
   });
 
-const createEnding = ({ loop, kind, why, property, steps }: TraceData) => {
+const createEnding = (data: TraceData) => {
+  const { loop, kind, why, property, steps } = data;
+  if (isWitnessRun(data)) return el("div", { class: "end good" }, `${property} is reached here`);
   if (loop === steps.length - 1)
     return el("div", { class: "end wrong" }, "stays in this state forever");
   if (loop !== undefined) {
@@ -85,6 +88,11 @@ const createEnding = ({ loop, kind, why, property, steps }: TraceData) => {
   if (kind === undefined) return el("div", { class: "end" });
   return el("div", { class: "end wrong" }, `${property} is violated here`);
 };
+
+const createIdleNote = (names: readonly string[]) =>
+  names.length === 0
+    ? []
+    : [el("p", { class: "idle" }, `Not drawn, because they take no part: ${names.join(", ")}.`)];
 
 /** Lists the lanes and then the columns, each with the left edge of its texts. */
 const listTracks = ({ lanes, columns, left, columnsLeft, gap, x }: Layout): PlacedTrack[] => {
@@ -153,10 +161,11 @@ const createTrack = (
   { name, cells, left, width, kind }: PlacedTrack,
   { tops, heights, height }: Layout,
   events: readonly StepEvent[],
+  isActor: (step: number) => boolean,
 ) => {
   const nodes = cells.flatMap((lines, step) => {
     if (lines.length === 0) return [];
-    const isStep = kind !== "variable" && step > 0 && (events[step].by ?? name) === name;
+    const isStep = kind !== "variable" && step > 0 && isActor(step);
     const classes = ["cell", isStep && "action", isStep && isFault(events[step]) && "fault"];
     const cell = createLines(lines, {
       class: classes.filter(Boolean).join(" "),
@@ -187,7 +196,7 @@ const fillReads = (
       return place(createLines(reads, { class: classes }), { left, width });
     }),
   );
-  place(footer, { height: lines === 0 ? 0 : lines * LINE_HEIGHT + 8 });
+  place(footer, { height: lines === 0 ? 0 : lines * LINE_HEIGHT + 12 });
 };
 
 /** `select(step)` is called when the reader chooses a step. */
@@ -198,6 +207,7 @@ export const createDiagram = (
 ): Diagram => {
   const content = buildContent(data, states);
   const culprits = listCulprits(data);
+  const events = data.facts.steps;
   const rows = data.steps.map((_, step) => createRow(data, step, select));
   const list = el("ol", { role: "listbox", tabindex: 0, "aria-label": "Steps of the trace" }, rows);
   const heads = el("div", { class: "heads" });
@@ -245,8 +255,8 @@ export const createDiagram = (
     texts.replaceChildren(
       ...tracks.map((track, i) =>
         content.isRace || track.kind === "variable"
-          ? createTrack(track, layout, data.facts.steps)
-          : createStateBoxes(i, layout, data.facts.steps, content.actorLanes),
+          ? createTrack(track, layout, events, (step) => content.getLane(events[step].by) === i)
+          : createStateBoxes(i, layout, events, content.actorLanes),
       ),
     );
     body.classList.toggle("narrow", layout.nameLines !== undefined);
@@ -259,7 +269,7 @@ export const createDiagram = (
     highlight(selected);
   };
   return {
-    nodes: [heads, body, footer, createEnding(data)],
+    nodes: [heads, body, footer, createEnding(data), ...createIdleNote(content.idleProcesses)],
     rows,
     hasColumns: content.columns.length > 0,
     draw,

@@ -1,7 +1,9 @@
 // The header of a trace page: the verdict, its reasons, and the command that replays the trace.
 
 import type { FairnessAdvice } from "../../fairness-text.ts";
+import { isWitnessRun } from "../../witness-run.ts";
 import type { TraceData, TraceFacts } from "../page-data.ts";
+import type { Reason } from "../reasons.ts";
 import { type Child, code, el } from "./dom.ts";
 import { formatValue } from "./values.ts";
 
@@ -12,6 +14,8 @@ const describeVerdict = (data: TraceData): Child => {
   const last = data.steps.length - 1;
   const { loop = last } = data;
 
+  if (isWitnessRun(data))
+    return [el("span", { class: "good" }, data.property), ` is reached in step ${last}`];
   const property = el("span", { class: "wrong" }, data.property ?? "The spec");
   if (data.why?.error !== undefined)
     return [
@@ -62,38 +66,56 @@ const describeVerdict = (data: TraceData): Child => {
   }
 };
 
-const describeReasons = (facts: TraceFacts): Child => {
+/** Longer reasons appear only in the details of the last step. */
+const MAX_REASONS_LENGTH = 160;
+const MAX_EXPLANATION_LENGTH = 600;
+
+const describeReason = ({ text, isFalse, isFor, value, reads = [] }: Reason): Child => [
+  isFor && "it fails for ",
+  code(text),
+  isFalse && " is false",
+  value !== undefined && [" is ", code(value)],
+  reads
+    .filter(({ value }) => isFalse || Array.isArray(value))
+    .map(({ path, value }, i) => [
+      i === 0 ? ": " : ", ",
+      code(path),
+      " is ",
+      code(formatValue(value, { kind: "set" })),
+    ]),
+];
+
+/** Prefers the spec's own explanation, and leaves out conditions that contain whole functions. */
+const describeReasons = (data: TraceData): Child => {
+  const explanation = data.why?.explanations?.join("\n") ?? "";
+  if (explanation !== "")
+    return (
+      explanation.length <= MAX_EXPLANATION_LENGTH &&
+      el("p", { class: "because" }, `Reason: ${explanation}`)
+    );
+  // Beside a comment, a condition helps only if it can be read without knowing the code.
+  const obscure = data.facts.source?.says === undefined ? /=>/ : /\(|&&|\|\|| fails | satisf/;
   const known = new Set();
-  const because = facts.because.filter(({ text }) => !known.has(text) && known.add(text));
-  // Reasons that are too long for the heading appear only in the details of the last step.
+  const because = data.facts.because.filter(({ text }) => !known.has(text) && known.add(text));
+  if (because.some(({ text }) => obscure.test(text))) return [];
   const length = because.reduce((sum, { text, value = "" }) => sum + text.length + value.length, 0);
-  return because.length === 0 || length > 160
-    ? []
-    : [
-        ", because ",
-        joinList(
-          because.map(({ text, isFalse, isFor, value, reads = [] }) => [
-            isFor && "it fails for ",
-            code(text),
-            isFalse && " is false",
-            value !== undefined && [" is ", code(value)],
-            reads
-              .filter(({ value }) => isFalse || Array.isArray(value))
-              .map(({ path, value }, i) => [
-                i === 0 ? ": " : ", ",
-                code(path),
-                " is ",
-                code(formatValue(value, { kind: "set" })),
-              ]),
-          ]),
-        ),
-      ];
+  if (isWitnessRun(data) || because.length === 0 || length > MAX_REASONS_LENGTH) return [];
+  return el("p", { class: "because" }, "Reason: ", joinList(because.map(describeReason)), ".");
 };
 
-/** Quotes the property if it is short. The details of the last step always have it. */
-const quoteProperty = (facts: TraceFacts): Child => {
-  const text = facts.source?.text?.replace(/(?<=\()\n\s*|,?\n\s*(?=\))/g, "").replace(/\s+/g, " ");
-  return text !== undefined && text.length <= 160 && el("p", {}, code(text));
+/** Says in words what the property means, if its author wrote a comment above it. */
+const describeMeaning = (data: TraceData): Child => {
+  const comment = data.facts.source?.says;
+  const label = data.kind !== "witness" && "Expected: ";
+  return comment !== undefined && el("p", { class: "meaning" }, label, comment);
+};
+
+/** Names the property's line, and quotes it if it is short. The last step's details always do. */
+const quoteProperty = ({ source }: TraceFacts): Child => {
+  if (source === undefined) return [];
+  const text = source.text?.replace(/(?<=\()\n\s*|,?\n\s*(?=\))/g, "").replace(/\s+/g, " ");
+  const isShort = text !== undefined && text.length <= MAX_REASONS_LENGTH;
+  return el("p", { class: "facts" }, code(source.at), isShort && code(text));
 };
 
 const describeFairness = ({ summary, literals }: FairnessAdvice) =>
@@ -127,12 +149,9 @@ export const createHeader = (data: TraceData, showHelp: () => void): HTMLElement
       el("p", {}, data.target, data.mutant !== undefined && ` (mutant “${data.mutant}”)`),
       el("button", { type: "button", click: showHelp }, "Help"),
     ),
-    el("h1", {}, describeVerdict(data), describeReasons(facts), "."),
-    el(
-      "p",
-      { class: "facts" },
-      facts.source !== undefined && el("span", {}, facts.source.says, " ", code(facts.source.at)),
-    ),
+    el("h1", {}, describeVerdict(data), "."),
+    describeMeaning(data),
+    describeReasons(data),
     quoteProperty(facts),
     facts.fairness !== undefined && describeFairness(facts.fairness),
     command !== undefined &&

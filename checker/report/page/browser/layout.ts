@@ -11,6 +11,8 @@ export interface DiagramContent {
   readonly lanes: readonly Track[];
   readonly columns: readonly Track[];
   readonly stepNames: readonly string[];
+  /** The processes that have no lane. */
+  readonly idleProcesses: readonly string[];
   /** The lane of each step's dot in a sequence diagram, or -1 if it has none. */
   readonly actorLanes: readonly number[];
   /** Returns the index of a lane, or -1 if the value names none. */

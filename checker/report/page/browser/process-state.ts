@@ -3,7 +3,14 @@
 import type { Json } from "../../../result.ts";
 import type { Process, Shape } from "../../state-shape.ts";
 import type { State, TraceData } from "../page-data.ts";
-import { formatNewValue, getAtPath, isSame, type JsonObject } from "./values.ts";
+import {
+  formatNewValue,
+  formatValue,
+  getAtPath,
+  isSame,
+  type JsonObject,
+  listChanges,
+} from "./values.ts";
 
 /** A field of a process and its value. `text` is `name=value`. */
 export interface FieldValue {
@@ -23,13 +30,38 @@ export const getProcessShape = ({ facts }: TraceData, { at }: Process): Shape | 
 const listReadFields = ({ why }: TraceData, { at }: Process): ReadonlySet<string> =>
   new Set(why?.reads?.filter(({ path }) => path[0] === at[0]).map(({ path }) => path[at.length]));
 
-const isScalar = (value: Json) => typeof value !== "object" || value === null;
+/** Whether `--hide` names a variable, or one of its fields. */
+export const isHidden = ({ hidden = [] }: TraceData, variable: string, field?: string): boolean =>
+  hidden.includes(variable) || hidden.includes(`${variable}.${field}`);
+
+/** Whether a field changes during the trace, or differs between the processes of a group. */
+const isVarying = (states: readonly State[], { at }: Process, name: string): boolean => {
+  const values = states
+    .map((state) => state[at[0]] as JsonObject)
+    .flatMap((variable) => (at.length === 1 ? [variable] : Object.values(variable)))
+    .map((record) => (record as JsonObject)[name]);
+  return values.some((value) => !isSame(value, values[0]));
+};
+
+/** Describes the new value of a field. Of a map or a record, only the changed entries appear. */
+const describeField = (
+  name: string,
+  old: Json | undefined,
+  now: Json,
+  shape?: Shape,
+): FieldValue[] =>
+  old === undefined
+    ? [{ value: now, text: `${name}=${formatValue(now, shape)}` }]
+    : listChanges(name, old, now, shape).map(([path, before, value, of]) => ({
+        value,
+        text: `${path}=${formatNewValue(before, value, of)}`,
+      }));
 
 /**
  * Lists for each step the fields of a process that it changed, and for step 0 their initial values.
  * What the property read always appears, and comes first. Of the rest, it leaves out the program
- * counter, which names the next step, and the locals that are cleared along with it. A diagram with
- * messages needs its room for the arrows, so it also leaves out collections.
+ * counter, which names the next step, the locals that are cleared along with it, and the fields
+ * that have one value throughout.
  */
 export const listFieldValues = (
   data: TraceData,
@@ -40,21 +72,20 @@ export const listFieldValues = (
   const { fields = {} } = getProcessShape(data, process) ?? {};
   const read = listReadFields(data, process);
   const counter = PROGRAM_COUNTERS.find((name) => fields[name]?.kind === "oneOf");
-  const hasRoom = (name: string) =>
-    data.facts.messages.length === 0 || records.every((record) => isScalar(record[name] ?? null));
-  const names = [...new Set(records.flatMap(Object.keys))];
+  const isOfInterest = (name: string) =>
+    name !== counter && (data.explore !== undefined || isVarying(states, process, name));
+  const names = [...new Set(records.flatMap(Object.keys))].filter(
+    (name) => !isHidden(data, process.at[0], name),
+  );
   const shown = [
     ...[...read].filter((name) => names.includes(name)),
-    ...names.filter((name) => !read.has(name) && name !== counter && hasRoom(name)),
+    ...names.filter((name) => !read.has(name) && isOfInterest(name)),
   ];
   return records.map((now, step) => {
     const old: JsonObject = records[step - 1] ?? {};
     return shown
       .filter((name) => Object.hasOwn(now, name) && !isSame(old[name], now[name]))
       .filter((name) => read.has(name) || counter === undefined || now[name] !== null)
-      .map((name) => ({
-        value: now[name],
-        text: `${name}=${formatNewValue(old[name], now[name], fields[name])}`,
-      }));
+      .flatMap((name) => describeField(name, old[name], now[name], fields[name]));
   });
 };

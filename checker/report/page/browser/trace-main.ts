@@ -1,6 +1,7 @@
 // Renders the trace in #data as three parts: a header with the verdict, a diagram, and a panel with
 // the selected step's details. This file connects them to the keyboard, the URL and the window.
 
+import { isWitnessRun } from "../../witness-run.ts";
 import { hideTooltip } from "./arrows.ts";
 import { createDiagram } from "./diagram.ts";
 import { el, readPageData } from "./dom.ts";
@@ -29,7 +30,7 @@ const phone = matchMedia("(max-width: 960px)");
 const diagram = createDiagram(data, states, (step) => select(step));
 const run = el(
   "section",
-  { class: "run", "aria-label": "The trace" },
+  { class: isWitnessRun(data) ? "run good-run" : "run", "aria-label": "The trace" },
   diagram.nodes,
   explorer?.panel,
 );

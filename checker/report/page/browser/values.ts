@@ -61,7 +61,7 @@ export const formatNewValue = (old: Value, now: Json, shape?: Shape): string => 
   const isList = shape?.kind === "list" && Array.isArray(old) && Array.isArray(now);
   if (!isList || now.length <= MAX_WHOLE_COLLECTION) return formatValue(now, shape);
   const start = now.findIndex((member, i) => !isSame(member, old[i]));
-  if (start <= 0) return formatValue(now, shape);
+  if (start <= 1) return formatValue(now, shape);
   return `[…, ${formatValue(now.slice(start), shape).slice(1)}`;
 };
 
@@ -80,7 +80,9 @@ const formatMessage = ({ type, from, to, ...rest }: JsonObject): string => {
     from !== undefined && to !== undefined
       ? [`${formatValue(from)} → ${formatValue(to)}`]
       : formatFields({ ...(from !== undefined && { from }), ...(to !== undefined && { to }) });
-  const inner = [...ends, ...formatFields(rest)].join(", ");
+  const values = Object.values(rest);
+  const isBare = ends.length === 0 && values.length === 1;
+  const inner = isBare ? formatValue(values[0]) : [...ends, ...formatFields(rest)].join(", ");
   return inner === "" ? String(type) : `${type}(${inner})`;
 };
 

@@ -1,0 +1,66 @@
+// The output of `quorate check --quick`: a line for each spec, and then what to try next.
+import type { Result } from "../result.ts";
+import type { Colors } from "./colors.ts";
+import { isAsExpected, isUnexpected } from "./last-line.ts";
+import { formatCount } from "./text-layout.ts";
+
+const NEXT_STEPS = [
+  ["quorate check redlock/flawed", "shows a known flaw, step by step"],
+  ["quorate list raft", "describes a protocol; common names such as 2pc work too"],
+  ["quorate init", "adds a first spec of your own to a project"],
+  ["quorate check catalogue", "checks the larger instances too, in a few minutes"],
+];
+
+export class QuickOverview {
+  readonly #colors: Colors;
+  readonly #total: number;
+  readonly #nameWidth: number;
+  readonly #results: Result[] = [];
+
+  constructor(targets: readonly string[], colors: Colors) {
+    this.#colors = colors;
+    this.#total = targets.length;
+    this.#nameWidth = Math.max(...targets.map(({ length }) => length));
+  }
+
+  /** The position of the instance that is being checked, such as `[12/89] `. */
+  get position(): string {
+    return `[${Math.min(this.#results.length + 1, this.#total)}/${this.#total}] `;
+  }
+
+  /** Adds the next result, and returns its line. */
+  add(result: Result): string {
+    this.#results.push(result);
+    const [mark, text] = this.#describe(result);
+    return `${mark} ${result.target.padEnd(this.#nameWidth)}  ${text}\n`;
+  }
+
+  /** Returns the totals, and suggests commands if all went well. */
+  flush(): string {
+    const expected = this.#results.filter(isAsExpected);
+    const verified = expected.filter(({ verdict }) => verdict === "verified").length;
+    const flaws = formatCount(expected.length - verified, "known flaw");
+    const totals = `\n${expected.length} of ${this.#total} as expected: ${verified} verified, and ${flaws} reproduced.\n`;
+    if (expected.length < this.#total) return totals;
+    const width = Math.max(...NEXT_STEPS.map(([command]) => command.length));
+    const steps = NEXT_STEPS.map(([command, text]) => `  npx ${command.padEnd(width)}  ${text}\n`);
+    return `${totals}\nTry next:\n${steps.join("")}`;
+  }
+
+  #describe(result: Result): [mark: string, text: string] {
+    const { good, bad, unsure } = this.#colors;
+    if (isUnexpected(result)) return [bad("FAIL"), `${result.verdict}, which is unexpected`];
+    if (result.verdict === "incomplete") return [unsure("?   "), "incomplete"];
+    if (result.verdict === "verified") return [good("ok  "), describeVerified(result)];
+    const broken = result.violations[0]?.property;
+    return [good("ok  "), `known flaw, as expected: it breaks ${broken}`];
+  }
+}
+
+const describeVerified = ({ properties, cut }: Result): string => {
+  const names = Object.entries(properties)
+    .filter(([, { kind }]) => kind !== "witness" && kind !== "deadlock")
+    .map(([name]) => name);
+  const isBounded = Object.values(cut).some((steps) => steps > 0);
+  return `verified${isBounded ? " within bounds" : ""}: ${names.join(", ")}`;
+};
