@@ -38,8 +38,8 @@ export default defineConfig({
   transformPageData: ({ relativePath, frontmatter }) => {
     if (relativePath === "playground.md")
       Object.assign(frontmatter, { sidebar: false, aside: false, next: false, pageClass: "wide" });
-    // Tables need the room that the outline would take.
-    if (relativePath.startsWith("explanation/tables/")) frontmatter.aside = false;
+    // Tables and pictures need the room that the outline would take.
+    if (/^(explanation\/tables|protocols)\//.test(relativePath)) frontmatter.aside = false;
   },
   // The playground and the search index are large, and are only loaded on demand.
   vite: { build: { chunkSizeWarningLimit: 3_000 } },

@@ -1,11 +1,12 @@
 // The sidebar and the top bar, derived from the folders of docs/ and the titles of their pages.
 import { readdirSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, posix } from "node:path";
 import type { DefaultTheme } from "vitepress";
 import { DOCS } from "./paths.ts";
 
 const SECTIONS = [
   { folder: "tutorials", title: "Tutorials", extraPages: [] },
+  { folder: "protocols", title: "Protocols", extraPages: [] },
   { folder: "how-to", title: "How-to guides", extraPages: [] },
   { folder: "reference", title: "Reference", extraPages: ["compatibility.md"] },
   { folder: "explanation", title: "Explanation", extraPages: [] },
@@ -16,11 +17,16 @@ const UNLISTED = ["reference/api", "explanation/tables/runs"];
 
 const readPage = (page: string): string => readFileSync(join(DOCS, page), "utf8");
 
-/** The order in which the manual's index lists the pages. Pages that it does not list come last. */
-const readingOrder: string[] = readPage("README.md")
-  .split("\n")
-  .filter((line) => line.startsWith("- "))
-  .flatMap((line) => [...line.matchAll(/\]\(([^)#]+)/g)].map(([, page]) => page));
+/** The pages that the lists of an index link to. */
+const listIndexed = (index: string): string[] =>
+  readPage(index)
+    .split("\n")
+    .filter((line) => line.startsWith("- "))
+    .flatMap((line) => [...line.matchAll(/\]\(([^)#]+)/g)])
+    .map(([, page]) => posix.join(posix.dirname(index), page));
+
+/** The order in which the two indexes list the pages. Pages that they do not list come last. */
+const readingOrder: string[] = [...listIndexed("README.md"), ...listIndexed("protocols/index.md")];
 
 const rankOf = (page: string): number =>
   readingOrder.includes(page) ? readingOrder.indexOf(page) : readingOrder.length;
@@ -29,7 +35,7 @@ const pageItem = (page: string): DefaultTheme.SidebarItem => {
   const title = /^# (.+)$/m.exec(readPage(page))?.[1] ?? basename(page, ".md");
   // The theme renders this text as HTML.
   const text = title.replaceAll("`", "").replaceAll("&", "&amp;").replaceAll("<", "&lt;");
-  return { text, link: `/${page.replace(/\.md$/, "")}` };
+  return { text, link: `/${page.replace(/(index)?\.md$/, "")}` };
 };
 
 const folderItems = (folder: string, extraPages: string[] = []): DefaultTheme.SidebarItem[] => {
@@ -52,7 +58,8 @@ const folderItems = (folder: string, extraPages: string[] = []): DefaultTheme.Si
 
 const sections: DefaultTheme.SidebarItem[] = SECTIONS.map((section) => ({
   text: section.title,
-  collapsed: false,
+  // The list of protocols is long. It opens by itself on a protocol's page.
+  collapsed: section.folder === "protocols",
   items: folderItems(section.folder, section.extraPages),
 }));
 

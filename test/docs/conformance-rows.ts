@@ -1,4 +1,4 @@
-// The rows of docs/explanation/tables/conformance.md for everything that is not followed in lockstep. A cell is
+// Describes the comparisons that are not followed in lockstep, for conformance-records.ts. A fact is
 // written here only if no test records it.
 
 interface Described {
@@ -481,7 +481,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["--format etcd-raft"],
-    part: "[traces of etcd's raft](../../how-to/logs.md#traces-of-etcds-raft)",
+    part: "traces of etcd's raft",
     test: "checker/conform/logs/etcd-raft.test.ts",
     record: "etcd-raft",
     runs: "2 recorded traces; etcd's own example trace also conforms",
@@ -502,24 +502,28 @@ export const DRIVEN: readonly DrivenRow[] = [
 ];
 
 /** Implementations that are not compared with a spec. `leftOut` says how they are tested instead. */
-export const NOT_COMPARED: readonly Described[] = [
+export const NOT_COMPARED: readonly (Described & { readonly topic: string })[] = [
   {
     names: ["database"],
     part: "isolation of transactions",
+    topic: "snapshot-isolation",
     leftOut:
       "Histories of random runs with faults are checked for their isolation level, and the tables of locks and rows are compared with `lockManager` and `versionedStore`",
   },
   {
     names: ["ownedRanges"],
+    topic: "range-partitioning",
     leftOut: "It is compared only as a part of the database's moving ranges",
   },
   {
     names: ["opRegister", "opSequence"],
+    topic: "crdts",
     leftOut:
       "Random runs of 3 replicas must converge, and `opSequence` is compared with `sequence`",
   },
   {
     names: ["quorate/redis"],
+    topic: "raft",
     leftOut: "Answers are compared with those of a real server, and `raft` covers the replication",
   },
 ];

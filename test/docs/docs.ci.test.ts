@@ -43,8 +43,9 @@ test("every code block is of a known kind", () => {
  */
 const SLOW =
   /^\$ (sh (?!store\.sh)|rm -rf |npx quorate query |npx tsx (accounts|redis|tours|watch)\.mts)/;
-/** Commands on the early drafts of a tutorial's file also run only in large mode. */
-const isQuick = ({ name, drafts }: PageBlock) => !SLOW.test(name) && drafts.length === 0;
+/** So do the commands on the early drafts of a tutorial's file, and the many on the protocols' pages. */
+const isQuick = ({ name, drafts, page }: PageBlock) =>
+  !SLOW.test(name) && drafts.length === 0 && !page.startsWith("docs/protocols/");
 const transcripts = blocksOf("console").filter((block) => isLarge || isQuick(block));
 
 const listReplays = (text: string): string[] =>

@@ -392,6 +392,29 @@ test("search finds the debugging guide for console.log", async () => {
   expect(await page.locator(".results a").first().getAttribute("href")).toContain("debugging");
 });
 
+test.each([
+  ["Raft", "raft"],
+  ["2PC", "two-phase-commit"],
+  ["MVCC", "snapshot-isolation"],
+  ["WAL", "write-ahead-log"],
+  ["CAP", "cap"],
+])("search finds the protocol's page first for %s", async (word, name) => {
+  await page.goto(`${site}compatibility.html`);
+  await page.getByRole("button", { name: "Search" }).click();
+  await page.locator("#localsearch-input").fill(word);
+  const link = await page.locator(".results a").first().getAttribute("href");
+  expect(link).toContain(`/protocols/${name}.html`);
+});
+
+test("a protocol's page shows its pictures, and opens its mutant in the playground", async () => {
+  await page.goto(`${site}protocols/two-phase-commit.html`);
+  const picture = page.locator(".vp-doc img").first();
+  await expect.poll(() => picture.getAttribute("src")).toContain("two-phase-commit-good");
+  await page.getByRole("link", { name: "open it in the playground" }).click();
+  await viewer().locator("h1").waitFor();
+  expect(await viewer().locator("header").innerText()).toContain("an RM aborts alone");
+});
+
 test.each(["retry", "deadlock", "invariant"])("search ranks guides first for %s", async (word) => {
   await page.goto(`${site}compatibility.html`);
   await page.getByRole("button", { name: "Search" }).click();
@@ -400,7 +423,7 @@ test.each(["retry", "deadlock", "invariant"])("search ranks guides first for %s"
   await results.nth(3).waitFor();
   const links = await Promise.all([0, 1, 2, 3].map((i) => results.nth(i).getAttribute("href")));
   expect(links[0]).toMatch(
-    /\/(tutorials\/|how-to\/|reference\/(language|processes|results)\.html)/,
+    /\/(tutorials\/|protocols\/|how-to\/|reference\/(language|processes|results)\.html)/,
   );
   expect(links.join(" ")).not.toMatch(/\/(api\/|tables\/|catalogue|command-line)/);
 });

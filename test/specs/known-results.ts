@@ -147,7 +147,7 @@ const replication: Results = {
     "last writer wins: one of two concurrent writes is lost": "last-writer-wins",
     "a clock that is ahead wins over a later write": "clock-ahead",
     "version vectors keep both carts": "version-vectors",
-    "two titles written at T = 100 and T = 101 on two of three replicas":
+    "two replicas change a document's title concurrently, at the times 100 and 101: last writer wins loses the first title, and version vectors keep both":
       "test/specs/replication/multi-leader-exercise.test.ts",
   },
   "crdt-set": {

@@ -10,6 +10,7 @@ import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { renderDocument } from "../../../checker/report/page/document.ts";
 import { buildTraceData, NO_SOURCES } from "../../../checker/report/page/trace-data.ts";
 import { catalogue } from "../../../specs/index.ts";
+import { topics } from "../../../specs/topics.ts";
 import { DOCS, REPOSITORY } from "../paths.ts";
 import { listChoices } from "./choices.ts";
 import { collectDeclarations } from "./prepare-types.ts";
@@ -18,20 +19,12 @@ import type { Example } from "./types.ts";
 const FOLDER = join(DOCS, ".vitepress/playground");
 const OUTPUT = join(FOLDER, "dist");
 
-const MAIN_PROTOCOLS = [
-  "two-phase-commit",
-  "three-phase-commit",
-  "paxos-commit",
-  "paxos",
-  "multi-paxos",
-  "raft",
-  "zab",
-  "leader-follower",
-  "quorum-register",
-  "crdt-set",
-  "snapshot-isolation",
-  "two-phase-locking",
-];
+/** The specs that the protocols' pages open in the playground. */
+const listLinkedSpecs = (): string[] =>
+  topics.flatMap(({ name }) => {
+    const page = readFileSync(join(DOCS, "protocols", `${name}.md`), "utf8");
+    return [...page.matchAll(/playground\.md\?example=([\w-]+)/g)].map(([, spec]) => spec);
+  });
 
 /** The first example is the listing that GitHub shows in place of the playground. */
 const readFirstExample = async (): Promise<Example> => {
@@ -85,7 +78,9 @@ const readExamples = (): Promise<Example[]> =>
     readFirstExample(),
     ...listFamily("patterns").map((name) => readCatalogueExample(name, "Patterns")),
     ...listFamily("lessons").map((name) => readCatalogueExample(name, "Lessons")),
-    ...MAIN_PROTOCOLS.map((name) => readCatalogueExample(name, "Protocols")),
+    ...[...new Set(listLinkedSpecs())]
+      .filter((name) => !listFamily("patterns").includes(name))
+      .map((name) => readCatalogueExample(name, "Protocols")),
   ]);
 
 /** Applies the `browser` field of package.json, which names built files, to their sources. */

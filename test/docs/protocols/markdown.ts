@@ -1,0 +1,31 @@
+// Small helpers for writing Markdown that GitHub and the site render alike.
+
+/** Escapes a comment from the source, and leaves its code spans as they are. */
+export const escapeText = (text: string): string =>
+  text
+    .split(/(`[^`]*`)/)
+    .map((part, i) => (i % 2 === 1 ? part : part.replace(/[*_]/g, "\\$&").replaceAll("<", "&lt;")))
+    .join("");
+
+export const formatNames = (names: Iterable<string>): string =>
+  [...names].map((name) => `\`${name}\``).join(", ");
+
+/** `alignments` has `--:` for a column of numbers. A bar in a cell would end it, so it is escaped. */
+export const formatTable = (
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+  alignments: readonly string[] = headings.map(() => "---"),
+): string =>
+  [headings, alignments, ...rows]
+    .map((cells) => `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`)
+    .join("\n");
+
+export const formatList = (items: readonly string[]): string =>
+  items.map((item) => `- ${item}`).join("\n");
+
+/** Folds reference material away, so that a page can be read from top to bottom. */
+export const fold = (summary: string, body: string): string =>
+  `<details>\n<summary>${summary}</summary>\n\n${body}\n\n</details>`;
+
+export const joinParagraphs = (paragraphs: readonly (string | false | undefined)[]): string =>
+  paragraphs.filter(Boolean).join("\n\n");

@@ -1,0 +1,83 @@
+// Checks the pages in docs/protocols/. Their prose is written by hand. What stands between
+// `<!-- PART: begin -->` and `<!-- PART: end -->` is generated, and `npm run docs` writes it.
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { listImplementations } from "../../../checker/cli/implementations.ts";
+import { type Topic, topics } from "../../../specs/topics.ts";
+import { TOP, textOf } from "../pages.ts";
+import { renderConformance } from "./conformance.ts";
+import { entries, findEntry, readHeaderField } from "./entries.ts";
+import { escapeText, joinParagraphs } from "./markdown.ts";
+import { renderPicture } from "./pictures.ts";
+import { renderPorting } from "./porting.ts";
+import { renderPromises } from "./promises.ts";
+
+const renderSource = ({ specs, aliases }: Topic): string => {
+  const source = readHeaderField(findEntry(specs[0].name), "Source");
+  return joinParagraphs([
+    source && `**Source:** ${escapeText(source)}`,
+    aliases.length > 0 && `**Related names:** ${escapeText(aliases.join(", "))}.`,
+  ]);
+};
+
+const PARTS: Record<string, (topic: Topic, json: string) => string | Promise<string>> = {
+  source: renderSource,
+  picture: (_, json) => renderPicture(JSON.parse(json)),
+  promises: renderPromises,
+  conformance: renderConformance,
+  porting: renderPorting,
+};
+
+const GENERATED = /^(<!-- (\w+): begin(.*) -->\n)[\s\S]*?(<!-- \2: end -->)$/gm;
+
+const getPage = ({ name }: Topic) => `docs/protocols/${name}.md`;
+
+const regenerate = async (topic: Topic, text: string): Promise<string> => {
+  const parts = await Promise.all(
+    [...text.matchAll(GENERATED)].map(([, , part, json]) => PARTS[part](topic, json)),
+  );
+  return text.replace(
+    GENERATED,
+    (_all, begin, _part, _json, end) => `${begin}\n${parts.shift()}\n\n${end}`,
+  );
+};
+
+test.each(topics)("the generated parts of the page $name are up to date", async (topic) => {
+  const text = textOf(getPage(topic));
+  const generated = await regenerate(topic, text);
+  if (process.env.UPDATE_GOLDEN) writeFileSync(join(TOP, getPage(topic)), generated);
+  else expect(text).toBe(generated);
+});
+
+test.each(topics)("the page $name has every section, in order", (topic) => {
+  const isImplemented = topic.specs.some(({ name }) => listImplementations(name).length > 0);
+  const outline = [...textOf(getPage(topic)).matchAll(/^(?:##? (.*)|<!-- (\w+): begin.*)$/gm)]
+    .map(([, heading, part]) => heading ?? part)
+    .filter((name, i, all) => name !== all[i - 1]);
+  expect(outline).toEqual([
+    ...[topic.title, "source"],
+    ...["A good run", "picture"],
+    ...["What it promises", "promises"],
+    ...["Break it", "picture"],
+    ...(isImplemented ? ["Use it", "conformance"] : []),
+    ...["Port it", "porting"],
+  ]);
+});
+
+test("every page belongs to a topic, and the index links to it", () => {
+  const pages = readdirSync(join(TOP, "docs/protocols")).filter((name) => name.endsWith(".md"));
+  expect(pages.sort()).toEqual([...topics.map(({ name }) => `${name}.md`), "index.md"].sort());
+  const index = textOf("docs/protocols/index.md");
+  expect(topics.filter(({ name }) => !index.includes(`](${name}.md)`))).toEqual([]);
+});
+
+test("every instance that the prose of a page names exists", () => {
+  const targets = entries.flatMap(({ instances }) => instances.map(({ target }) => target));
+  const prose = topics.map((topic) => textOf(getPage(topic)).replace(GENERATED, "")).join("\n");
+  const named = [...prose.matchAll(/`((?!quorate\/)[a-z-]+\/[\w-]+)`/g)].map(
+    ([, target]) => target,
+  );
+  expect(named).not.toEqual([]);
+  expect(named.filter((target) => !targets.includes(target))).toEqual([]);
+});
