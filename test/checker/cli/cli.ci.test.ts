@@ -141,7 +141,7 @@ describe("the catalogue", () => {
   test("list PROTOCOL shows that protocol's targets", async () => {
     const { stdout } = await runCli(cwd, "list", "transaction-commit");
     expect(stdout).toMatch(
-      /^commit\n {2}transaction-commit\n {4}targets {5}transaction-commit\/2\n/,
+      /^commit\n {2}transaction-commit: the problem.*\n {4}targets {5}transaction-commit\/2 {2}resourceManagers=2\n/,
     );
   });
 
