@@ -15,6 +15,7 @@ import { type Figures, generatedPerSecond, median, statesPerSecond } from "./fig
 import { benchHistories } from "./histories.ts";
 import { benchLockstep } from "./lockstep.ts";
 import { preparePeers } from "./peers.ts";
+import { benchRealistic } from "./realistic.ts";
 import { type Row, rows, startUp } from "./rows.ts";
 import { benchServices } from "./services/run.ts";
 import { benchSimulator } from "./simulated.ts";
@@ -53,6 +54,9 @@ const runs = Math.max(1, Number(values.runs));
 if (values.only === "startup" || values.only === "")
   console.log(`${benchStartup(runs, values.release)}\n`);
 if (values.only === "startup") process.exit();
+if (values.only === "realistic" || values.only === "")
+  console.log(`${benchRealistic(runs, values.release)}\n`);
+if (values.only === "realistic") process.exit();
 const isForHistories = values.only.startsWith("histor");
 if (isForHistories || values.only === "") benchHistories(runs);
 if (isForHistories) process.exit();

@@ -1,0 +1,20 @@
+// Models of the kind that users write, with no regard for what the checker is fast at. Do not tune
+// them: the benchmark is there to show what such a model gets.
+import { instance } from "../../specs/language/index.ts";
+import { payouts } from "./realistic/payouts.ts";
+import { viewstamped } from "./realistic/viewstamped.ts";
+import { voting } from "./realistic/voting.ts";
+
+export const replicatedLog = instance(
+  viewstamped,
+  { views: 3, commands: 2 },
+  { symmetry: true, deadlockAllowed: "the views and commands run out" },
+);
+
+export const quorums = instance(
+  voting,
+  { acceptors: 5, ballots: 3 },
+  { deadlockAllowed: "the ballots run out" },
+);
+
+export const crashingWorkers = instance(payouts, { workers: 3, payouts: 3 });
