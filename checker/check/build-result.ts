@@ -4,7 +4,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, Result } from "../result.ts";
 import type { LivenessOutcome, SearchOutcome } from "../search/run-search.ts";
-import type { Search, SearchSummary } from "../search/search.ts";
+import type { SearchSummary } from "../search/search.ts";
 import { buildTrace } from "../trace/build-trace.ts";
 import type { Engine } from "./engine.ts";
 import { buildPropertyResults, concludeSearch } from "./verdict.ts";
@@ -172,29 +172,6 @@ export const toErrorResult = (result: Result, error: unknown): Result => {
   return Object.defineProperty({ ...result, verdict: "error" as const, message }, "stack", {
     value: (cause as Error)?.stack ?? text,
   });
-};
-
-const MAX_PROFILE_ENTRIES = 5;
-
-export const buildProfile = (
-  search: Search,
-  { profile }: CheckOptions,
-): Pick<Result, "profile" | "width"> => {
-  if (!profile) return {};
-  const costs = [...(search.costs?.() ?? [])].sort(
-    (one, other) => other.milliseconds - one.milliseconds,
-  );
-  return {
-    ...(search.width && { width: search.width() }),
-    profile: costs
-      .slice(0, MAX_PROFILE_ENTRIES)
-      .map(({ of, milliseconds, learnt, isRemembered }) => ({
-        of,
-        seconds: Number((milliseconds / 1_000).toFixed(3)),
-        ways: learnt,
-        remembered: isRemembered,
-      })),
-  };
 };
 
 /** Edits the result, because spreading would drop the non-enumerable `stack` of an error result. */

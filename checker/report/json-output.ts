@@ -30,7 +30,9 @@ export const formatResultJson = (result: Result, saved: readonly string[] = []):
     ...(result.partialOrder === undefined ? {} : { partialOrder: result.partialOrder }),
     ...(result.workers === undefined ? {} : { workers: result.workers }),
     ...(result.checkpoint === undefined ? {} : { checkpoint: result.checkpoint }),
-    ...(result.profile === undefined ? {} : { profile: result.profile, width: result.width }),
+    ...(result.profile === undefined
+      ? {}
+      : { profile: result.profile, time: result.time, width: result.width }),
     ...(message === undefined ? {} : { message }),
     ...(result.stateHash === undefined ? {} : { stateHash: result.stateHash }),
     ...(result.mutant === undefined ? {} : { mutant: result.mutant }),

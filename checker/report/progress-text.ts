@@ -7,7 +7,7 @@ import type { Progress } from "../result.ts";
  */
 export const formatProgress = (target: string, progress: Progress, columns: number): string => {
   const { states, seconds } = progress;
-  const line = `${abbreviateCount(states)} states, ${formatDetails(progress)}, ${Math.floor(seconds)} s  ${target}`;
+  const line = `${abbreviateCount(states)} states, ${formatDetails(progress)}, ${Math.floor(seconds)} s${formatBottleneck(progress)}  ${target}`;
   return line.slice(0, Math.max(0, columns - 1));
 };
 
@@ -19,6 +19,9 @@ const formatDetails = (progress: Progress): string => {
   const rate = seconds > 0 ? states / seconds : 0;
   return `${abbreviateCount(rate)}/s, queue ${abbreviateCount(queue)}, depth ${depth}${formatGrowth(growth)}`;
 };
+
+const formatBottleneck = ({ bottleneck }: Progress): string =>
+  bottleneck === undefined ? "" : ` (${Math.round(100 * bottleneck.share)} % in ${bottleneck.of})`;
 
 const formatGrowth = (growth: number | undefined): string => {
   if (growth === undefined) return "";

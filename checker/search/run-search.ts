@@ -7,7 +7,7 @@ import { needsStateGraph } from "../model/definition/model.ts";
 import { yieldToEventLoop } from "../platform/runtime.ts";
 import type { CheckOptions, Progress, StopReason } from "../result.ts";
 import type { LivenessFindings } from "./liveness/check-liveness.ts";
-import type { Finding, RunnableSearch, Search, SearchSummary } from "./search.ts";
+import type { Cost, Finding, RunnableSearch, Search, SearchSummary } from "./search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";
 
 /** How a search ended: it completed, found a violation, reached a limit or threw an error. */
@@ -68,8 +68,18 @@ export const runSearch = async (
   }
 };
 
+/** Until then, learning the first paths of an action can take most of the time. */
+const MIN_SECONDS_FOR_BOTTLENECK = 5;
+
+const findBottleneck = (costs: readonly Cost[], seconds: number): Pick<Progress, "bottleneck"> => {
+  if (seconds < MIN_SECONDS_FOR_BOTTLENECK) return {};
+  const cost = costs.find(({ milliseconds }) => milliseconds > (1_000 * seconds) / 2);
+  if (cost === undefined) return {};
+  return { bottleneck: { of: cost.of, share: Math.min(1, cost.milliseconds / 1_000 / seconds) } };
+};
+
 export const buildProgress = (
-  { states, generated, depth, queue, growth, nodes, unauditedStates }: SearchSummary,
+  { states, generated, depth, queue, growth, nodes, unauditedStates, costs }: SearchSummary,
   seconds: number,
 ): Progress => ({
   states,
@@ -79,6 +89,7 @@ export const buildProgress = (
   ...(growth === undefined ? {} : { growth }),
   ...(nodes === undefined ? {} : { nodes }),
   ...(unauditedStates === undefined ? {} : { unauditedStates }),
+  ...findBottleneck(costs?.() ?? [], seconds),
   seconds,
 });
 

@@ -2,6 +2,7 @@
 import { boolean, type Domain, optional } from "./domain.ts";
 import type { Untyped } from "./process-context.ts";
 import { INTERNAL } from "./process-metadata.ts";
+import { markReadByField } from "./read-by-field.ts";
 import { type MapOf, mapOf, record, setOf } from "./state.ts";
 import type { AnyType, Fields } from "./type.ts";
 
@@ -71,13 +72,13 @@ export const declareBookkeeping = (config: DatabaseConfig): Fields => {
     }),
   };
   return {
-    locks: perRow((row) => optional(record({ by, row, written: boolean }))),
+    locks: perRow((row) => markReadByField(optional(record({ by, row, written: boolean })))),
     // A snapshot is kept as its difference from the committed rows: the old value of each row that was written since.
     ...(hasSnapshots && {
       active: setOf(by),
       overwritten: mapOf(
         by,
-        perRow((row) => optional(record({ row }))),
+        perRow((row) => markReadByField(optional(record({ row })))),
       ),
     }),
     ...(isSerializable && { read: mapOf(by, RowSet) }),

@@ -4,7 +4,11 @@
 
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
+import { formatProgress } from "../../checker/report/progress-text.ts";
 import { resultText } from "../../checker/report/result-text.ts";
+import { buildProgress } from "../../checker/search/run-search.ts";
+import type { SearchSummary } from "../../checker/search/search.ts";
+import { twoPhaseCommit } from "../../specs/commit/two-phase-commit.ts";
 import { ids, instance, mapOf, range, spec } from "../../specs/language/index.ts";
 import { queues } from "../bench/styles.specs.ts";
 
@@ -51,3 +55,32 @@ test("a profile lists the costliest action first, and counts the memoized paths 
   expect(result.profile!.find(({ of: subject }) => subject === "tick")).toMatchObject({ ways: 2 });
   expect(resultText(result)).toMatch(/cost +\d+\.\d\d s {2}mix: memoized \(\d+ paths\)/);
 });
+
+test("a profile divides all the time among kinds of work, including proofs of symmetry", async () => {
+  const subject = instance(twoPhaseCommit, { resourceManagers: 3 });
+  const result = await check(subject, { profile: true, symmetry: true });
+  const time = result.time!;
+  for (const work of ["learning", "crossChecks", "symmetryProofs"] as const)
+    expect(time[work], work).toBeGreaterThan(0);
+  const total = Object.values(time).reduce((sum, seconds) => sum + seconds);
+  expect(total).toBeCloseTo(result.seconds, 2);
+  expect(resultText(result)).toMatch(/time +\d+\.\d\d s {2}proving symmetry/);
+  expect((await check(mixing, { profile: true })).time!.symmetryProofs).toBe(0);
+});
+
+test.for([
+  { seconds: 10, voteSeconds: 8, ending: "10 s (80 % in vote)  paxos" },
+  { seconds: 10, voteSeconds: 4, ending: "10 s  paxos" },
+  { seconds: 2, voteSeconds: 2, ending: "2 s  paxos" },
+])(
+  "the progress line ends in '$ending' if one action took $voteSeconds of $seconds seconds",
+  ({ seconds, voteSeconds, ending }) => {
+    const costs = () => [
+      { of: "promise", milliseconds: 10, learnt: 1, isRemembered: true },
+      { of: "vote", milliseconds: 1_000 * voteSeconds, learnt: 1, isRemembered: false },
+    ];
+    const search = { states: 100, generated: 200, depth: 3, queue: 7, costs };
+    const progress = buildProgress(search as unknown as SearchSummary, seconds);
+    expect(formatProgress("paxos", progress, 100).split("depth 3, ")[1]).toBe(ending);
+  },
+);

@@ -151,6 +151,7 @@ export const finishStepSource = (
   const { index } = action;
   return `
   function finishStep${index}(step, dirty = -1) {
+    if (onListedStep !== undefined) { onListedStep(step.args); restoreParent(); return; }
     currentAction = ${index};
     dirty |= ALWAYS_DIRTY[0] | dirtyFromHead;
     ordinal++;

@@ -136,7 +136,8 @@ export const kernelSource = (
   const taken = new Float64Array(${model.actions.length});
   const withinCut = new Float64Array(${model.within.length + lossyCount});
   const allowCut = new Float64Array(${model.allow.length});
-  const countLosses = createLossCounter(withinCut);
+  const addLosses = createLossCounter(withinCut);
+  function countLosses() { if (onListedStep === undefined) addLosses(); }
   const falsified = new Uint8Array(${conditions}), evaluated = new Uint8Array(${conditions});
   const premisesHeld = new Uint8Array(${model.invariants.length});
   ${model.witnesses.map((_, i) => `let witnessed${i} = false;`).join(" ")}
@@ -147,8 +148,11 @@ export const kernelSource = (
   ${actions.join("\n")}
   /** Receives the steps that recoverStep cuts off, while forEachStep runs. */
   let onCutStep;
+  /** Receives the steps instead of finishStep, while listSteps runs. */
+  let onListedStep, areAllListed = true;
   function recoverStep(error, action, { args }) {
     const { kind, index } = fallback.recover(error, action, args, restoreParent);
+    if (onListedStep !== undefined) { areAllListed = false; return; }
     ordinal++;
     if (!IS_ENVIRONMENT[action]) isLive = true;
     if (kind === "allow") allowCut[index]++;
@@ -281,6 +285,13 @@ export const kernelSource = (
         else onStep(isChange ? ${CUT} : index, action, args);
       });
       staged = 0; head = savedHead;
+    },
+    listSteps(takeSteps, onStep) {
+      saveParent();
+      onListedStep = onStep; areAllListed = true;
+      try { takeSteps(); } finally { onListedStep = undefined; }
+      currentAction = -1;
+      return areAllListed;
     },
     copyStatesFrom(other, states, newHead) {
       for (let index = 0; index < states; index++) {

@@ -44,6 +44,12 @@ export interface Kernel extends StepSink {
    * a successor or if a successor is new. The steps are counted again.
    */
   revisit(index: number, firstChild: number, shouldRecord: boolean): number;
+  /**
+   * Runs a function that takes steps from `CURRENT`, and calls `onStep` while each successor is
+   * there. Nothing is counted, checked or staged. Returns false if it left out a step that does not
+   * fit the types and is cut off by a bound.
+   */
+  listSteps(takeSteps: () => void, onStep: (args: object) => void): boolean;
   /** Stores the first states of another kernel, as if those before `head` had been expanded. */
   copyStatesFrom(from: Pick<Kernel, "load" | "parentOf">, states: number, head: number): void;
   /** Drops all states and counts, but keeps the memos. Marked witnesses are not checked again. */

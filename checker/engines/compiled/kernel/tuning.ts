@@ -1,5 +1,6 @@
 // The thresholds at which a search checks the clock, compares itself with the reference engine,
 // and switches to faster ways of expanding states.
+import type { MemoLimits } from "../memo/memo-limits.ts";
 
 export const STATES_PER_CLOCK_CHECK = 256;
 
@@ -21,6 +22,8 @@ export interface Tuning {
   readonly narrowBits?: number;
   /** A step property's table of this size gets a cache of rows in front of it. */
   readonly rowsFromBytes?: number;
+  /** How large the memo of an action may grow. */
+  readonly memoLimits?: MemoLimits;
   /** Whether stored states are compressed, which is slower. Only for a single thread. */
   readonly isCompressed?: boolean;
 }

@@ -1,41 +1,65 @@
-// Measures the time spent in each action and property, for `--profile`.
+// Measures where the time of a search goes, for `--profile` and the progress output.
+
+/** The time that all stopwatches of this thread have measured, with nested calls counted once. */
+let measuredMs = 0;
+
+/** Adds up the time of some calls. Calls of different stopwatches may be nested. */
+export class Stopwatch {
+  totalMs = 0;
+  /** The part of `totalMs` that no nested stopwatch measured. */
+  ownMs = 0;
+
+  /** Runs a function. A sample that stands for several calls has their number as its `weight`. */
+  time<T>(run: () => T, weight = 1): T {
+    const measuredBeforeMs = measuredMs;
+    const startMs = performance.now();
+    try {
+      return run();
+    } finally {
+      const elapsedMs = performance.now() - startMs;
+      this.totalMs += weight * elapsedMs;
+      this.ownMs += weight * (elapsedMs - (measuredMs - measuredBeforeMs));
+      measuredMs = measuredBeforeMs + elapsedMs;
+    }
+  }
+}
 
 /** Direct runs are too frequent to time them all, so only one in this many is timed. */
 const TIME_ONE_IN = 64;
 
-/** The time that one action or property took in traced runs and in direct (unmemoized) runs. */
+/** What one action or property costs: its traced runs, its direct runs, and its memo's memory. */
 export class CostMeter {
   /** The name of the action or property. */
   readonly of: string;
-  milliseconds = 0;
+  readonly tracedRuns = new Stopwatch();
+  readonly directRuns = new Stopwatch();
   /** The number of traced runs. Each adds a path to a decision tree. */
   learnt = 0;
-  #directRuns = 0;
+  /** The estimated size of its decision trees. */
+  bytes = 0;
+  #directRunCount = 0;
 
   constructor(of: string) {
     this.of = of;
   }
 
+  /** Includes the proofs and cross-checks of its paths. */
+  get milliseconds(): number {
+    return this.tracedRuns.totalMs + this.directRuns.ownMs;
+  }
+
   /** Whether it never had to be run directly. */
   get isRemembered(): boolean {
-    return this.#directRuns === 0;
+    return this.#directRunCount === 0;
   }
 
   timeTracedRun<T>(run: () => T): T {
     this.learnt++;
-    return this.#timed(run, 1);
+    return this.tracedRuns.time(run);
   }
 
   timeDirectRun<T>(run: () => T): T {
-    return ++this.#directRuns % TIME_ONE_IN === 0 ? this.#timed(run, TIME_ONE_IN) : run();
-  }
-
-  #timed<T>(run: () => T, weight: number): T {
-    const startMs = performance.now();
-    try {
-      return run();
-    } finally {
-      this.milliseconds += weight * (performance.now() - startMs);
-    }
+    const isSampled = ++this.#directRunCount % TIME_ONE_IN === 0;
+    return isSampled ? this.directRuns.time(run, TIME_ONE_IN) : run();
   }
 }

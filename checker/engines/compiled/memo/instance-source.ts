@@ -8,7 +8,12 @@ import type { MessageIndex } from "../state/accessors/message-index.ts";
 import type { ReceivableMessages } from "../state/accessors/queue-accessors.ts";
 import type { Slots } from "../state/accessors/slots.ts";
 import type { ActionInstance, ReceivingInstances } from "./action-instances.ts";
-import type { DecisionBranch, DecisionLeaf, LeafOperation } from "./decision-tree.ts";
+import {
+  type DecisionBranch,
+  type DecisionLeaf,
+  type LeafOperation,
+  readValueSource,
+} from "./decision-tree.ts";
 import type { PropertyDependencies } from "./property-dependencies.ts";
 
 /** A larger tree is walked instead, because V8 would not optimize that much code. */
@@ -40,6 +45,7 @@ export class InstanceSource {
   readonly leaves: DecisionLeaf[] = [];
   readonly slots: (Slots | ReceivableMessages)[] = [];
   readonly receivers: ReceivingInstances[] = [];
+  readonly tables: Int32Array[] = [];
   /** The words that the function being generated reads. */
   readonly words = new Set<number>();
 
@@ -54,14 +60,17 @@ export class InstanceSource {
     return `slots${this.slots.indexOf(slots)}`;
   }
 
+  #nameTable(table: Int32Array): string {
+    if (!this.tables.includes(table)) this.tables.push(table);
+    return `TABLES[${this.tables.indexOf(table)}]`;
+  }
+
   /** Generates statements that take an instance's step if it is enabled. */
   treeSource(instance: ActionInstance): string {
-    const { root: rootNode, size } = instance.tree;
+    const root = instance.tree.size > MAX_INLINED_NODES ? undefined : instance.tree.toNodes();
     const index = this.instances.push(instance) - 1;
     const body =
-      rootNode === undefined || size > MAX_INLINED_NODES
-        ? `step(INSTANCES[${index}]);`
-        : this.#node(rootNode, index, instance);
+      root === undefined ? `step(INSTANCES[${index}]);` : this.#node(root, index, instance);
     return instance.present.reduceRight(
       (text, { word, bit }) => `if ((${this.#word(word)} & ${bit}) !== 0) { ${text} }`,
       body,
@@ -74,10 +83,8 @@ export class InstanceSource {
     readonly numbers: ReadonlyMap<DecisionLeaf, number>;
   } {
     const index = this.instances.push(instance) - 1;
-    const numbers = new Map(
-      [...instance.tree.leaves()].filter(({ isEnabled }) => isEnabled).map((leaf, i) => [leaf, i]),
-    );
-    for (const [leaf, number] of numbers) if (number >= MAX_INLINED_LEAVES) numbers.delete(leaf);
+    const enabled = new Set(instance.tree.leaves.filter(({ isEnabled }) => isEnabled));
+    const numbers = new Map([...enabled].slice(0, MAX_INLINED_LEAVES).map((leaf, i) => [leaf, i]));
     const cases = [...numbers].map(
       ([leaf, number]) => `case ${number}: ${this.#leaf(leaf, index, instance)} break;`,
     );
@@ -89,10 +96,8 @@ export class InstanceSource {
 
   #node(node: DecisionBranch | DecisionLeaf, index: number, instance: ActionInstance): string {
     if (node.kind === "leaf") return node.isEnabled ? this.#leaf(node, index, instance) : "";
-    const bits = `${this.#word(node.word)} & ${node.mask}`;
-    const tested = node.isTest ? `(${bits}) === 0 ? 0 : ${1 << node.shift}` : bits;
-    const children = [...node.children()];
-    const isComplete = children.length === node.valueCount;
+    const { read, children, isComplete } = node;
+    const tested = readValueSource(read, this.#word(read.word), (table) => this.#nameTable(table));
     if (isComplete && children.length === 2) {
       const [[, zero], [, one]] = children;
       const [no, yes] = [this.#node(zero, index, instance), this.#node(one, index, instance)];

@@ -6,10 +6,10 @@ import { requireSync } from "../../../../specs/language/synchronous.ts";
 import { type MessageIndex, traceWithIndex } from "../state/accessors/message-index.ts";
 import { runAndRethrowCaught } from "../state/encoding/errors.ts";
 import { BOTH_STATES, MAX_WORDS } from "../state/encoding/words.ts";
-import { type BitAccess, runTraced } from "../state/tracer.ts";
+import { type BitRead, runTraced } from "../state/tracer.ts";
 import { InternedStep } from "./action-instances.ts";
 import { CostMeter } from "./cost-meter.ts";
-import type { DecisionTree } from "./decision-tree.ts";
+import { type DecisionTree, FAILS, HOLDS } from "./decision-tree.ts";
 import {
   type Equivariance,
   STUTTER_STEP,
@@ -18,7 +18,7 @@ import {
   type TracedStepResult,
 } from "./equivariance.ts";
 import type { TracedPath } from "./path-audit.ts";
-import { FAILS, HOLDS, PredicateMemo } from "./predicate-memo.ts";
+import { PredicateMemo } from "./predicate-memo.ts";
 import { dependsOnSharing } from "./structural-sharing.ts";
 
 /** Pseudo-words in a list of reads: the action's name, and the action with its arguments. */
@@ -34,7 +34,7 @@ export interface PredicateQuery {
   /** All bits that any result depended on, by word. Those of `BEFORE` start at `MAX_WORDS`. */
   readonly reads: ReadonlyMap<number, number>;
   /** Returns the reads that led to the last result, in order. Undefined if there is no tree. */
-  path?(step: InternedStep | undefined): readonly Omit<BitAccess, "value">[] | undefined;
+  path?(step: InternedStep | undefined): readonly BitRead[] | undefined;
   /** Whether the predicate has outgrown its tree, so that each result takes a run. */
   isBroad?(): boolean;
   /** For a step predicate: `holds` without tracking reads, which is faster if it is broad. */
@@ -46,6 +46,8 @@ type StepPredicate = (before: unknown, after: unknown, step: StepLabel) => boole
 
 /** A predicate whose trees have more nodes than this is no longer memoized. */
 const MAX_NODES = 50_000;
+/** With symmetry, each evaluation without a memo needs a proof, so a larger memo still pays. */
+const MAX_NODES_WITH_SYMMETRY = 1_000_000;
 /** Nor is a step predicate that needs separate memos for more steps than this. */
 const MAX_STEP_MEMOS = 4_096;
 
@@ -57,12 +59,18 @@ export const requireBooleanResult = (result: unknown): boolean => {
   );
 };
 
-const addPath = (name: string, tree: DecisionTree, { result, reads }: TracedResult): boolean => {
+const addPath = (
+  meter: CostMeter,
+  tree: DecisionTree,
+  { result, reads }: TracedResult,
+): boolean => {
+  const bytesBefore = tree.bytes;
   if (!tree.addPath(reads, result ? HOLDS : FAILS)) {
     throw new SpecError(
-      `${name} is not deterministic: a second run on the same values read different parts of the state. A property may depend only on its arguments.`,
+      `${meter.of} is not deterministic: a second run on the same values read different parts of the state. A property may depend only on its arguments.`,
     );
   }
+  meter.bytes += tree.bytes - bytesBefore;
   return result;
 };
 
@@ -96,6 +104,7 @@ export const memoizeStatePredicate = (
 ): MemoizedPredicate<Predicate> => {
   let memo: PredicateMemo | undefined = new PredicateMemo();
   const meter = new CostMeter(name);
+  const maxNodes = equivariance === undefined ? MAX_NODES : MAX_NODES_WITH_SYMMETRY;
   const traceView = () => runTraced(undefined, () => requireBooleanResult(holds(tracingView)));
   const trace = () => traceWithIndex(messageIndex, traceView);
   const traceSymmetric = equivariance?.ofState(name, trace);
@@ -108,22 +117,27 @@ export const memoizeStatePredicate = (
     query: {
       reads,
       holds: () =>
-        memo === undefined ? meter.timeTracedRun(run).result : memoized.holds(undefined),
+        memo === undefined ? meter.timeDirectRun(run).result : memoized.holds(undefined),
       path: () => memo?.tree.path(BOTH_STATES),
       isBroad: () => memo === undefined,
     },
     holds: (view) => {
       if (memo === undefined)
-        return traceSymmetric
-          ? run().result
-          : meter.timeDirectRun(() => requireBooleanResult(runAndRethrowCaught(() => holds(view))));
+        return meter.timeDirectRun(() =>
+          traceSymmetric
+            ? run().result
+            : requireBooleanResult(runAndRethrowCaught(() => holds(view))),
+        );
       const { tree } = memo;
       messageIndex?.update();
       const known = memo.lookUp();
       if (known >= 0) return known === 1;
       const traced = meter.timeTracedRun(run);
-      const result = addPath(name, tree, traced);
-      if (memo.tree.size > MAX_NODES) memo = undefined;
+      const result = addPath(meter, tree, traced);
+      if (tree.size > maxNodes) {
+        memo = undefined;
+        meter.bytes = 0;
+      }
       onNewPath(traced);
       return result;
     },
@@ -190,6 +204,7 @@ const memoizeStepPredicate = (
   let readsArguments = false;
   let throwsOnStutter = false;
   const meter = new CostMeter(name);
+  const maxNodes = equivariance === undefined ? MAX_NODES : MAX_NODES_WITH_SYMMETRY;
 
   const memoFor = (step: InternedStep): PredicateMemo => {
     const key = readsArguments ? step : step.name;
@@ -252,7 +267,7 @@ const memoizeStepPredicate = (
       reads,
       holds: (step) =>
         memosByStep === undefined
-          ? meter.timeTracedRun(() => run(step!)).result
+          ? meter.timeDirectRun(() => run(step!)).result
           : memoized.holds(undefined, undefined, step!),
       path: (step) => {
         const path = memosByStep && (sharedMemo ?? memoFor(step!)).tree.path(BOTH_STATES);
@@ -262,21 +277,24 @@ const memoizeStepPredicate = (
     },
     holds: (viewBefore, view, step) => {
       if (memosByStep === undefined || !(step instanceof InternedStep))
-        return traceSymmetric
-          ? run(step).result
-          : meter.timeDirectRun(() =>
-              requireBooleanResult(runAndRethrowCaught(() => holds(viewBefore, view, step))),
-            );
+        return meter.timeDirectRun(() =>
+          traceSymmetric
+            ? run(step).result
+            : requireBooleanResult(runAndRethrowCaught(() => holds(viewBefore, view, step))),
+        );
       const memo = sharedMemo ?? memoFor(step);
       messageIndex?.updateStep();
       const known = memo.lookUp();
       if (known >= 0) return known === 1;
       const size = memo.tree.size;
       const traced = meter.timeTracedRun(() => runNewPath(step));
-      const result = addPath(name, memo.tree, traced);
+      const result = addPath(meter, memo.tree, traced);
       nodes += memo.tree.size - size;
       if (traced.readsStep) sharedMemo = undefined;
-      if (nodes > MAX_NODES || memosByStep.size > MAX_STEP_MEMOS) memosByStep = undefined;
+      if (nodes > maxNodes || memosByStep.size > MAX_STEP_MEMOS) {
+        memosByStep = undefined;
+        meter.bytes = sharedMemo?.tree.bytes ?? 0;
+      }
       onNewPath({ reads: traced.reads, step });
       return result;
     },
@@ -286,7 +304,7 @@ const memoizeStepPredicate = (
       const known = sharedMemo.lookUp();
       if (known >= 0) return known === 1;
       try {
-        const result = addPath(name, sharedMemo.tree, runNewPath(STUTTER_STEP));
+        const result = addPath(meter, sharedMemo.tree, runNewPath(STUTTER_STEP));
         onNewPath();
         return result;
       } catch {

@@ -3,7 +3,14 @@
 // paths that were added since.
 import { BOTH_STATES } from "../state/encoding/words.ts";
 import { ClusterTable, createCluster } from "./clusters.ts";
-import { type DecisionBranch, type DecisionLeaf, DecisionTree } from "./decision-tree.ts";
+import {
+  type DecisionBranch,
+  type DecisionLeaf,
+  DecisionTree,
+  FAILS,
+  HOLDS,
+  readValueSource,
+} from "./decision-tree.ts";
 
 /** A larger subtree gets its own function, because V8 does not optimize very large functions. */
 const NODES_PER_FUNCTION = 250;
@@ -15,18 +22,20 @@ export type CompiledPredicate = () => number;
 
 class PredicateSource {
   readonly functions: string[] = [];
+  readonly tables: Int32Array[] = [];
 
   /** Generates a subtree. `nodes` counts those that were not moved into separate functions. */
   node(node: DecisionBranch | DecisionLeaf): { text: string; nodes: number } {
     if (node.kind === "leaf") return { text: `return ${node.isEnabled ? 1 : 0};`, nodes: 1 };
     let nodes = 1;
-    const cases = [...node.children()].map(([value, child]) => {
+    const cases = node.children.map(([value, child]) => {
       const subtree = this.node(child);
       nodes += subtree.nodes;
       return `case ${value}: ${subtree.text}`;
     });
-    const bits = `WORDS[${node.word}] & ${node.mask}`;
-    const text = `switch (${node.isTest ? `(${bits}) === 0 ? 0 : ${1 << node.shift}` : bits}) { ${cases.join("\n")} default: return -1; }`;
+    const nameTable = (table: Int32Array) => `TABLES[${this.tables.push(table) - 1}]`;
+    const tested = readValueSource(node.read, `WORDS[${node.read.word}]`, nameTable);
+    const text = `switch (${tested}) { ${cases.join("\n")} default: return -1; }`;
     return nodes > NODES_PER_FUNCTION ? this.#extractFunction(text) : { text, nodes };
   }
 
@@ -39,13 +48,14 @@ class PredicateSource {
 
 /** Compiles a predicate's tree. Returns undefined if it is empty or too large. */
 export const compileTree = (tree: DecisionTree): CompiledPredicate | undefined => {
-  if (tree.root === undefined || tree.size > MAX_COMPILED_NODES) return undefined;
+  if (tree.size === 0 || tree.size > MAX_COMPILED_NODES) return undefined;
   const source = new PredicateSource();
-  const { text } = source.node(tree.root);
+  const { text } = source.node(tree.toNodes()!);
   return new Function(
     "WORDS",
+    "TABLES",
     `"use strict"; ${source.functions.join("\n")} return () => { ${text} };`,
-  )(BOTH_STATES);
+  )(BOTH_STATES, source.tables);
 };
 
 /** Recompile only after this much growth, because new code is slow until V8 optimizes it. */
@@ -55,16 +65,13 @@ const MAX_NODES_WITHOUT_TABLE = 250;
 /** A larger table would evict more useful data from the CPU caches. */
 const MAX_TABLE_ENTRIES = 1 << 16;
 
-export const HOLDS: DecisionLeaf = { kind: "leaf", isEnabled: true, writes: [], operations: [] };
-export const FAILS: DecisionLeaf = { kind: "leaf", isEnabled: false, writes: [], operations: [] };
-
 type Table = ClusterTable<PredicateMemo>;
 
 /** The leaf number of `HOLDS` in a table. */
 const HOLDS_NUMBER = 0;
 
 export class PredicateMemo {
-  readonly tree = new DecisionTree();
+  readonly tree = new DecisionTree([FAILS, HOLDS]);
   #compiled: CompiledPredicate | undefined;
   #table: Table | undefined;
   #hasOutgrownTable = false;

@@ -156,6 +156,7 @@ export const compileSteps = (actions: MemoizedActions): (() => void) => {
     INSTANCES: generator.instances,
     LEAVES: generator.leaves,
     RECEIVERS: generator.receivers,
+    TABLES: generator.tables,
     recoverFull: (instance: ActionInstance) =>
       actions.recoverStep(new SpecRuleError("the set or network is full"), instance),
     step: (instance: ActionInstance) => actions.step(instance),

@@ -8,6 +8,7 @@
 
 import type { Model } from "../../../model/definition/model.ts";
 import { needsStateGraph } from "../../../model/definition/model.ts";
+import type { SearchTimes } from "../../../search/search.ts";
 import { DifferentialCheck, type RecordedStep } from "../cross-check/differential.ts";
 import { createKernel, type Kernel } from "../kernel/kernel.ts";
 import type { KernelListener } from "../kernel/listener.ts";
@@ -21,7 +22,7 @@ import {
 } from "../kernel/tuning.ts";
 import { MAX_BATCH_STATES } from "../kernel/wasm/memory-layout.ts";
 import { WasmSwitch } from "../kernel/wasm/switch.ts";
-import type { CostMeter } from "../memo/cost-meter.ts";
+import { type CostMeter, Stopwatch } from "../memo/cost-meter.ts";
 import { MemoizedActions } from "../memo/memoized-actions.ts";
 import { compileSteps } from "../memo/steps-source.ts";
 import { getAccessors } from "../state/accessors/accessors.ts";
@@ -88,7 +89,10 @@ export class Stepper {
   readonly #actions: MemoizedActions;
   readonly batching: WasmSwitch;
   /** The memory limit of the whole search. */
-  maxBytes = Number.POSITIVE_INFINITY;
+  #maxBytes = Number.POSITIVE_INFINITY;
+  /** The profile of each action, property and bound. */
+  readonly costs: readonly CostMeter[];
+  readonly #crossChecks = new Stopwatch();
   readonly #compiler: CompileScheduler;
   readonly #tuning: Tuning;
   readonly #recorded: RecordedStep[] = [];
@@ -129,21 +133,40 @@ export class Stepper {
       model,
       this.layout,
       this.kernel,
-      (...step) => this.#timeAsWarmUp(() => this.#differential.compareLearned(...step)),
+      (...step) =>
+        this.#timeAsWarmUp(() =>
+          this.#crossChecks.time(() => this.#differential.compareLearned(...step)),
+        ),
       this.symmetry?.equivariance,
+      tuning.memoLimits,
     );
+    this.costs = [...this.#actions.meters, ...this.kernel.predicateMeters()];
     this.#compiler = new CompileScheduler(this.kernel, this.#actions, tuning.compileFrom);
-    const wasmFrom =
-      (this.symmetry === undefined ? tuning.wasmFrom : undefined) ?? Number.POSITIVE_INFINITY;
+    // A batch checks successors before they are canonicalized, which needs proofs of symmetry.
+    const canBatch = this.symmetry === undefined || this.symmetry.equivariance !== undefined;
+    const { layout, kernel } = this;
     this.batching = new WasmSwitch(
-      { model, layout: this.layout, kernel: this.kernel, actions: this.#actions, tuning },
-      wasmFrom,
+      { model, layout, kernel, actions: this.#actions, tuning, canonicalize: table.canonical },
+      (canBatch ? tuning.wasmFrom : undefined) ?? Number.POSITIVE_INFINITY,
     );
+  }
+
+  /** Sets the memory limit of the whole search, of which each kind of memo gets a share. */
+  setMemoryLimit(bytes: number): void {
+    this.#maxBytes = bytes;
+    this.#actions.maxSearchBytes = bytes;
+    this.symmetry?.equivariance?.caches.setMemoryLimit(bytes);
+  }
+
+  /** An estimate of the memory of all decision trees. */
+  get memoBytes(): number {
+    const proofBytes = this.symmetry?.equivariance?.caches.bytes ?? 0;
+    return this.costs.reduce((sum, { bytes }) => sum + bytes, proofBytes);
   }
 
   /** Lets the WebAssembly switch and the compiler react to the progress so far. */
   #adapt(): void {
-    this.batching.update(this.#expanded, this.maxBytes);
+    this.batching.update(this.#expanded, this.#maxBytes);
     this.#compiler.compileIfDue(this.#expanded, this.batching.isOn);
   }
 
@@ -229,14 +252,22 @@ export class Stepper {
     if (this.symmetry.equivariance === undefined)
       return [...actions.map(({ name }) => name), ...spec.properties];
     const unmemoized = this.model.actions
-      .filter((_, action) => this.#actions.instances[action] === undefined)
+      .filter((_, action) => this.#actions.directActions.has(action))
       .map(({ name }) => name);
     return [...new Set([...unmemoized, ...this.symmetry.equivariance.sampled])];
   }
 
-  /** The profile of each action, property and bound. */
-  get costs(): readonly CostMeter[] {
-    return [...this.#actions.meters, ...this.kernel.predicateMeters()];
+  /** The time that this thread has spent on other work than looking up memos and storing states. */
+  get times(): SearchTimes {
+    const sum = (select: (meter: CostMeter) => Stopwatch) =>
+      this.costs.reduce((total, meter) => total + select(meter).ownMs, 0);
+    return {
+      learningMs: sum(({ tracedRuns }) => tracedRuns),
+      directRunsMs: sum(({ directRuns }) => directRuns),
+      crossChecksMs: this.#crossChecks.ownMs,
+      symmetryProofsMs: this.symmetry?.equivariance?.stopwatch.ownMs ?? 0,
+      representativesMs: this.symmetry?.canonicalizationMs ?? 0,
+    };
   }
 
   /** The size in bytes of a packed state, and of each variable in it. */
@@ -279,7 +310,9 @@ export class Stepper {
     const parent = this.kernel.words();
     const expandAndCompare = () => {
       expand();
-      const choices = this.#differential.compare(parent, this.#recorded);
+      const choices = this.#crossChecks.time(() =>
+        this.#differential.compare(parent, this.#recorded),
+      );
       this.#compared += toStepCount({ states: 1, steps: this.#recorded.length, choices });
     };
     if (this.#isTrusted) expandAndCompare();

@@ -8,13 +8,26 @@ import { runAndRethrowCaught, throwUncatchable } from "./encoding/errors.ts";
 import type { SlotsLayout } from "./encoding/layout.ts";
 import { BEFORE, CURRENT, MAX_WORDS, type WordStore } from "./encoding/words.ts";
 
-/** Some bits of one word, and their value. A read counts only if they were not written first. */
-export interface BitAccess {
+/** A partition of the values of a bit field, such as that of records by one of their fields. */
+export interface ValueClasses {
+  /** For each rank, the number of its class. */
+  readonly ofRank: Int32Array;
+  readonly count: number;
+}
+
+/** Some bits of one word, and how much of them a read found out. By default, that is everything. */
+export interface BitRead {
   readonly word: number;
   readonly mask: number;
-  readonly value: number;
-  /** True if the read only tested for zero. `value` is then 0 or the lowest bit of `mask`. */
+  /** True if the read only tested for zero. Its value is then 0 or the lowest bit of `mask`. */
   readonly isTest?: boolean;
+  /** Present if the read only found the class of the bits. Its value is then that class. */
+  readonly classes?: ValueClasses | undefined;
+}
+
+/** Some bits of one word, and their value. A read counts only if they were not written first. */
+export interface BitAccess extends BitRead {
+  readonly value: number;
 }
 
 /**
@@ -131,12 +144,32 @@ export const hasRead = (masks: Int32Array): boolean =>
   reads.some(({ word, mask }) => (masks[word] & mask) !== 0);
 
 /** Makes the current trace depend on some bits of `state`, the state in which it began. */
-export const recordRead = (word: number, mask: number, state: Int32Array): void => {
+export const recordRead = (word: number, mask: number, state: Int32Array): void =>
+  recordValue(word, mask, state[word]);
+
+/** Makes the current trace depend on some bits of a word, which had this value when it began. */
+export const recordValue = (word: number, mask: number, value: number): void => {
   const bits = mask & ~knownBits[word];
   if (bits === 0) return;
-  reads.push({ word, mask: bits, value: state[word] & bits });
+  reads.push({ word, mask: bits, value: value & bits });
   knownBits[word] |= bits;
 };
+
+/** Makes the current trace depend only on the class of a field, which had this rank when it began. */
+export const recordClass = (
+  word: number,
+  mask: number,
+  rank: number,
+  classes: ValueClasses,
+): void => {
+  const isKnown =
+    (mask & ~knownBits[word]) === 0 ||
+    reads.some((read) => read.classes === classes && read.word === word && read.mask === mask);
+  if (!isKnown) reads.push({ word, mask, value: classes.ofRank[rank], classes });
+};
+
+/** Whether the current trace has written any of these bits. */
+export const hasWritten = (word: number, mask: number): boolean => (writtenBits[word] & mask) !== 0;
 
 export const getTracedOperations = (): readonly SlotsOperation[] => operations;
 

@@ -11,11 +11,12 @@ import { getPermutedValueKey } from "../../../model/symmetry/permuted-key.ts";
 import { createAsymmetricStepError } from "../../../model/symmetry/symmetry-check.ts";
 import type { ActionInstance, InternedStep } from "../memo/action-instances.ts";
 import { type DecisionLeaf, DecisionTree, type LeafOperation } from "../memo/decision-tree.ts";
-import type { ActionRunner, StepLabel } from "../memo/equivariance.ts";
+import type { ActionRunner, StepLabel, TracedResult } from "../memo/equivariance.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import { Untraceable } from "../state/tracer.ts";
-import { AnswerCache, type CachedAnswer } from "./answer-cache.ts";
-import type { StateRead, SymmetryAnswer, SymmetryQuery } from "./arrangements.ts";
+import type { AnswerCache, AnswerCaches } from "./answer-cache.ts";
+import type { MaskedState, SymmetryQuery } from "./arrangements.ts";
+import type { ReadList } from "./read-list.ts";
 import type { Swap, SwappedSteps, Swaps } from "./swaps.ts";
 
 /** An insertion into, or removal from, a set or network that is stored as sorted slots. */
@@ -64,93 +65,136 @@ export const changesToKey = (changes: readonly SlotsChange[]): string => {
   return (changes.some(({ losesNewest }) => losesNewest) ? texts : texts.sort()).join("; ");
 };
 
-/** An action with its arguments, and the changes to slots that it is expected to make. */
-interface ActionSubject {
-  readonly root: ActionInstance;
-  readonly changes: readonly SlotsChange[];
-}
-
-interface InstanceCache {
+/** An action with its arguments, and what it does in the permuted states that were tried. */
+interface CachedInstance {
   readonly root: ActionInstance;
   readonly leaves: AnswerCache<DecisionLeaf>;
+  readonly trace: () => TracedResult<DecisionLeaf>;
+  /** Its subjects, by the key of their changes. */
+  readonly subjects: Map<string, ActionSubject>;
 }
 
-const MISMATCH: SymmetryAnswer = { matches: false, reads: [] };
-const toStateRead = ({ word, mask }: Pick<StateRead, "word" | "mask">): StateRead => ({
-  part: 0,
-  word,
-  mask,
-});
+/** An instance, and the changes to slots that it is expected to make. Equal ones are identical. */
+interface ActionSubject {
+  readonly instance: CachedInstance;
+  readonly changes: readonly SlotsChange[];
+  readonly changesKey: string;
+  /** The results of swapping it, by the index of the swap. */
+  readonly swapped: (ActionSubject | undefined)[];
+}
+
+const CURRENT_STATE_ONLY = [0];
 
 export class ActionEquivariance {
   readonly #model: Model;
   readonly #swaps: Swaps;
   readonly #steps: SwappedSteps;
-  readonly #instances = new Map<StepLabel, InstanceCache>();
+  readonly #caches: AnswerCaches;
+  readonly #runner: ActionRunner;
+  readonly #instances = new Map<StepLabel, CachedInstance>();
+  readonly #changesKeys = new WeakMap<DecisionLeaf, string>();
+  // All queries share these arrays.
+  readonly #before: Int32Array;
+  readonly #expected: MaskedState;
+  readonly #written: Int32Array;
 
-  constructor(model: Model, swaps: Swaps, steps: SwappedSteps) {
+  constructor(
+    model: Model,
+    swaps: Swaps,
+    steps: SwappedSteps,
+    caches: AnswerCaches,
+    runner: ActionRunner,
+  ) {
     this.#model = model;
     this.#swaps = swaps;
     this.#steps = steps;
+    this.#caches = caches;
+    this.#runner = runner;
+    this.#before = new Int32Array(swaps.words);
+    this.#expected = { words: new Int32Array(swaps.words), mask: new Int32Array(swaps.words) };
+    this.#written = new Int32Array(swaps.words);
   }
 
   /** Runs the action in the current state, and returns its outcome with the query to check it. */
-  buildQuery(
-    instance: ActionInstance,
-    runner: ActionRunner,
-  ): {
+  buildQuery(root: ActionInstance): {
     readonly leaf: DecisionLeaf;
     readonly name: string;
-    readonly question: SymmetryQuery<ActionSubject>;
+    readonly query: SymmetryQuery<ActionSubject>;
   } {
-    const step = this.#steps.intern(instance.step);
-    const { root } = this.#instances.get(step) ?? this.#register(step, instance);
+    const step = this.#steps.intern(root.step);
+    const instance = this.#instances.get(step) ?? this.#register(step, root);
     const action = this.#model.actions[root.action];
-    const leaf = this.#getOutcome(root, runner).value;
-    const before = CURRENT.slice(0, this.#swaps.words);
-    if (leaf.isEnabled) runner.applyLeaf(leaf, root.action);
-    const expected = {
-      words: CURRENT.slice(0, this.#swaps.words),
-      mask: this.#getWrittenBits(leaf),
+    const leaf = instance.leaves.get(instance.trace);
+    const query: SymmetryQuery<ActionSubject> = {
+      at: CURRENT_STATE_ONLY,
+      expected: leaf.isEnabled ? this.#computeSuccessor(leaf, root.action) : undefined,
+      subject:
+        instance.subjects.get(this.#getChangesKey(leaf)) ??
+        this.#internSubject(instance, listSlotChanges(leaf, this.#swaps.words)),
+      swapSubject: this.#swapSubject,
+      matches: (subject, reads, expected) => this.#matches(subject, leaf, reads, expected),
+      createError: (swapDescription, { instance: { root: swapped } }) =>
+        createAsymmetricStepError(this.#model, action, swapped.step.args, swapDescription),
     };
+    return { leaf, name: action.name, query };
+  }
+
+  #computeSuccessor(leaf: DecisionLeaf, action: number): MaskedState {
+    const before = this.#before;
+    const { words, mask } = this.#expected;
+    for (let i = 0; i < before.length; i++) before[i] = CURRENT[i];
+    this.#runner.applyLeaf(leaf, action);
+    for (let i = 0; i < before.length; i++) words[i] = CURRENT[i];
     CURRENT.set(before);
-    const question: SymmetryQuery<ActionSubject> = {
-      at: [0, undefined],
-      expected,
-      subject: { root, changes: listSlotChanges(leaf, this.#swaps.words) },
-      swapSubject: (subject, swap) => this.#swapSubject(subject, swap),
-      isSame: (one, other) =>
-        one.root === other.root && changesToKey(one.changes) === changesToKey(other.changes),
-      evaluate: (subject, [, after], [, written]) =>
-        this.#evaluate(subject, runner, leaf, after, written),
-      createError: (swapDescription, subject) =>
-        createAsymmetricStepError(this.#model, action, subject.root.step.args, swapDescription),
-    };
-    return { leaf, name: action.name, question };
+    this.#listWrittenBits(leaf, mask);
+    return this.#expected;
   }
 
-  #register(step: StepLabel, root: ActionInstance): InstanceCache {
-    const known = {
+  #register(step: StepLabel, root: ActionInstance): CachedInstance {
+    const instance: CachedInstance = {
       root,
-      leaves: new AnswerCache<DecisionLeaf>(`${this.#model.spec.name}.${step.name}`, toStateRead),
+      leaves: this.#caches.create(`${this.#model.spec.name}.${step.name}`),
+      trace: () => {
+        const { leaf, reads } = this.#runner.trace(root);
+        return { result: leaf, reads };
+      },
+      subjects: new Map(),
     };
-    this.#instances.set(step, known);
-    return known;
+    this.#instances.set(step, instance);
+    return instance;
   }
 
-  #getOutcome(root: ActionInstance, runner: ActionRunner): CachedAnswer<DecisionLeaf> {
-    return this.#instances.get(this.#steps.intern(root.step))!.leaves.get(() => {
-      const { leaf, reads } = runner.trace(root);
-      return { result: leaf, reads };
-    });
+  #getChangesKey(leaf: DecisionLeaf): string {
+    if (leaf.operations.length === 0) return "";
+    let key = this.#changesKeys.get(leaf);
+    if (key === undefined) {
+      key = changesToKey(listSlotChanges(leaf, this.#swaps.words));
+      this.#changesKeys.set(leaf, key);
+    }
+    return key;
   }
 
-  #swapSubject({ root, changes }: ActionSubject, swap: Swap): ActionSubject {
+  #internSubject(instance: CachedInstance, changes: readonly SlotsChange[]): ActionSubject {
+    const changesKey = changesToKey(changes);
+    const known = instance.subjects.get(changesKey);
+    if (known !== undefined) return known;
+    const subject = { instance, changes, changesKey, swapped: [] };
+    instance.subjects.set(changesKey, subject);
+    return subject;
+  }
+
+  readonly #swapSubject = (subject: ActionSubject, swap: Swap): ActionSubject =>
+    (subject.swapped[swap.index] ??= this.#createSwappedSubject(subject, swap));
+
+  #createSwappedSubject({ instance: { root }, changes }: ActionSubject, swap: Swap): ActionSubject {
     const step = this.#steps.swap(this.#steps.intern(root.step), swap);
-    const known =
+    const instance =
       this.#instances.get(step) ??
       this.#register(step, this.#createInstance(step as InternedStep, root));
-    return { root: known.root, changes: changes.map((change) => swapChange(change, swap)) };
+    return this.#internSubject(
+      instance,
+      changes.map((change) => swapChange(change, swap)),
+    );
   }
 
   /** Creates an instance of the same action with the arguments of `step`. */
@@ -162,57 +206,56 @@ export class ActionEquivariance {
     return { action, step, received: message, present: [], tree: new DecisionTree() };
   }
 
-  /** Runs the swapped action in the swapped state, and compares the result with `after`. */
-  #evaluate(
+  /** Runs the swapped action in the swapped state, and compares the result with `expected`. */
+  #matches(
     subject: ActionSubject,
-    runner: ActionRunner,
     original: DecisionLeaf,
-    after: Int32Array,
-    written: Int32Array,
-  ): SymmetryAnswer {
+    reads: ReadList,
+    expected: MaskedState,
+  ): boolean {
+    const { root, leaves, trace } = subject.instance;
     try {
-      const { value: leaf, reads } = this.#getOutcome(subject.root, runner);
-      if (leaf.isEnabled !== original.isEnabled) return MISMATCH;
-      if (!leaf.isEnabled) return { matches: true, reads };
-      runner.applyLeaf(leaf, subject.root.action);
-      const matches = after.every((word, i) => word === CURRENT[i]);
-      return { matches, reads: [...reads, ...this.#findExtraReads(subject, leaf, written)] };
+      const leaf = leaves.get(trace, reads);
+      if (leaf.isEnabled !== original.isEnabled) return false;
+      if (!leaf.isEnabled) return true;
+      this.#runner.applyLeaf(leaf, root.action);
+      const { words, mask } = expected;
+      for (let i = 0; i < words.length; i++) if (words[i] !== CURRENT[i]) return false;
+      this.#addExtraReads(subject, leaf, mask, reads);
+      return true;
     } catch (error) {
       if (error instanceof Untraceable || error instanceof SpecError) throw error;
-      return MISMATCH;
+      return false;
     }
   }
 
-  /** Returns the bits that the action writes, widened to whole values where these hold ids. */
-  #getWrittenBits({ writes }: DecisionLeaf): Int32Array {
-    const masks = new Int32Array(this.#swaps.words);
+  /** Sets `masks` to the bits that a leaf writes, widened to whole values where these hold ids. */
+  #listWrittenBits({ writes }: DecisionLeaf, masks: Int32Array): void {
+    for (let i = 0; i < masks.length; i++) masks[i] = 0;
     for (const { word, mask } of writes) masks[word] |= mask;
     this.#swaps.widenMask(masks);
-    return masks;
   }
 
   /**
    * The original and the swapped action agree in this state. They also agree in all other states on
    * the same path of the decision tree, if they overwrite the same whole values and make the same
-   * changes to slots. Where they do not, agreement depends on the old contents: this returns those
-   * bits as additional reads.
+   * changes to slots. Where they do not, agreement depends on the old contents: this adds those
+   * bits to the reads.
    */
-  #findExtraReads(
+  #addExtraReads(
     subject: ActionSubject,
     leaf: DecisionLeaf,
     written: Int32Array,
-  ): readonly StateRead[] {
-    const own = this.#getWrittenBits(leaf);
-    const reads: StateRead[] = [];
+    reads: ReadList,
+  ): void {
+    const own = this.#written;
+    this.#listWrittenBits(leaf, own);
     for (const { word, mask } of leaf.writes)
-      if ((own[word] & ~mask) !== 0) reads.push(toStateRead({ word, mask: own[word] }));
+      if ((own[word] & ~mask) !== 0) reads.add(word, own[word]);
     for (let word = 0; word < written.length; word++)
-      if (own[word] !== written[word])
-        reads.push(toStateRead({ word, mask: own[word] | written[word] }));
-    if (changesToKey(listSlotChanges(leaf, written.length)) === changesToKey(subject.changes))
-      return reads;
+      if (own[word] !== written[word]) reads.add(word, own[word] | written[word]);
+    if (this.#getChangesKey(leaf) === subject.changesKey) return;
     for (const { bits } of [...subject.changes, ...listSlotChanges(leaf, written.length)])
-      bits.forEach((mask, word) => void (mask !== 0 && reads.push(toStateRead({ word, mask }))));
-    return reads;
+      for (const [word, mask] of bits.entries()) if (mask !== 0) reads.add(word, mask);
   }
 }

@@ -1,50 +1,84 @@
 // Memoizes an action or property for the symmetry check, which evaluates it in many permuted
 // states. The cache is a decision tree on the bits that the function reads.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
-import { type DecisionLeaf, DecisionTree, type LeafOperation } from "../memo/decision-tree.ts";
+import { DecisionTree } from "../memo/decision-tree.ts";
 import { BOTH_STATES } from "../state/encoding/words.ts";
-import type { AccessTrace, BitAccess } from "../state/tracer.ts";
-import type { StateRead } from "./arrangements.ts";
+import type { AccessTrace } from "../state/tracer.ts";
+import type { ReadList } from "./read-list.ts";
 
-/** A larger cache is cleared. That costs little, since most queries resemble recent ones. */
-const MAX_NODES = 2 ** 19;
+const MAX_BYTES = 2 ** 27;
+/** The share of the search's memory limit that the caches may use. */
+const MEMORY_SHARE = 1 / 8;
 
-/** A result with the bits that it depends on, in the shape of a decision tree's leaf. */
-export class CachedAnswer<T> implements DecisionLeaf {
-  readonly kind = "leaf";
-  readonly isEnabled = true;
-  readonly writes: readonly BitAccess[] = [];
-  readonly operations: readonly LeafOperation[] = [];
-  readonly value: T;
-  readonly reads: readonly StateRead[];
+/**
+ * All the caches of one search. When they are too large together, they are emptied. That costs
+ * little, since most queries resemble recent ones.
+ */
+export class AnswerCaches {
+  readonly #caches: { clear(): void }[] = [];
+  #maxBytes = MAX_BYTES;
+  bytes = 0;
 
-  constructor(value: T, reads: readonly StateRead[]) {
-    this.value = value;
-    this.reads = reads;
+  create<T>(name: string, sharedAnswers?: readonly T[]): AnswerCache<T> {
+    const cache = new AnswerCache(name, this, sharedAnswers);
+    this.#caches.push(cache);
+    return cache;
+  }
+
+  setMemoryLimit(searchBytes: number): void {
+    this.#maxBytes = Math.min(MAX_BYTES, searchBytes * MEMORY_SHARE);
+  }
+
+  clearIfFull(): void {
+    if (this.bytes <= this.#maxBytes) return;
+    for (const cache of this.#caches) cache.clear();
+    this.bytes = 0;
   }
 }
 
 export class AnswerCache<T> {
-  #tree = new DecisionTree();
   readonly #name: string;
-  readonly #toStateRead: (bits: BitAccess) => StateRead;
+  readonly #owner: AnswerCaches;
+  readonly #sharedAnswers: readonly T[] | undefined;
+  #tree: DecisionTree<T>;
 
-  constructor(name: string, toStateRead: (bits: BitAccess) => StateRead) {
+  constructor(name: string, owner: AnswerCaches, sharedAnswers: readonly T[] | undefined) {
     this.#name = name;
-    this.#toStateRead = toStateRead;
+    this.#owner = owner;
+    this.#sharedAnswers = sharedAnswers;
+    this.#tree = new DecisionTree(sharedAnswers);
   }
 
-  /** Returns the result for the currently loaded states, and calls `evaluate` on a cache miss. */
-  get(evaluate: () => Pick<AccessTrace<T>, "result" | "reads">): CachedAnswer<T> {
-    const cached = this.#tree.find(BOTH_STATES);
-    if (cached instanceof CachedAnswer) return cached;
-    const { result, reads } = evaluate();
-    const answer = new CachedAnswer(result, reads.map(this.#toStateRead));
-    if (this.#tree.size > MAX_NODES) this.#tree = new DecisionTree();
-    if (!this.#tree.addPath(reads, answer))
+  /**
+   * Returns the answer for the loaded states, and calls `evaluate` on a cache miss. The bits that
+   * the answer depends on are appended to `reads`.
+   */
+  get(evaluate: () => Pick<AccessTrace<T>, "result" | "reads">, reads?: ReadList): T {
+    const readCount = reads?.length ?? 0;
+    const cached = reads
+      ? this.#tree.findAndReport(BOTH_STATES, reads)
+      : this.#tree.find(BOTH_STATES);
+    if (cached !== undefined) return cached;
+    const traced = evaluate();
+    this.#add(traced);
+    if (reads) {
+      reads.length = readCount;
+      for (const { word, mask } of traced.reads) reads.add(word, mask);
+    }
+    return traced.result;
+  }
+
+  #add({ result, reads }: Pick<AccessTrace<T>, "result" | "reads">): void {
+    this.#owner.clearIfFull();
+    const bytesBefore = this.#tree.bytes;
+    if (!this.#tree.addPath(reads, result))
       throw new SpecError(
         `${this.#name}: it read different parts of the state when it was evaluated again on the same values. It must depend only on its arguments.`,
       );
-    return answer;
+    this.#owner.bytes += this.#tree.bytes - bytesBefore;
+  }
+
+  clear(): void {
+    if (this.#tree.size > 0) this.#tree = new DecisionTree(this.#sharedAnswers);
   }
 }

@@ -1,137 +1,215 @@
 // Checks that one evaluation of an action or property gives the same answer under every
 // permutation (arrangement) of the symmetric ids.
 //
-// The search reaches permutations by successive swaps, and skips those that cannot affect the bits
-// read so far. If an evaluation reads more bits, the search starts again with the larger set. The
-// final set of bits tells the memo for which other states the check holds too.
+// The search reaches permutations by successive swaps. It collects the bits that the evaluations
+// read, which tell the memo for which other states the check holds too. It skips a permutation in
+// two cases:
+// - It differs from the current one only by swaps that change nothing that was read there.
+// - It differs from another only by swapping interchangeable ids, which the collected bits do not
+//   tell apart. Bits that are collected later may tell them apart, and then the pass is repeated.
 //
 // A read of the message index stands for a whole query of sent messages. A swap does not move its
 // bits, but turns it into another query.
 
 import type { MessageQuery } from "../state/accessors/message-query.ts";
-import { BOTH_STATES } from "../state/encoding/words.ts";
+import { BOTH_STATES, MAX_WORDS } from "../state/encoding/words.ts";
 import type { BitAccess } from "../state/tracer.ts";
+import { ReadList } from "./read-list.ts";
 import type { Swap, Swaps } from "./swaps.ts";
 
-/** Bits that an answer depends on. `part` selects the state if the query has two. */
-export interface StateRead {
-  readonly part: number;
-  readonly word: number;
-  readonly mask: number;
-}
-
-export interface SymmetryAnswer {
-  /** Whether the answer equals the original one, after the same swaps are applied to that. */
-  readonly matches: boolean;
-  /** The bits that were read, in order. */
-  readonly reads: readonly StateRead[];
+/** Some bits of one state, in one arrangement. */
+export interface MaskedState {
+  readonly words: Int32Array;
+  readonly mask: Int32Array;
 }
 
 /** A function of one or two states whose symmetry is to be checked. */
 export interface SymmetryQuery<S> {
-  /** Each state's offset in `BOTH_STATES`, or undefined for the `expected` state. */
-  readonly at: readonly (number | undefined)[];
+  /** Each state's offset in `BOTH_STATES`. */
+  readonly at: readonly number[];
   /** The successor that an action must produce, and the bits that the action writes. */
-  readonly expected?: { readonly words: Int32Array; readonly mask: Int32Array };
+  readonly expected?: MaskedState | undefined;
   /** Any other data that is swapped along with the states, such as the arguments of a step. */
   readonly subject: S;
+  /** Must return the identical subject for an equal one. */
   swapSubject(subject: S, swap: Swap): S;
-  isSame(one: S, other: S): boolean;
-  evaluate(subject: S, states: readonly Int32Array[], masks: readonly Int32Array[]): SymmetryAnswer;
+  /**
+   * Evaluates the function in the loaded states, and appends the bits that it reads to `reads`.
+   * Returns whether the answer equals the original one, after the same swaps are applied to that.
+   */
+  matches(subject: S, reads: ReadList, expected: MaskedState): boolean;
   /** Creates the error for a swap that changed the answer. `subject` is from before that swap. */
   createError(swapDescription: string, subject: S): Error;
 }
 
-/** The search stops after this many arrangements, and then counts only as a sample. */
-const MAX_ARRANGEMENTS = 20_000;
-
-/** The query's states, dependency masks and subject after some swaps. */
-interface Arrangement<S> {
-  readonly states: Int32Array[];
-  readonly masks: Int32Array[];
-  /** For each state, the queries of sent messages that are dependencies too. */
-  readonly messageQueries: MessageQuery[][];
-  subject: S;
-  /** The bits that the answer depended on in this arrangement. */
-  reads: readonly StateRead[];
+export interface SymmetryProof {
+  /**
+   * The bits that the answers depend on. The proof holds for all states that agree on these bits.
+   * They are ordered like a path of a decision tree: the values of earlier bits determine which
+   * bits come next.
+   */
+  readonly dependencies: readonly BitAccess[];
+  /** Whether all arrangements were covered. */
+  readonly isExact: boolean;
 }
 
-/** Receives an arrangement's masks, its subject, and its dependencies in the message index. */
-type ArrangementVisitor<S> = (
-  masks: readonly Int32Array[],
+/** Receives an arrangement's first state, its subject, and its dependencies in the message index. */
+export type ArrangementVisitor<S> = (
+  state: MaskedState,
   subject: S,
   indexReads: readonly BitAccess[],
 ) => void;
 
+/** A pass stops after this many arrangements, and then counts only as a sample. */
+const MAX_ARRANGEMENTS = 20_000;
+
+/** One of the query's states after some swaps. Its `mask` has the dependencies so far. */
+class ArrangedState implements MaskedState {
+  readonly words: Int32Array;
+  readonly mask: Int32Array;
+  /** What the evaluation in this arrangement read: bits of the state, and queries of messages. */
+  readonly readMask: Int32Array;
+  readonly readQueries: MessageQuery[] = [];
+
+  constructor(words: number) {
+    const buffer = new Int32Array(3 * words);
+    this.words = buffer.subarray(0, words);
+    this.mask = buffer.subarray(words, 2 * words);
+    this.readMask = buffer.subarray(2 * words);
+  }
+}
+
+/** A query has two states, or one and the expected successor, or only one. */
+interface Arrangement {
+  readonly states: readonly [ArrangedState, ArrangedState];
+  subject: unknown;
+}
+
 const hasSameAnswer = (query: MessageQuery, one: Int32Array, other: Int32Array): boolean => {
-  const [ranks, otherRanks] = [query.listRanks(one), query.listRanks(other)];
+  const ranks = query.listRanks(one);
+  const otherRanks = query.listRanks(other);
   return ranks.length === otherRanks.length && ranks.every((rank, i) => rank === otherRanks[i]);
 };
 
-/** Evaluates one query in every arrangement that could change its answer. */
-export class ArrangementSearch<S> {
+const areEqualWithin = (mask: Int32Array, one: Int32Array, other: Int32Array): boolean => {
+  for (let i = 0; i < mask.length; i++) if (((one[i] ^ other[i]) & mask[i]) !== 0) return false;
+  return true;
+};
+
+const areEqual = (one: Int32Array, other: Int32Array): boolean => {
+  for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false;
+  return true;
+};
+
+const overlap = (one: Int32Array, other: Int32Array): boolean => {
+  for (let i = 0; i < one.length; i++) if ((one[i] & other[i]) !== 0) return true;
+  return false;
+};
+
+/** For a few words, a loop is faster than `fill`. */
+const clear = (words: Int32Array): void => {
+  for (let i = 0; i < words.length; i++) words[i] = 0;
+};
+
+/**
+ * Evaluates a query in every arrangement that could change its answer. All queries share its
+ * arrays, so an evaluation must not start another proof.
+ */
+export class ArrangementSearch {
   readonly #swaps: Swaps;
-  readonly #query: SymmetryQuery<S>;
   /** Entry `i` is the arrangement after the first `i` swaps of `#stack`. */
-  readonly #levels: Arrangement<S>[];
+  readonly #levels: Arrangement[];
   readonly #stack: Swap[] = [];
   /** Ids with the same label are interchangeable, so only one of them is tried per position. */
   readonly #labels: number[] = [];
-  readonly #dependencies: BitAccess[] = [];
-  #tried = 0;
-  #visit: ArrangementVisitor<S> | undefined;
-  /** Whether all arrangements were tried. */
-  isExact = true;
+  readonly #reads = new ReadList();
+  readonly #scratch: Int32Array;
+  readonly #otherScratch: Int32Array;
 
-  constructor(swaps: Swaps, query: SymmetryQuery<S>) {
+  #query!: SymmetryQuery<unknown>;
+  /** The number of the query's states, including the expected successor. */
+  #stateCount = 0;
+  #dependencies: BitAccess[] = [];
+  /** For each original state, the queries of sent messages that are dependencies too. */
+  #messageQueries: MessageQuery[][] = [];
+  #tried = 0;
+  #isExact = true;
+  #visit: ArrangementVisitor<unknown> | undefined;
+
+  constructor(swaps: Swaps) {
     this.#swaps = swaps;
-    this.#query = query;
-    const { at, expected, subject } = query;
-    const words = at.map((from) =>
-      from === undefined ? expected!.words : BOTH_STATES.slice(from, from + swaps.words),
-    );
-    const masks = at.map((from) =>
-      from === undefined ? expected!.mask : new Int32Array(swaps.words),
-    );
-    this.#levels = [{ states: words, masks, messageQueries: at.map(() => []), subject, reads: [] }];
+    this.#levels = Array.from({ length: swaps.domainOf.length + 2 }, () => ({
+      states: [new ArrangedState(swaps.words), new ArrangedState(swaps.words)],
+      subject: undefined,
+    }));
+    this.#scratch = new Int32Array(swaps.words);
+    this.#otherScratch = new Int32Array(swaps.words);
   }
 
   /**
-   * Runs the check, and returns the bits that the answers depend on. The check then holds for all
-   * states that agree on these bits. They are ordered like a path of a decision tree: the values of
-   * earlier bits determine which bits come next.
+   * Checks a query in the loaded states, and throws its error if it is not symmetric. Afterwards,
+   * each arrangement is loaded once more for `visit`.
    */
-  findDependencies(): readonly BitAccess[] {
+  prove<S>(query: SymmetryQuery<S>, visit?: ArrangementVisitor<S>): SymmetryProof {
+    this.#start(query);
     try {
       this.#evaluateCurrent();
       this.#labelIds();
-      while (this.#tryFrom(0)) {
+      while (!this.#runPass());
+      const proof = { dependencies: this.#dependencies, isExact: this.#isExact };
+      if (visit !== undefined) {
+        this.#visit = visit as ArrangementVisitor<unknown>;
         this.#tried = 0;
-        this.#labelIds();
+        this.#tryFrom(0);
       }
-      return this.#dependencies;
+      return proof;
     } finally {
       this.#load(this.#levels[0]);
     }
   }
 
-  /** After `findDependencies`: loads each arrangement, and passes its masks and subject. */
-  each(visit: ArrangementVisitor<S>): void {
-    this.#visit = visit;
-    try {
-      this.#tried = 0;
-      this.#tryFrom(0);
-    } finally {
-      this.#load(this.#levels[0]);
+  #start(query: SymmetryQuery<unknown>): void {
+    const { at, expected, subject } = query;
+    const [original] = this.#levels;
+    for (let part = 0; part < at.length; part++) {
+      const { words, mask } = original.states[part];
+      for (let i = 0; i < words.length; i++) words[i] = BOTH_STATES[at[part] + i];
+      clear(mask);
     }
+    if (expected !== undefined) {
+      original.states[1].words.set(expected.words);
+      original.states[1].mask.set(expected.mask);
+    }
+    original.subject = subject;
+    this.#query = query;
+    this.#stateCount = expected === undefined ? at.length : 2;
+    this.#dependencies = [];
+    this.#messageQueries = [[], []];
+    this.#stack.length = 0;
+    this.#isExact = true;
+    this.#visit = undefined;
   }
 
-  #load({ states }: Arrangement<S>): void {
-    this.#query.at.forEach((at, part) => {
-      if (at === undefined) return;
-      BOTH_STATES.set(states[part], at);
-      this.#swaps.messageIndex?.updateAt(at);
-    });
+  /** Returns whether the ids that the pass took to be interchangeable still are at its end. */
+  #runPass(): boolean {
+    const dependencyCount = this.#dependencies.length;
+    this.#tried = 0;
+    this.#tryFrom(0);
+    if (this.#dependencies.length === dependencyCount) return true;
+    const assumed = this.#labels.slice();
+    const hasSkipped = assumed.some((label, id) => label !== id);
+    if (!hasSkipped) return true;
+    this.#labelIds();
+    return assumed.every((label, id) => this.#labels[label] === this.#labels[id]);
+  }
+
+  #load({ states }: Arrangement): void {
+    const { at } = this.#query;
+    for (let part = 0; part < at.length; part++) {
+      const { words } = states[part];
+      for (let i = 0, offset = at[part]; i < words.length; i++) BOTH_STATES[offset + i] = words[i];
+      this.#swaps.messageIndex?.updateAt(at[part]);
+    }
   }
 
   /** Gives two ids the same label if swapping them changes none of the known dependencies. */
@@ -139,9 +217,9 @@ export class ArrangementSearch<S> {
     const { domainOf } = this.#swaps;
     for (let id = 0; id < domainOf.length; id++) {
       this.#labels[id] = id;
-      for (let other = domainOf.indexOf(domainOf[id]); other < id; other++) {
-        if (this.#labels[other] !== other || !this.#changesNothing(this.#swaps.get(other, id)))
-          continue;
+      for (let other = 0; other < id; other++) {
+        const isCandidate = domainOf[other] === domainOf[id] && this.#labels[other] === other;
+        if (!isCandidate || !this.#changesNothing(this.#swaps.get(other, id))) continue;
         this.#labels[id] = other;
         break;
       }
@@ -149,68 +227,61 @@ export class ArrangementSearch<S> {
   }
 
   #changesNothing(swap: Swap): boolean {
-    const [{ states, masks, messageQueries, subject }] = this.#levels;
-    const swapped = this.#applySwap(this.#levels[0], swap, 1);
-    for (let part = 0; part < masks.length; part++) {
-      for (let word = 0; word < this.#swaps.words; word++) {
-        const mask = masks[part][word];
-        if (swapped.masks[part][word] !== mask) return false;
-        if (((swapped.states[part][word] ^ states[part][word]) & mask) !== 0) return false;
-      }
-      for (const query of swapped.messageQueries[part]) {
-        if (!messageQueries[part].includes(query)) return false;
-        if (!hasSameAnswer(query, states[part], swapped.states[part])) return false;
+    const [{ states, subject }] = this.#levels;
+    if (this.#query.swapSubject(subject, swap) !== subject) return false;
+    const swapped = this.#scratch;
+    for (let part = 0; part < this.#stateCount; part++) {
+      const { words, mask } = states[part];
+      swap.mask(mask, swapped);
+      if (!areEqual(mask, swapped)) return false;
+      swap.state(words, swapped);
+      if (!areEqualWithin(mask, words, swapped)) return false;
+      for (const query of this.#messageQueries[part]) {
+        const swappedQuery = swap.query(query);
+        if (!this.#messageQueries[part].includes(swappedQuery)) return false;
+        if (!hasSameAnswer(swappedQuery, words, swapped)) return false;
       }
     }
-    return this.#query.isSame(swapped.subject, subject);
+    return true;
   }
 
-  /** Applies a swap to an arrangement, and stores the result at level `at`. */
-  #applySwap(from: Arrangement<S>, swap: Swap, at: number): Arrangement<S> {
-    const { states, masks, messageQueries, subject } = from;
-    const level = (this.#levels[at] ??= {
-      states: states.map(() => new Int32Array(this.#swaps.words)),
-      masks: masks.map(() => new Int32Array(this.#swaps.words)),
-      messageQueries: states.map(() => []),
-      subject,
-      reads: [],
-    });
-    for (let part = 0; part < states.length; part++) {
-      swap.state(states[part], level.states[part]);
-      swap.mask(masks[part], level.masks[part]);
-      if (messageQueries[part].length > 0)
-        level.messageQueries[part] = messageQueries[part].map(swap.query);
-    }
-    level.subject = this.#query.swapSubject(subject, swap);
-    return level;
-  }
-
-  /** Tries all arrangements of the ids from `id` on. Returns true on finding a new dependency. */
-  #tryFrom(id: number): boolean {
+  /** Tries all arrangements of the ids from `id` on. */
+  #tryFrom(id: number): void {
     const { domainOf } = this.#swaps;
-    if (id === domainOf.length || (this.#visit === undefined && this.#isRestIrrelevant(id)))
-      return false;
-    for (let other = id; other < domainOf.length && domainOf[other] === domainOf[id]; other++) {
-      if (this.#labels.indexOf(this.#labels[other], id) < other) continue;
-      if (other === id ? this.#tryFrom(id + 1) : this.#trySwapped(id, other)) return true;
-    }
-    return false;
+    if (id === domainOf.length || (this.#visit === undefined && this.#isRestIrrelevant(id))) return;
+    this.#tryFrom(id + 1);
+    for (let other = id + 1; other < domainOf.length && domainOf[other] === domainOf[id]; other++)
+      if (this.#labels.indexOf(this.#labels[other], id) === other) this.#trySwapped(id, other);
   }
 
-  #trySwapped(one: number, other: number): boolean {
+  #trySwapped(one: number, other: number): void {
     if (this.#tried++ >= MAX_ARRANGEMENTS) {
-      this.isExact = false;
-      return false;
+      this.#isExact = false;
+      return;
     }
-    const labels = this.#labels;
-    const swap = this.#swaps.get(one, other);
-    this.#applySwap(this.#levels[this.#stack.length], swap, this.#stack.length + 1);
-    this.#stack.push(swap);
-    [labels[one], labels[other]] = [labels[other], labels[one]];
-    const isNew = this.#evaluateCurrent() || this.#tryFrom(one + 1);
-    [labels[one], labels[other]] = [labels[other], labels[one]];
+    this.#pushSwap(this.#swaps.get(one, other));
+    this.#swapLabels(one, other);
+    if (this.#visit === undefined) this.#evaluateCurrent();
+    else this.#visitCurrent(this.#visit);
+    this.#tryFrom(one + 1);
+    this.#swapLabels(one, other);
     this.#stack.pop();
-    return isNew;
+  }
+
+  #pushSwap(swap: Swap): void {
+    const from = this.#levels[this.#stack.length];
+    const to = this.#levels[this.#stack.push(swap)];
+    for (let part = 0; part < this.#stateCount; part++) {
+      swap.state(from.states[part].words, to.states[part].words);
+      swap.mask(from.states[part].mask, to.states[part].mask);
+    }
+    to.subject = this.#query.swapSubject(from.subject, swap);
+  }
+
+  #swapLabels(one: number, other: number): void {
+    const label = this.#labels[one];
+    this.#labels[one] = this.#labels[other];
+    this.#labels[other] = label;
   }
 
   /** Whether no arrangement of the ids from `id` on can change anything that was read. */
@@ -224,119 +295,129 @@ export class ArrangementSearch<S> {
 
   /** Whether the swap leaves everything unchanged that was read in the current arrangement. */
   #isUntouched(swap: Swap): boolean {
-    const at = this.#stack.length;
-    const level = this.#levels[at];
-    const { messageIndex, idBits } = this.#swaps;
-    let readsIds = false;
-    for (const { word, mask } of level.reads) {
-      const query = messageIndex?.findQuery(word, mask);
-      if (query ? swap.query(query) !== query : (mask & swap.moved[word]) !== 0) return false;
-      readsIds ||= query !== undefined || (mask & idBits[word]) !== 0;
+    const { states, subject } = this.#levels[this.#stack.length];
+    for (let part = 0; part < this.#stateCount; part++) {
+      const { readMask, readQueries } = states[part];
+      if (overlap(readMask, swap.moved)) return false;
+      for (const query of readQueries) if (swap.query(query) !== query) return false;
     }
-    if (!readsIds)
-      return this.#query.isSame(this.#query.swapSubject(level.subject, swap), level.subject);
-    const swapped = this.#applySwap(level, swap, at + 1);
-    if (!this.#query.isSame(swapped.subject, level.subject)) return false;
-    for (const { part, word, mask } of level.reads) {
-      const query = messageIndex?.findQuery(word, mask);
-      if (query && !hasSameAnswer(query, level.states[part], swapped.states[part])) return false;
+    if (this.#query.swapSubject(subject, swap) !== subject) return false;
+    const swapped = this.#scratch;
+    for (let part = 0; part < this.#stateCount; part++) {
+      const { words, readMask, readQueries } = states[part];
+      if (readQueries.length === 0 && !overlap(readMask, this.#swaps.idBits)) continue;
+      swap.state(words, swapped);
+      // Compare whole values: in a sorted set, an unread member may move into a slot that was read.
+      this.#swaps.widenMask(readMask);
+      if (!areEqualWithin(readMask, words, swapped)) return false;
+      for (const query of readQueries) if (!hasSameAnswer(query, words, swapped)) return false;
     }
-    // Compare whole values: in a sorted set, an unread member may move into a slot that was read.
-    return this.#widenReads(level).every((masks, part) =>
-      masks.every(
-        (mask, word) => ((swapped.states[part][word] ^ level.states[part][word]) & mask) === 0,
-      ),
-    );
-  }
-
-  #widenReads({ states, reads }: Arrangement<S>): readonly Int32Array[] {
-    const masks = states.map(() => new Int32Array(this.#swaps.words));
-    for (const { part, word, mask } of reads)
-      if (word < this.#swaps.words) masks[part][word] |= mask;
-    for (const mask of masks) this.#swaps.widenMask(mask);
-    return masks;
-  }
-
-  /** Evaluates the current arrangement. Returns true if the answer has a new dependency. */
-  #evaluateCurrent(): boolean {
-    const level = this.#levels[this.#stack.length];
-    if (this.#visit !== undefined) {
-      const indexReads = level.messageQueries.flatMap((queries, part) =>
-        queries.flatMap((query) => this.#listIndexReads(query, level, part)),
-      );
-      this.#load(level);
-      this.#visit(level.masks, level.subject, indexReads);
-      return false;
-    }
-    const { matches, reads } = this.#evaluate(level);
-    if (!matches) throw this.#createError();
-    level.reads = [...reads, ...this.#listExpectedBits(level)];
-    let isNew = false;
-    for (const { part, word, mask } of reads) {
-      const query = this.#swaps.messageIndex?.findQuery(word, mask);
-      if (query !== undefined) isNew = this.#addMessageQuery(part, query) || isNew;
-      else if ((mask & ~level.masks[part][word]) !== 0)
-        isNew = this.#addDependency(part, word, mask) || isNew;
-    }
-    return isNew;
-  }
-
-  /** Maps a query of the current arrangement back to the original states, and records it. */
-  #addMessageQuery(part: number, asked: MessageQuery): boolean {
-    const [original] = this.#levels;
-    const query = this.#stack.reduceRight((swapped, swap) => swap.query(swapped), asked);
-    if (original.messageQueries[part].includes(query)) return false;
-    original.messageQueries[part].push(query);
-    this.#dependencies.push(...this.#listIndexReads(query, original, part));
     return true;
   }
 
-  #listIndexReads(query: MessageQuery, { states }: Arrangement<S>, part: number): BitAccess[] {
-    return this.#swaps.messageIndex!.listReads(query, states[part], this.#query.at[part]!);
+  /** Evaluates the current arrangement, and adds what it reads to the dependencies. */
+  #evaluateCurrent(): void {
+    const level = this.#levels[this.#stack.length];
+    if (!this.#matches(level)) throw this.#createError();
+    const { at, expected } = this.#query;
+    for (let part = 0; part < at.length; part++) {
+      const { readMask, readQueries } = level.states[part];
+      clear(readMask);
+      if (readQueries.length > 0) readQueries.length = 0;
+    }
+    if (expected !== undefined) {
+      const { mask, readMask, readQueries } = level.states[1];
+      for (let i = 0; i < mask.length; i++) readMask[i] = mask[i];
+      if (readQueries.length > 0) readQueries.length = 0;
+    }
+    const dependencyCount = this.#dependencies.length;
+    const { words, masks, length } = this.#reads;
+    for (let i = 0; i < length; i++) {
+      const offset = words[i] < MAX_WORDS ? 0 : MAX_WORDS;
+      this.#noteRead(level, offset === at[0] ? 0 : 1, words[i] - offset, masks[i]);
+    }
+    if (this.#dependencies.length > dependencyCount) this.#updateMasks();
   }
 
-  /** Returns the relevant bits of the `expected` state, if the query has one. */
-  #listExpectedBits({ masks }: Arrangement<S>): readonly StateRead[] {
-    const part = this.#query.at.indexOf(undefined);
-    return part < 0
-      ? []
-      : [...masks[part]].flatMap((mask, word) => (mask === 0 ? [] : [{ part, word, mask }]));
-  }
-
-  #evaluate(level: Arrangement<S>): SymmetryAnswer {
+  #matches(level: Arrangement): boolean {
     this.#load(level);
-    return this.#query.evaluate(level.subject, level.states, level.masks);
+    this.#reads.length = 0;
+    return this.#query.matches(level.subject, this.#reads, level.states[1]);
+  }
+
+  #noteRead({ states }: Arrangement, part: number, word: number, mask: number): void {
+    const state = states[part];
+    if (word < this.#swaps.words) {
+      state.readMask[word] |= mask;
+      if ((mask & ~state.mask[word]) !== 0) this.#addDependency(part, word, mask);
+      return;
+    }
+    const query = this.#swaps.messageIndex!.findQuery(word, mask)!;
+    state.readQueries.push(query);
+    this.#addMessageQuery(part, query);
+  }
+
+  /** Carries new dependencies of the original states along the swaps of the stack. */
+  #updateMasks(): void {
+    for (let i = 0; i < this.#stack.length; i++)
+      for (let part = 0; part < this.#query.at.length; part++)
+        this.#stack[i].mask(
+          this.#levels[i].states[part].mask,
+          this.#levels[i + 1].states[part].mask,
+        );
   }
 
   /** Maps bits of the current arrangement back to the original states, and records them. */
-  #addDependency(part: number, word: number, mask: number): boolean {
-    const [{ states, masks }] = this.#levels;
-    let bits = new Int32Array(this.#swaps.words);
+  #addDependency(part: number, word: number, mask: number): void {
+    let bits = this.#scratch;
+    let spare = this.#otherScratch;
+    clear(bits);
     bits[word] = mask;
     this.#swaps.widenMask(bits);
     for (let i = this.#stack.length - 1; i >= 0; i--) {
-      const before = new Int32Array(this.#swaps.words);
-      this.#stack[i].mask(bits, before);
-      bits = before;
+      const unswapped = spare;
+      this.#stack[i].mask(bits, unswapped);
+      spare = bits;
+      bits = unswapped;
     }
-    let isNew = false;
-    bits.forEach((own, at) => {
-      const added = own & ~masks[part][at];
-      if (added === 0) return;
-      masks[part][at] |= added;
-      this.#dependencies.push({
-        word: this.#query.at[part]! + at,
-        mask: added,
-        value: states[part][at] & added,
-      });
-      isNew = true;
-    });
-    return isNew;
+    const original = this.#levels[0].states[part];
+    for (let i = 0; i < bits.length; i++) {
+      const added = bits[i] & ~original.mask[i];
+      if (added === 0) continue;
+      original.mask[i] |= added;
+      const value = original.words[i] & added;
+      this.#dependencies.push({ word: this.#query.at[part] + i, mask: added, value });
+    }
+  }
+
+  /** Maps a query of the current arrangement back to the original states, and records it. */
+  #addMessageQuery(part: number, asked: MessageQuery): void {
+    let query = asked;
+    for (let i = this.#stack.length - 1; i >= 0; i--) query = this.#stack[i].query(query);
+    if (this.#messageQueries[part].includes(query)) return;
+    this.#messageQueries[part].push(query);
+    this.#dependencies.push(...this.#listIndexReads(query, this.#levels[0], part));
+  }
+
+  #listIndexReads(query: MessageQuery, { states }: Arrangement, part: number): BitAccess[] {
+    return this.#swaps.messageIndex!.listReads(query, states[part].words, this.#query.at[part]);
+  }
+
+  #visitCurrent(visit: ArrangementVisitor<unknown>): void {
+    const level = this.#levels[this.#stack.length];
+    const indexReads = this.#messageQueries.flatMap((queries, part) =>
+      queries.flatMap((original) => {
+        const query = this.#stack.reduce((swapped, swap) => swap.query(swapped), original);
+        return this.#listIndexReads(query, level, part);
+      }),
+    );
+    this.#load(level);
+    visit(level.states[0], level.subject, indexReads);
   }
 
   /** Creates the error for the first swap on the stack that changed the answer. */
   #createError(): Error {
-    const at = this.#stack.findIndex((_, i) => !this.#evaluate(this.#levels[i + 1]).matches);
+    const at = this.#stack.findIndex((_, i) => !this.#matches(this.#levels[i + 1]));
     return this.#query.createError(this.#stack[at].description, this.#levels[at].subject);
   }
 }

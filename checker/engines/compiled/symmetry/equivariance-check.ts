@@ -4,6 +4,7 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { createAsymmetricResultError } from "../../../model/symmetry/symmetry-check.ts";
+import { Stopwatch } from "../memo/cost-meter.ts";
 import {
   type Equivariance,
   STUTTER_STEP,
@@ -11,83 +12,81 @@ import {
   type TracedResult,
   type TracedStepResult,
 } from "../memo/equivariance.ts";
-import { BOTH_STATES, MAX_WORDS } from "../state/encoding/words.ts";
+import { MAX_WORDS } from "../state/encoding/words.ts";
 import type { BitAccess } from "../state/tracer.ts";
 import { ActionEquivariance } from "./action-equivariance.ts";
-import { AnswerCache, type CachedAnswer } from "./answer-cache.ts";
+import { type AnswerCache, AnswerCaches } from "./answer-cache.ts";
 import {
   ArrangementSearch,
-  type StateRead,
-  type SymmetryAnswer,
+  type ArrangementVisitor,
+  type MaskedState,
   type SymmetryQuery,
 } from "./arrangements.ts";
+import type { ReadList } from "./read-list.ts";
 import type { PackedRefinementSymmetry } from "./refinement-symmetry.ts";
 import type { Swaps } from "./swaps.ts";
 import { SwappedSteps } from "./swaps.ts";
 
-const createReadMapper =
-  (at: number) =>
-  ({ word, mask }: BitAccess): StateRead => ({ part: 0, word: word - at, mask });
-const toStepRead = ({ word, mask }: BitAccess): StateRead =>
-  word < MAX_WORDS ? { part: 1, word, mask } : { part: 0, word: word - MAX_WORDS, mask };
+const BOOLEANS = [false, true];
 
-const readMaskedBits = (masks: Int32Array, at: number): BitAccess[] =>
+const listMaskedBits = ({ words, mask: masks }: MaskedState, at: number): BitAccess[] =>
   [...masks].flatMap((mask, i) =>
-    mask === 0 ? [] : [{ word: at + i, mask, value: BOTH_STATES[at + i] & mask }],
+    mask === 0 ? [] : [{ word: at + i, mask, value: words[i] & mask }],
   );
 
 const identity = <S>(subject: S): S => subject;
-const isSame = (one: unknown, other: unknown): boolean => one === other;
 
 /** Evaluates a permuted state. An unexpected exception counts as a different answer. */
-const compareAnswer = <T>(evaluate: () => CachedAnswer<T>, expected: T): SymmetryAnswer => {
+const hasAnswer = <T>(evaluate: () => T, expected: T): boolean => {
   try {
-    const { value: lookUp, reads } = evaluate();
-    return { matches: lookUp === expected, reads };
+    return evaluate() === expected;
   } catch (error) {
     if (error instanceof SpecError) throw error;
-    return { matches: false, reads: [] };
+    return false;
   }
 };
 
 export class EquivarianceCheck implements Equivariance {
-  readonly #spec: string;
+  readonly #model: Model;
   readonly #swaps: Swaps;
   readonly #steps: SwappedSteps;
-  readonly #actions: ActionEquivariance;
+  readonly #arrangements: ArrangementSearch;
+  /** Created for the first action, since its runner does not exist yet when this check does. */
+  #actions: ActionEquivariance | undefined;
   readonly #refinements: readonly PackedRefinementSymmetry[];
   /** The names that were not checked under all permutations, because there were too many. */
   readonly sampled = new Set<string>();
+  readonly caches = new AnswerCaches();
+  /** Measures the proofs, including the traced runs in permuted states. */
+  readonly stopwatch = new Stopwatch();
 
   constructor(model: Model, swaps: Swaps, refinements: readonly PackedRefinementSymmetry[]) {
-    this.#spec = model.spec.name;
+    this.#model = model;
     this.#swaps = swaps;
     this.#refinements = refinements;
     this.#steps = new SwappedSteps(model);
-    this.#actions = new ActionEquivariance(model, swaps, this.#steps);
+    this.#arrangements = new ArrangementSearch(swaps);
   }
 
-  #check<S>(name: string, query: SymmetryQuery<S>): readonly BitAccess[] {
-    return this.#findDependencies(name, new ArrangementSearch(this.#swaps, query));
-  }
-
-  #findDependencies<S>(name: string, arrangements: ArrangementSearch<S>): readonly BitAccess[] {
-    const reads = arrangements.findDependencies();
-    if (!arrangements.isExact) this.sampled.add(name.replace(`${this.#spec}: `, ""));
-    return reads;
+  /** Returns the bits that the proof depends on. */
+  #prove<S>(name: string, query: SymmetryQuery<S>, visit?: ArrangementVisitor<S>) {
+    const { dependencies, isExact } = this.stopwatch.time(() =>
+      this.#arrangements.prove(query, visit),
+    );
+    if (!isExact) this.sampled.add(name.replace(`${this.#model.spec.name}: `, ""));
+    return dependencies;
   }
 
   /** Wraps a predicate on states, so that each evaluation is also checked for symmetry. */
   ofState(name: string, evaluate: () => TracedResult): () => TracedResult {
-    const cache = new AnswerCache<boolean>(name, createReadMapper(0));
+    const cache = this.caches.create(name, BOOLEANS);
     return () => {
-      const { value: result } = cache.get(evaluate);
-      const reads = this.#check(name, {
+      const result = cache.get(evaluate);
+      const reads = this.#prove(name, {
         at: [0],
         subject: undefined,
         swapSubject: identity,
-        isSame,
-        evaluate: () => compareAnswer(() => cache.get(evaluate), result),
+        matches: (_, read) => hasAnswer(() => cache.get(evaluate, read), result),
         createError: (ids) => createAsymmetricResultError(name, ids),
       });
       return { result, reads };
@@ -99,35 +98,33 @@ export class EquivarianceCheck implements Equivariance {
     name: string,
     evaluate: (step: StepLabel) => TracedStepResult,
   ): (step: StepLabel) => TracedStepResult {
-    const sharedCache = new AnswerCache<boolean>(name, toStepRead);
+    const sharedCache = this.caches.create(name, BOOLEANS);
     const cachesByStep = new Map<StepLabel, AnswerCache<boolean>>();
     let readsStep = false;
-    const lookUp = (step: StepLabel): CachedAnswer<boolean> => {
+    const lookUp = (step: StepLabel, read?: ReadList): boolean => {
       let cache = sharedCache;
       if (readsStep) {
-        cache = cachesByStep.get(step) ?? new AnswerCache(name, toStepRead);
+        cache = cachesByStep.get(step) ?? this.caches.create(name, BOOLEANS);
         cachesByStep.set(step, cache);
       }
-      return cache.get(() => {
+      const trace = () => {
         const traced = evaluate(step);
         readsStep ||= traced.readsStep;
         return traced;
-      });
+      };
+      return cache.get(trace, read);
     };
     /** Returns undefined if the predicate turns out to read the step. The check then restarts. */
     const checkStep = (step: StepLabel): TracedResult | undefined => {
       const didReadStep = readsStep;
-      const { value: result } = lookUp(step);
-      const reads = this.#check<StepLabel>(name, {
+      const result = lookUp(step);
+      const reads = this.#prove<StepLabel>(name, {
         at: [MAX_WORDS, 0],
         subject: step,
         swapSubject: didReadStep ? (subject, swap) => this.#steps.swap(subject, swap) : identity,
-        isSame,
-        evaluate: (subject) => {
-          if (subject === STUTTER_STEP)
-            return { matches: lookUp(subject).value === result, reads: lookUp(subject).reads };
-          const found = compareAnswer(() => lookUp(subject), result);
-          return readsStep === didReadStep ? found : { matches: true, reads: [] };
+        matches: (subject, read) => {
+          if (subject === STUTTER_STEP) return lookUp(subject, read) === result;
+          return hasAnswer(() => lookUp(subject, read), result) || readsStep !== didReadStep;
         },
         createError: (ids) => createAsymmetricResultError(name, ids),
       });
@@ -146,23 +143,20 @@ export class EquivarianceCheck implements Equivariance {
     evaluate: () => TracedResult<number>,
     onPermuted: (traced: TracedResult<number>) => void,
   ): () => TracedResult<number> {
-    const cache = new AnswerCache<number>(name, createReadMapper(at));
-    const title = `${this.#spec}: the mapping of ${name}`;
+    const cache = this.caches.create<number>(name);
+    const title = `${this.#model.spec.name}: the mapping of ${name}`;
     const refinement = this.#refinements.find((one) => one.name === name)!;
     return () => {
-      const { value: result } = cache.get(evaluate);
+      const result = cache.get(evaluate);
       const query: SymmetryQuery<number> = {
         at: [at],
         subject: result,
         swapSubject: (image, { permutation }) => refinement.permute(image, permutation),
-        isSame,
-        evaluate: (image) => compareAnswer(() => cache.get(evaluate), image),
+        matches: (image, read) => hasAnswer(() => cache.get(evaluate, read), image),
         createError: (ids) => createAsymmetricResultError(title, ids),
       };
-      const arrangements = new ArrangementSearch(this.#swaps, query);
-      const reads = this.#findDependencies(name, arrangements);
-      arrangements.each(([mask], image, indexReads) =>
-        onPermuted({ result: image, reads: [...readMaskedBits(mask, at), ...indexReads] }),
+      const reads = this.#prove(name, query, (state, image, indexReads) =>
+        onPermuted({ result: image, reads: [...listMaskedBits(state, at), ...indexReads] }),
       );
       refinement.checkOrbit(result);
       return { result, reads };
@@ -170,7 +164,14 @@ export class EquivarianceCheck implements Equivariance {
   }
 
   readonly ofAction: Equivariance["ofAction"] = (instance, runner) => {
-    const { leaf, question: query, name } = this.#actions.buildQuery(instance, runner);
-    return { leaf, reads: this.#check(name, query) };
+    this.#actions ??= new ActionEquivariance(
+      this.#model,
+      this.#swaps,
+      this.#steps,
+      this.caches,
+      runner,
+    );
+    const { leaf, query, name } = this.#actions.buildQuery(instance);
+    return { leaf, reads: this.#prove(name, query) };
   };
 }

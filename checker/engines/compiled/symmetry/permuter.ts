@@ -2,7 +2,7 @@
 // and table lookups. This file interprets plans, and sorting-canonicalizer.ts compiles them.
 import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import { listOrderings, type Permutation } from "../../../model/symmetry/permutation.ts";
-import type { BitField } from "../state/encoding/bit-fields.ts";
+import { type BitField, readField } from "../state/encoding/bit-fields.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { SymmetricIds } from "./id-values.ts";
 import {
@@ -167,7 +167,10 @@ export const createPermuterCache = (
   };
 };
 
-/** Interprets a plan. It runs on few samples, so generating code would cost more than it saves. */
+/**
+ * Interprets a plan. The proofs of symmetry call the result millions of times, so the plan is
+ * copied into flat arrays. Generated code would be too long for V8 to optimize in time.
+ */
 export const createPermuter = (
   { images, bits, renamed, moved }: PermutationPlan,
   words: number,
@@ -180,20 +183,70 @@ export const createPermuter = (
   for (const [, to] of movingBits) markOverwritten(to);
   for (const { to } of renamed) listFieldBits(to).forEach(markOverwritten);
   for (const { to } of moved) listLeafBits(to).forEach(markOverwritten);
-  const shifts = groupShifts(movingBits);
+  const mover = new BitMover(movingBits);
+  const renamers = renamed.filter(({ from }) => from.width > 0).map((one) => new Renamer(one));
   return (from, into) => {
     for (let word = 0; word < words; word++) into[word] = from[word] & fixedMask[word];
-    for (const shift of shifts) {
-      const selected = from[shift.from] & shift.mask;
-      into[shift.to] |=
-        shift.distance < 0 ? selected >>> -shift.distance : selected << shift.distance;
-    }
-    for (const { from: field, to, ranks, where } of renamed)
-      if (field.width > 0 && (where === undefined || readRank(from, where.length) >= where.atLeast))
-        into[to.word] |= ranks[readRank(from, field)] << to.shift;
-    for (const { from: leaf, to } of moved) leaf.move(from, to, into, images);
+    mover.addTo(into, from);
+    for (let i = 0; i < renamers.length; i++) renamers[i].addTo(into, from);
+    for (let i = 0; i < moved.length; i++) moved[i].from.move(from, moved[i].to, into, images);
   };
 };
 
-const readRank = (words: Int32Array, { word, shift, width }: BitField): number =>
-  (words[word] >>> shift) & (2 ** width - 1);
+/** Moves bits with one rotation for each group that goes to the same word by the same distance. */
+class BitMover {
+  /** For each word, the mask of its bits that move. */
+  readonly #movingMasks: Int32Array;
+  /** For each bit that moves: the mask of its group, the target word, and the rotation. */
+  readonly #groups: Int32Array;
+
+  constructor(moves: readonly (readonly [from: number, to: number])[]) {
+    const shifts = groupShifts(moves);
+    const movingWords = shifts.reduce((count, { from }) => Math.max(count, from + 1), 0);
+    this.#movingMasks = new Int32Array(movingWords);
+    this.#groups = new Int32Array(3 * 32 * movingWords);
+    for (const { from, to, mask, distance } of shifts) {
+      this.#movingMasks[from] |= mask;
+      // A masked shift loses no bits, so it is also a rotation to the left.
+      for (let bit = 0; bit < 32; bit++)
+        if ((mask >>> bit) & 1) this.#groups.set([mask, to, distance & 31], 3 * (32 * from + bit));
+    }
+  }
+
+  /** Visits only the groups in which a bit is set, since sets and masks are mostly sparse. */
+  addTo(into: Int32Array, from: Int32Array): void {
+    const movingMasks = this.#movingMasks;
+    const groups = this.#groups;
+    for (let word = 0; word < movingMasks.length; word++) {
+      for (let rest = from[word] & movingMasks[word]; rest !== 0; ) {
+        const group = 3 * (32 * word + 31 - Math.clz32(rest));
+        const selected = rest & groups[group];
+        const rotation = groups[group + 2];
+        into[groups[group + 1]] |= (selected << rotation) | (selected >>> (32 - rotation));
+        rest ^= selected;
+      }
+    }
+  }
+}
+
+/** Moves one field that holds ids, and renames them by a table. */
+class Renamer {
+  readonly #from: BitField;
+  readonly #to: BitField;
+  readonly #ranks: Int32Array;
+  readonly #length: BitField | undefined;
+  readonly #minLength: number;
+
+  constructor({ from, to, ranks, where }: RenamedField) {
+    this.#from = from;
+    this.#to = to;
+    this.#ranks = Int32Array.from(ranks);
+    this.#length = where?.length;
+    this.#minLength = where?.atLeast ?? 0;
+  }
+
+  addTo(into: Int32Array, from: Int32Array): void {
+    if (this.#length !== undefined && readField(from, this.#length) < this.#minLength) return;
+    into[this.#to.word] |= this.#ranks[readField(from, this.#from)] << this.#to.shift;
+  }
+}

@@ -20,6 +20,8 @@ import { BitsLeaf, groupLeaves, type LeafGroup, listLeafBits, SlotsLeaf } from "
 import { createPermuter, type Permuter } from "./permuter.ts";
 
 export interface Swap {
+  /** A small number that no other swap has, for use as an array index. */
+  readonly index: number;
   readonly permutation: Permutation;
   /** Names the two ids, for error messages. */
   readonly description: string;
@@ -31,6 +33,14 @@ export interface Swap {
   readonly moved: Int32Array;
   /** Returns the query that finds, in the swapped state, the swapped answer to this one. */
   query(query: MessageQuery): MessageQuery;
+}
+
+/** A value that contains ids, as seen from one word. */
+interface WholeValue {
+  /** Its bits in that word. */
+  readonly mask: number;
+  /** Its bits in all words. */
+  readonly all: readonly { readonly word: number; readonly mask: number }[];
 }
 
 /** Creates and caches the swaps of any two ids of one domain, numbered as in `SymmetricIds`. */
@@ -47,12 +57,10 @@ export class Swaps {
     number,
     { readonly permutation: Permutation; readonly description: string }
   >();
-  readonly #known = new Map<number, Swap>();
-  /** For each bit of a value that contains ids, the masks of that whole value. */
-  readonly #wholeValueMasks = new Map<
-    number,
-    readonly { readonly word: number; readonly mask: number }[]
-  >();
+  readonly #known: (Swap | undefined)[];
+  #knownCount = 0;
+  /** For each word, the values that contain ids and have bits in it. */
+  readonly #valuesByWord: WholeValue[][];
 
   constructor(
     layout: Layout,
@@ -66,6 +74,8 @@ export class Swaps {
     this.domainOf = this.#symmetric.domainOf;
     this.#groups = groupLeaves(layout, this.#symmetric);
     this.#getPermuter = getPermuter;
+    this.#known = new Array(this.domainOf.length ** 2).fill(undefined);
+    this.#valuesByWord = Array.from({ length: layout.words }, () => []);
     for (const { permutation, description } of listSwaps(domains)) {
       const moved = [...this.#symmetric.toImages(permutation)].flatMap((image, id) =>
         image === id ? [] : [id],
@@ -83,8 +93,10 @@ export class Swaps {
     const masks = new Map<number, number>();
     for (const bit of bits) masks.set(bit >>> 5, (masks.get(bit >>> 5) ?? 0) | (1 << (bit & 31)));
     const all = [...masks].map(([word, mask]) => ({ word, mask }));
-    for (const { word, mask } of all) this.idBits[word] |= mask;
-    for (const bit of bits) this.#wholeValueMasks.set(bit, all);
+    for (const { word, mask } of all) {
+      this.idBits[word] |= mask;
+      this.#valuesByWord[word].push({ mask, all });
+    }
   }
 
   #key(one: number, other: number): number {
@@ -94,18 +106,21 @@ export class Swaps {
   /** Returns the swap of two ids of the same domain. `one` must be the lower number. */
   get(one: number, other: number): Swap {
     const key = this.#key(one, other);
-    const known = this.#known.get(key);
-    if (known) return known;
+    return (this.#known[key] ??= this.#createSwap(key));
+  }
+
+  #createSwap(key: number): Swap {
     const { permutation, description } = this.#permutations.get(key)!;
-    const swap = {
+    const { mask, moved } = this.#computeBitMoves(permutation);
+    return {
+      index: this.#knownCount++,
       permutation,
       description,
       state: this.#getPermuter(permutation),
       query: this.#createQuerySwapper(permutation),
-      ...this.#computeBitMoves(permutation),
+      mask,
+      moved,
     };
-    this.#known.set(key, swap);
-    return swap;
   }
 
   #createQuerySwapper(permutation: Permutation): Swap["query"] {
@@ -121,8 +136,12 @@ export class Swaps {
       return getQueryResolver(moved)(swapped)!;
     };
     return (query) => {
-      if (!cache.has(query)) cache.set(query, swapQuery(query));
-      return cache.get(query)!;
+      let swapped = cache.get(query);
+      if (swapped === undefined) {
+        swapped = swapQuery(query);
+        cache.set(query, swapped);
+      }
+      return swapped;
     };
   }
 
@@ -158,12 +177,11 @@ export class Swaps {
 
   /** Extends a mask to all bits of each id-holding value that it touches, in place. */
   widenMask(mask: Int32Array): void {
-    if (this.#wholeValueMasks.size === 0) return;
     for (let word = 0; word < mask.length; word++) {
-      for (let rest = mask[word]; rest !== 0; rest &= rest - 1) {
-        const others = this.#wholeValueMasks.get(word * 32 + 31 - Math.clz32(rest & -rest));
-        for (const other of others ?? []) mask[other.word] |= other.mask;
-      }
+      if ((mask[word] & this.idBits[word]) === 0) continue;
+      for (const value of this.#valuesByWord[word])
+        if ((mask[word] & value.mask) !== 0)
+          for (const part of value.all) mask[part.word] |= part.mask;
     }
   }
 }

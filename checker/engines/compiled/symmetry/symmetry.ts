@@ -181,6 +181,11 @@ export class SymmetryReduction {
     );
   }
 
+  /** An estimate of the time that all calls of `canonicalize` took. */
+  get canonicalizationMs(): number {
+    return (this.#calls * this.microseconds) / 1_000;
+  }
+
   /** Offers a state to the sampled symmetry check of the reference semantics. */
   check(state: PlainState, steps: readonly EnabledStep[]): void {
     this.#check.sampleState(state, steps);

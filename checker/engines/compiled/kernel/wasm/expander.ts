@@ -7,15 +7,12 @@
 //   wat.ts.
 // - memory-layout.ts describes the data that it shares with JavaScript.
 // - memo-groups.ts, memo.ts, miss-resolvers.ts, step-records.ts and message-records.ts fill the
-//   memos on a miss.
-import type { Model } from "../../../../model/definition/model.ts";
+//   memos on a miss. direct-steps.ts runs the actions that are not memoized.
 import type { InternedStep } from "../../memo/action-instances.ts";
-import type { MemoizedActions } from "../../memo/memoized-actions.ts";
 import { discardArrays } from "../../state/accessors/array-accessors.ts";
-import type { Layout } from "../../state/encoding/layout.ts";
 import type { BatchExpander } from "../batch-source.ts";
-import { getCounters, type Kernel } from "../kernel.ts";
-import type { Tuning } from "../tuning.ts";
+import { getCounters } from "../kernel.ts";
+import type { WasmHost } from "./host.ts";
 import { HeapFull, instantiate, WasmHeap, type WasmInstance } from "./instance.ts";
 import { WasmMemos } from "./memo-groups.ts";
 import {
@@ -38,21 +35,13 @@ const MAX_LOSSY_NETWORKS = 32;
 const MAX_MEMORY_BYTES = 2 ** 27;
 const MIN_HEAP_BYTES = 2 ** 17;
 
-/** The parts of the search that the expander works for. */
-export interface WasmHost {
-  readonly model: Model;
-  readonly layout: Layout;
-  readonly kernel: Kernel;
-  readonly actions: MemoizedActions;
-  readonly tuning: Tuning;
-}
-
 export class WasmExpander implements BatchExpander {
   readonly #host: WasmHost;
   readonly #memory: MemoryLayout;
   readonly #instance: WasmInstance;
   readonly #heap: WasmHeap;
   readonly #counts: readonly Float64Array[];
+  readonly #state: Int32Array;
   #memos: WasmMemos | undefined;
   /** Which witnesses and premises had been reached when the state checks were last set up. */
   #reached: string | undefined;
@@ -69,7 +58,7 @@ export class WasmExpander implements BatchExpander {
   /** Returns undefined if the model is too large for the module, or `bytes` is too small. */
   static create(host: WasmHost, bytes: number): WasmExpander | undefined {
     const { model, layout, actions } = host;
-    const memory = buildMemoryLayout(model, layout, actions.instances, actions.messageIndex);
+    const memory = buildMemoryLayout(model, layout, actions);
     if (
       memory.words > MAX_STATE_WORDS ||
       memory.keyLanes > MAX_KEY_LANES ||
@@ -93,6 +82,7 @@ export class WasmExpander implements BatchExpander {
     this.#memory = memory;
     this.#instance = instance;
     this.#heap = new WasmHeap(instance, memory.at.heap);
+    this.#state = new Int32Array(memory.words);
     this.#counts = getCounters(host.kernel);
     this.successors = instance.ints.subarray(memory.at.successors >> 2);
     this.parents = instance.ints.subarray(memory.at.parents >> 2);
@@ -104,9 +94,13 @@ export class WasmExpander implements BatchExpander {
     return this.#heap.peak;
   }
 
-  /** Whether the message index no longer fits into the keys, so that a new module is needed. */
+  /**
+   * Whether a new module is needed, because the message index no longer fits into the keys, or
+   * because another action has lost its memo.
+   */
   get isOutgrown(): boolean {
-    const { messageIndex, keyLanes } = this.#memory;
+    const { messageIndex, keyLanes, directActions } = this.#memory;
+    if (this.#host.actions.directActions.size > directActions.length) return true;
     return messageIndex !== undefined && messageIndex.endWord > 2 * keyLanes;
   }
 
@@ -150,7 +144,7 @@ export class WasmExpander implements BatchExpander {
     let expanded = 0;
     this.returned = 0;
     this.#thrown = undefined;
-    if (!this.#host.actions.areAllMemoized || this.isOutgrown) return 0;
+    if (this.isOutgrown) return 0;
     try {
       const memos = this.#currentMemos();
       ints.set(this.#host.kernel.arena(from, from + states), this.#memory.at.states >> 2);
@@ -158,6 +152,7 @@ export class WasmExpander implements BatchExpander {
       expanded = run(states, memos);
       this.#isRunning = false;
       this.returned = ints[RETURNED >> 2];
+      this.#canonicalizeSuccessors();
       this.#moveCounts();
       this.tally.missCost += memos.missCost;
       memos.missCost = 0;
@@ -171,6 +166,19 @@ export class WasmExpander implements BatchExpander {
     return expanded;
   }
 
+  /** The module checked each successor as it was. The properties are proved to be symmetric. */
+  #canonicalizeSuccessors(): void {
+    const { canonicalize } = this.#host;
+    if (canonicalize === undefined) return;
+    const { successors } = this;
+    const state = this.#state;
+    for (let at = 0, end = this.returned * state.length; at < end; at += state.length) {
+      for (let i = 0; i < state.length; i++) state[i] = successors[at + i];
+      canonicalize(state);
+      for (let i = 0; i < state.length; i++) successors[at + i] = state[i];
+    }
+  }
+
   rethrow(): void {
     if (this.#thrown !== undefined) throw this.#thrown.error;
   }
@@ -178,13 +186,7 @@ export class WasmExpander implements BatchExpander {
   #currentMemos(): WasmMemos {
     const { queries, premisesHeld } = this.#host.kernel;
     if (this.#memos === undefined) {
-      this.#memos = new WasmMemos(
-        this.#heap,
-        this.#memory,
-        this.#host.model,
-        this.#host.actions.instances,
-        this.#host.tuning,
-      );
+      this.#memos = new WasmMemos(this.#heap, this.#memory, this.#host);
       this.#memos.addPredicates(queries);
       this.#reached = undefined;
     }

@@ -65,6 +65,7 @@ export class WasmHeap {
   readonly rehash: WasmInstance["rehash"];
   readonly #start: number;
   #top: number;
+  readonly #copies = new Map<Int32Array, number>();
   /** The most bytes that were ever in use. */
   peak: number;
 
@@ -87,6 +88,17 @@ export class WasmHeap {
     return address;
   }
 
+  /** Returns the address of a copy of a table that never changes. */
+  copyOnce(table: Int32Array): number {
+    let address = this.#copies.get(table);
+    if (address === undefined) {
+      address = this.allocate(8 * Math.ceil(table.length / 2));
+      this.ints.set(table, address >> 2);
+      this.#copies.set(table, address);
+    }
+    return address;
+  }
+
   write(address: number, value: number): void {
     this.ints[address >> 2] = value;
   }
@@ -94,5 +106,6 @@ export class WasmHeap {
   clear(): void {
     this.ints.fill(0, this.#start >> 2, this.#top >> 2);
     this.#top = this.#start;
+    this.#copies.clear();
   }
 }

@@ -46,6 +46,7 @@ const WALK_TREE = whileTrue(
   `${set("entry", "(i32.sub #0 @answer)")}
   ${set("answer", `(i32.shr_u (i32.and ${load(loadNodeField("address"))} ${loadNodeField("mask")}) ${loadNodeField("shift")})`)}
   ${set("answer", `(select @answer (local.tee $shift ${loadNodeField("last")}) (i32.lt_u @answer @shift))`)}
+  ${when("(i32.lt_s @shift #0)", set("answer", load("(i32.sub (i32.shl @answer #2) @shift)")))}
   ${set("answer", load("(i32.add @entry (i32.shl @answer #2))", NODE.links))}`,
 );
 

@@ -4,14 +4,13 @@
 // lookups, but a memo that reads more bits has more keys to fill. So a group that misses too often
 // is split, and a single member that still does becomes a tree.
 
-import type { Model } from "../../../../model/definition/model.ts";
 import type { InternedStep } from "../../memo/action-instances.ts";
 import { countBits, countCommonBits, unionMasks } from "../../memo/bit-masks.ts";
-import type { MemoizedActions } from "../../memo/memoized-actions.ts";
 import { type PredicateQuery, STEP_WORD } from "../../memo/memoized-predicates.ts";
 import { BEFORE, CURRENT } from "../../state/encoding/words.ts";
 import type { KernelQueries } from "../queries.ts";
-import type { Tuning } from "../tuning.ts";
+import { DIRECT_RESOLVER, DirectSteps } from "./direct-steps.ts";
+import type { WasmHost } from "./host.ts";
 import type { WasmHeap } from "./instance.ts";
 import { type KeyKind, type ReadMasks, WasmMemo } from "./memo.ts";
 import { ANSWER, keyWord, LIST, MEMO, type MemoryLayout } from "./memory-layout.ts";
@@ -90,7 +89,6 @@ const toMessageRank = (network: MemoryLayout["networks"][number], number: number
 export class WasmMemos {
   readonly #heap: WasmHeap;
   readonly #memory: MemoryLayout;
-  readonly #instancesByAction: MemoizedActions["instances"];
   readonly #steps: StepRecords;
   readonly messages: MessageRecords | undefined;
   readonly #receivingResolver: MissResolver<PositionedInstance>;
@@ -103,19 +101,14 @@ export class WasmMemos {
   /** The total cost of misses. The unit is one lookup of an action or property in JavaScript. */
   missCost = 0;
 
-  constructor(
-    heap: WasmHeap,
-    memory: MemoryLayout,
-    model: Model,
-    instancesByAction: MemoizedActions["instances"],
-    tuning: Tuning,
-  ) {
+  constructor(heap: WasmHeap, memory: MemoryLayout, host: WasmHost) {
+    const { model, tuning } = host;
+    const { instancesByAction } = memory;
     this.#reviewCost = tuning.memoReviewCost ?? DEFAULT_REVIEW_COST;
     this.#narrowBits = tuning.narrowBits ?? 0;
     this.#rowsFromBytes = tuning.rowsFromBytes ?? DEFAULT_ROWS_FROM_BYTES;
     this.#heap = heap;
     this.#memory = memory;
-    this.#instancesByAction = instancesByAction;
     heap.clear();
     for (const list of Object.values(LIST)) heap.write(list, 0);
     this.messages = memory.messageIndex && new MessageRecords(heap, memory, memory.messageIndex);
@@ -132,6 +125,10 @@ export class WasmMemos {
         : [],
     );
     this.#addGrouped(LIST.listed, createInstanceResolver(this.#steps, "listed"), listed);
+    for (const action of memory.directActions) {
+      const steps = new DirectSteps(heap, memory, host, this.#steps, action);
+      this.#add(LIST.listed, DIRECT_RESOLVER, [steps]).becomeTree();
+    }
     for (const network of memory.networks.toReversed())
       this.#add(LIST.receiving, this.#messageResolver(network), [network]);
   }
@@ -227,11 +224,12 @@ export class WasmMemos {
   }
 
   /** Puts a memo at the front of a list. */
-  #add<T>(list: number, resolver: MissResolver<T>, members: readonly T[]): void {
+  #add<T>(list: number, resolver: MissResolver<T>, members: readonly T[]): WasmMemo {
     const memo = new WasmMemo(this.#heap, this.#memory, resolver.key, this.#groups.length);
     this.#groups.push({ memo, resolver, members, list, missCost: 0, since: this.#expanded });
     this.#heap.write(memo.address + MEMO.next, this.#heap.ints[list >> 2]);
     this.#heap.write(list, memo.address);
+    return memo;
   }
 
   /** Resolves a sent message to its record. The key is its slot's value and its network's number. */
@@ -271,7 +269,7 @@ export class WasmMemos {
   }
 
   #listReceivers(network: MemoryLayout["networks"][number], rank: number): PositionedInstance[] {
-    return this.#instancesByAction.flatMap((instances, action) => {
+    return this.#memory.instancesByAction.flatMap((instances, action) => {
       if (instances === undefined || !("receiving" in instances)) return [];
       const { part, first, end, maxMessages, after, forMessage } = instances.receiving;
       if (part !== network || rank < first || rank >= end) return [];

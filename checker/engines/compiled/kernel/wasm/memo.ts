@@ -7,7 +7,7 @@
 
 import { popCount } from "../../memo/bit-masks.ts";
 import { MAX_WORDS } from "../../state/encoding/words.ts";
-import type { BitAccess } from "../../state/tracer.ts";
+import type { BitRead } from "../../state/tracer.ts";
 import { HeapFull, type WasmHeap } from "./instance.ts";
 import { keyWord, MEMO, type MemoryLayout, NODE, ROWS, rowBytes } from "./memory-layout.ts";
 
@@ -15,7 +15,7 @@ import { keyWord, MEMO, type MemoryLayout, NODE, ROWS, rowBytes } from "./memory
 const NODE_MASK = 0b1111;
 
 /** The reads on one path through a tree, in order. */
-export type ReadPath = readonly Omit<BitAccess, "value">[];
+export type ReadPath = readonly BitRead[];
 
 /** Adds the current key's path below the link `top`. A node that reads other bits is replaced. */
 export const addTreePath = (
@@ -27,20 +27,29 @@ export const addTreePath = (
 ): void => {
   const { ints } = heap;
   let link = top;
-  for (const { word, mask: allBits, isTest } of path) {
+  for (const { word, mask: allBits, isTest, classes } of path) {
     const address = memory.at.key + 4 * keyWord(memory, word);
     for (let rest = allBits; rest !== 0; ) {
       const shift = 31 - Math.clz32(rest & -rest);
-      const mask = isTest ? rest : rest & (NODE_MASK << shift);
-      const last = isTest ? 1 : mask >>> shift;
-      const head = [address, mask, shift, last];
+      const mask = isTest || classes ? rest : rest & (NODE_MASK << shift);
+      const value = (ints[address >> 2] & mask) >>> shift;
+      const lastLink = classes ? classes.count - 1 : isTest ? 1 : mask >>> shift;
+      const last = classes ? -heap.copyOnce(classes.ofRank) : lastLink;
       let node = -ints[link >> 2];
-      if (node <= 0 || head.some((value, i) => ints[(node >> 2) + i] !== value)) {
-        node = heap.allocate(NODE.links + 4 * ((last | 1) + 1));
-        ints.set(head, node >> 2);
+      const isSameNode =
+        node > 0 &&
+        ints[(node + NODE.address) >> 2] === address &&
+        ints[(node + NODE.mask) >> 2] === mask &&
+        ints[(node + NODE.last) >> 2] === last;
+      if (!isSameNode) {
+        node = heap.allocate(NODE.links + 4 * ((lastLink | 1) + 1));
+        heap.write(node + NODE.address, address);
+        heap.write(node + NODE.mask, mask);
+        heap.write(node + NODE.shift, shift);
+        heap.write(node + NODE.last, last);
         heap.write(link, -node);
       }
-      link = node + NODE.links + 4 * Math.min(last, (ints[address >> 2] & mask) >>> shift);
+      link = node + NODE.links + 4 * (classes ? classes.ofRank[value] : Math.min(lastLink, value));
       rest &= ~mask;
     }
   }
@@ -94,6 +103,11 @@ export class WasmMemo {
     this.#heap.write(this.address + MEMO.rowFor, 0);
     this.#hasWiderKey = true;
   };
+
+  /** Lets a decision tree report the bits on a path. */
+  add(word: number, mask: number): void {
+    this.dependsOn(mask, word);
+  }
 
   /** Stores the answer for the current key, in the free entry at which the module's probe ended. */
   keep(entry: number, answer: number): void {

@@ -4,7 +4,7 @@
 // A "lane" is 64 bits of a state. A "position" numbers the possible steps from a state in declared
 // order. A "tag" identifies an action instance.
 
-import type { Model } from "../../../../model/definition/model.ts";
+import type { Model, ModelAction } from "../../../../model/definition/model.ts";
 import { needsStateGraph } from "../../../../model/definition/model.ts";
 import type { Schema } from "../../../../model/schema/schema.ts";
 import { listLossyNetworks } from "../../../../model/state/leaves.ts";
@@ -45,7 +45,10 @@ export const MEMO = {
  */
 export const ROWS = { changeBits: 8, bits: 15, key: 32 } as const;
 export const rowBytes = (lanes: number): number => ROWS.key + 8 * lanes;
-/** A tree node. It reads masked bits of the key at `address`, and caps the value at `last`. */
+/**
+ * A tree node. It reads masked bits of the key at `address`, and caps the value at `last`. If that
+ * is negative, it is the negated address of a table that gives the class of each value.
+ */
 export const NODE = { address: 0, mask: 4, shift: 8, last: 12, links: 16 } as const;
 /**
  * The effect of one step. For each lane, `lanes` holds the bits to keep and the bits to set.
@@ -60,6 +63,7 @@ export const STEP = {
   losses: 20,
   lanes: 24,
 } as const;
+export const stepBytes = ({ writtenLanes }: MemoryLayout): number => STEP.lanes + 16 * writtenLanes;
 /** A cell in a list of steps. With the message in slot i, its position adds `i * stride`. */
 export const CELL = { step: 0, next: 4, position: 8, stride: 12, bytes: 16 } as const;
 /**
@@ -129,7 +133,12 @@ export interface MemoryLayout {
   readonly lanes: number;
   /** The number of lanes in the key of a state: its own, and then those of `messageIndex`. */
   readonly keyLanes: number;
+  /** The number of lanes in a step record. A direct step also writes the message index. */
+  readonly writtenLanes: number;
   readonly messageIndex: MessageIndex | undefined;
+  /** The instances of each action, or undefined if JavaScript takes its steps (direct-steps.ts). */
+  readonly instancesByAction: MemoizedActions["instances"];
+  readonly directActions: readonly number[];
   /** The first position of each action. `positions` is the total. */
   readonly firstPosition: readonly number[];
   readonly positions: number;
@@ -163,24 +172,42 @@ const INDEX_HEADROOM = 1.25;
 const countIndexLanes = ({ firstWord, endWord }: MessageIndex): number =>
   Math.max(1, Math.ceil((INDEX_HEADROOM * (endWord - firstWord)) / 2));
 
+/** A state in which an action without a memo has more steps is left to JavaScript. */
+const MAX_DIRECT_POSITIONS = 256;
+
+/** Returns how many steps an action without a memo may take from one state. */
+const countDirectPositions = ({ parameters }: ModelAction): number => {
+  const choices = parameters.reduce((product, { source }) => {
+    if (source.kind === "drawn") return product * MAX_DIRECT_POSITIONS;
+    return product * (source.kind === "domain" ? source : source.of).values.length;
+  }, 1);
+  return Math.min(choices, MAX_DIRECT_POSITIONS);
+};
+
 /** Regions are aligned to cache lines. */
 const CACHE_LINE_BYTES = 64;
 
 export const buildMemoryLayout = (
   model: Model,
   { root, words }: Layout,
-  instancesByAction: MemoizedActions["instances"],
-  messageIndex: MessageIndex | undefined,
+  actions: MemoizedActions,
 ): MemoryLayout => {
+  const { messageIndex } = actions;
+  const directActions = [...actions.directActions];
+  const instancesByAction = actions.instances.map((instances, action) =>
+    directActions.includes(action) ? undefined : instances,
+  );
   const lanes = Math.ceil(words / 2);
   const keyLanes = lanes + (messageIndex ? countIndexLanes(messageIndex) : 0);
   let positions = 0;
-  const firstPosition = instancesByAction.map((instances = { listed: [] }) => {
+  const firstPosition = instancesByAction.map((instances, action) => {
     const first = positions;
-    positions +=
-      "listed" in instances
-        ? instances.listed.length
-        : instances.receiving.before * instances.receiving.maxMessages * instances.receiving.after;
+    if (instances === undefined) positions += countDirectPositions(model.actions[action]);
+    else if ("listed" in instances) positions += instances.listed.length;
+    else {
+      const { before, maxMessages, after } = instances.receiving;
+      positions += before * maxMessages * after;
+    }
     return first;
   });
   const networks = [
@@ -222,7 +249,10 @@ export const buildMemoryLayout = (
     words,
     lanes,
     keyLanes,
+    writtenLanes: directActions.length > 0 ? keyLanes : lanes,
     messageIndex,
+    instancesByAction,
+    directActions,
     firstPosition,
     positions,
     networks,

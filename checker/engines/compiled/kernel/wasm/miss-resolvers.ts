@@ -45,11 +45,9 @@ export const createInstanceResolver = (
       const { tree, present } = member.instance;
       for (const { word, bit } of present) memo.dependsOn(bit, word);
       if (present.some(isAbsent)) continue;
-      let node = tree.root;
-      for (; node?.kind === "branch"; node = node.next(node.valueIn(CURRENT)))
-        memo.dependsOn(node.mask, node.word);
-      if (node?.isEnabled) steps = records.prepend(member, node, steps);
-      if (node === undefined || steps === ANSWER.unknown) return ANSWER.unknown;
+      const leaf = tree.findAndReport(CURRENT, memo);
+      if (leaf?.isEnabled) steps = records.prepend(member, leaf, steps);
+      if (leaf === undefined || steps === ANSWER.unknown) return ANSWER.unknown;
     }
     return kind === "listed" ? records.enabled(steps) : steps;
   },

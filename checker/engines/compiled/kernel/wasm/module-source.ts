@@ -169,7 +169,7 @@ const findRecent = (memory: MemoryLayout): string =>
  */
 const takeStep = (memory: MemoryLayout, model: Model): string => {
   const { actions, allow, within, steps } = model;
-  const { at, lanes, keyLanes } = memory;
+  const { at, writtenLanes, keyLanes } = memory;
   const after = successorLanes(memory);
   const written = (i: number) =>
     `(i64.or (i64.and @parent${i} ${load64("@step", STEP.lanes + 16 * i)}) ${load64("@step", STEP.lanes + 16 * i + 8)})`;
@@ -177,7 +177,7 @@ const takeStep = (memory: MemoryLayout, model: Model): string => {
   const isDropped = needsStateGraph(model) ? `(i32.and @dropsSelfLoops ${isParent})` : isParent;
   const isRecent = `(i32.and @isFiltered ${same(after, (i) => load64("@recent", at.filter + 8 * i))})`;
   return `(block $taken
-    ${times(keyLanes, (i) => set(`successor${i}`, i < lanes ? written(i) : `@parent${i}`)).join(" ")}
+    ${times(keyLanes, (i) => set(`successor${i}`, i < writtenLanes ? written(i) : `@parent${i}`)).join(" ")}
     ${memory.lossy.length > 0 ? set("losses", load("@step", STEP.losses)) : ""}
     ${memory.slots.length > 0 ? `${set("operation", load("@step", STEP.operations))} ${operationsSource(memory)}` : ""}
     ${countLosses(memory, actions.length + within.length)}

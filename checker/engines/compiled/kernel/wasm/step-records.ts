@@ -11,6 +11,7 @@ import {
   type MemoryLayout,
   OPERATION,
   STEP,
+  stepBytes,
   VERB,
 } from "./memory-layout.ts";
 import type { MessageRecords } from "./message-records.ts";
@@ -27,6 +28,10 @@ interface StepRecord {
   /** The list cells that start with this step, by the address of the rest of the list. */
   readonly lists: Map<number, number>;
 }
+
+/** The bits that a step sets in a word are 8 bytes after those that it keeps. */
+export const getKeepMaskAddress = (step: number, word: number): number =>
+  step + STEP.lanes + 16 * (word >> 1) + 4 * (word & 1);
 
 export class StepRecords {
   readonly #heap: WasmHeap;
@@ -63,7 +68,7 @@ export class StepRecords {
     if (step === undefined) return ANSWER.unknown;
     const known = step.lists.get(rest);
     if (known !== undefined) return known;
-    const cell = this.#allocateCell(step.address, rest, position, stride);
+    const cell = this.allocateCell(step.address, rest, position, stride);
     step.lists.set(rest, cell);
     return cell;
   }
@@ -80,7 +85,7 @@ export class StepRecords {
       const step = ints[(cell + CELL.step) >> 2];
       if (this.#isUsual(step, position))
         ints[((record + ENABLED.usual) >> 2) + (position >> 5)] |= 1 << position;
-      else others = this.#allocateCell(step, others, position, 0);
+      else others = this.allocateCell(step, others, position, 0);
     }
     this.#heap.write(record + ENABLED.others, others);
     this.#enabled.set(list, record);
@@ -97,7 +102,7 @@ export class StepRecords {
     return ints[(usual >> 2) + position] === step;
   }
 
-  #allocateCell(step: number, next: number, position: number, stride: number): number {
+  allocateCell(step: number, next: number, position: number, stride: number): number {
     const cell = this.#heap.allocate(CELL.bytes);
     this.#heap.write(cell + CELL.step, step);
     this.#heap.write(cell + CELL.next, next);
@@ -106,10 +111,22 @@ export class StepRecords {
     return cell;
   }
 
-  #getRecord({ action, step }: ActionInstance, leaf: DecisionLeaf): StepRecord | undefined {
-    if (!leaf.operations.every((operation) => this.#canApply(operation))) return undefined;
+  getTag(step: InternedStep): number {
     const tag = this.#tags.get(step) ?? this.byTag.push(step) - 1;
     this.#tags.set(step, tag);
+    return tag;
+  }
+
+  /** Writes the fields of a step record that depend only on its action. */
+  writeAction(step: number, action: number): void {
+    this.#heap.write(step + STEP.counter, this.#memory.at.counters + 4 * action);
+    this.#heap.write(step + STEP.isLive, this.#model.actions[action].environment ? 0 : 1);
+    this.#heap.write(step + STEP.action, action);
+  }
+
+  #getRecord({ action, step }: ActionInstance, leaf: DecisionLeaf): StepRecord | undefined {
+    if (!leaf.operations.every((operation) => this.#canApply(operation))) return undefined;
+    const tag = this.getTag(step);
     const operations = leaf.operations.map(({ part, verb, rank }) => [
       this.#memory.slots.indexOf(part),
       verb,
@@ -146,25 +163,22 @@ export class StepRecords {
   #write(action: number, tag: number, leaf: DecisionLeaf): number {
     const { writes, operations } = leaf;
     const heap = this.#heap;
-    const { at, lanes, words } = this.#memory;
-    const step = heap.allocate(STEP.lanes + 16 * lanes);
+    const step = heap.allocate(stepBytes(this.#memory));
     const first = this.#omitRepeatedSends(operations).reduceRight(
       (next, operation) => this.#writeOperation(operation, next),
       0,
     );
-    heap.write(step + STEP.counter, at.counters + 4 * action);
-    heap.write(step + STEP.isLive, this.#model.actions[action].environment ? 0 : 1);
-    heap.write(step + STEP.action, action);
+    this.writeAction(step, action);
     heap.write(step + STEP.tag, tag);
     heap.write(step + STEP.operations, first);
     heap.write(step + STEP.losses, this.#lossBits(leaf));
-    const keepMaskAt = (word: number) => step + STEP.lanes + 16 * (word >> 1) + 4 * (word & 1);
-    for (let word = 0; word < words; word++) heap.write(keepMaskAt(word), -1);
+    for (let word = 0; word < 2 * this.#memory.writtenLanes; word++)
+      heap.write(getKeepMaskAddress(step, word), -1);
     for (const { word, mask, value } of writes) {
       // A field of zero bits may lie past the last word.
       if (mask === 0) continue;
-      heap.write(keepMaskAt(word), ~mask);
-      heap.write(keepMaskAt(word) + 8, value);
+      heap.write(getKeepMaskAddress(step, word), ~mask);
+      heap.write(getKeepMaskAddress(step, word) + 8, value);
     }
     return step;
   }

@@ -2,7 +2,8 @@
 // module's memos mostly have the answer.
 import type { BatchExpander } from "../batch-source.ts";
 import { MIN_RECOMPILE_GROWTH, RECOMPILE_FACTOR } from "../tuning.ts";
-import { WasmExpander, type WasmHost } from "./expander.ts";
+import { WasmExpander } from "./expander.ts";
+import type { WasmHost } from "./host.ts";
 
 /** A review covers this many states, or half of those expanded: long searches can learn more. */
 const MIN_REVIEW_STATES = 2 ** 16;
@@ -47,17 +48,12 @@ export class WasmSwitch {
   /** Call this before expanding, with the states expanded so far and the search's memory limit. */
   update(expanded: number, bytes: number): void {
     if (this.#expander?.isOutgrown) this.#replaceExpander(this.#expander, bytes);
-    if (
-      this.isOn &&
-      !(
-        this.#host.actions.areAllMemoized &&
-        this.#isWorthwhile(this.#expander!, Math.max(MIN_REVIEW_STATES, expanded / 2))
-      )
-    )
-      this.#use(undefined);
+    const reviewStates = Math.max(MIN_REVIEW_STATES, expanded / 2);
+    if (this.isOn && !this.#isWorthwhile(this.#expander!, reviewStates)) this.#use(undefined);
     if (expanded < this.#nextUpdate && !this.#shouldStartEarly(expanded)) return;
     this.#nextUpdate = Math.max(1, expanded) * RECOMPILE_FACTOR;
-    if (!this.#host.actions.areAllMemoized) return;
+    // Without any memo, the module would only pass each state back to JavaScript.
+    if (this.#host.actions.directActions.size === this.#host.model.actions.length) return;
     this.#expander ??= WasmExpander.create(this.#host, bytes * MEMORY_SHARE);
     if (this.#host.actions.runs >= this.#runs * MIN_RECOMPILE_GROWTH) {
       this.#runs = this.#host.actions.runs;

@@ -13,6 +13,7 @@ import type { ArrayLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
 import { tracingBeforeStore, tracingStore } from "../tracer.ts";
 import { ArrayCodec, type ArrayValue, TracedArrayCodec, TracedArrayView } from "./array-codec.ts";
+import { withFieldReads } from "./field-reads.ts";
 import { compileRank } from "./rank-source.ts";
 import { getId, specialize } from "./specialize.ts";
 
@@ -179,16 +180,22 @@ export const createArrayAccessors = (
     store === tracingStore || store === tracingBeforeStore || store.readsElementsLazily;
   const isTraced = isLazy && isNarrow(part.codec);
   const view = isTraced ? new TracedArrayView(codec) : new ArrayView(codec);
-  const draft = new ArrayDraft(isTraced ? new TracedArrayCodec(part, store) : codec);
-  if (!hasObjectValues(element)) return { view, draft: draft as ArrayAccessor };
-  return {
-    view,
-    draft: {
-      read: () => withInternedElements(draft.read(), element),
-      assign: (value) => {
-        copyElements(schema, value);
-        draft.assign(unwrapElements(value as ArrayValue));
-      },
+  const tracedCodec = isTraced ? new TracedArrayCodec(part, store) : undefined;
+  const plainDraft = new ArrayDraft(tracedCodec ?? codec);
+  if (!hasObjectValues(element)) return { view, draft: plainDraft as ArrayAccessor };
+  const draft: ArrayAccessor = {
+    read: () => withInternedElements(plainDraft.read(), element),
+    assign: (value) => {
+      copyElements(schema, value);
+      plainDraft.assign(unwrapElements(value as ArrayValue));
     },
+  };
+  if (store !== tracingStore || tracedCodec === undefined) return { view, draft };
+  // An effect that assigns the whole map replaces the codec's array.
+  const isInDraft = (key: string) =>
+    plainDraft.read() !== tracedCodec.empty() || tracedCodec.isLoaded(key);
+  return {
+    view: { read: withFieldReads(part, () => view.read()) },
+    draft: { ...draft, read: withFieldReads(part, draft.read, isInDraft) },
   };
 };

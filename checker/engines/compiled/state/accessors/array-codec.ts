@@ -151,6 +151,11 @@ export class TracedArrayCodec extends ArrayCodec {
     return this.#proxy;
   }
 
+  /** Whether the draft has read or changed the element with this key. */
+  isLoaded(key: PropertyKey): boolean {
+    return this.#isLoaded[this.#indexByKey.get(key)!] === true;
+  }
+
   /** Reads only the length. The elements are placeholders until they are used. */
   override load(): void {
     this.#length = this.length;

@@ -276,6 +276,13 @@ const defineBitsetClasses = (
     }
   }
   class BitsDraft extends BitsView {
+    #firstBit: number;
+    #endBit: number;
+    constructor(config: BitsetConfig) {
+      super(config);
+      this.#firstBit = config.firstBit;
+      this.#endBit = config.firstBit + config.size;
+    }
     add(value: unknown): void {
       const at = this.bit(value);
       if (at < 0) throw new RuleError("the added member is outside its domain");
@@ -287,8 +294,12 @@ const defineBitsetClasses = (
       const at = this.bit(value);
       if (at >= 0) store.write(at >>> 5, at & 31, 1, 0);
     }
+    /** It does not read the set, or a memo would need a path for each of its old values. */
     clear(): void {
-      for (const member of this.members()) this.remove(member);
+      for (let bit = this.#firstBit; bit < this.#endBit; bit = (bit | 31) + 1) {
+        const width = Math.min(32 - (bit & 31), this.#endBit - bit);
+        store.write(bit >>> 5, bit & 31, -1 >>> (32 - width), 0);
+      }
     }
     assign(values: Iterable<unknown>): void {
       const members = [...values];

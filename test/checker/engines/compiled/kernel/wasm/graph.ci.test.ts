@@ -16,6 +16,7 @@ import type { Search } from "../../../../../../checker/search/search.ts";
 import { eventually, instance, range, spec } from "../../../../../../specs/language/index.ts";
 import { isLarge, seedCount } from "../../../../../large.ts";
 import { loadSmallInstances } from "../../../../small-instances.ts";
+import { LIMITED_MEMOS } from "../../memo/limited-memos.ts";
 import { BATCHED, runToEnd, UNLIMITED } from "../../summary.ts";
 import { EAGER_POOL, InProcessPool } from "../../threads/in-process-pool.ts";
 
@@ -81,11 +82,12 @@ const WALKS = {
 };
 
 describe.for(Object.entries(WALKS))("the liveness graph of a spec with %s", ([, model]) => {
-  test("matches the reference engine with one thread, two threads and compression", () => {
+  test("matches the reference engine with one thread, two, compression and a dropped memo", () => {
     const expected = searchAndBuildGraph(model, createReferenceSearch(model)).graph;
     for (const search of [
       createCompiledSearch(model, BATCHED.batched),
       createCompiledSearch(model, { ...BATCHED.batched, isCompressed: true }),
+      createCompiledSearch(model, LIMITED_MEMOS["dropped memos"]),
       createCompiledSearch(
         model,
         BATCHED.batched,

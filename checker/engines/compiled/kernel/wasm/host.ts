@@ -1,0 +1,16 @@
+import type { Model } from "../../../../model/definition/model.ts";
+import type { MemoizedActions } from "../../memo/memoized-actions.ts";
+import type { Layout } from "../../state/encoding/layout.ts";
+import type { Kernel } from "../kernel.ts";
+import type { Tuning } from "../tuning.ts";
+
+/** The parts of the search that the expander works for. */
+export interface WasmHost {
+  readonly model: Model;
+  readonly layout: Layout;
+  readonly kernel: Kernel;
+  readonly actions: MemoizedActions;
+  readonly tuning: Tuning;
+  /** With symmetry reduction: replaces a state by its representative. */
+  readonly canonicalize: ((words: Int32Array) => void) | undefined;
+}

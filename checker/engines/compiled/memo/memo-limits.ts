@@ -1,0 +1,47 @@
+// Decides how far the memo of an action may grow.
+
+/** Adding a path costs about as much as a hundred direct runs, so memos are reviewed this often. */
+const PATHS_PER_REVIEW = 4_096;
+const MIN_LOOKUPS_PER_PATH = 8;
+
+/** Whether an action's paths are reused too rarely to pay. Called each time a path is added. */
+const isMemoWasted = (pathCount: number, lookUps: number): boolean =>
+  pathCount > 0 && pathCount % PATHS_PER_REVIEW === 0 && lookUps < pathCount * MIN_LOOKUPS_PER_PATH;
+
+/** The nodes of all trees of one action are counted together. */
+export interface MemoLimits {
+  /** A memo with more nodes is large. It must be reused often, and fit into the memory limit. */
+  readonly largeFrom: number;
+  /** How often that is. With symmetry a memo is also a proof, so less reuse is enough. */
+  readonly minLookUpsPerPath: { readonly plain: number; readonly symmetric: number };
+  /** A memo with more nodes does not grow any further. */
+  readonly maxNodes: number;
+}
+
+export const DEFAULT_MEMO_LIMITS: MemoLimits = {
+  largeFrom: 50_000,
+  minLookUpsPerPath: { plain: 200, symmetric: 32 },
+  maxNodes: 1_000_000,
+};
+
+export interface MemoUsage {
+  readonly nodes: number;
+  readonly paths: number;
+  /** About how often it was consulted. Undefined outside an exhaustive search. */
+  readonly lookUps: number | undefined;
+  readonly isSymmetric: boolean;
+  /** Whether the memos of all actions together are within their share of the memory limit. */
+  readonly hasRoom: boolean;
+}
+
+/** "freeze" means to keep the known paths, and to run the action directly where they end. */
+export const reviewMemo = (
+  { nodes, paths, lookUps, isSymmetric, hasRoom }: MemoUsage,
+  { largeFrom, minLookUpsPerPath, maxNodes }: MemoLimits,
+): "grow" | "freeze" | "drop" => {
+  if (nodes <= largeFrom)
+    return !isSymmetric && lookUps !== undefined && isMemoWasted(paths, lookUps) ? "drop" : "grow";
+  const minLookUps = paths * minLookUpsPerPath[isSymmetric ? "symmetric" : "plain"];
+  if (lookUps === undefined || lookUps < minLookUps) return "drop";
+  return nodes <= maxNodes && hasRoom ? "grow" : "freeze";
+};

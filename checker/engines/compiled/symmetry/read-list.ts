@@ -1,0 +1,12 @@
+/** The bits that one evaluation read, in order. It is reused, so that a proof allocates little. */
+export class ReadList {
+  /** Indexes into `BOTH_STATES`. Only the first `length` entries count. */
+  readonly words: number[] = [];
+  readonly masks: number[] = [];
+  length = 0;
+
+  add(word: number, mask: number): void {
+    this.words[this.length] = word;
+    this.masks[this.length++] = mask;
+  }
+}
