@@ -1,9 +1,13 @@
 // Finds the constants in which the functions of a spec may keep an id: those that are or hold a 0.
+//
+// The audit finds `if (id)` by putting a stand-in in place of the first id. With `const nodes =
+// [...Node.values]`, it must replace `nodes[0]` too. So this file starts at the spec's functions,
+// and follows the variables that they capture, which V8's inspector lists.
 import { types } from "node:util";
 import { isInterned } from "../../specs/language/intern.ts";
 import {
   getProcessAction,
-  getRole,
+  isPartEffect,
   PROGRAM_CHECKS,
 } from "../../specs/language/process-metadata.ts";
 import { isNative, listBuiltIns } from "../loader/digest/built-ins.ts";
@@ -26,6 +30,7 @@ import {
   type Model,
 } from "../model/definition/model.ts";
 import type { Untyped } from "../model/schema/schema.ts";
+import { mayTestTruth } from "./number-uses.ts";
 
 export interface CapturedConstants {
   readonly replaceable: readonly IdConstant[];
@@ -52,14 +57,10 @@ export const findCapturedConstants = (model: Model): CapturedConstants | undefin
 
 /** Lists the functions that the author wrote, without those that a `program` or a fault adds. */
 const listRoots = (model: Model): unknown[] => {
-  const { spec, actions, variables } = model;
-  const parts = variables.filter(({ schema }) => getRole(schema) === "part");
-  // The steps of a part have no mark, and checkpoints hash their members.
-  const isPartAction = (name: string, effect: object) =>
-    parts.some((part) => name.startsWith(part.name)) && String(effect).includes("[part]");
+  const { spec, actions } = model;
   const ofActions = actions.flatMap(({ name, parameters, conditions, effect }) => {
     const declared: Untyped = spec.actions[name];
-    if (isPartAction(name, effect)) return [];
+    if (isPartEffect(effect)) return [];
     const functions: object[] = conditions.map(({ holds }) => holds);
     if (declared.upon === undefined) functions.push(effect);
     return [
@@ -240,26 +241,3 @@ const isPlainData = (value: unknown): boolean =>
   value === null ||
   isInterned(value) ||
   (Object.isFrozen(value) && Object.values(value).every(isPlainData));
-
-const OPERATOR = "[<>]=|(?<!=)[<>]|[-+*/%]";
-/**
- * What may precede and follow a number, as an index, an operand or a stored value. A test of equality
- * is not harmless: no stand-in equals the number, so it would hide the truth tests behind it.
- */
-const HARMLESS_USES: readonly (readonly [before: RegExp, after: RegExp])[] = [
-  [/[\w$\])]\[$/, /^\]/],
-  [new RegExp(`(${OPERATOR})\\s*$`), /^/],
-  [/(?<!!\s*)$/, new RegExp(`^\\s*(${OPERATOR})`)],
-  [/\.(add|remove)\($/, /^\)/],
-  [/\.(send|reply|add)\([^()]*[{,]\s*[\w$]+\s*:\s*$/, /^\s*[,}]/],
-  [/(\.[\w$]+|\])\s*=\s*$/, /^\s*([;})]|$)/],
-];
-
-/** Whether a function does anything with a number that could be or hide a truth test. */
-const mayTestTruth = (source: string, path: string): boolean => {
-  const uses = new RegExp(`(?<![\\w$.])${path.replace(/[.$]/g, "\\$&")}(?![\\w$])`, "g");
-  return [...source.matchAll(uses)].some(({ index }) => {
-    const [head, tail] = [source.slice(0, index), source.slice(index + path.length)];
-    return !HARMLESS_USES.some(([before, after]) => before.test(head) && after.test(tail));
-  });
-};

@@ -42,11 +42,11 @@ const explainError = (error: unknown, role: string, states: readonly unknown[]):
     return `the ${role} uses the state of an earlier step. The state that an effect is given is valid only during that call, so do not store any part of it.`;
   }
   if (error instanceof Error && error.name === "DataCloneError")
-    return `the ${role} clones a part of the state (${thrown}). A record of the state cannot be cloned; copy its fields one by one.`;
+    return `the ${role} clones a part of the state (${thrown}). Only an effect can, by calling structuredClone under that name. Elsewhere, copy with a spread.`;
   if (!(error instanceof TypeError && FROZEN_WRITE_MESSAGE.test(error.message)))
     return `the ${role} threw ${thrown}${suggestCollectionMethods(error)}`;
   if (role === "effect")
-    return `the effect modifies an immutable value (${thrown}). Messages, elements and arguments cannot be changed; create a new value instead.`;
+    return `the effect modifies an immutable value (${thrown}). Messages, arguments, tuples, variants, members of sets, and lists inside a row or an optional record cannot be changed. Assign a new value instead, such as [...list, item].`;
   const assigned =
     /Cannot assign to read only property '(.*?)' of object '(?:#<PlainRecord>|\[object Object\])'/.exec(
       error.message,

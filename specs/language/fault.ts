@@ -3,6 +3,7 @@
 // Checkpoints of format 1 hash the source text of the guards and effects below. Do not edit them, or rename what they mention.
 
 import type { Domain } from "./domain.ts";
+import { replaceMapLiterals } from "./map-literal.ts";
 import { suggestion } from "./nearest.ts";
 import type { InFlightMessages, MessageParameter, Network } from "./network.ts";
 import { SpecError } from "./spec-error.ts";
@@ -89,19 +90,20 @@ type Process<K, I> = MapOf<K, any, any, I, any>;
 const createResetFault = <K extends PropertyKey>(
   fault: string,
   processes: Process<K, any>,
-  volatile: object,
+  given: object,
 ): Fault<{ process: K }> => {
   const { fields = {} } = (processes.values ?? {}) as unknown as { fields?: Fields };
-  if (typeof volatile !== "object" || volatile === null)
+  if (typeof given !== "object" || given === null)
     throw new SpecError(
-      `${fault}: expected the fields that a crash changes and their values, for example { up: false }, got ${String(volatile)}`,
+      `${fault}: expected the fields that a crash changes and their values, for example { up: false }, got ${String(given)}`,
     );
-  const unknown = Object.keys(volatile).find((field) => !Object.hasOwn(fields, field));
+  const unknown = Object.keys(given).find((field) => !Object.hasOwn(fields, field));
   // If the ids were passed instead of their map, the checker reports that later with a better message.
   if (unknown !== undefined && processes.kind === "map")
     throw new SpecError(
       `${fault}: unknown field "${unknown}" of a process; ${suggestion(unknown, Object.keys(fields), "fields")}`,
     );
+  const volatile: object = replaceMapLiterals({ fields }, given);
   return {
     environment: true,
     fault,

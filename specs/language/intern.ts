@@ -1,7 +1,7 @@
 // Keeps one object for each immutable value, so that ===, includes, indexOf, Set and Map compare such values by content.
 import { suggestion } from "./nearest.ts";
 import { PredicateError } from "./predicate.ts";
-import { defineReadOnlyFields } from "./rejected-write.ts";
+import { defineReadOnlyFields, REJECTED_WRITE } from "./rejected-write.ts";
 import { createStrictPrototype, declareFields } from "./strict.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -93,13 +93,19 @@ const getShape = (sortedNames: readonly string[]): Shape => {
     if (optionalFields.get(tag)?.has(name)) return undefined;
     throw new UnknownFieldError(record as Fields, name);
   });
-  // With a constructor other than Object, immer does not make drafts of these records.
-  const prototype = Object.create(base, { constructor: { value: getShape } });
+  // With a constructor other than Object, immer makes drafts of these records only if it is allowed to.
+  const prototype = Object.create(base, {
+    constructor: { value: getShape },
+    [Symbol.for("immer-draftable")]: { get: () => REJECTED_WRITE.areRecordsDraftable },
+  });
   declareFields(prototype, sortedNames);
   const shape = { id: table.shapes.size, prototype, optionalFields };
   table.shapes.set(key, shape);
   return shape;
 };
+
+/** Returns the prototype of the interned records with these fields. */
+export const getRecordPrototype = (names: readonly string[]): object => getShape([...names].sort()).prototype;
 
 /**
  * Returns a function that interns a record, given its interned field values in the order of `names`. A variant also has the

@@ -2,7 +2,7 @@
 import { listAllValues } from "./domain.ts";
 import type { ListRequests, PartAction, PartRequest, Parts } from "./part.ts";
 import { createContext, getFrame, listClients, type ProcessScope, type Untyped } from "./process-context.ts";
-import { AT, getProcessAction, IMPLICIT_ACTION, SELF } from "./process-metadata.ts";
+import { AT, getProcessAction, IMPLICIT_ACTION, markPartEffect, SELF } from "./process-metadata.ts";
 import type { Fields } from "./type.ts";
 
 /** The members of a program that the steps of its parts depend on. */
@@ -30,7 +30,9 @@ export const compilePartActions = (parts: Parts, program: Omit<ProgramScope, "co
     .flatMap(({ params, when }) => (needsRequests && when !== false ? Object.values<any>(params) : []))
     .filter((param) => COMPOSITE_KINDS.includes(param?.kind));
   const scope = { ...program, compositeValues: new Map(composites.map((type) => [type, listAllValues(type, MAX_CHOICES)])) };
-  return Object.fromEntries(declared.map(({ part, name, action }) => [name, compilePartAction(part, action, scope)]));
+  const compiled = declared.map(({ part, name, action }) => [name, compilePartAction(part, action, scope)] as const);
+  for (const [, { effect }] of compiled) markPartEffect(effect);
+  return Object.fromEntries(compiled);
 };
 
 const compilePartAction = (part: string, action: PartAction<any>, program: ProgramScope): Untyped => {

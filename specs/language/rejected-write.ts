@@ -7,13 +7,22 @@ const registry = globalThis as unknown as Record<symbol, RejectedWrite | undefin
 interface RejectedWrite {
   /** The error for the first write of the running effect that was rejected. */
   error: Error | undefined;
-  /** While this is set, a write to a field of an immutable record calls it and is otherwise ignored. */
-  onIgnored: ((field: string, value: unknown) => void) | undefined;
+  /** While this is set, it may name other fields to read and write in place of those of an immutable record. */
+  redirect: ((record: object) => RecordFields | undefined) | undefined;
+  /** Whether immer may copy immutable records. A spec's own calls of it may, but those of the checker should not. */
+  areRecordsDraftable: boolean;
+}
+
+/** The fields of a record that an effect may edit. */
+export interface RecordFields {
+  read(name: string): unknown;
+  write(name: string, value: unknown): void;
 }
 
 export const REJECTED_WRITE: RejectedWrite = (registry[Symbol.for("quorate.rejectedWrite")] ??= {
   error: undefined,
-  onIgnored: undefined,
+  redirect: undefined,
+  areRecordsDraftable: false,
 });
 
 /** Throws an error that counts even if the effect catches it. */
@@ -26,6 +35,13 @@ export const rejectWrite = (error: Error): never => {
 export const createReadOnlyError = (name: PropertyKey): TypeError =>
   new TypeError(`Cannot assign to read only property '${String(name)}' of object '[object Object]'`);
 
+/** Makes a write to an immutable record if it is redirected, and returns whether it was. */
+export const redirectWrite = (record: object, name: string, value: unknown): boolean => {
+  const fields = REJECTED_WRITE.redirect?.(record);
+  fields?.write(name, value);
+  return fields !== undefined;
+};
+
 const VALUES = Symbol("values");
 
 /** Records share the accessors for each position, which lets V8 give equal shapes the same hidden class. */
@@ -34,12 +50,12 @@ const accessors: PropertyDescriptor[] = [];
 const createAccessor = (position: number): PropertyDescriptor => ({
   enumerable: true,
   get(this: { [VALUES]: unknown[] }) {
-    return this[VALUES][position];
+    const fields = REJECTED_WRITE.redirect?.(this);
+    return fields === undefined ? this[VALUES][position] : fields.read(Object.keys(this)[position]);
   },
   set(this: object, value: unknown) {
     const field = Object.keys(this)[position];
-    if (REJECTED_WRITE.onIgnored === undefined) rejectWrite(createReadOnlyError(field));
-    else REJECTED_WRITE.onIgnored(field, value);
+    if (!redirectWrite(this, field, value)) rejectWrite(createReadOnlyError(field));
   },
 });
 

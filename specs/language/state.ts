@@ -61,14 +61,20 @@ export const setOf = <V>(of: ValueType<V>, limits: { atMost?: number } = {}): Se
 };
 
 /** The type that `listOf` returns. */
-export interface ListOf<V> extends Type<readonly V[], V[], readonly V[], readonly V[], { readonly of: readonly V[] }> {
+export interface ListOf<V, W = V> extends Type<readonly V[], W[], readonly V[], readonly V[], { readonly of: readonly V[] }> {
   readonly kind: "list";
 }
-/** A list of at most `atMost` values: `listOf(Value, { atMost: 3 })`. Read, change and assign it as an array. */
-export const listOf = <V>(of: ValueType<V>, limits: { atMost: number }): ListOf<V> => {
+/**
+ * A list of at most `atMost` values: `listOf(Value, { atMost: 3 })`. Read, change and assign it as an array. An effect may edit
+ * the fields of a record in it.
+ */
+export const listOf: {
+  <V>(of: ValueType<V> & { readonly fields: object }, limits: { atMost: number }): ListOf<V, Editable<V> & V>;
+  <V>(of: ValueType<V>, limits: { atMost: number }): ListOf<V>;
+} = <V>(of: ValueType<V>, limits: { atMost: number }): any => {
   rejectUnknownMembers(`listOf(${formatTypeName(of)})`, limits, ["atMost"]);
   const atMost = limits?.atMost;
-  return { kind: "list", title: `listOf(${formatTypeName(of)}, at most ${atMost})`, of, atMost } as ListOf<V>;
+  return { kind: "list", title: `listOf(${formatTypeName(of)}, at most ${atMost})`, of, atMost };
 };
 
 type Boxed<T> = T extends ValueType<infer V> ? V : never;
@@ -84,7 +90,7 @@ export interface RecordOf<F, Sees> extends Type<Read<F>, Write<F>, Initial<F>, S
 }
 /**
  * An object with these fields: `record({ term: range(0, 3), up: boolean })`. Effects assign its fields, or the whole record.
- * Inside a list, a set or a message it is one immutable value.
+ * Inside a set or a message it is one immutable value.
  */
 export const record = <F extends Fields>(fields: F): RecordOf<F, GuardState<F>> => ({ kind: "record", fields });
 
@@ -95,9 +101,16 @@ export const record = <F extends Fields>(fields: F): RecordOf<F, GuardState<F>> 
 export const ghost = <F extends Fields>(fields: F): RecordOf<F, Hidden> => ({ kind: "ghost", fields });
 
 type Key<V> = V & PropertyKey;
+/** A map's entries in `init`. Only string keys have this form, since an index signature for others would accept any object. */
+type MapLiteral<K, Entries> = [K] extends [string] ? Entries : never;
 /** The type that `mapOf` returns. */
 export interface MapOf<K, R, W, I, V, T = AnyType>
-  extends Type<{ readonly [k in Key<K>]: R }, WriteEach<Key<K>, W, T>, I | ((key: K) => I), { readonly [k in Key<K>]: V }> {
+  extends Type<
+    { readonly [k in Key<K>]: R },
+    WriteEach<Key<K>, W, T>,
+    I | ((key: K) => I) | MapLiteral<K, { readonly [k in Key<K>]: I }>,
+    { readonly [k in Key<K>]: V }
+  > {
   readonly kind: "map";
   /** The domain of the keys. */
   readonly keys: Domain<K>;
@@ -105,8 +118,8 @@ export interface MapOf<K, R, W, I, V, T = AnyType>
   readonly values: T;
 }
 /**
- * A value for every key: `mapOf(Node, record({ ... }))`, read as `s.node[n]`. `init` gives one value for all keys, or a
- * function of the key.
+ * A value for every key: `mapOf(Node, record({ ... }))`, read as `s.node[n]`. `init` gives one value for all keys, a
+ * function of the key, or, for string keys, a literal: `{ ann: 2, bob: 0 }`.
  */
 export const mapOf = <K extends PropertyKey, R, W, I, V, T extends Type<R, W, I, V, any>>(
   keys: Domain<K>,
@@ -127,7 +140,11 @@ export type WritePartialMap<K, V> = { [k in Key<K>]: Editable<V> | null } & {
 };
 /** The type that `partialMapOf` returns. */
 export interface PartialMapOf<K, V>
-  extends Type<ReadPartialMap<K, V>, WritePartialMap<K, V>, V | null | ((key: K) => V | null)> {
+  extends Type<
+    ReadPartialMap<K, V>,
+    WritePartialMap<K, V>,
+    V | null | ((key: K) => V | null) | MapLiteral<K, { readonly [k in Key<K>]?: V | null }>
+  > {
   readonly kind: "map";
   /** The domain of the keys. */
   readonly keys: Domain<K>;

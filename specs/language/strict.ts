@@ -1,7 +1,7 @@
 // Strict prototypes, which make it an error to read a member that does not exist. In a spec, `undefined` from a misspelled
 // field would silently make a comparison false.
 import { makePrintable } from "./inspect.ts";
-import { rejectWrite } from "./rejected-write.ts";
+import { redirectWrite, rejectWrite } from "./rejected-write.ts";
 
 /** Libraries probe any object for these names when they await, print or compare it. Reading them must not throw. */
 const PROBED_NAMES = new Set(["then", "toJSON", "inspect", "asymmetricMatch", "nodeType", "tagName"]);
@@ -22,6 +22,7 @@ export const createStrictPrototype = (base: object, onUnknown: (name: string, re
         : onUnknown(name, receiver),
     set: (target, name, value, receiver) =>
       Reflect.set(target, name, value, receiver) ||
+      redirectWrite(receiver, String(name), value) ||
       rejectWrite(new TypeError(`Cannot add property ${String(name)}, object is not extensible`)),
   });
   const prototype = Object.create(
@@ -33,7 +34,7 @@ export const createStrictPrototype = (base: object, onUnknown: (name: string, re
 };
 
 /** Replaces "[object Object]", with which all records would compare as equal when converted to strings. */
-function toText(this: object): string {
+export function toText(this: object): string {
   return JSON.stringify(this);
 }
 

@@ -79,20 +79,16 @@ export type GuardState<S> = {
 export type Seen<S> = GuardState<S>;
 
 type InPlace = { readonly kind: "set" | "network" };
-type Nested = InPlace | { readonly kind: "record" | "ghost" | "map" };
-type EditedInPlace = InPlace | { readonly kind: "map"; readonly values: Nested };
 type WriteSide<T> = T extends Type<any, infer W, any, any, any> ? W : never;
 type Flat<T> = T extends infer O ? { [K in keyof O]: O[K] } : never;
-/** The values of a map, as an effect writes them. Sets, networks and maps in it are edited in place, not assigned. */
-export type WriteEach<K extends PropertyKey, W, T> = T extends InPlace | { readonly kind: "map" }
-  ? { readonly [k in K]: W }
-  : { [k in K]: W };
+/** The values of a map, as an effect writes them. Sets and networks in it are edited in place, not assigned. */
+export type WriteEach<K extends PropertyKey, W, T> = T extends InPlace ? { readonly [k in K]: W } : { [k in K]: W };
 /**
- * The state as effects write it: `Write<typeof state>` types a helper's parameter. Values, lists, maps of these, and records
- * may be assigned. Sets, networks and other maps are edited in place.
+ * The state as effects write it: `Write<typeof state>` types a helper's parameter. Sets and networks are edited in place, and
+ * everything else may also be assigned.
  */
 export type Write<S> = Flat<
-  { [K in keyof S as S[K] extends EditedInPlace ? never : K]: WriteSide<S[K]> } & {
-    readonly [K in keyof S as S[K] extends EditedInPlace ? K : never]: WriteSide<S[K]>;
+  { [K in keyof S as S[K] extends InPlace ? never : K]: WriteSide<S[K]> } & {
+    readonly [K in keyof S as S[K] extends InPlace ? K : never]: WriteSide<S[K]>;
   }
 >;

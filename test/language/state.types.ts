@@ -86,18 +86,19 @@ assertType<Equal<R["term"], { readonly [k in Node]: number }>>();
 assertType<Equal<R["matrix"][Node][Node], number>>();
 assertType<Equal<R["node"][Node]["past"]["led"], boolean>>();
 
-// Effects write: lists and scalar maps are arrays that may be assigned, as may records; all else is edited in place.
-assertType<Equal<W["log"], Entry[]>>();
-assertType<Equal<W["logs"][Node], Entry[]>>();
+// Effects write: sets and networks are edited in place, and all else may be assigned.
+assertType<Entry[] extends W["log"] ? true : false>();
+assertType<Equal<W["logs"][Node], W["log"]>>();
+assertType<Equal<W["commands"], Command[]>>();
 assertType<Equal<W["pending"], WriteSet<readonly [Node, number]>>>();
 assertType<Equal<Parameters<W["node"][Node]["votes"]["assign"]>[0], Iterable<Node>>>();
 type Writable<T, K extends keyof T> = Equal<{ [P in K]: T[P] }, { -readonly [P in K]: T[P] }>;
 assertType<Equal<Writable<W, "role" | "log" | "term" | "logs">, true>>();
 assertType<Equal<Writable<W, "pending">, false>>();
-assertType<Equal<Writable<W, "node">, false>>();
-assertType<Equal<Writable<W, "matrix">, false>>();
+assertType<Equal<Writable<W, "node">, true>>();
+assertType<Equal<Writable<W, "matrix">, true>>();
 assertType<Equal<Writable<W["node"], Node>, true>>();
-assertType<Equal<Writable<W["matrix"], Node>, false>>();
+assertType<Equal<Writable<W["matrix"], Node>, true>>();
 assertType<Equal<Writable<W["matrix"][Node], Node>, true>>();
 assertType<Equal<Writable<W["node"][Node], "role" | "log">, true>>();
 assertType<Equal<Writable<W["node"][Node], "votes">, false>>();

@@ -16,6 +16,23 @@ import {
   type View,
   withView,
 } from "../definition/rival-objects.ts";
+import {
+  callEffect,
+  copyElements,
+  copyOnStore,
+  DRAFT_ARRAYS,
+  isLiteral,
+  requestRerun,
+  SEARCH_METHODS,
+} from "../effects/checked-writes.ts";
+import { type EffectEngine, runEffect } from "../effects/run-effect.ts";
+import {
+  createUnknownMemberError,
+  getKeysByName,
+  getRootLocation,
+  holdsOnlyValues,
+  isImmutable,
+} from "../effects/state-location.ts";
 import { formatScalar } from "../schema/format.ts";
 import type { ListSchema, MapSchema, RecordSchema, Schema, Untyped } from "../schema/schema.ts";
 import { isValueOf, normalize } from "../schema/values.ts";
@@ -23,20 +40,8 @@ import { getVariableSchemas } from "../schema/variables.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { toPlainCollection, toTreeCollection } from "../state/tree-collections.ts";
 import { TreeContents } from "../state/tree-contents.ts";
-import { callEffect, copyElements, copyOnStore, DRAFT_ARRAYS } from "./checked-writes.ts";
-import {
-  createRecordAssignedError,
-  createReplacedError,
-  createUnknownMemberError,
-  getDraftPath,
-  getKeysByName,
-  isEditedInPlace,
-  isImmutable,
-  isRecord,
-  SEARCH_METHODS,
-} from "./draft.ts";
-import { createAliasError, validateAssignment } from "./next-state.ts";
-import { retryWithRecordEdits } from "./record-edits.ts";
+import { rerunIfImmerAsks } from "./draft.ts";
+import { validateAssignment } from "./next-state.ts";
 import { applyAction, formatStep, rejectEffectResult } from "./step.ts";
 import { type Place, type Write, WriteLog } from "./write-log.ts";
 
@@ -99,25 +104,19 @@ export class InPlaceState {
     return freezeCopy(this.#schema, this.state);
   }
 
-  #runEffect(action: ModelAction, args: Arguments): void {
-    const attempt = (effect: ModelAction["effect"]) => {
-      this.#log.undo();
+  #runEffect({ effect, upon }: ModelAction, args: Arguments): void {
+    runEffect(this.#engine, effect, getRootLocation(this.#model.variables, upon), upon, args);
+  }
+
+  readonly #engine: EffectEngine<void> = {
+    attempt: (effect, upon: string | undefined, args) => {
       this.#checks = [];
-      const returned = callEffect(
-        effect,
-        action.upon === undefined ? this.#root : this.#root[action.upon],
-        args,
-      );
+      const returned = callEffect(effect, upon === undefined ? this.#root : this.#root[upon], args);
       if (returned !== undefined) rejectEffectResult(returned);
       for (const [place, check] of this.#checks) if (!isReplaced(place)) check();
-    };
-    try {
-      attempt(action.effect);
-    } catch (error) {
-      const root = getDraftPath(this.#model.variables, action.upon);
-      retryWithRecordEdits(error, action.effect, root, attempt);
-    }
-  }
+    },
+    undo: () => this.#log.undo(),
+  };
 
   #checkAfterEffect(place: Place, check: () => void): void {
     this.#checks.push([place, check]);
@@ -165,9 +164,9 @@ export class InPlaceState {
       schema.kind === "list"
         ? this.#handleList(schema, place)
         : this.#handleParts(schema as RecordSchema | MapSchema, place);
-    const proxy = new Proxy(place.container, handler);
+    const proxy = new Proxy(place.container, { ...handler, preventExtensions: requestRerun });
     this.#containers.set(proxy, place.container);
-    if (!isRecord(schema)) DRAFT_ARRAYS.add(proxy);
+    if (schema.kind === "list" || schema.kind === "map") DRAFT_ARRAYS.add(proxy);
     return proxy;
   }
 
@@ -179,13 +178,12 @@ export class InPlaceState {
       const part = findPart(schema, name);
       if (part === undefined) return rejectWrite(createUnknownMemberError(schema, path, name));
       const getPath = () => formatPartPath(schema, path, name);
-      if (isRecord(part)) rejectWrite(createRecordAssignedError(getPath()));
-      if (isEditedInPlace(part)) rejectWrite(createReplacedError(getPath(), part.kind));
+      if (!isImmutable(part) && !holdsOnlyValues(part)) requestRerun();
       this.#log.remember(place, name);
       const before = container[name];
       if (this.#containers.has(value)) {
         if (this.#containers.get(value) === before) return true;
-        if (!isImmutable(part)) rejectWrite(createAliasError(getPath()));
+        if (!isImmutable(part)) requestRerun();
       }
       if (isImmutable(part) && typeof value !== "object" && isValueOf(part, value)) {
         container[name] = value;
@@ -200,6 +198,7 @@ export class InPlaceState {
     };
     return {
       get: (container, name) => {
+        rerunIfImmerAsks(name);
         const value = container[name];
         if (typeof value !== "object" || value === null || typeof name !== "string") return value;
         const part = findPart(schema, name);
@@ -213,12 +212,14 @@ export class InPlaceState {
         );
       },
       set,
-      deleteProperty: (container, name) => set(container, name, undefined),
+      deleteProperty: requestRerun,
     };
   }
 
   #handleList(schema: ListSchema, place: Place): ProxyHandler<Untyped> {
     const remember = (name: PropertyKey) => this.#log.remember(place, String(name));
+    // A list that the effect has assigned may hold literals, which only the proxy interns.
+    const holdsLiterals = place.container.some(isLiteral);
     /** The number of shifts so far. Each moves the elements that wait for their check. */
     let shifts = 0;
     /** A doubtful write is often undone: `pop` deletes the last element, then shortens the list. */
@@ -242,17 +243,19 @@ export class InPlaceState {
     };
     return {
       get: (list, name, proxy) => {
+        rerunIfImmerAsks(name);
         const value = list[name];
         const isShift = name === "shift";
         if (typeof value !== "function")
           return typeof value === "object" ? normalize(schema.of, value) : value;
         if (name === "constructor" || (WRITING_METHODS.has(name) && !isShift)) return value;
+        const elements = holdsLiterals ? proxy : list;
         if (SEARCH_METHODS.has(name))
           return (sought: unknown, ...rest: unknown[]) =>
-            value.call(list, normalize(schema.of, sought), ...rest);
+            value.call(elements, normalize(schema.of, sought), ...rest);
         // The identity check calls methods on its own view of the proxy, which must see each read.
         return function (this: unknown, ...args: unknown[]) {
-          return isShift ? shift(this) : value.apply(this === proxy ? list : this, args);
+          return isShift ? shift(this) : value.apply(this === proxy ? elements : this, args);
         };
       },
       set: (list, name, value) => {

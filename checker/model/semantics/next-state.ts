@@ -1,7 +1,9 @@
 // Validates the state that an effect produced: every value must be in its domain, and no container
-// (record, map, list, set or network) may be replaced or stored in two places.
+// (record, map, list, set or network) may be stored in two places.
 import { isInterned } from "../../../specs/language/intern.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { requestRerun } from "../effects/checked-writes.ts";
+import { createUnknownMemberError } from "../effects/state-location.ts";
 import { admitValue, createDomainError } from "../schema/bounds.ts";
 import { formatScalar, formatSchema, formatUnknown } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
@@ -16,9 +18,7 @@ import {
 import { findTypeMismatch } from "../schema/type-check.ts";
 import { canonicalize, normalize } from "../schema/values.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
-import { PlainCollection } from "../state/collections.ts";
 import { createPlainMap, type PlainState } from "../state/plain-state.ts";
-import { createReplacedError, createUnknownMemberError } from "./draft.ts";
 
 /** Returns the validated state, canonical and frozen. Untouched parts are shared with `before`. */
 export const validateNextState = (
@@ -64,16 +64,14 @@ const validatePart = (
   switch (schema.kind) {
     case "record":
     case "ghost":
-      requireEditedInPlace(before, after, path, containers, "record");
       return validateFields(schema.fields, before, after, path, containers);
     case "map":
       return validateMap(schema, before, after, path, containers);
     case "list":
       return validateList(schema, after, path, containers);
     case "set":
-      return requireEditedInPlace(before, after, path, containers, "set");
     case "network":
-      return requireEditedInPlace(before, after, path, containers, "network");
+      return after;
     default:
       return validateElement(schema, after, path);
   }
@@ -120,7 +118,7 @@ const validateMap = (
   containers: ContainerSets,
 ): unknown => {
   const { keys, values } = schema;
-  rejectAlias(after, path, containers);
+  rejectAlias(after, containers);
   const dense = isDense(keys);
   const names: readonly string[] =
     typeof after === "object" && after !== null ? Object.keys(after) : [];
@@ -157,7 +155,7 @@ const validateList = (
   path: string,
   containers: ContainerSets,
 ): unknown => {
-  rejectAlias(after, path, containers);
+  rejectAlias(after, containers);
   return Object.freeze([...(validateElement(schema, after, path) as unknown[])]);
 };
 
@@ -179,43 +177,16 @@ const validateElement = (schema: Schema, after: unknown, path: string): unknown 
   );
 };
 
-/** Throws if a container that must be edited in place was replaced by another object. */
-const requireEditedInPlace = (
-  before: Untyped,
-  after: Untyped,
-  path: string,
-  containers: ContainerSets,
-  kind: string,
-): unknown => {
-  rejectAlias(after, path, containers);
-  const same =
-    typeof after === "object" &&
-    after !== null &&
-    Object.getPrototypeOf(after) === Object.getPrototypeOf(before);
-  if (
-    !same ||
-    (after instanceof PlainCollection && after.collectionType !== before.collectionType)
-  ) {
-    throw createReplacedError(path, kind);
-  }
-  return after;
-};
-
 /**
- * Throws if a container is stored in two places. They would change together in one engine but not
- * in the other.
+ * Leaves a container that is stored in two places to a working copy. They would change together in
+ * one engine but not in the other.
  */
-const rejectAlias = (after: unknown, path: string, containers: ContainerSets): void => {
+const rejectAlias = (after: unknown, containers: ContainerSets): void => {
   // An interned value cannot change, so it can be shared.
   if (isInterned(after)) return;
-  if (containers.before.has(after) || containers.now.has(after)) throw createAliasError(path);
+  if (containers.before.has(after) || containers.now.has(after)) requestRerun();
   if (typeof after === "object" && after !== null) containers.now.add(after);
 };
-
-export const createAliasError = (path: string): SpecError =>
-  new SpecError(
-    `${path} was assigned another part of the state. Copy it: [...list], or assign its fields one by one.`,
-  );
 
 // Every step from a state needs that state's containers.
 const containerCache = new WeakMap<PlainState, ReadonlySet<unknown>>();

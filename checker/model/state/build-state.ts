@@ -1,5 +1,6 @@
 // Builds a plain state from a description in the form of `init`. Refinement mappings return the
 // same form.
+import { getInitialEntry, isMapLiteral } from "../../../specs/language/map-literal.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { getRole } from "../../../specs/language/process-metadata.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -99,18 +100,25 @@ const buildRecord = (
   );
 };
 
-/** Builds a map from one value for all keys, or from a function of the key. */
-const buildMap = (
-  { keys, values }: MapSchema,
-  input: Untyped,
-  path: string,
-  location: string,
-): unknown => {
+/** Builds a map from one value for all keys, from a function of the key, or from a literal. */
+const buildMap = (schema: MapSchema, input: Untyped, path: string, location: string): unknown => {
+  const { keys, values } = schema;
+  if (isMapLiteral(schema, input)) requireKeys(schema, input, `${location}: ${path}`);
   const entries = keys.values.map((key) => {
-    const value = typeof input === "function" ? input(key) : input;
+    const value = getInitialEntry(schema, input, key);
     return buildValue(values, value, `${path}[${formatScalar(keys, key)}]`, location);
   });
   return createPlainMap(keys, entries);
+};
+
+const requireKeys = ({ keys, values }: MapSchema, literal: object, location: string): void => {
+  const names = keys.values.map(String);
+  const unknown = Object.keys(literal).find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    throw new SpecError(`${location} has no key ${unknown}; ${suggestion(unknown, names, "keys")}`);
+  const missing = names.filter((name) => !Object.hasOwn(literal, name));
+  if (missing.length > 0 && values.kind !== "optional")
+    throw new SpecError(`${location} lacks ${missing.join(", ")}. Give a value for every key.`);
 };
 
 const buildNetwork = (

@@ -1,4 +1,5 @@
 // Finds a state among the initial states, and builds only those that could be equal to it.
+import { getInitialEntry } from "../../../specs/language/map-literal.ts";
 import { indexInDomain } from "../schema/domain-index.ts";
 import { isScalar, type Schema, type Untyped } from "../schema/schema.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
@@ -35,8 +36,7 @@ const createFilter = (schema: Schema, wanted: Untyped): Filter => {
   if (schema.kind !== "map") return () => true;
   const keys = schema.keys.values as readonly string[];
   const filters = keys.map((key) => createFilter(schema.values, wanted[key]));
-  return (input) =>
-    filters.every((filter, i) => filter(typeof input === "function" ? input(keys[i]) : input));
+  return (input) => filters.every((filter, i) => filter(getInitialEntry(schema, input, keys[i])));
 };
 
 const createFieldsFilter = (fields: Readonly<Record<string, Schema>>, wanted: Untyped): Filter => {

@@ -1,5 +1,6 @@
 // Checks a description in the form of `init` without building its state, because a spec may have
 // a million initial states. build-state.ts defines what is valid, and explains what is not.
+import { isMapLiteral } from "../../../specs/language/map-literal.ts";
 import { ignorePromise } from "../../../specs/language/synchronous.ts";
 import { getMessageSchema, isScalar, type Schema, type Untyped } from "../schema/schema.ts";
 import { matchesSchema } from "../schema/type-check.ts";
@@ -9,7 +10,8 @@ type Matcher = (input: Untyped) => boolean;
 
 /**
  * Returns a test that is true only if `buildState` accepts the description. It is also false for
- * some unusual descriptions that are valid, such as a generator of a set's members.
+ * some unusual descriptions that are valid, such as a generator of a set's members, and for
+ * the literal of a map.
  */
 export const createInitMatcher = (variables: Variables): Matcher =>
   createRecordMatcher(getVariableSchemas(variables));
@@ -30,7 +32,7 @@ const createMatcher = (schema: Schema): Matcher => {
       return (input) =>
         typeof input === "function"
           ? keys.every((key) => matchesResult(input(key)))
-          : matches(input);
+          : !isMapLiteral(schema, input) && matches(input);
     }
     case "set":
       return createMembersMatcher(schema.of, schema.atMost);

@@ -224,15 +224,6 @@ describe.each(Object.entries(EQUIVALENT))("%s", (_, { written, direct }) => {
 
 // Each row has a part of the expected error, and the invalid effect that causes it.
 test.each<[string, Effect]>([
-  [
-    "the effect uses the old row after it assigned row",
-    (s) => {
-      const old = s.row;
-      s.row = { value: 0, version: 0 };
-      s.count = old.value;
-    },
-  ],
-  ["uses the old node[node1]", (s) => void ([s.node[a], s.node[b]] = [s.node[b], s.node[a]])],
   ["row was assigned without version", (s) => void (s.row = { value: 0 } as never)],
   ["row.valeu was assigned, but", (s) => void (s.row = { ...s.row, valeu: 0 } as never)],
   ["row is a record, and cannot be set to null", (s) => void (s.row = null as never)],

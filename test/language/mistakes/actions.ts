@@ -54,7 +54,7 @@ export const actions = spec({
         s.rm[i] = { level: "high" };
         // @ts-expect-error a network that is assigned
         s.wire = [];
-        // @ts-expect-error an element that is edited in place
+        // A row of a list may be edited.
         s.rm[i].log[0].level = "high";
       },
     },

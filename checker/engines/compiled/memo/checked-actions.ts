@@ -5,20 +5,18 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model, ModelAction } from "../../../model/definition/model.ts";
 import { checkIdentity, withView } from "../../../model/definition/rival-objects.ts";
-import { callEffect, LostEditError } from "../../../model/semantics/checked-writes.ts";
-import { getDraftPath } from "../../../model/semantics/draft.ts";
-import { retryWithRecordEdits } from "../../../model/semantics/record-edits.ts";
+import { runEffect } from "../../../model/effects/run-effect.ts";
+import { getRootLocation } from "../../../model/effects/state-location.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
 import { GHOST_ACCESS } from "../state/accessors/accessors.ts";
-import { discardArrays } from "../state/accessors/array-accessors.ts";
 import { encode } from "../state/encoding/encode.ts";
 import { SpecRuleError, UNCATCHABLE } from "../state/encoding/errors.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { clearLosses } from "../state/encoding/losses.ts";
 import { computeGhostBits } from "../state/encoding/masks.ts";
 import { CURRENT, type WordStore } from "../state/encoding/words.ts";
 import { hasRead, markTracedChanges, tracingStore } from "../state/tracer.ts";
 import { EffectRunner } from "./effect-runner.ts";
+import { PackedEffectEngine } from "./packed-effects.ts";
 
 /** Returns the model's actions with the checks added, for use with accessors over `store`. */
 export const createCheckedActions = (
@@ -28,7 +26,7 @@ export const createCheckedActions = (
 ): readonly ModelAction[] => {
   const ghostBits = computeGhostBits(layout);
   return model.actions.map((declared) => {
-    const action = withRecordEdits(model, declared, layout, store);
+    const action = withReruns(model, declared, layout, store);
     const checked = withIdentityCheck(
       action,
       new EffectRunner(layout.words, store === tracingStore),
@@ -39,42 +37,29 @@ export const createCheckedActions = (
   });
 };
 
-/** Undoes an effect that throws, and runs it again in case it writes a record (record-edits.ts). */
-const withRecordEdits = (
+/** Runs the effect through `runEffect`, which may undo it and run it again. */
+const withReruns = (
   { variables }: Model,
   action: ModelAction,
   { words }: Layout,
   store: WordStore,
 ): ModelAction => {
   const before = new Int32Array(words);
-  const retry = (error: unknown, attempt: (effect: ModelAction["effect"]) => unknown): unknown => {
-    try {
-      const root = getDraftPath(variables, action.upon);
-      return retryWithRecordEdits(error, action.effect, root, attempt);
-    } catch (thrown) {
-      if (UNCATCHABLE.error !== undefined) throw UNCATCHABLE.error;
-      // The reference engine repeats a `SpecRuleError` and adds its location.
-      throw thrown instanceof LostEditError || (thrown !== error && thrown instanceof SpecError)
-        ? new SpecRuleError(thrown.message)
-        : thrown;
-    }
-  };
+  let dropTracedChanges: (() => void) | undefined;
+  const engine = new PackedEffectEngine(() => {
+    dropTracedChanges?.();
+    CURRENT.set(before);
+  });
+  const root = getRootLocation(variables, action.upon);
   const effect: ModelAction["effect"] = (draft, args) => {
     for (let i = 0; i < words; i++) before[i] = CURRENT[i];
-    const dropTracedChanges = store === tracingStore ? markTracedChanges() : undefined;
-    const earlierError = UNCATCHABLE.error;
+    if (store === tracingStore) dropTracedChanges = markTracedChanges();
     try {
-      return callEffect(action.effect, draft, args);
+      return runEffect(engine, action.effect, root, draft, args);
     } catch (error) {
-      return retry(error, (editing) => {
-        discardArrays();
-        clearLosses();
-        dropTracedChanges?.();
-        CURRENT.set(before);
-        // What an effect did after it caught a rejected write does not count.
-        UNCATCHABLE.error = earlierError;
-        return callEffect(editing, draft, args);
-      });
+      if (UNCATCHABLE.error !== undefined) throw UNCATCHABLE.error;
+      // The reference engine repeats a `SpecRuleError` and adds its location.
+      throw error instanceof SpecError ? new SpecRuleError(error.message) : error;
     }
   };
   return { ...action, effect };

@@ -2,13 +2,13 @@
 // depend on a ghost, or on the identity of an object.
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { checkIdentity, withView } from "../../../model/definition/rival-objects.ts";
+import { runEffect } from "../../../model/effects/run-effect.ts";
+import { getRootLocation } from "../../../model/effects/state-location.ts";
 import type { Schema } from "../../../model/schema/schema.ts";
-import { callEffect } from "../../../model/semantics/checked-writes.ts";
-import { getDraftPath } from "../../../model/semantics/draft.ts";
-import { retryWithRecordEdits } from "../../../model/semantics/record-edits.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
 import { createGhostError } from "../../compiled/memo/checked-actions.ts";
-import { discardArrays, writeBackArrays } from "../../compiled/state/accessors/array-accessors.ts";
+import { PackedEffectEngine } from "../../compiled/memo/packed-effects.ts";
+import { discardArrays } from "../../compiled/state/accessors/array-accessors.ts";
 import { rejectEffectResult, UNCATCHABLE } from "../../compiled/state/encoding/errors.ts";
 import { clearLosses, LOSSES } from "../../compiled/state/encoding/losses.ts";
 import type { SymbolicState } from "./symbolic-state.ts";
@@ -19,6 +19,7 @@ export class EffectRunner {
   readonly #model: Model;
   readonly #state: SymbolicState;
   readonly #initialBits: ReadonlySet<number>;
+  readonly #engine = new PackedEffectEngine(() => void this.#state.explorer.takeWrites());
 
   constructor(model: Model, state: SymbolicState, initialBits: Iterable<number>) {
     this.#model = model;
@@ -31,29 +32,15 @@ export class EffectRunner {
     const state = this.#state;
     state.hasReadGhost = false;
     clearLosses();
-    this.#apply(action, this.#withRecordEdits(action), args);
+    this.#apply(action, this.#withReruns(action), args);
     const losses = [...LOSSES];
     if (state.hasReadGhost || action.rivals) this.#check(action, args);
     return losses;
   }
 
-  /** Undoes an effect that throws, and runs it again in case it writes a record as a whole. */
-  #withRecordEdits({ effect, upon }: ModelAction): ModelAction["effect"] {
-    return (draft, args) => {
-      const earlierError = UNCATCHABLE.error;
-      try {
-        return callEffect(effect, draft, args);
-      } catch (error) {
-        const root = getDraftPath(this.#model.variables, upon);
-        return retryWithRecordEdits(error, effect, root, (editing) => {
-          discardArrays();
-          clearLosses();
-          this.#state.explorer.takeWrites();
-          UNCATCHABLE.error = earlierError;
-          return callEffect(editing, draft, args);
-        });
-      }
-    };
+  #withReruns({ effect, upon }: ModelAction): ModelAction["effect"] {
+    const root = getRootLocation(this.#model.variables, upon);
+    return (draft, args) => runEffect(this.#engine, effect, root, draft, args);
   }
 
   #apply({ upon }: ModelAction, effect: ModelAction["effect"], args: Arguments): void {
@@ -61,7 +48,6 @@ export class EffectRunner {
     try {
       const returned = effect(upon === undefined ? draft : draft[upon], args);
       if (returned !== undefined) rejectEffectResult(returned);
-      writeBackArrays();
     } catch (error) {
       discardArrays();
       throw error;
@@ -75,7 +61,7 @@ export class EffectRunner {
     if (action.rivals)
       checkIdentity(
         action.rivals,
-        (view) => this.#rerun(action, withView(this.#withRecordEdits(action), view), args),
+        (view) => this.#rerun(action, withView(this.#withReruns(action), view), args),
         (a, b) => (a === undefined || b === undefined ? a === b : this.#agree(a, b, () => true)),
       );
     for (const [bit, value] of writes) explorer.write(bit, value);
@@ -85,7 +71,7 @@ export class EffectRunner {
   #checkGhosts(action: ModelAction, args: Arguments, writes: Writes): void {
     const state = this.#state;
     state.substitutedGhosts = this.#initialBits;
-    const other = this.#rerun(action, this.#withRecordEdits(action), args);
+    const other = this.#rerun(action, this.#withReruns(action), args);
     state.substitutedGhosts = undefined;
     if (other !== undefined && !this.#agree(writes, other, (bit) => !state.layout.isGhost[bit]))
       throw createGhostError(`${formatStep(this.#model, action, args)}: what it does`);

@@ -42,7 +42,7 @@ describe("an invalid effect throws an error that names the step and the problem"
     },
     "a map that lacks a key": {
       effect: (s) => void (s.mode = { a: true }),
-      message: 'mode is a map with a value for each of oneOf(a, b), and was set to {"a":true}.',
+      message: "mode was assigned without b.",
     },
     "a long list": {
       effect: (s) => void s.node[0].log.push({ term: 1 }, { term: 1 }),
@@ -55,7 +55,7 @@ describe("an invalid effect throws an error that names the step and the problem"
     },
     "a number in place of a list": {
       effect: (s) => void (s.node[0].log = 3),
-      message: "node[p1].log was set to 3, outside a list of a record of term, at most 2.",
+      message: "node[p1].log is a list, and cannot be set to 3.",
     },
     "a member outside its domain": {
       effect: (s) => void s.node[0].votes.add(2),
@@ -66,54 +66,6 @@ describe("an invalid effect throws an error that names the step and the problem"
       message:
         "network was given Vote(from=p1, to=p2, term=3), where Vote.term is 3, outside range(0, 2).",
     },
-    "a list that aliases another part of the state": {
-      effect: (s) => void (s.node[0].log = s.node[1].log),
-      message: "node[p1].log was assigned another part of the state. Copy it: [...list]",
-    },
-    "a changed list in two places": {
-      effect: (s) => {
-        s.node[0].log.push({ term: 0 });
-        s.node[1].log = s.node[0].log;
-      },
-      message: "node[p2].log was assigned another part of the state.",
-    },
-    "a scalar map that aliases another part of the state": {
-      effect: (s) => void (s.node[0].next = s.node[1].next),
-      message: "node[p1].next was assigned another part of the state.",
-    },
-    "records swapped": {
-      effect: (s) => void s.node.reverse(),
-      message: "the effect uses the old node[p1] after it assigned node[p1].",
-    },
-    "a record replaced and put back": {
-      effect: (s) => {
-        const [first] = s.node;
-        s.node[0] = { ...first, term: 2 };
-        s.node[0] = first;
-      },
-      message: "the effect uses the old node[p1] after it assigned node[p1].",
-    },
-    "a map of records": {
-      effect: (s) => void (s.node = s.node.map((node: Untyped) => node)),
-      message: "node was replaced. A map is edited in place: edit its entries one by one.",
-    },
-    "a set assigned to itself": {
-      effect: (s) => void Object.assign(s.node[0], { votes: s.node[0].votes }),
-      message: "node[p1].votes was replaced.",
-    },
-    "a set that aliases another part of the state": {
-      effect: (s) => void (s.node[0].votes = s.node[1].votes),
-      message: "node[p1].votes was assigned another part of the state.",
-    },
-    "a record frozen": {
-      effect: (s) => void Object.freeze(s.node[0]),
-      message: "the effect freezes node[p1], which must stay writable. Freeze a copy instead.",
-    },
-    "an array for a set": {
-      effect: (s) => void (s.node[0].votes = [1]),
-      message:
-        "node[p1].votes was replaced. A set is edited in place: use add, remove, clear or assign.",
-    },
     "an array for a network": {
       effect: (s) => void (s.network = []),
       message:
@@ -123,10 +75,6 @@ describe("an invalid effect throws an error that names the step and the problem"
       effect: (_s, { m }) => void (m.term = 2),
       message:
         "the effect modifies an immutable value (TypeError: Cannot assign to read only property 'term'",
-    },
-    "a write to an element": {
-      effect: (s) => void (s.node[0].log[0].term = 2),
-      message: "the effect modifies an immutable value",
     },
     "a write to its arguments": {
       effect: (_s, args) => void (args.i = 1),
@@ -149,10 +97,6 @@ describe("an invalid effect throws an error that names the step and the problem"
     "a part of the draft, returned": {
       effect: (s) => ({ ...s.node }),
       message: "expected the effect to return nothing, got an object.",
-    },
-    "a clone": {
-      effect: (s) => void structuredClone(s.node[0]),
-      message: "the effect clones a part of the state (DataCloneError: ",
     },
     "a method that sets do not have": {
       effect: (s) => void s.node[0].votes.delete(1),

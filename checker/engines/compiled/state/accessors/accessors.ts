@@ -6,7 +6,7 @@
 // each kind of part. It also gives ghosts (history variables) stores that detect who reads them.
 
 import { INSPECT } from "../../../../../specs/language/inspect.ts";
-import { createReadOnlyError, rejectWrite } from "../../../../../specs/language/rejected-write.ts";
+import { requestRerun } from "../../../../model/effects/checked-writes.ts";
 import { isDense } from "../../../../model/schema/schema.ts";
 import { SpecRuleError, throwUncatchable } from "../encoding/errors.ts";
 import type { MapLayout, PartLayout, RecordLayout } from "../encoding/layout.ts";
@@ -102,7 +102,7 @@ const createMemberAccessors = (
     part.items.every((item) => item.kind === "array" && item.schema.kind === "list");
   const assign = isMapOfLists
     ? (value: unknown) => assignLists(part, draft as Lists, value)
-    : () => rejectWrite(createReadOnlyError(name));
+    : requestRerun;
   return { view: { name, part: view }, draft: { name, part: draft, assign } };
 };
 
@@ -114,8 +114,7 @@ const assignLists = ({ keys }: MapLayout, draft: Lists, value: unknown): void =>
   const names = keys.values.map(String);
   const hasSameShape =
     typeof value === "object" && value !== null && Array.isArray(value) === isDense(keys);
-  if (!hasSameShape || Object.keys(value).length !== names.length)
-    throw new SpecRuleError("the assigned map does not have the declared keys");
+  if (!hasSameShape || Object.keys(value).length !== names.length) requestRerun();
   for (const name of names) draft[name] = (value as Lists)[name];
 };
 
@@ -135,8 +134,7 @@ const createMapDraft = ({ keys }: MapLayout, drafts: readonly object[]): object 
   const map = isDense(keys) ? [] : {};
   drafts.forEach((draft, i) => {
     const name = String(keys.values[i]);
-    const set = () => rejectWrite(createReadOnlyError(name));
-    Object.defineProperty(map, name, { enumerable: true, get: () => draft, set });
+    Object.defineProperty(map, name, { enumerable: true, get: () => draft, set: requestRerun });
   });
   return Object.freeze(makeStrictMap(keys, map));
 };

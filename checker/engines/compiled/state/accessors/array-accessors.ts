@@ -1,14 +1,18 @@
 // The view and draft of a list, or of a map of immutable values. A view is a frozen array. A draft
 // is a real array, loaded when an effect first uses it and written back when the effect ends.
 import { isInterned } from "../../../../../specs/language/intern.ts";
-import { copyElements, DRAFT_ARRAYS } from "../../../../model/semantics/checked-writes.ts";
+import {
+  copyElements,
+  DRAFT_ARRAYS,
+  requestRerun,
+} from "../../../../model/effects/checked-writes.ts";
+import { rerunOnImmer } from "../../../../model/effects/libraries.ts";
 import {
   hasObjectValues,
   unwrapElements,
   withInternedElements,
 } from "../../../../model/semantics/draft.ts";
 import { isNarrow } from "../encoding/codec.ts";
-import { SpecRuleError } from "../encoding/errors.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
 import { tracingBeforeStore, tracingStore } from "../tracer.ts";
@@ -53,7 +57,8 @@ const defineArrayClasses = (
   loaded: LoadedArray[],
   owned: WeakSet<object>,
   drafts: WeakSet<object>,
-  RuleError: typeof SpecRuleError,
+  rerun: typeof requestRerun,
+  guardFromImmer: typeof rerunOnImmer,
   isShareable: typeof isInterned,
 ) => {
   class ArrayView {
@@ -100,7 +105,7 @@ const defineArrayClasses = (
     #isLoaded = false;
     constructor(codec: ArrayCodec) {
       this.#codec = codec;
-      this.#own = codec.empty();
+      this.#own = guardFromImmer(codec.empty());
       this.#array = this.#own;
       owned.add(this.#own);
       drafts.add(this.#own);
@@ -115,12 +120,8 @@ const defineArrayClasses = (
     }
     assign(value: ArrayValue): void {
       if (value === this.#array && this.#isLoaded) return;
-      if (typeof value !== "object" || value === null)
-        throw new RuleError("the assigned value is not a list or a map");
-      if (Array.isArray(value) === (this.#codec.keys !== undefined))
-        throw new RuleError("the assigned value does not have the keys of the list or map");
-      if (owned.has(value))
-        throw new RuleError("the assigned array is already part of the state. Assign a copy.");
+      if (typeof value !== "object" || value === null || owned.has(value)) rerun();
+      if (!this.#codec.hasShapeOf(value)) rerun();
       if (!this.#isLoaded) loaded.push(this);
       this.#isLoaded = true;
       this.#release();
@@ -173,7 +174,8 @@ export const createArrayAccessors = (
     LOADED_ARRAYS,
     OWNED_ARRAYS,
     DRAFT_ARRAYS,
-    SpecRuleError,
+    requestRerun,
+    rerunOnImmer,
     isInterned,
   );
   const isLazy =

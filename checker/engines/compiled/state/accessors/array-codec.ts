@@ -51,6 +51,12 @@ export class ArrayCodec {
       schema.kind === "map" ? makeStrictMap(schema.keys, this.keys ? {} : []) : []
     ) as ArrayValue;
   }
+  /** Whether the value is an array for a list, or has as many keys as the map. */
+  hasShapeOf(value: ArrayValue): boolean {
+    const { length, items } = this.part;
+    if (Array.isArray(value) === (this.keys !== undefined)) return false;
+    return Boolean(length) || (this.keys ? Object.keys(value) : value).length === items.length;
+  }
   /** Gives an assigned partial map the methods that the effect may go on to call. */
   prepareAssigned(value: ArrayValue): void {
     const { schema } = this.part;

@@ -1,7 +1,8 @@
 // The view and draft of a record. Its getters and setters are generated, once for each shape of
 // record, and read and write the packed words directly.
+
+import { noteStored } from "../../../../model/effects/checked-writes.ts";
 import { isDense, isScalar, type Schema } from "../../../../model/schema/schema.ts";
-import { noteStored } from "../../../../model/semantics/checked-writes.ts";
 import { hasObjectValues } from "../../../../model/semantics/draft.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import type { Codec } from "../encoding/codec.ts";

@@ -3,6 +3,7 @@
 
 import { COLLECTION_KIND } from "../../../../../specs/language/equal.ts";
 import { createStrictPrototype } from "../../../../../specs/language/strict.ts";
+import { rerunOnImmer } from "../../../../model/effects/libraries.ts";
 import {
   isDense,
   type MapSchema,
@@ -28,8 +29,8 @@ const STRICT_ARRAY = addMapMethods(
       : rejectUnknownKey(name),
   ),
 );
-const STRICT_MAP = addMapMethods(createStrictPrototype(Object.prototype, rejectUnknownKey));
-const STRICT_RECORD = createStrictPrototype(Object.prototype, rejectUnknownKey);
+const STRICT_MAP = addMapMethods(rerunOnImmer(Object.create(STRICT_OBJECT)));
+const STRICT_RECORD = rerunOnImmer(Object.create(STRICT_OBJECT));
 
 const ACCESSOR_PROTOTYPES = new Set([STRICT_OBJECT, STRICT_ARRAY, STRICT_MAP, STRICT_RECORD]);
 

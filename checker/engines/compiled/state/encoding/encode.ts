@@ -1,6 +1,7 @@
 // Encodes states into packed words, either whole or as the changes that one step made.
 
-import type { Untyped } from "../../../../model/schema/schema.ts";
+import { getInitialEntry } from "../../../../../specs/language/map-literal.ts";
+import type { MapSchema, Untyped } from "../../../../model/schema/schema.ts";
 import { type BitField, writeField } from "./bit-fields.ts";
 import type { Codec } from "./codec.ts";
 import { SpecRuleError } from "./errors.ts";
@@ -44,10 +45,8 @@ const writeValue = (
   else writeFields(fields, splitValue(codec, value, path), packed);
 };
 
-const valueAtKey = (value: Untyped, key: unknown, form: StateForm): Untyped => {
-  if (form === "plain") return value[key as PropertyKey];
-  return typeof value === "function" ? value(key) : value;
-};
+const valueAtKey = (schema: MapSchema, value: Untyped, key: unknown, form: StateForm): Untyped =>
+  form === "plain" ? value[key as PropertyKey] : getInitialEntry(schema, value, key);
 
 const encodeArray = (
   { schema, codec, length, items }: ArrayLayout,
@@ -59,7 +58,7 @@ const encodeArray = (
   const elements: unknown[] =
     schema.kind === "list"
       ? [...value]
-      : schema.keys.values.map((key) => valueAtKey(value, key, form));
+      : schema.keys.values.map((key) => valueAtKey(schema, value, key, form));
   if (elements.length > items.length)
     throw new SpecRuleError(
       `${path} has ${elements.length} elements, but its bound is ${items.length}. Raise atMost.`,
@@ -189,7 +188,7 @@ export const encodePart = (
       return;
     case "map":
       part.keys.values.forEach((key, i) => {
-        encodePart(part.items[i], valueAtKey(value, key, form), packed, form, path);
+        encodePart(part.items[i], valueAtKey(part.schema, value, key, form), packed, form, path);
       });
       return;
     case "array":

@@ -1,6 +1,7 @@
 // Encodes initial states. It gives the same words as `encode`, but decides how to handle each part
 // only once, because a spec may have millions of initial states.
-import type { Untyped } from "../../../../model/schema/schema.ts";
+import { getInitialEntry } from "../../../../../specs/language/map-literal.ts";
+import type { MapSchema, Untyped } from "../../../../model/schema/schema.ts";
 import type { BitField } from "./bit-fields.ts";
 import type { Codec } from "./codec.ts";
 import { encode, encodePart } from "./encode.ts";
@@ -35,14 +36,14 @@ const createPartEncoder = (part: PartLayout, path: string): PartEncoder => {
   }
   if (part.kind === "map")
     return createMapEncoder(
-      part.keys.values,
+      part.schema,
       part.items.map((item) => createPartEncoder(item, path)),
     );
   const isNarrow = part.codec.sizes.length === 1;
   if (part.kind === "value" && isNarrow) return createValueEncoder(part.codec, part.fields[0]);
   if (part.kind === "array" && part.schema.kind === "map" && isNarrow)
     return createMapEncoder(
-      part.schema.keys.values,
+      part.schema,
       part.items.map(([field]) => createValueEncoder(part.codec, field)),
     );
   // An empty list, set or network is all zeros.
@@ -55,10 +56,10 @@ const createPartEncoder = (part: PartLayout, path: string): PartEncoder => {
 };
 
 const createMapEncoder =
-  (keys: readonly unknown[], items: readonly PartEncoder[]): PartEncoder =>
+  (schema: MapSchema, items: readonly PartEncoder[]): PartEncoder =>
   (value, packed) => {
     for (let i = 0; i < items.length; i++)
-      if (!items[i](typeof value === "function" ? value(keys[i]) : value, packed)) return false;
+      if (!items[i](getInitialEntry(schema, value, schema.keys.values[i]), packed)) return false;
     return true;
   };
 

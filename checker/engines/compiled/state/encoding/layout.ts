@@ -93,6 +93,7 @@ export interface RecordLayout {
 /** A map whose values are mutable, so that each has its own layout. */
 export interface MapLayout {
   readonly kind: "map";
+  readonly schema: MapSchema;
   readonly keys: ScalarSchema;
   readonly items: readonly PartLayout[];
 }
@@ -280,6 +281,7 @@ const layOutPart = (schema: Schema, path: string, allocator: BitAllocator): Part
       if (!isMutable(schema.values)) return layOutArray(schema, path, allocator);
       return {
         kind: "map",
+        schema,
         keys: schema.keys,
         items: schema.keys.values.map((key) =>
           layOutPart(schema.values, `${path}[${String(key)}]`, allocator),

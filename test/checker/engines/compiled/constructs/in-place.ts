@@ -1,5 +1,4 @@
-// Invalid constructs: replacing or aliasing a part that must be edited in place, and invalid
-// guards.
+// Invalid constructs: assignments that no engine can make, and invalid guards.
 import {
   type InvalidConstructs,
   rejectedByBoth,
@@ -17,22 +16,6 @@ export const INVALID_ASSIGNMENTS: InvalidConstructs = {
     },
     /server\[server2\] was assigned without term/,
   ),
-  "records swapped": rejectedByBoth(
-    {
-      effect: (s) => {
-        [s.server[0], s.server[1]] = [s.server[1], s.server[0]];
-      },
-    },
-    /uses the old server\[server1\]/,
-  ),
-  "a set replaced": rejectedByBoth(
-    {
-      effect: (s) => {
-        s.server[0].votes = s.server[1].votes;
-      },
-    },
-    /votes|held elsewhere|another part of the state/,
-  ),
   "a network replaced": rejectedByBoth(
     {
       effect: (s) => {
@@ -40,30 +23,6 @@ export const INVALID_ASSIGNMENTS: InvalidConstructs = {
       },
     },
     /wire|edited in place/,
-  ),
-  "a list given to another": rejectedByBoth(
-    {
-      effect: (s) => {
-        s.server[1].log = s.server[0].log;
-      },
-    },
-    /server\[server2\]\.log was assigned another part of the state/,
-  ),
-  "one fresh list given to two": rejectedByBoth(
-    {
-      effect: (s) => {
-        s.server[0].log = s.server[1].log = [1];
-      },
-    },
-    /was assigned another part of the state/,
-  ),
-  "a map given to another": rejectedByBoth(
-    {
-      effect: (s) => {
-        s.server[1].next = s.server[0].next;
-      },
-    },
-    /next.* was assigned another part of the state/,
   ),
   "a subset written to": rejectedByBoth(
     { effect: serverEffect((self) => (self.quorum[0] = 1)) },

@@ -53,13 +53,13 @@ export const INVALID_VALUES: InvalidConstructs = {
   }, /log was set to .*Raise atMost/),
   "a number for a list": invalidWrite((self) => {
     self.log = 3;
-  }, /log was set to 3/),
+  }, /log is a list, and cannot be set to 3/),
   "a set for a list": invalidWrite((self) => {
     self.log = new Set([1]);
-  }, /log was set to/),
+  }, /log is a list, and cannot be set to/),
   "an object for a list": invalidWrite((self) => {
     self.log = { 0: 1, length: 1 };
-  }, /log was set to/),
+  }, /log is a list, and cannot be set to/),
   "a record with a missing field": invalidWrite((self) => {
     self.entries.push({ term: 1 });
   }, /entries\[1\]\.by was set to undefined/),
@@ -89,13 +89,13 @@ export const INVALID_COLLECTION_WRITES: InvalidConstructs = {
   }, /by was given the key x/),
   "a map with a missing key": invalidWrite((_self, s) => {
     s.by = { l: 1 };
-  }, /by is a map .* and was set to|by\[r\]/),
+  }, /by was assigned without r/),
   "a map with an extra key": invalidWrite((_self, s) => {
     s.by = { l: 1, r: 1, x: 1 };
   }, /by was given the key x/),
   "a map of lists too short": invalidWrite((self) => {
     self.logs = [[true]];
-  }, /logs is a map .* and was set to/),
+  }, /logs was assigned without/),
   "a map value outside its domain": invalidWrite((self) => {
     self.next[0] = 3;
   }, /next\[server1\] was set to 3/),
@@ -142,9 +142,6 @@ export const INVALID_COLLECTION_WRITES: InvalidConstructs = {
   }, /the effect modifies an immutable value/),
   "a list in a message written to": invalidWrite((_self, _s, { m }) => {
     m.log.push(0);
-  }, /the effect modifies an immutable value/),
-  "an element written to": invalidWrite((self) => {
-    self.entries[0].term = 2;
   }, /the effect modifies an immutable value/),
   "arguments written to": rejectedBySampling(
     { effect: (_s, args) => void (args.i = 1) },

@@ -229,13 +229,14 @@ test.each([
       if ((await compare(body, runs++ % 20 === 0)) === undefined) accepted++;
     });
     await fc.assert(agrees, { numRuns });
-    expect(accepted / numRuns).toBeGreaterThan(0.6);
+    expect(accepted / numRuns).toBeGreaterThan(0.9);
   },
 );
 
 describe("in every engine and mode", () => {
   test.each([
     "s.a.n++",
+    "s.list[0].n++",
     "s.row = { n: 3 }; s.rows[0] = { n: 0 }",
     "try { s.a.n++; s.b.n = 2 } catch { s.count = 9 }",
     "try { s.row = { n: 3 } } catch (error) { throw new Error('wrapped') }",
@@ -278,7 +279,6 @@ describe("in every engine and mode", () => {
     ["const was = same(s.a, s.list[0]); if (++s.a.n + s.a.n > 1) s.flag = was", "equal(a, b)"],
     ["const { a } = s, was = same(a, s.list[0]); a.n++; if (a.n > 0) s.flag = was", "equal(a, b)"],
     ["const { a } = s; a.n++; s.flag = same(a, s.cache[0]); a.n++", "equal(a, b)"],
-    ["s.list[0].n++", "immutable"],
     [
       "const own = { n: 0 }; s.list.push(own); own.n++; s.count = s.list.at(-1).n; own.n--",
       "undoes",

@@ -8,19 +8,28 @@ import { formatUnknown } from "../schema/format.ts";
 import type { Schema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 
+/** Creating an error takes longer than most effects, and this one is never shown. */
+const RERUN_REQUEST = new Error("a draft cannot make this write");
+
+/** Ends a run in which the effect cannot go on. run-effect.ts then starts another. */
+export const requestRerun = (): never => rejectWrite(RERUN_REQUEST);
+
 /** An effect edited an object of which it had already stored a copy. */
 export class LostEditError extends SpecError {}
 
 /** An object literal that an effect has stored, with its fields at that time. */
-export interface Snapshot {
+interface Snapshot {
   readonly literal: object;
   readonly fields: readonly unknown[];
-  /** Whether stored-objects.ts takes care of later edits. */
-  isFollowed: boolean;
+  /** Whether the state refers to the object itself, so that it sees later edits. */
+  readonly isLinked: boolean;
 }
 
-/** What the running effect has stored. It is undefined between effects. */
-let snapshots: Snapshot[] | undefined;
+/** What the running effect has stored. */
+const snapshots: Snapshot[] = [];
+let isRunning = false;
+
+export const isEffectRunning = (): boolean => isRunning;
 
 /** The objects that earlier calls edited after storing them. One that comes again is a constant. */
 const editedLiterals = new WeakSet<object>();
@@ -34,57 +43,48 @@ export const callEffect = (
   draft: unknown,
   args: Arguments,
 ): unknown => {
+  // The watchdog may have ended the last effect without running its `finally` blocks.
   REJECTED_WRITE.error = undefined;
-  // The watchdog ends an effect without running `finally` blocks.
-  REJECTED_WRITE.onIgnored = undefined;
-  const stored: Snapshot[] = [];
-  snapshots = stored;
+  REJECTED_WRITE.redirect = undefined;
+  if (snapshots.length !== 0) snapshots.length = 0;
+  isRunning = true;
   let returned: unknown;
   try {
     returned = effect(draft, args);
   } catch (error) {
-    throw endEffect(stored) ?? error;
+    throw endEffect() ?? error;
   }
-  const error = endEffect(stored);
+  const error = endEffect();
   // The caller rejects an asynchronous effect, and handles its promise.
   if (error !== undefined && !(returned instanceof Promise)) throw error;
   return returned;
 };
 
 /** Returns the error for a write that was rejected or lost, if there is one. */
-const endEffect = (stored: readonly Snapshot[]): Error | undefined => {
+const endEffect = (): Error | undefined => {
   let { error } = REJECTED_WRITE;
   REJECTED_WRITE.error = undefined;
-  snapshots = undefined;
-  for (const snapshot of stored) {
-    if (!isEdited(snapshot)) continue;
-    editedLiterals.add(snapshot.literal);
-    if (!snapshot.isFollowed) error ??= createLostEditError(snapshot);
+  isRunning = false;
+  for (let i = 0; i < snapshots.length; i++) {
+    const { literal, fields, isLinked } = snapshots[i];
+    if (areSameItems(Object.values(literal), fields)) continue;
+    editedLiterals.add(literal);
+    if (isLinked) continue;
+    error ??= new LostEditError(
+      `the effect changes an object to ${formatUnknown(literal)} after it has stored it. Here the state holds a copy, so the change would be lost. Store the object after the last change.`,
+    );
   }
   return error;
-};
-
-export const isEdited = ({ literal, fields }: Snapshot): boolean =>
-  !areSameItems(Object.values(literal), fields);
-
-export const createLostEditError = ({ literal }: Snapshot): LostEditError =>
-  new LostEditError(
-    `the effect changes an object to ${formatUnknown(literal)} after it has stored it. Here the state holds a copy, so the change would be lost. Store the object after the last change.`,
-  );
-
-/** Runs a write of the running effect, and returns the snapshots of what it has stored. */
-export const collectSnapshots = (write: () => void): readonly Snapshot[] => {
-  const start = snapshots?.length;
-  write();
-  return snapshots?.slice(start) ?? [];
 };
 
 export const areSameItems = (a: readonly unknown[], b: readonly unknown[]): boolean =>
   a.length === b.length && a.every((item, i) => Object.is(item, b[i]));
 
+export const isObject = (value: unknown): boolean => typeof value === "object" && value !== null;
+
 /** Whether the value is an object or an array of the spec's own. */
-const isLiteral = (value: unknown): value is object => {
-  if (typeof value !== "object" || value === null || DRAFT_ARRAYS.has(value)) return false;
+export const isLiteral = (value: Untyped): boolean => {
+  if (!isObject(value) || DRAFT_ARRAYS.has(value) || isInterned(value)) return false;
   const prototype = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === Array.prototype;
 };
@@ -96,9 +96,9 @@ export const copyOnStore = (schema: Schema, value: unknown): unknown => {
   return copy;
 };
 
-/** Notes that the state now holds a copy of this value. */
-export const noteStored = (value: unknown): void => {
-  if (snapshots === undefined || !isLiteral(value) || isInterned(value)) return;
+/** Notes that the state now holds a copy of this value, or, if `isLinked`, the value itself. */
+export const noteStored = (value: Untyped, isLinked = false): void => {
+  if (!isRunning || !isLiteral(value)) return;
   if (editedLiterals.has(value))
     rejectWrite(
       new LostEditError(
@@ -106,9 +106,16 @@ export const noteStored = (value: unknown): void => {
       ),
     );
   const fields = Object.values(value);
-  snapshots.push({ literal: value, fields, isFollowed: false });
-  fields.forEach(noteStored);
+  snapshots.push({ literal: value, fields, isLinked });
+  if (!isLinked) for (const field of fields) noteStored(field);
 };
+
+/** The methods of a list that compare its elements by content. */
+export const SEARCH_METHODS: ReadonlySet<PropertyKey> = new Set([
+  "includes",
+  "indexOf",
+  "lastIndexOf",
+]);
 
 /** The lists and maps that effects are given. They may be edited after they were copied. */
 export const DRAFT_ARRAYS: WeakSet<object> = new WeakSet();
@@ -119,19 +126,22 @@ export const DRAFT_ARRAYS: WeakSet<object> = new WeakSet();
  */
 export const copyElements = (schema: Schema, container: Untyped): void => {
   if (schema.kind !== "list" && schema.kind !== "map") return;
-  if (typeof container !== "object" || container === null) return;
+  if (!isObject(container)) return;
+  const keys = Object.keys(container);
+  if (schema.kind === "map" && keys.length !== schema.keys.values.length) requestRerun();
   const element = schema.kind === "list" ? schema.of : schema.values;
-  for (const key of Object.keys(container)) {
+  for (const key of keys) {
     const value = container[key];
-    if (schema.kind === "map" && (element.kind === "list" || element.kind === "map"))
+    if (schema.kind === "map" && element.kind === "list") {
+      if (DRAFT_ARRAYS.has(value)) requestRerun();
       copyElements(element, value);
-    else if (holdsStatePart(value)) Reflect.set(container, key, copyOnStore(element, value));
+    } else if (holdsStatePart(value)) Reflect.set(container, key, copyOnStore(element, value));
     else noteStored(value);
   }
 };
 
 /** Whether the value is or contains something that effects edit in place. */
-export const holdsStatePart = (value: unknown): boolean => {
-  if (typeof value !== "object" || value === null || isInterned(value)) return false;
+const holdsStatePart = (value: Untyped): boolean => {
+  if (!isObject(value) || isInterned(value)) return false;
   return !isLiteral(value) || Object.values(value).some(holdsStatePart);
 };

@@ -1,0 +1,314 @@
+// The records, maps and lists of a working copy. Each reads a member from the engine's draft when
+// the effect first asks for it, since engines memoize an effect by what it reads. Writes stay here
+// until the effect has ended.
+import { createProxyTarget, makePrintable } from "../../../specs/language/inspect.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { isProbedName, toText } from "../../../specs/language/strict.ts";
+import type { Arguments, ModelAction } from "../definition/model.ts";
+import { formatUnknown } from "../schema/format.ts";
+import type { Untyped } from "../schema/schema.ts";
+import { normalize } from "../schema/values.ts";
+import { MAP_METHODS } from "../state/map-methods.ts";
+import { DRAFT_ARRAYS, isLiteral, isObject, noteStored, SEARCH_METHODS } from "./checked-writes.ts";
+import { Collection } from "./collections.ts";
+import type { EffectRun } from "./effect-run.ts";
+import { freezeProxyTarget, IMMER_DRAFTABLE, withCopyingLibraries } from "./libraries.ts";
+import { createUnknownMemberError, type StateLocation } from "./state-location.ts";
+import { type Origin, type Part, runWrite, Value, WorkingCopy } from "./values.ts";
+
+/** Calls an effect on a working copy of `draft`, and then writes the changes to `draft`. */
+export const callOnWorkingCopy = (
+  run: EffectRun,
+  effect: ModelAction["effect"],
+  root: StateLocation,
+  draft: unknown,
+  args: Arguments,
+): unknown => {
+  const copy = new WorkingCopy(run);
+  const state = openPart(copy, root, draft);
+  try {
+    const returned = withCopyingLibraries(() => copy.inSpec(() => effect(state.show(), args)));
+    if (!run.isStopped) state.writeBack({ draft }, "draft");
+    return returned;
+  } finally {
+    copy.finish();
+  }
+};
+
+/** Returns the part for what the engine's draft holds at a location. */
+const openPart = (copy: WorkingCopy, location: StateLocation, draft: unknown): Part => {
+  if (location.isValue) return new Value(copy, location, draft, "draft");
+  if (location.isCollection) return new Collection(copy, location, draft, false);
+  return new Container(copy, location, draft, "draft");
+};
+
+/** Returns the part for a value that the effect stores. A part from another location is copied. */
+const storePart = (
+  copy: WorkingCopy,
+  location: StateLocation,
+  value: Untyped,
+  origin: Origin,
+): Part => {
+  if (location.isValue) return new Value(copy, location, copy.storeValue(location, value), origin);
+  const given = copy.parts.get(value);
+  copy.run.addToLog(given?.location);
+  // As in `s.node[n] = { ...s.node[n], term: 0 }`, which keeps the node's sets and lists.
+  if (given?.location === location) return given;
+  requireShape(location, value);
+  if (location.isCollection) {
+    const members = copy.toData(value);
+    copy.run.addValueToLog(members);
+    noteStored(value);
+    return new Collection(copy, location, members, true);
+  }
+  if (given instanceof Container && origin === "assigned" && location.holdsOnlyValues)
+    given.copiedTo = location;
+  copy.run.addOwnObject(value);
+  const source =
+    given?.toData() ??
+    copy.findRecord(value)?.toData() ??
+    (isLiteral(value) ? value : copyMembers(location, value));
+  return new Container(copy, location, source, origin);
+};
+
+const requireShape = (location: StateLocation, value: Untyped): void => {
+  const { type, path, names, hasNamedParts } = location;
+  const isIterable = isObject(value) && Symbol.iterator in value;
+  const fits =
+    type.kind === "list" ? Array.isArray(value) : hasNamedParts ? isObject(value) : isIterable;
+  if (type.kind === "network")
+    throw new SpecError(
+      `${path} was replaced. A network is edited in place: use its methods, such as send or add.`,
+    );
+  if (!fits)
+    throw new SpecError(`${path} is a ${type.kind}, and cannot be set to ${formatUnknown(value)}.`);
+  if (!hasNamedParts) return;
+  // As in `init`, only a literal is checked for more fields. A message may stand for a record.
+  const isChecked = isLiteral(value) || type.kind === "map";
+  const unknown = isChecked && Object.keys(value).find((name) => !location.at(name));
+  if (unknown) throw createUnknownMemberError(type, path, unknown);
+  const missing = location.isPartialMap ? [] : names.filter((name) => !Object.hasOwn(value, name));
+  if (missing.length > 0)
+    throw new SpecError(
+      `${path} was assigned without ${missing.join(", ")}. Give every ${type.kind === "map" ? "key" : "field"}, or keep the others with a spread: { ...old, name: value }.`,
+    );
+};
+
+const copyMembers = ({ type }: StateLocation, value: Untyped): object =>
+  type.kind === "list" ? Array.from(value) : { ...value };
+
+const ARRAY_MEMBERS: Untyped = makePrintable([]);
+const RECORD_PROTOTYPE: Untyped = makePrintable(
+  Object.create(Object.prototype, {
+    [IMMER_DRAFTABLE]: { value: true },
+    [Symbol.toPrimitive]: { value: toText },
+  }),
+);
+
+/** A record, map or list, and the handler of its proxy. */
+class Container implements Part, ProxyHandler<object> {
+  readonly location: StateLocation;
+  /** Set once the effect has assigned this list or map to another location. */
+  copiedTo: StateLocation | undefined;
+  readonly #copy: WorkingCopy;
+  readonly #origin: Origin;
+  /** The engine's draft, or the assigned object. The effect may go on to change the latter. */
+  #source: Untyped;
+  /** Whether writes go to `#source` too. */
+  #writesToSource = false;
+  /** The members that were read or written, each with the value that it was made from. */
+  readonly #members = new Map<string, { readonly part: Part; readonly given: unknown }>();
+  /** For a list from the draft: its current length, and how many of its old elements are left. */
+  #length = 0;
+  #keptLength = 0;
+  #proxy: object;
+
+  constructor(copy: WorkingCopy, location: StateLocation, source: Untyped, origin: Origin) {
+    this.#copy = copy;
+    this.location = location;
+    this.#source = source;
+    this.#origin = origin;
+    this.#proxy = this.#createProxy();
+    // The parts of the state in an assigned object are copied now, before they change.
+    if (origin !== "draft") for (const name of this.#listNames()) this.#getMember(name);
+    else if (location.isList) this.#length = this.#keptLength = source.length;
+  }
+
+  #createProxy(): object {
+    const { isArray } = this.location;
+    const proxy = new Proxy(createProxyTarget(isArray ? [] : this), this);
+    this.#copy.parts.set(proxy, this);
+    if (isArray) DRAFT_ARRAYS.add(proxy);
+    return proxy;
+  }
+
+  #getLength(): number {
+    if (!this.location.isList) return this.location.names.length;
+    return this.#origin === "draft" ? this.#length : this.#source.length;
+  }
+
+  #listNames(): readonly string[] {
+    if (!this.location.isList) return this.location.names;
+    return Array.from({ length: this.#getLength() }, (_, i) => String(i));
+  }
+
+  #getMember(name: string): Part {
+    const { isList, isPartialMap } = this.location;
+    const isDraft = this.#origin === "draft";
+    const known = this.#members.get(name);
+    if (isDraft && known !== undefined) return known.part;
+    const isGone = isDraft
+      ? isList && Number(name) >= this.#keptLength
+      : !Object.hasOwn(this.#source, name);
+    const given = isGone ? (isPartialMap ? null : undefined) : this.#source[name];
+    if (known !== undefined && Object.is(known.given, given)) return known.part;
+    const location = this.location.at(name) as StateLocation;
+    const part = isDraft
+      ? openPart(this.#copy, location, given)
+      : storePart(this.#copy, location, given, "nested");
+    this.#members.set(name, { part, given });
+    return part;
+  }
+
+  #write(name: string, value: Untyped): void {
+    const { type, path, isList } = this.location;
+    const location = this.location.at(name);
+    const isLength = isList && name === "length";
+    if (location === undefined && !isLength) throw createUnknownMemberError(type, path, name);
+    if (this.copiedTo !== undefined)
+      throw new SpecError(
+        `the effect changes ${path} after it has assigned it to ${this.copiedTo.path}. In JavaScript both would change, but the state holds a copy. To move it, give ${path} a new value. To copy it, use a spread.`,
+      );
+    this.#copy.run.addValueToLog([path, name, isLength && value]);
+    if (location !== undefined)
+      this.#members.set(name, {
+        part: storePart(this.#copy, location, value, "assigned"),
+        given: value,
+      });
+    if (this.#origin !== "draft") this.#getWritableSource()[name] = value;
+    else if (isLength) this.#resize(value);
+    else if (isList) this.#length = Math.max(this.#length, Number(name) + 1);
+  }
+
+  /** `s.list = own; s.list.push(x)` changes `own`, as it does on a draft. A record is a copy. */
+  #getWritableSource(): Untyped {
+    if (this.#writesToSource) return this.#source;
+    const isLinked = this.#origin === "assigned" && this.location.holdsOnlyValues;
+    if (!isLinked || !this.#copy.run.isCreatedByEffect(this.#source)) {
+      noteStored(this.#source);
+      this.#source = copyMembers(this.location, this.#source);
+    }
+    this.#writesToSource = true;
+    return this.#source;
+  }
+
+  #resize(length: number): void {
+    for (let i = length; i < this.#length; i++) this.#members.delete(String(i));
+    this.#length = length;
+    this.#keptLength = Math.min(this.#keptLength, length);
+  }
+
+  show(): object {
+    return this.#proxy;
+  }
+
+  toData(): Untyped {
+    const data: Untyped = this.location.isArray ? [] : {};
+    for (const name of this.#listNames()) data[name] = this.#getMember(name).toData();
+    return data;
+  }
+
+  writeBack(parent: Untyped, name: string): void {
+    if (this.#origin === "draft") return this.#writeChanges(this.#source);
+    if (this.location.isList) parent[name] = this.toData();
+    else for (const key of this.#listNames()) this.#getMember(key).writeBack(parent[name], key);
+  }
+
+  #writeChanges(draft: Untyped): void {
+    if (this.location.isList)
+      for (const length of [this.#keptLength, this.#length])
+        if (draft.length !== length) draft.length = length;
+    for (const [name, { part }] of this.#members) part.writeBack(draft, name);
+  }
+
+  // The rest are the traps of the proxy.
+
+  get(_: object, name: string | symbol): unknown {
+    const { location } = this;
+    if (typeof name === "symbol" || location.at(name) === undefined)
+      return this.#getInherited(name);
+    return this.#copy.inChecker(() => {
+      this.#copy.run.addToLog(location);
+      this.#copy.run.addToLog(name);
+      return this.#getMember(name).show();
+    });
+  }
+
+  #getInherited(name: string | symbol): unknown {
+    const { type, isArray, isList } = this.location;
+    if (isArray && name === "length") return this.#getLength();
+    if (type.kind === "map" && Object.hasOwn(MAP_METHODS, name)) return MAP_METHODS[name as "has"];
+    if (isArray && SEARCH_METHODS.has(name))
+      return (sought: unknown, ...rest: unknown[]) => this.#search(name, sought, rest);
+    const inherited = isArray ? ARRAY_MEMBERS : RECORD_PROTOTYPE;
+    if (isList || typeof name === "symbol" || name in inherited || isProbedName(name))
+      return inherited[name];
+    throw this.location.createReadError(name);
+  }
+
+  /** `includes` and `indexOf` compare values by content, as they do on a draft. */
+  #search(method: string | symbol, sought: unknown, rest: unknown[]): unknown {
+    const element = this.location.at("0") as StateLocation;
+    if (!element.isValue) return ARRAY_MEMBERS[method].call(this.#proxy, sought, ...rest);
+    return this.#copy.inChecker(() =>
+      this.toData()[method](normalize(element.schema, this.#copy.toData(sought)), ...rest),
+    );
+  }
+
+  set(_: object, name: string | symbol, value: unknown): boolean {
+    return runWrite(this.#copy, () => this.#write(String(name), value));
+  }
+
+  deleteProperty(target: object, name: string | symbol): boolean {
+    return this.set(target, name, this.location.isPartialMap ? null : undefined);
+  }
+
+  #hasOwn(name: string | symbol): boolean {
+    if (typeof name === "symbol" || this.location.at(name) === undefined) return false;
+    if (!this.location.isList) return true;
+    if (this.#origin !== "draft") return this.#source[name] !== undefined;
+    const known = this.#members.get(name);
+    return known === undefined ? Number(name) < this.#keptLength : known.given !== undefined;
+  }
+
+  has(target: object, name: string | symbol): boolean {
+    return this.#hasOwn(name) || name in target;
+  }
+
+  ownKeys(): string[] {
+    return this.location.isArray ? [...this.#listNames(), "length"] : [...this.#listNames()];
+  }
+
+  getOwnPropertyDescriptor(target: object, name: string | symbol): PropertyDescriptor | undefined {
+    if (Object.hasOwn(target, name)) return Reflect.getOwnPropertyDescriptor(target, name);
+    // A getter keeps `Object.keys` from counting as a read of every value.
+    const accessor = { get: () => this.get(target, name), set() {} };
+    return this.#hasOwn(name) ? { ...accessor, enumerable: true, configurable: true } : undefined;
+  }
+
+  getPrototypeOf(): object {
+    return this.location.isArray ? Array.prototype : RECORD_PROTOTYPE;
+  }
+
+  /** The state must stay writable, so later reads get a new proxy. */
+  preventExtensions(target: object): boolean {
+    if (!Object.isExtensible(target)) return true;
+    const frozen = this.#proxy;
+    this.#proxy = this.#createProxy();
+    return freezeProxyTarget(frozen, target);
+  }
+
+  defineProperty(target: object, name: string | symbol, member: PropertyDescriptor): boolean {
+    return !Object.isExtensible(target) && Reflect.defineProperty(target, name, member);
+  }
+}

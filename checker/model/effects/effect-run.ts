@@ -1,0 +1,89 @@
+// The settings of one run of an effect on a working copy, and the record of what it has done.
+import { REJECTED_WRITE } from "../../../specs/language/rejected-write.ts";
+import type { Untyped } from "../schema/schema.ts";
+import { areSameItems, isLiteral, isObject, noteStored, requestRerun } from "./checked-writes.ts";
+import type { RecordedRun, Replay } from "./replay.ts";
+import type { StateLocation } from "./state-location.ts";
+
+export interface RunOptions {
+  /** The locations whose immutable records the effect gets as editable ones. */
+  readonly editable: readonly StateLocation[];
+  /**
+   * Whether an object that the effect has stored reads back as itself, and not as a shared value.
+   * That is needed if it goes on to change the object: `s.a = own; const a = s.a; own.n++`.
+   */
+  readonly showsOwnObjects?: boolean;
+  /** An earlier run, whose path this one should take. */
+  readonly previous?: EffectRun;
+  readonly replay?: Replay;
+}
+
+export class EffectRun implements RecordedRun {
+  readonly options: RunOptions;
+  /** What the effect has read and written, up to a rejected write. Equal logs mean the same path. */
+  readonly log: unknown[] = [];
+  /** The locations from which it has read a shared record. */
+  readonly sharedReads: StateLocation[] = [];
+  /** For each edit of an editable record, the length of the log before it. */
+  readonly edits: number[] = [];
+  readonly recordUses: number[][] = [];
+  readonly versions: unknown[][] = [];
+  /** Whether the log differs from that of the previous run, other than by being longer or shorter. */
+  hasDeparted = false;
+  /** Set if the run stopped because `isCreatedByEffect` had no run to compare with. */
+  needsPreviousRun = false;
+  /** The objects of its own that the effect has stored, each with the length of the log then. */
+  readonly #ownObjects = new Map<unknown, number>();
+
+  constructor(options: RunOptions) {
+    this.options = options;
+  }
+
+  /** An effect may catch the error for a rejected write. What it does after that does not count. */
+  get isStopped(): boolean {
+    return REJECTED_WRITE.error !== undefined;
+  }
+
+  addToLog(entry: unknown): void {
+    if (this.isStopped) return;
+    const expected = this.options.previous?.log ?? [];
+    const index = this.log.push(entry) - 1;
+    if (index < expected.length && !Object.is(entry, expected[index])) this.hasDeparted = true;
+  }
+
+  /** Logs plain data by content, since each run creates objects of its own. */
+  addValueToLog(value: Untyped): void {
+    if (!isObject(value)) return this.addToLog(typeof value === "function" ? Function : value);
+    for (const name of Object.keys(value).sort()) {
+      this.addToLog(name);
+      this.addValueToLog(value[name]);
+    }
+  }
+
+  hasSameLog({ log }: EffectRun): boolean {
+    return areSameItems(this.log, log);
+  }
+
+  /** Notes that the state now refers to an object of the effect's own, and those nested in it. */
+  addOwnObject(object: Untyped): void {
+    if (!isLiteral(object) || this.#ownObjects.has(object)) return;
+    noteStored(object, true);
+    this.#ownObjects.set(object, this.log.length);
+    for (const member of Object.values(object)) this.addOwnObject(member);
+  }
+
+  /**
+   * Whether a write through the state may reach this object. After `s.a = x; s.a.n++`, `x.n` must
+   * have changed too, unless `x` is a constant of the spec. Only a constant comes in two runs.
+   */
+  isCreatedByEffect(object: object): boolean {
+    const storedAt = this.#ownObjects.get(object);
+    if (storedAt === undefined || Object.isFrozen(object) || this.isStopped || this.hasDeparted)
+      return false;
+    const { previous } = this.options;
+    if (previous !== undefined && storedAt <= previous.log.length)
+      return !previous.#ownObjects.has(object);
+    this.needsPreviousRun = true;
+    return requestRerun();
+  }
+}

@@ -1,0 +1,77 @@
+// Finds out whether `===` has noticed that an editable record is not the shared object for its value.
+//
+// JavaScript cannot intercept `===`. So the effect is replayed twice, with a stand-in for each
+// editable record: once the shared object for its value, and once a new object with the same fields.
+// Nothing else differs, so different logs mean that the effect has compared the stand-in.
+//
+// A replay should take the real run's path, so the fields of a stand-in are redirected to its record.
+// But the effect may hold the same shared object from another location too. Therefore they are
+// redirected only at those points of the log at which the real run used the record.
+import { mapParts } from "../definition/rival-objects.ts";
+
+/** What a replay needs to know of the real run. Editable records are numbered as they are created. */
+export interface RecordedRun {
+  /** For each length of the log, the editable records that were used then, in order. */
+  readonly recordUses: readonly (readonly number[] | undefined)[];
+  /** `versions[n][record]` is the shared value of an editable record after `n` edits. */
+  readonly versions: readonly (readonly unknown[])[];
+}
+
+export class Replay {
+  readonly #real: RecordedRun;
+  readonly #editCount: number;
+  readonly #showsShared: boolean;
+  /** For each editable record, the stand-in for each value with which it was shown. */
+  readonly #standIns: Map<unknown, object>[] = [];
+  readonly #valuesByStandIn = new Map<object, unknown>();
+  readonly #lateCopies = new Map<object, object>();
+
+  /**
+   * One replay examines the comparisons that are made after exactly `editCount` edits. A record that
+   * is read earlier may be kept in a variable, so it is shown with the value that it will have then.
+   */
+  constructor(real: RecordedRun, editCount: number, showsShared: boolean) {
+    this.#real = real;
+    this.#editCount = editCount;
+    this.#showsShared = showsShared;
+  }
+
+  /** Returns the stand-in for a record whose value is `current` after `editsSoFar` edits. */
+  getStandIn(
+    record: number,
+    current: object,
+    editsSoFar: number,
+    copy: (value: object) => object,
+  ): object {
+    const later = editsSoFar < this.#editCount && this.#real.versions[this.#editCount][record];
+    const value = (later || current) as object;
+    const standIns = (this.#standIns[record] ??= new Map());
+    const standIn =
+      standIns.get(value) ?? (this.#showsShared && canRedirect(value) ? value : copy(value));
+    standIns.set(value, standIn);
+    this.#valuesByStandIn.set(standIn, value);
+    return standIn;
+  }
+
+  /** Returns what to show of a shared value. One that is read too late must not match a stand-in. */
+  showShared(value: object, editsSoFar: number): object {
+    if (editsSoFar <= this.#editCount || !this.#standIns.some((one) => one.has(value)))
+      return value;
+    if (!this.#lateCopies.has(value))
+      this.#lateCopies.set(
+        value,
+        mapParts(value, (field) => field),
+      );
+    return this.#lateCopies.get(value) as object;
+  }
+
+  /** Returns the number of the record that an object stands for at this point of the log, if any. */
+  findRecord(object: object, logLength: number): number | undefined {
+    const value = this.#valuesByStandIn.get(object) ?? object;
+    return this.#real.recordUses[logLength]?.findLast((one) => this.#standIns[one]?.has(value));
+  }
+}
+
+/** A value outside its type, or a listed object that the spec has frozen, has ordinary fields. */
+const canRedirect = (value: object): boolean =>
+  Object.getOwnPropertyDescriptor(value, Object.keys(value)[0])?.set !== undefined;

@@ -1,0 +1,122 @@
+// Names the parts of a state, and says what kind of part each one is.
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { formatScalar, formatSchema } from "../schema/format.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
+import {
+  isDense,
+  isScalar,
+  type RecordSchema,
+  type ScalarSchema,
+  type Schema,
+} from "../schema/schema.ts";
+import { getVariableSchemas, type Variables } from "../schema/variables.ts";
+import { describeUnknownField, describeUnknownKey, StateReadError } from "../state/read-errors.ts";
+
+const isRecord = (schema: Schema): schema is RecordSchema =>
+  schema.kind === "record" || schema.kind === "ghost";
+
+export const isImmutable = (schema: Schema): boolean =>
+  isScalar(schema) || schema.kind === "tuple" || schema.kind === "variants";
+
+/** Maps each property name of a map to its key. */
+export const getKeysByName = memoizeByObject(
+  (keys: ScalarSchema): ReadonlyMap<string, unknown> =>
+    new Map(keys.values.map((key) => [String(key), key])),
+);
+
+/** A location in the state. All elements of a list have the same one. */
+export class StateLocation {
+  readonly schema: Schema;
+  /** The schema without `optional`. */
+  readonly type: Schema;
+  /** The name in error messages, such as `node[server1].log`. */
+  readonly path: string;
+  /** The fields of a record, or the keys of a map. */
+  readonly names: readonly string[] = [];
+  /** Whether it holds an immutable value, as does everything inside a list or another value. */
+  readonly isValue: boolean;
+  readonly isRecord: boolean;
+  readonly isList: boolean;
+  readonly isCollection: boolean;
+  readonly isPartialMap: boolean;
+  /** Whether it is a list, or a map with the keys 0, 1, 2 and so on. */
+  readonly isArray: boolean;
+  /** Whether it is a record or a map that is edited in place. */
+  readonly hasNamedParts: boolean;
+  /** Whether it is a list, or a map of values or lists. A draft can assign these as a whole. */
+  readonly holdsOnlyValues: boolean;
+  readonly #parts = new Map<string, StateLocation | undefined>();
+
+  constructor(schema: Schema, path = "", isInValue = false) {
+    const type = schema.kind === "optional" ? (schema.of as Schema) : schema;
+    this.schema = schema;
+    this.type = type;
+    this.path = path;
+    if (isRecord(type)) this.names = Object.keys(type.fields);
+    if (type.kind === "map") this.names = type.keys.values.map(String);
+    this.isValue = isInValue || isImmutable(schema);
+    this.isRecord = isRecord(type);
+    this.isList = type.kind === "list";
+    this.isCollection = type.kind === "set" || type.kind === "network";
+    this.isPartialMap = isPartialMap(type);
+    this.isArray = this.isList || (type.kind === "map" && isDense(type.keys));
+    this.hasNamedParts = !this.isValue && (this.isRecord || type.kind === "map");
+    this.holdsOnlyValues = holdsOnlyValues(schema);
+  }
+
+  /** Returns the field, map entry or element with this name, if there is one. */
+  at(name: string | symbol): StateLocation | undefined {
+    if (typeof name === "symbol" || (this.isList && !/^\d+$/.test(name))) return undefined;
+    const key = this.isList ? "" : name;
+    if (!this.#parts.has(key)) this.#parts.set(key, this.#find(name));
+    return this.#parts.get(key);
+  }
+
+  #find(name: string): StateLocation | undefined {
+    const { type, path, isValue } = this;
+    if (type.kind === "list") return new StateLocation(type.of, `${path}[…]`, true);
+    if (isRecord(type) && Object.hasOwn(type.fields, name))
+      return new StateLocation(type.fields[name], path ? `${path}.${name}` : name, isValue);
+    if (type.kind !== "map") return undefined;
+    const key = getKeysByName(type.keys).get(name);
+    if (key === undefined) return undefined;
+    return new StateLocation(type.values, `${path}[${formatScalar(type.keys, key)}]`);
+  }
+
+  createReadError(name: string): StateReadError {
+    const { type, path, names } = this;
+    const describe =
+      type.kind === "map" ? describeUnknownKey(type.keys, name) : describeUnknownField(name, names);
+    return new StateReadError(undefined, describe, path);
+  }
+}
+
+export const isPartialMap = (schema: Schema): boolean =>
+  schema.kind === "map" && schema.values.kind === "optional";
+
+export const holdsOnlyValues = (schema: Schema): boolean =>
+  schema.kind === "list" ||
+  (schema.kind === "map" && (isImmutable(schema.values) || schema.values.kind === "list"));
+
+const getStateLocation = memoizeByObject(
+  (variables: Variables) =>
+    new StateLocation({ kind: "record", fields: getVariableSchemas(variables) }),
+);
+
+/** Returns the location of the whole state, or of the variable that a fault acts on. */
+export const getRootLocation = (variables: Variables, upon?: string): StateLocation =>
+  upon === undefined
+    ? getStateLocation(variables)
+    : (getStateLocation(variables).at(upon) as StateLocation);
+
+/** Creates the error for an assignment to a field or key that the schema does not have. */
+export const createUnknownMemberError = (schema: Schema, path: string, name: string): SpecError => {
+  if (schema.kind === "map")
+    return new SpecError(
+      `${path} was given the key ${name}. It has one value for each of ${formatSchema(schema.keys)}: assign to its keys one by one.`,
+    );
+  const names = Object.keys((schema as RecordSchema).fields).join(", ");
+  return new SpecError(
+    `${path && `${path}.`}${name} was assigned, but there is no such ${path ? "field" : "variable"}; the ${path ? "fields" : "variables"} are ${names}.`,
+  );
+};
