@@ -243,13 +243,16 @@ export const conform: CommandRow<ConformFlags> = {
 any part of the state:
   {"does":"rmPrepare","args":{"rm":"rm1"}}
   {"does":"tmCommit","after":{"tm":{"state":"committed"}}}
-If the nodes have no common clock, pass one file per node. Use "-" for stdin.
+Other fields, and lines without "does" or any state, belong to your logger and are ignored. If the
+nodes have no common clock, pass one file per node. Use "-" for stdin.
 
 With --simulate, the target is an implementation, such as raft, or a file that exports a
 conformance plan. A run that diverges is shrunk, and printed with the command that replays it.
 
 Examples:
   quorate conform two-phase-commit/3 run.ndjson
+  quorate conform raft-disk run.ndjson --constants '{"servers":["a","b","c"]}'
+  quorate conform two-phase-commit/3 run.ndjson --split-by txn --complete
   quorate conform two-phase-commit/3 tm.ndjson rm1.ndjson rm2.ndjson rm3.ndjson
   quorate conform ./lock.ts#two run.ndjson --hidden lose
   quorate conform raft trace.ndjson --format etcd-raft

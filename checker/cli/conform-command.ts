@@ -3,17 +3,19 @@
 import { catalogue } from "../../specs/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { checkEtcdFile, type RaftDisk } from "../conform/logs/etcd-raft.ts";
-import type { LogOptions, LogResult } from "../conform/logs/follow-log.ts";
 import { followLog } from "../conform/logs/follow-log.ts";
 import { followInterleavedLogs } from "../conform/logs/interleave.ts";
+import type { LogOptions, LogResult } from "../conform/logs/log-check.ts";
 import { combineFiles, splitByNode } from "../conform/logs/node-logs.ts";
-import { readLog } from "../conform/logs/read-log.ts";
+import { LineParser, readLog } from "../conform/logs/read-log.ts";
+import { followSplitLogs } from "../conform/logs/split-logs.ts";
+import type { NamedInstance } from "../follow/instantiate.ts";
 import { chooseColors } from "../report/colors.ts";
-import { formatLogResult } from "../report/conformance-text.ts";
 import type { ConformanceContext } from "../report/context.ts";
 import { createReportContext } from "../report/context.ts";
+import { formatLogResult, type IgnoredInput } from "../report/log-text.ts";
 import type { ConformFlags } from "./flags.ts";
-import { findTargets } from "./targets/find-targets.ts";
+import { findFollowedTarget } from "./targets/followed-target.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
 import { createTargetSources } from "./targets/target-sources.ts";
 import { saveDivergencePage } from "./traces/export.ts";
@@ -32,25 +34,14 @@ export const conformCommand = async (
   }
   const cwd = process.cwd();
   if (format === "etcd-raft") return checkEtcdTrace(target, files, cwd, output);
-  const found = await findTargets(
-    { targets: [target], ...(constants === undefined ? {} : { constants }) },
-    createTargetSources(cwd),
-  );
-  if (found.length !== 1)
-    throw new SpecError(
-      `${target} has ${found.length} instances, but conform needs exactly one. Choose one of: ${found.map((one) => one.target).join(", ")}`,
-    );
+  const followed = await findFollowedTarget(target, constants, createTargetSources(cwd));
   if (byNode && files.length > 1)
     throw new SpecError(
       "--by-node needs a single file with the events of all nodes. If each node has its own file, remove --by-node.",
     );
-  const [instance] = found;
-  return printResult(
-    instance,
-    await checkLogs(instance, files, cwd, byNode ?? false, toLogOptions(flags)),
-    cwd,
-    output,
-  );
+  const options = toLogOptions(followed, flags);
+  const result = await checkLogs(followed.instance, files, cwd, byNode ?? false, options);
+  return printResult(followed.instance, result, cwd, output, options);
 };
 
 interface Output {
@@ -59,7 +50,18 @@ interface Output {
 }
 
 const PLAN_FLAGS = ["nodes", "runs", "seed", "setup", "replay"];
-const LOG_FLAGS = ["constants", "hidden", "maxHidden", "byNode", "eager", "candidates", "format"];
+const LOG_FLAGS = [
+  "constants",
+  "hidden",
+  "maxHidden",
+  "byNode",
+  "eager",
+  "candidates",
+  "format",
+  "splitBy",
+  "complete",
+  "invariants",
+];
 
 /** Rejects arguments that the chosen mode would ignore. */
 const validateMode = (files: readonly string[], flags: ConformFlags): void => {
@@ -96,17 +98,20 @@ const checkEtcdTrace = async (
   const [entry] = catalogue.filter(({ protocol }) => protocol === "raft-disk");
   const raftDisk = (await entry.load()).raftDisk as RaftDisk;
   const { instance, result } = await checkEtcdFile(raftDisk, file, cwd);
-  return printResult(instance, result, cwd, output);
+  return printResult(instance, result, cwd, output, { invariants: false });
 };
 
 const printResult = (
   instance: AnyInstance,
-  result: LogResult,
+  result: LogResult & IgnoredInput,
   cwd: string,
   { json, html }: Output,
+  options: LogOptions,
 ): number => {
   const context = createLogContext(instance, cwd);
-  const lines = json ? [JSON.stringify(result)] : formatLogResult(instance, result, context);
+  const lines = json
+    ? [JSON.stringify(result)]
+    : formatLogResult(instance, result, context, options);
   process.stdout.write(`${lines.join("\n")}\n`);
   if (html !== undefined) {
     const facts = result.at ? `${result.at.file}, line ${result.at.line}` : "";
@@ -128,23 +133,44 @@ const createLogContext = (instance: AnyInstance, cwd: string): ConformanceContex
   };
 };
 
-const checkLogs = (
+const checkLogs = async (
   instance: AnyInstance,
   files: readonly string[],
   cwd: string,
   byNode: boolean,
   options: LogOptions,
-): Promise<LogResult> => {
-  const logs = files.map((file) => readLog(file, cwd));
-  if (byNode) return followInterleavedLogs(instance, splitByNode(logs[0]), options);
-  return logs.length === 1
-    ? followLog(instance, logs[0], options)
-    : followInterleavedLogs(instance, combineFiles(logs), options);
+): Promise<LogResult & IgnoredInput> => {
+  const parser = new LineParser(options.splitBy);
+  const logs = files.map((file) => readLog(file, cwd, parser.translate));
+  const follow = (): Promise<LogResult> => {
+    if (logs.length === 1 && !byNode) return followLog(instance, logs[0], options);
+    if (options.splitBy !== undefined) return followSplitLogs(instance, logs, byNode, options);
+    const logSet = byNode ? splitByNode(logs[0]) : combineFiles(logs);
+    return followInterleavedLogs(instance, logSet, options);
+  };
+  const result = await follow();
+  const { ignoredFields, skippedLines } = parser;
+  return {
+    ...result,
+    ...(ignoredFields.size > 0 && { ignoredFields: [...ignoredFields] }),
+    ...(skippedLines > 0 && { skippedLines }),
+  };
 };
 
-const toLogOptions = ({ hidden, maxHidden, candidates, eager }: ConformFlags): LogOptions => ({
-  ...(hidden === undefined ? {} : { hidden }),
-  ...(maxHidden === undefined ? {} : { maxHidden }),
-  ...(candidates === undefined ? {} : { candidates }),
-  ...(eager === undefined ? {} : { eager }),
+const INVARIANTS = { always: true, end: "end", never: false } as const;
+
+const toLogOptions = (
+  { names, usesDefaults, invariants: specInvariants = true }: NamedInstance,
+  { hidden, maxHidden, candidates, eager, splitBy, complete, invariants }: ConformFlags,
+): LogOptions => ({
+  names,
+  invariants: invariants === undefined ? specInvariants : INVARIANTS[invariants],
+  // The defaults make states too large to be worth caching.
+  ...(usesDefaults && { engine: "lockstep" }),
+  ...(hidden !== undefined && { hidden }),
+  ...(maxHidden !== undefined && { maxHidden }),
+  ...(candidates !== undefined && { candidates }),
+  ...(eager !== undefined && { eager }),
+  ...(splitBy !== undefined && { splitBy }),
+  ...(complete !== undefined && { complete }),
 });

@@ -186,7 +186,7 @@ const sampleEvenly = <T>(all: readonly T[], maxCount: number): readonly T[] =>
 /** Returns the observation with another value that the spec's variable can have. */
 const perturbPart = (leaf: ObservedPart, salt: number): ObservedPart | undefined => {
   const { part, asked, value, foreign } = leaf;
-  if (foreign !== undefined) return undefined;
+  if (foreign !== undefined || leaf.isPartial) return undefined;
   if (asked === "size") return { ...leaf, value: value + 1, key: "" };
   if (asked !== "is")
     return (value as readonly unknown[]).length === 0

@@ -14,6 +14,8 @@ export type ObservedFields = { readonly [path: string]: Json };
 export interface MatchedStep {
   readonly action: string;
   readonly args: Json;
+  /** For an event of a log, its file and line: `run.ndjson:12`. */
+  readonly location?: string;
   /** The values that were observed after the step. */
   readonly seen: ObservedFields;
   /** The steps of the spec that it may stand for. Empty if the spec did nothing. */
@@ -32,8 +34,8 @@ export interface MatchedStep {
 /** A part of the state whose observed value differs from the spec's. */
 export interface Difference {
   readonly path: string;
-  /** The kind of observation: the whole value, some members, some non-members, or the size. */
-  readonly asked: "is" | "has" | "lacks" | "size";
+  /** What was observed: the value, some members, some non-members, the size or the last element. */
+  readonly asked: "is" | "has" | "lacks" | "size" | "last";
   readonly observed: Json;
   /** Absent if the spec's value has no such field. */
   readonly spec?: Json;
@@ -68,7 +70,7 @@ export interface FailedGuard {
   readonly condition?: string;
   /** The source of the condition. */
   readonly text: string;
-  /** In lockstep: the values that the condition read. */
+  /** The values that the condition read. */
   readonly reads?: readonly StateRead[];
 }
 
@@ -137,6 +139,8 @@ export interface Divergence {
   readonly fitting: readonly NamedStep[];
   /** For `needs-more-hidden`: how many hidden steps are needed, and the path with them. */
   readonly hidden?: { readonly needed: number; readonly path: readonly NamedStep[] };
+  /** Steps of the environment, such as a crash, after which the spec would allow the step. */
+  readonly environment?: readonly NamedStep[];
   /** An earlier hidden step may be missing. With `eager` the run may fit. */
   readonly narrowed?: true;
   /** For `invariant-violated`: a state that matches the run, and the invariants it violates. */

@@ -3,11 +3,13 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import { evaluatePredicate } from "../model/call-spec.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
 import type { Untyped } from "../model/schema/schema.ts";
+import { buildWithoutSearchLimits } from "../model/schema/search-limits.ts";
 import { buildState } from "../model/state/build-state.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 
@@ -17,9 +19,13 @@ const withoutInvariants = new WeakMap<object, Model>();
 /** At most the invariants are checked on observed runs. The other properties are left to `check`. */
 export const getFollowedModel = (instance: Instance<AnySpec>, invariants = true): Model => {
   const models = invariants ? withInvariants : withoutInvariants;
-  const model =
-    models.get(instance) ?? buildModel(instance, invariants ? listInvariantNames(instance) : []);
-  if (!models.has(instance)) validateBounds(model);
+  const known = models.get(instance);
+  if (known) return known;
+  const properties = invariants ? listInvariantNames(instance) : [];
+  const model = buildWithoutSearchLimits(() => buildModel(instance, properties));
+  validateBounds(model);
+  const { name, repeatable, actions } = model.spec;
+  rejectUnknownMembers(`${name}.repeatable`, repeatable, Object.keys(actions));
   models.set(instance, model);
   return model;
 };
@@ -75,3 +81,17 @@ export const listViolatedInvariants = ({ invariants, spec }: Model, state: Plain
         !evaluatePredicate(`${spec.name}: invariant ${name}`, () => holds(state), [state]),
     )
     .map(({ name }) => name);
+
+/** Many runs end in the same state. */
+const getInvariantChecker = memoizeByObject((instance: Instance<AnySpec>) =>
+  memoizeByObject((state: PlainState) => listViolatedInvariants(getFollowedModel(instance), state)),
+);
+
+/** For a run whose invariants are checked only at its end: finds a last state that violates some. */
+export const findBrokenState = (
+  instance: Instance<AnySpec>,
+  states: readonly PlainState[],
+): { readonly state: PlainState; readonly invariants: readonly string[] } | undefined =>
+  states
+    .map((state) => ({ state, invariants: getInvariantChecker(instance)(state) }))
+    .find(({ invariants }) => invariants.length > 0);

@@ -21,6 +21,8 @@ export interface ExpectedAction {
   readonly args: ObservedValues;
   /** The arguments as the hint gave them, if it gave every part of every one. */
   readonly allArgs: Arguments | undefined;
+  /** Whether the step may be a repeat, which changes nothing (see the spec's `repeatable`). */
+  readonly mayRepeat: boolean;
   readonly key: string;
 }
 
@@ -44,9 +46,11 @@ export class HintParser {
   private readonly expectedByKey = new Map<string, ExpectedAction>();
   private readonly hintsByKey = new Map<string, HintSet>();
   private nextIndex = 0;
+  private readonly allowsRepeats: boolean;
 
-  constructor(model: Model) {
+  constructor(model: Model, allowsRepeats = false) {
     this.model = model;
+    this.allowsRepeats = allowsRepeats;
     this.actions = new Map(
       model.actions.map((action) => [action.name, [action, splitParameters(action)]]),
     );
@@ -99,7 +103,7 @@ export class HintParser {
   }
 
   private parseAction(hint: Untyped, location: string): ExpectedAction {
-    if (typeof hint === "string") return this.expectAction(hint, location);
+    if (typeof hint === "string") return this.parseAction({ action: hint }, location);
     if (typeof hint !== "object" || hint === null || typeof hint.action !== "string") {
       throw new SpecError(
         `${location} has the invalid hint ${formatUnknown(hint)}. Use an action's name, { action, args }, { inOrder: [...] }, "stutter" or unobserved.`,
@@ -107,10 +111,11 @@ export class HintParser {
     }
     rejectUnknownMembers(`${location}: a hint`, hint, ["action", "args"]);
     const [action, parameters] = this.findAction(hint.action, location);
-    if (hint.args === undefined) return this.intern(action, NOTHING_OBSERVED);
+    const mayRepeat = this.allowsRepeats && this.model.spec.repeatable?.[action.name] !== undefined;
+    if (hint.args === undefined) return this.intern(action, NOTHING_OBSERVED, mayRepeat);
     const args = parseView(parameters, hint.args, `${location}: ${action.name}`);
     rejectWrongTypes(args, `${location}: ${action.name}`);
-    return this.intern(action, args);
+    return this.intern(action, args, mayRepeat);
   }
 
   private findAction(name: string, location: string): readonly [ModelAction, StatePart] {
@@ -119,11 +124,11 @@ export class HintParser {
     throw createUnknownActionError(this.model, name, location);
   }
 
-  private intern(action: ModelAction, args: ObservedValues): ExpectedAction {
-    const key = `${action.index}(${args.leaves.length === 0 ? "" : args.key})`;
+  private intern(action: ModelAction, args: ObservedValues, mayRepeat = false): ExpectedAction {
+    const key = `${action.index}${mayRepeat ? "*" : ""}(${args.leaves.length === 0 ? "" : args.key})`;
     const cached = this.expectedByKey.get(key);
     if (cached) return cached;
-    const expected = { action, args, allArgs: assembleArguments(action, args), key };
+    const expected = { action, args, allArgs: assembleArguments(action, args), mayRepeat, key };
     this.expectedByKey.set(key, expected);
     return expected;
   }
@@ -155,8 +160,8 @@ const assembleArguments = (
   { leaves }: ObservedValues,
 ): Arguments | undefined => {
   const args: Untyped = {};
-  for (const { part, asked, value } of leaves) {
-    if (asked !== "is") return undefined;
+  for (const { part, asked, value, isPartial } of leaves) {
+    if (asked !== "is" || isPartial) return undefined;
     let holder = args;
     for (const key of part.at.slice(0, -1)) holder = holder[key] ??= {};
     holder[part.at.at(-1) as PropertyKey] = value;
@@ -168,9 +173,9 @@ const assembleArguments = (
 export const listNamedActions = ({ alternatives }: HintSet): NamedAction[] | undefined => {
   if (alternatives.length !== 1) return undefined;
   const named: NamedAction[] = [];
-  for (const { action, allArgs } of alternatives[0]) {
+  for (const { action, allArgs, mayRepeat } of alternatives[0]) {
     if (allArgs === undefined) return undefined;
-    named.push({ action, args: allArgs });
+    named.push({ action, args: allArgs, mayRepeat });
   }
   return named;
 };

@@ -5,11 +5,10 @@ import { getParameterSchema, type Model } from "../model/definition/model.ts";
 import { formatUnknown, formatValue } from "../model/schema/format.ts";
 import { isValueOf } from "../model/schema/values.ts";
 import { InPlaceState } from "../model/semantics/in-place-state.ts";
-import { argumentsToJson, stateToJson } from "../model/semantics/json.ts";
+import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
-import { recordStateReads } from "../trace/explain/state-reads.ts";
 import type { Attempt, Difference, Divergence, MatchedStep } from "./divergence.ts";
-import { describeCondition } from "./explain-divergence.ts";
+import { describeCondition, listReads } from "./explain-divergence.ts";
 import { listViolatedInvariants } from "./followed-model.ts";
 import {
   type ActionFailure,
@@ -30,6 +29,7 @@ import {
 export interface LockstepStep {
   readonly action: string;
   readonly args: unknown;
+  readonly location?: string | undefined;
   readonly named: readonly NamedAction[];
   readonly before: ObservedValues;
   readonly after: ObservedValues;
@@ -58,6 +58,8 @@ export class Lockstep {
   private omitted: number;
   private start: ObservedValues;
   private recent: LockstepStep[] = [];
+  /** Whether the latest step ran an effect. A stutter and a repeat run none. */
+  private hasApplied = false;
 
   constructor(model: Model, state: PlainState, options: LockstepOptions) {
     this.model = model;
@@ -75,6 +77,17 @@ export class Lockstep {
 
   snapshot(): PlainState {
     return this.current.snapshot();
+  }
+
+  /** Returns the state before a step that diverged, unless several of its actions were taken. */
+  snapshotBefore(
+    { class: kind }: Divergence,
+    named: readonly NamedAction[],
+  ): PlainState | undefined {
+    if (named.length > 1) return undefined;
+    if (kind !== "post-mismatch" || !this.hasApplied) return this.snapshot();
+    const { variables } = this.model;
+    return stateFromJson(variables, stateToJson(variables, this.current.getPrevious()));
   }
 
   /**
@@ -113,7 +126,10 @@ export class Lockstep {
       const differences = listDifferences(before, current.state);
       return { class: "pre-mismatch", attempt: { outcome: { kind: "before", differences } } };
     }
-    const failure = takeNamedActions(model, current, named, this.options.bounds);
+    this.hasApplied = false;
+    const failure = takeNamedActions(model, current, named, this.options.bounds, () => {
+      this.hasApplied = true;
+    });
     if (failure) return diagnoseFailure(model, current, failure, named);
     const { state } = current;
     const differences = compare ? compare(state) : listDifferences(after, state);
@@ -167,8 +183,6 @@ const diagnoseInvariants = (model: Model, state: PlainState): Diagnosis | undefi
   return { class: "invariant-violated", broken };
 };
 
-const MAX_READS = 20;
-
 const diagnoseFailure = (
   model: Model,
   current: CurrentState,
@@ -181,19 +195,17 @@ const diagnoseFailure = (
     return { class: "no-action-enabled", attempt: { stuck, outcome: { kind: "no-arguments" } } };
   const { action } = named[stuck];
   const args = argumentsToJson(action, failure.args);
-  const reads = recordStateReads(model, (watch) => {
-    const state = watch(current.snapshot());
-    failure.condition.holds(action.upon === undefined ? state : state[action.upon], failure.args);
-  }).slice(-MAX_READS);
+  const reads = listReads(model, action, failure.args, failure.condition, current.snapshot());
   const refusals = [{ args, ...describeCondition(failure.condition), reads }];
   return { class: "guard-false", attempt: { stuck, outcome: { kind: "refused", refusals } } };
 };
 
-const describeStep = ({ action, args, named, after }: LockstepStep): MatchedStep => {
+const describeStep = ({ action, args, location, named, after }: LockstepStep): MatchedStep => {
   const steps = named.map((step) => toNamedStep(step.action, step.args));
   return {
     action,
     args: toJsonOrText(args),
+    ...(location !== undefined && { location }),
     seen: toObservedFields(after),
     as: steps,
     ...(steps.length > 1 && { sequences: [steps] }),

@@ -29,6 +29,8 @@ import type { PlainState } from "../model/state/plain-state.ts";
 export interface NamedAction {
   readonly action: ModelAction;
   readonly args: Arguments;
+  /** Whether the spec's `repeatable` applies to this step. */
+  readonly mayRepeat?: boolean;
 }
 
 /** The one state that the spec is in. */
@@ -87,6 +89,7 @@ export const takeNamedActions = (
   current: CurrentState,
   named: readonly NamedAction[],
   bounds: readonly string[] = [],
+  onApply?: () => void,
 ): ActionFailure | undefined => {
   for (let index = 0; index < named.length; index++) {
     const { action } = named[index];
@@ -97,6 +100,7 @@ export const takeNamedActions = (
     getAudit(model).checkAction(action, () => current.snapshot(), args);
     const condition = findFailedCondition(model, action, before, args);
     if (condition !== undefined) {
+      if (named[index].mayRepeat && isRepeat(model, { action, args }, before)) continue;
       if (
         !isDuplication(model, action) &&
         !isBound(model, { action, args }, condition, before) &&
@@ -107,6 +111,7 @@ export const takeNamedActions = (
     }
     try {
       current.apply(action, args);
+      onApply?.();
     } catch (error) {
       if (isCausedByBound(error)) return { kind: "bound", reason: error.message };
       throw error;
@@ -124,6 +129,18 @@ export const takeNamedActions = (
  */
 const isDuplication = ({ spec }: Model, { name }: ModelAction): boolean =>
   (spec.actions[name] as Untyped).fault === "duplicates";
+
+/** Whether the spec says that a step only repeats what has already happened. */
+export const isRepeat = (
+  model: Model,
+  { action, args }: NamedAction,
+  state: PlainState,
+): boolean => {
+  const holds = model.spec.repeatable?.[action.name];
+  if (holds === undefined) return false;
+  const conditions = [{ name: "repeatable", holds }];
+  return isActionEnabled(model, { ...action, upon: undefined, conditions }, state, args);
+};
 
 /** Whether a condition that is false would hold in a larger instance. */
 export const isBound = (

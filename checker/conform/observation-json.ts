@@ -3,13 +3,13 @@
 import type { Arguments, ModelAction } from "../model/definition/model.ts";
 import { formatUnknown, formatValue } from "../model/schema/format.ts";
 import type { Untyped } from "../model/schema/schema.ts";
-import { getMessageSchema } from "../model/schema/schema.ts";
 import { argumentsToJson, toJson } from "../model/semantics/json.ts";
 import type { Json } from "../result.ts";
 import type { Difference, NamedStep, ObservedFields } from "./divergence.ts";
 import type { ExpectedAction } from "./hints.ts";
 import type { ObservedPart, ObservedValues } from "./observation.ts";
-import { listMismatches, readActualValue } from "./observation.ts";
+import { getElementSchema, listMismatches, readActualValue } from "./observation.ts";
+import { partialToJson } from "./partial-value.ts";
 
 export const toNamedStep = (action: ModelAction, args: Arguments): NamedStep => ({
   action: action.name,
@@ -45,11 +45,14 @@ export const listDifferences = (observed: ObservedValues, state: Untyped): reado
     };
   });
 
-const observedPartToJson = ({ part: { schema }, asked, value, foreign }: ObservedPart): Json => {
+const observedPartToJson = (leaf: ObservedPart): Json => {
+  const { part, asked, value, foreign, isPartial } = leaf;
   if (foreign !== undefined || asked === "size") return toJsonOrText(value);
-  if (asked === "is") return toJson(schema, value);
-  const of = schema.kind === "set" ? schema.of : getMessageSchema(schema as Untyped);
-  return value.map((member: unknown) => toJson(of, member));
+  const convert = isPartial ? partialToJson : toJson;
+  if (asked === "is") return convert(part.schema, value);
+  const of = getElementSchema(part.schema);
+  if (asked === "last") return value === null ? null : convert(of, value);
+  return value.map((member: unknown) => convert(of, member));
 };
 
 /** Examples: `rmPrepare(rm1)`, `phase1b(m.type=1a, m.bal=1)`, `rmPrepare(any)`. */
@@ -58,8 +61,8 @@ export const formatExpectedAction = ({
   args: { leaves },
 }: ExpectedAction): string => {
   if (leaves.length === 0) return `${name}(${parameters.length > 0 ? "any" : ""})`;
-  const formatArgument = ({ part, value, foreign }: ObservedPart) =>
-    foreign === undefined ? formatValue(part.schema, value) : formatUnknown(value);
+  const formatArgument = ({ part, value, foreign, isPartial }: ObservedPart) =>
+    foreign === undefined && !isPartial ? formatValue(part.schema, value) : formatUnknown(value);
   if (parameters.length === 1 && leaves[0].part.path === parameters[0].name)
     return `${name}(${formatArgument(leaves[0])})`;
   return `${name}(${leaves.map((leaf) => `${leaf.part.path}=${formatArgument(leaf)}`).join(", ")})`;

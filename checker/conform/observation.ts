@@ -21,13 +21,16 @@ import { canonicalize } from "../model/schema/values.ts";
 import { createPlainSet } from "../model/state/collections.ts";
 import { createPlainBag, createPlainChannels, createPlainSent } from "../model/state/networks.ts";
 import { getValueKey } from "../model/state/state-key.ts";
+import { matchesPartial, PartialValue } from "./partial-value.ts";
 import type { StatePart } from "./state-parts.ts";
 
 /** One observed fact about one part of the state. */
 export interface ObservedPart {
   readonly part: StatePart;
-  /** The kind of fact: the whole value, or a collection's members, non-members or size. */
-  readonly asked: "is" | "has" | "lacks" | "size";
+  /** The kind of fact: the value, or a collection's members, non-members, size or last element. */
+  readonly asked: "is" | "has" | "lacks" | "size" | "last";
+  /** Set if records within the value may lack fields. */
+  readonly isPartial?: true;
   /** The value, canonical if it is in the part's domain. For `has` and `lacks`, the members. */
   readonly value: Untyped;
   readonly key: string;
@@ -172,6 +175,7 @@ const readWhole = (
     return leaf.asked === "is" ? leaf.key : `${leaf.asked} ${leaf.key}`;
   };
   const { schema } = part;
+  if (input instanceof PartialValue) return add(observePartial("is", input));
   // The semicolon keeps this collection's facts from running into those of the next.
   if (schema.kind === "set" || schema.kind === "network")
     return `${observeCollection(part, schema, input, location).map(add).join("")};`;
@@ -181,11 +185,25 @@ const readWhole = (
     input !== null &&
     !Array.isArray(input)
   ) {
-    rejectUnknownMembers(formatLocation(location, part.path), input, ["length"]);
-    return add({ asked: "size", value: input.length, key: `${input.length},` });
+    const hasLast = input.last instanceof PartialValue;
+    const known = hasLast ? ["length", "last"] : ["length"];
+    rejectUnknownMembers(formatLocation(location, part.path), input, known);
+    const last = hasLast ? add(observePartial("last", input.last)) : "";
+    if (hasLast && input.length === undefined) return last;
+    return `${add({ asked: "size", value: input.length, key: `${input.length},` })}${last}`;
   }
   return add(observeValue(schema, input));
 };
+
+const observePartial = (
+  asked: ObservedPart["asked"],
+  { value }: PartialValue,
+): Omit<ObservedPart, "part"> => ({
+  asked,
+  value,
+  isPartial: true,
+  key: `~${JSON.stringify(value)},`,
+});
 
 const observeValue = (schema: Schema, input: Untyped): Omit<ObservedPart, "part"> => {
   if (!matchesSchema(schema, input)) return observeForeignValue("is", input, formatSchema(schema));
@@ -223,6 +241,7 @@ const observeCollection = (
   const asked = (["has", "lacks", "size"] as const).filter((name) => input[name] !== undefined);
   return asked.map((name) => {
     if (name === "size") return { asked: name, value: input.size, key: `${input.size},` };
+    if (input[name] instanceof PartialValue) return observePartial(name, input[name]);
     if (!isIterable(input[name]))
       throw new SpecError(
         `${formatLocation(location, part.path)}.${name}: expected a list, got ${formatUnknown(input[name])}.`,
@@ -321,6 +340,7 @@ const matchesPart = (leaf: ObservedPart, root: Untyped): boolean => {
   const actual = readActualValue(leaf, root);
   if (actual === undefined) return false;
   const { schema } = leaf.part;
+  if (leaf.isPartial || leaf.asked === "last") return matchesPartialPart(leaf, actual);
   switch (leaf.asked) {
     case "is":
       return (
@@ -338,6 +358,18 @@ const matchesPart = (leaf: ObservedPart, root: Untyped): boolean => {
       return !leaf.value.some((member: unknown) => actual.has(member));
   }
 };
+
+const matchesPartialPart = ({ part: { schema }, asked, value }: ObservedPart, actual: Untyped) => {
+  if (asked === "is") return matchesPartial(schema, value, actual);
+  const of = getElementSchema(schema);
+  if (asked === "last") return matchesPartial(of, value, actual.at(-1) ?? null);
+  const isThere = (member: unknown) => [...actual].some((one) => matchesPartial(of, member, one));
+  return asked === "has" ? value.every(isThere) : !value.some(isThere);
+};
+
+/** Returns the type of the members of a list, a set or a network. */
+export const getElementSchema = (schema: Schema): Schema =>
+  schema.kind === "network" ? getMessageSchema(schema) : (schema as SetSchema).of;
 
 const countCopies = (actual: Untyped, member: unknown): number =>
   "copies" in actual ? actual.copies(member) : actual.has(member) ? 1 : 0;

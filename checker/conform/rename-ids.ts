@@ -1,25 +1,39 @@
 // Gives the spec's ids the implementation's names, so that a report has one name for each node.
 import type { Divergence } from "./divergence.ts";
 
-/** Replaces ids such as `server1` wherever the spec speaks. The implementation's steps stay as they are. */
-export const renameIds = (
-  divergence: Divergence,
-  names: Readonly<Record<string, string>>,
-): Divergence => {
+type Names = Readonly<Record<string, string>>;
+
+/** Replaces ids such as `server1` in all the texts and keys of a JSON value. */
+export const renameIdsInJson = <T>(json: T, names: Names): T => {
   const renameWords = (text: string): string =>
-    text.replace(/[\w-]*\w/g, (word) => (Object.hasOwn(names, word) ? names[word] : word));
-  const rename = <T>(value: T): T => {
-    if (typeof value === "string") return renameWords(value) as T;
+    text.replace(/[\p{L}\d_-]*[\p{L}\d_]/gu, (word) =>
+      Object.hasOwn(names, word) ? names[word] : word,
+    );
+  const rename = <V>(value: V): V => {
+    if (typeof value === "string") return renameWords(value) as V;
     if (typeof value !== "object" || value === null) return value;
-    if (Array.isArray(value)) return value.map(rename) as T;
+    if (Array.isArray(value)) return value.map(rename) as V;
     return Object.fromEntries(
       Object.entries(value).map(([key, part]) => [renameWords(key), rename(part)]),
-    ) as T;
+    ) as V;
   };
-  const renameStep = <T extends { readonly args: unknown }>(step: T): T => ({
-    ...rename(step),
+  return rename(json);
+};
+
+/** Replaces ids wherever the spec speaks. The implementation's steps stay as they are. */
+export const renameIds = (divergence: Divergence, names: Names): Divergence => {
+  const renameStep = <T extends { readonly args: unknown; readonly location?: string }>(
+    step: T,
+  ): T => ({
+    ...renameIdsInJson(step, names),
     args: step.args,
+    ...(step.location !== undefined && { location: step.location }),
   });
-  const { run, step, ...rest } = divergence;
-  return { ...rename(rest), run: run.map(renameStep), ...(step && { step: renameStep(step) }) };
+  const { run, step, target, ...rest } = divergence;
+  return {
+    ...renameIdsInJson(rest, names),
+    target,
+    run: run.map(renameStep),
+    ...(step && { step: renameStep(step) }),
+  };
 };

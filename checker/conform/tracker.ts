@@ -63,6 +63,8 @@ export interface TrackerOptions {
   readonly eager?: boolean | undefined;
   readonly candidates?: number | undefined;
   readonly invariants?: boolean | undefined;
+  /** Accepts the spec's `repeatable` steps. A mapping does not need this: it can say "stutter". */
+  readonly allowsRepeats?: boolean | undefined;
 }
 
 /** An observation of a state. Equal observations are the same object. */
@@ -99,7 +101,7 @@ export class Tracker {
     this.model = getFollowedModel(instance, options.invariants);
     this.parts = getStateParts(this.model);
     this.states = new SpecStateCache(this.model);
-    this.hintParser = new HintParser(this.model);
+    this.hintParser = new HintParser(this.model, options.allowsRepeats);
     this.settings = this.resolveSettings(options);
   }
 
@@ -165,6 +167,15 @@ export class Tracker {
   /** Returns the set whose only candidate is this state. */
   resumeAt(state: PlainState): Candidates {
     return this.internCandidates([this.states.intern(state)]);
+  }
+
+  /** Lists a state, and those that hidden steps can lead to from it. */
+  listHiddenSuccessors(state: PlainState): readonly PlainState[] {
+    if (this.settings.hidden.length === 0) return [state];
+    const stutter = this.internStep(this.parseHints("stutter", ""), EMPTY_VIEW, EMPTY_VIEW);
+    const settings = { ...this.settings, eager: true };
+    const { ends } = this.findPaths([this.states.intern(state)], stutter, settings);
+    return ends.map((end) => end.state);
   }
 
   /** Computes the candidates after a step. */

@@ -2,8 +2,9 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { unwrapType } from "../model/audit/id-types.ts";
 import { formatSchema, formatUnknown } from "../model/schema/format.ts";
-import { getMessageSchema, isScalar, type Schema, type Untyped } from "../model/schema/schema.ts";
+import { isScalar, type Schema, type Untyped } from "../model/schema/schema.ts";
 import type { ObservedValues } from "./observation.ts";
+import { getMemberSchema } from "./partial-value.ts";
 
 /** @throws SpecError if a value has another JavaScript type than the spec's values have. */
 export const rejectWrongTypes = ({ leaves }: ObservedValues, location: string): void => {
@@ -31,29 +32,3 @@ const checkType = (schema: Schema, value: Untyped, location: string): void => {
     if (memberSchema) checkType(memberSchema, member, `${location}.${key}`);
   }
 };
-
-/** Returns the type of `value[key]`, or undefined if the schema has no such member. */
-export const getMemberSchema = (
-  schema: Schema,
-  value: Untyped,
-  key: string,
-): Schema | undefined => {
-  switch (schema.kind) {
-    case "record":
-    case "ghost":
-      return findField(schema.fields, key);
-    case "variants":
-      return findField(findField(schema.shapes, value.type) ?? {}, key);
-    case "tuple":
-      return schema.items[Number(key)];
-    case "network":
-      return getMessageSchema(schema);
-    case "map":
-      return schema.values;
-    default:
-      return schema.of;
-  }
-};
-
-const findField = <T>(fields: Readonly<Record<string, T>>, key: string): T | undefined =>
-  Object.hasOwn(fields, key) ? fields[key] : undefined;

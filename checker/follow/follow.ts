@@ -1,14 +1,14 @@
 // `follow`, the simplest way to compare running code with a spec: one method for each action.
 //
-// It is a layer over `Matcher`. instantiate.ts builds the instance, id-names.ts translates the
-// user's names, and follower.ts takes the steps and makes sure that a failure is noticed.
+// It is a layer over `Matcher`. instantiate.ts builds the instance, and follower.ts takes the steps
+// and makes sure that a failure is noticed. `quorate conform` shares instantiate.ts, the user's
+// names (conform/id-names.ts) and the report (report/follow-text.ts).
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
-import { formatUnknown } from "../model/schema/format.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import { Follower, toFollowError } from "./follower.ts";
-import { instantiate } from "./instantiate.ts";
+import { instantiate, type NamedInstance, validateInvariants } from "./instantiate.ts";
 import { findScenarioRun, type ScenarioRun } from "./scenario-run.ts";
 import type { FollowConstants, FollowedSpec, FollowerOptions } from "./types.ts";
 
@@ -17,6 +17,7 @@ const OPTIONS = listMembers<FollowerOptions<AnySpec>>({
   maxHidden: true,
   names: true,
   invariants: true,
+  complete: true,
   onFailure: true,
 });
 
@@ -60,17 +61,17 @@ const createFollower = (
     throw new SpecError(
       "follow takes a spec function and its constants, or an instance: follow(lock, { nodes: 3 }).",
     );
-  const { instance, names, usesDefaults } =
-    typeof source === "function"
-      ? instantiate(source, rest.shift())
-      : { instance: source, names: {}, usesDefaults: false };
+  const {
+    instance,
+    names,
+    invariants: specInvariants = true,
+  }: NamedInstance = typeof source === "function"
+    ? instantiate(source, rest.shift())
+    : { instance: source, names: {}, usesDefaults: false };
   const options: FollowerOptions<AnySpec> = rest[0] ?? {};
   rejectUnknownMembers("the options of follow", options, OPTIONS);
-  const { invariants = usesDefaults ? "end" : true } = options;
-  if (typeof invariants !== "boolean" && invariants !== "end")
-    throw new SpecError(
-      `the option invariants: expected true, false or "end", got ${formatUnknown(invariants)}.`,
-    );
+  const { invariants = specInvariants } = options;
+  validateInvariants(invariants, "the option invariants");
   return new Follower(
     instance,
     { ...options, invariants, names: { ...names, ...options.names } },

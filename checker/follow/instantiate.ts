@@ -2,19 +2,26 @@
 import { type AnySpec, type Instance, instance } from "../../specs/language/index.ts";
 import { findNearestNames } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import { getFollowedModel } from "../conform/followed-model.ts";
+import type { NamesByDomain } from "../conform/id-names.ts";
 import { listIdDomains } from "../model/audit/id-types.ts";
+import { formatUnknown } from "../model/schema/format.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
 import type { Untyped } from "../model/schema/schema.ts";
-import type { NamesByDomain } from "./id-names.ts";
 
 type Constants = Readonly<Record<string, Untyped>>;
-type SpecFunction = ((constants: Untyped) => AnySpec) & { readonly followDefaults?: Constants };
+type SpecFunction = ((constants: Untyped) => AnySpec) & {
+  readonly followDefaults?: Constants;
+  readonly followOptions?: Pick<NamedInstance, "invariants">;
+};
 
 export interface NamedInstance {
   readonly instance: Instance<AnySpec>;
   readonly names: NamesByDomain;
   readonly usesDefaults: boolean;
+  /** When the spec's author wants its invariants checked. */
+  readonly invariants?: boolean | "end";
 }
 
 /** A scenario asks for the same instance in each of its runs. */
@@ -52,7 +59,18 @@ const buildWithDefaults = (specOf: SpecFunction, given: Constants): NamedInstanc
       built.instance,
       defaults.map(([name]) => name),
     );
-  return { ...built, usesDefaults: defaults.length > 0 };
+  const { followOptions = {} } = specOf;
+  const location = `the followOptions of ${built.instance.spec.name}`;
+  rejectUnknownMembers(location, followOptions, ["invariants"]);
+  validateInvariants(followOptions.invariants, `${location}: invariants`);
+  return { ...built, ...followOptions, usesDefaults: defaults.length > 0 };
+};
+
+export const validateInvariants = (invariants: unknown, location: string): void => {
+  if (invariants !== undefined && typeof invariants !== "boolean" && invariants !== "end")
+    throw new SpecError(
+      `${location}: expected true, false or "end", got ${formatUnknown(invariants)}.`,
+    );
 };
 
 /** A default would silently take the place of a constant whose name is misspelt. */

@@ -18,6 +18,10 @@ export interface ScenarioRun {
   runOutside<T>(work: () => T): T;
   attach(instance: Instance<AnySpec>, options: MatcherOptions<AnySpec>): AttachedMatcher<AnySpec>;
   assume(assumption: string): void;
+  /** Of the warnings with one subject, the search keeps the first. */
+  warnOnce(subject: string, warning: string): void;
+  /** The faults of this schedule, and `horizon` if it has stopped waiting for some timers. */
+  listDisturbances(): readonly string[];
   atEnd(check: () => void): void;
   fail(error: FollowError): void;
 }

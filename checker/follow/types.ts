@@ -12,9 +12,24 @@ type WithNames<V> = V extends symbol
     ? { readonly [K in keyof V]: WithNames<V[K]> }
     : V;
 
+/** A value whose records may lack fields. */
+type PartOf<V> = V extends readonly unknown[]
+  ? { readonly [K in keyof V]: PartOf<V[K]> }
+  : V extends object
+    ? { readonly [K in keyof V]?: PartOf<V[K]> }
+    : V;
+
 type Members<V> =
   | Iterable<V>
-  | { readonly has?: Iterable<V>; readonly lacks?: Iterable<V>; readonly size?: number };
+  | {
+      readonly has?: Iterable<PartOf<V>>;
+      readonly lacks?: Iterable<PartOf<V>>;
+      readonly size?: number;
+    };
+
+type Elements<V> =
+  | readonly PartOf<V>[]
+  | { readonly length?: number; readonly last?: PartOf<V> | null };
 
 /** Any part of the spec's state. */
 type ObservedState<F> = { readonly [K in keyof F]?: ObservedVariable<F[K]> };
@@ -28,8 +43,8 @@ type ObservedVariable<T> = T extends { readonly kind: "record" | "ghost"; readon
       : T extends Network<infer M, infer _Rest>
         ? Members<WithNames<M>>
         : T extends ListOf<infer V>
-          ? readonly WithNames<V>[] | { readonly length: number }
-          : WithNames<Read<{ value: T }>["value"]>;
+          ? Elements<WithNames<V>>
+          : PartOf<WithNames<Read<{ value: T }>["value"]>>;
 
 type ActionMethod<Args, State> = keyof Args extends never
   ? (args?: Record<string, never>, after?: State) => void
@@ -63,9 +78,14 @@ export interface FollowerOptions<D extends AnySpec> extends HiddenSteps<D> {
   readonly names?: Readonly<Record<string, readonly string[]>>;
   /**
    * Whether to check the spec's invariants after every step, only at the `"end"`, or never. The
-   * default is `true`, or `"end"` if any of the spec's large `followDefaults` is used.
+   * default is `true`, unless the spec function's `followOptions` choose otherwise.
    */
   readonly invariants?: boolean | "end";
+  /**
+   * Whether a run that ends half done fails. By default it does if a process of a `program` has
+   * stopped, unless a scenario injected a fault. Other unfinished runs are only reported.
+   */
+  readonly complete?: boolean;
   /**
    * Receives the first failure. Without it, a failure outside a scenario is also raised as an
    * unhandled rejection, so that the test fails even if the code under test catches the exception.
@@ -88,6 +108,8 @@ export interface FollowReport {
   readonly neverTaken: readonly string[];
   /** The fields of the spec's state that were never compared. */
   readonly notObserved: readonly string[];
+  /** What the run has left half done so far, if anything. */
+  readonly unfinished?: string;
   /** The report as text. */
   readonly text: string;
 }

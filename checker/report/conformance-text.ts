@@ -1,15 +1,12 @@
 // Formats the results of conformance checks, which compare an implementation with its spec: by
-// exploring it (`conforms`), watching one run (`watchConformance`), replaying tests (`replayTours`) or reading
-// its log (`quorate conform`). divergence-text.ts explains a mismatch.
+// exploring it (`conforms`), watching one run (`watchConformance`) or replaying tests
+// (`replayTours`). divergence-text.ts explains a mismatch.
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ConformResult, Inconclusive } from "../conform/conform-result.ts";
 import type { Coverage } from "../conform/coverage.ts";
-import type { LogLine, LogResult } from "../conform/logs/follow-log.ts";
-import type { Outcome } from "../conform/run-follower.ts";
 import type { Refusal, ToursResult } from "../conform/tours/replay-tours.ts";
 import type { RunReport } from "../conform/watch.ts";
-import { printable } from "../history/printable.ts";
 import { getWorkingDirectory } from "../platform/files.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
 import { type ConformanceContext, findInstanceModule } from "./context.ts";
@@ -79,23 +76,23 @@ export const formatRunReport = (
   ];
 };
 
-/**
- * Shows how much of the spec was exercised. `sensitivity` is, for each observed field, the share of
- * deliberately wrong values that the check rejected.
- */
-const buildCoverageRows = ({
-  actions,
-  neverMatched,
-  sensitivity,
-  insensitive,
-  unseen,
-  mostCandidates,
-}: Coverage): Row[] => {
+/** Shows how much of the spec was exercised. */
+const buildCoverageRows = (coverage: Coverage): Row[] => {
+  const { actions, neverMatched, unseen, mostCandidates } = coverage;
   const matched = Object.entries(actions).filter(([, count]) => count.matched > 0);
-  const sensitive = Object.entries(sensitivity).filter(([, { rejected }]) => rejected > 0);
   return [
     ["matched", matched.map(([name, count]) => `${name} ${formatMatchCount(count)}`).join(", ")],
     ["never matched", neverMatched.join(", ")],
+    ...buildSensitivityRows(coverage),
+    ["not observed", unseen.join(", ")],
+    ["candidates", mostCandidates > 1 ? `up to ${mostCandidates} spec states at once` : undefined],
+  ];
+};
+
+/** Shows, for each observed field, the share of deliberately wrong values that the check rejected. */
+export const buildSensitivityRows = ({ sensitivity, insensitive }: Coverage): Row[] => {
+  const sensitive = Object.entries(sensitivity).filter(([, { rejected }]) => rejected > 0);
+  return [
     [
       "sensitivity",
       sensitive
@@ -103,8 +100,6 @@ const buildCoverageRows = ({
         .join(", "),
     ],
     ["insensitive", insensitive.join(", ")],
-    ["not observed", unseen.join(", ")],
-    ["candidates", mostCandidates > 1 ? `up to ${mostCandidates} spec states at once` : undefined],
   ];
 };
 
@@ -247,29 +242,3 @@ export const createPlainContext = (instance: AnyInstance): ConformanceContext =>
   locateError: (stack) => findThrowLocation(stack, getWorkingDirectory()),
   findOriginal: createOriginalTextFinder(findInstanceModule(instance)),
 });
-
-/** Formats the result of `quorate conform`, including the line of the log at which it diverges. */
-export const formatLogResult = (
-  { target }: Instance<AnySpec>,
-  result: LogResult,
-  context: ConformanceContext,
-): string[] => {
-  const { verdict, divergence, at, waiting = [], because, steps } = result;
-  const outcome = (divergence ? { verdict, divergence } : { verdict: "conforms" }) as Outcome;
-  // The last line of the run report is replaced with one for logs.
-  const reportLines = formatRunReport(target, { ...result, outcome }, context).slice(0, -1);
-  return [
-    ...reportLines,
-    ...(at ? [formatLogLine(at)] : []),
-    ...waiting.map((line) => `  also blocked: ${formatLogLine(line)}`),
-    ...(because === undefined ? [] : [because]),
-    `${colorVerdict(verdict, context.colors)} ${target} steps=${steps} specStates=${result.specStates}${divergence ? ` class=${divergence.class}` : ""}`,
-  ];
-};
-
-const MAX_LOG_LINE_LENGTH = 200;
-
-const formatLogLine = ({ file, line, text }: LogLine): string =>
-  printable(
-    `${file}:${line}: ${text.length > MAX_LOG_LINE_LENGTH ? `${text.slice(0, MAX_LOG_LINE_LENGTH - 1)}…` : text}`,
-  );

@@ -99,9 +99,22 @@ export const paxosCommit = (constants: PaxosCommit) => {
         }),
       ),
     },
+
+    // Real code resends its votes, promises and proposals.
+    repeatable: {
+      rmPrepare: (s, { rm }) => s.rm[rm].state === "prepared",
+      rmChooseToAbort: (s, { rm }) => s.messages.has({ type: "phase2a", ins: rm, bal: 0, val: "aborted" }),
+      phase1b: (s, { acc, m }) => s.messages.where({ type: "phase1b", ins: m.ins, mbal: m.bal, acc }).length > 0,
+      phase2a: (s, { bal, rm, val }) => s.messages.has({ type: "phase2a", ins: rm, bal, val }),
+    },
+
+    /** No RM is left waiting for the decision. */
+    finished: (s) => RM.every((rm) => s.rm[rm].state !== "prepared"),
   });
 
   return variantOf(plain, withCrashes);
 };
 
 paxosCommit.followDefaults = { ballots: 200, maxMessages: 5_000 };
+// The invariants follow from the guards, and are too slow to evaluate after every step of a long run.
+paxosCommit.followOptions = { invariants: "end" } as const;

@@ -88,5 +88,14 @@ export const transactionCommit = (constants: { resourceManagers: number }) => {
     },
 
     terminal: (s) => RM.every((rm) => decided(s, rm)),
+
+    repeatable: {
+      prepare: (s, { rm }) => s.rm[rm].state === "prepared",
+      commit: (s, { rm }) => s.rm[rm].state === "committed",
+      abort: (s, { rm }) => s.rm[rm].state === "aborted",
+    },
+
+    /** An RM that is still working may never have heard of the transaction. */
+    finished: (s) => RM.every((rm) => s.rm[rm].state !== "prepared"),
   });
 };

@@ -148,5 +148,17 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
       /** With the TM and the messages hidden, the RMs behave as Transaction Commit allows. */
       transactionCommit: refinement(instance(transactionCommit, constants), (s) => ({ rm: (rm) => s.rm[rm] })),
     },
+
+    // Real code resends its votes and decisions, and receives them twice.
+    repeatable: {
+      rmPrepare: (s, { rm }) => s.rm[rm].state === "prepared",
+      rmChooseToAbort: (s, { rm }) => s.rm[rm].state === "aborted",
+      tmReceivePrepared: (s, { rm }) => s.tm.prepared.has(rm),
+      tmCommit: (s) => s.tm.state === "committed",
+      tmAbort: (s) => s.tm.state === "aborted",
+    },
+
+    /** No RM is left waiting for the decision. */
+    finished: (s) => RM.every((rm) => s.rm[rm].state !== "prepared"),
   });
 };

@@ -13,6 +13,7 @@ import { linearizable } from "../histories/consistency.ts";
 import { withdraw } from "../histories/history.ts";
 import { callOf, casHistory } from "../histories/register-history.ts";
 import { oneOf, type Read, range, spec } from "../language/index.ts";
+import { incrementalRegister } from "./incremental-register.ts";
 
 export interface LinearizableRegister {
   readonly operations: number;
@@ -24,7 +25,18 @@ export interface LinearizableRegister {
 export const clientHistory = ({ operations, values }: LinearizableRegister) =>
   casHistory({ of: range(1, operations), by: range(1, operations), value: range(0, values) });
 
-export const linearizableRegister = (constants: LinearizableRegister) => {
+/** This spec examines the whole history in every step, which is feasible only for a short one. */
+const MAX_OPERATIONS = 100;
+
+/** With more than 100 operations, the spec keeps its actions and their meaning, but has the state of incremental-register.ts. */
+export const linearizableRegister = (constants: LinearizableRegister) =>
+  constants.operations > MAX_OPERATIONS
+    ? (incrementalRegister(constants) as unknown as ReturnType<typeof registerWithHistory>)
+    : registerWithHistory(constants);
+
+linearizableRegister.followDefaults = { operations: 250_000, values: 1_000_000 };
+
+const registerWithHistory = (constants: LinearizableRegister) => {
   const Operation = range(1, constants.operations);
   const Value = range(0, constants.values);
   const history = clientHistory(constants);
@@ -75,5 +87,7 @@ export const linearizableRegister = (constants: LinearizableRegister) => {
     invariants: { linearizable: (s) => linearizable(invoked(s), register) },
     witnesses: { comparisonFails: (s) => Operation.some((op) => s.clients[op].result.type === "different") },
     terminal: (s) => Operation.every((op) => s.clients[op].result.type !== "None"),
+    /** A run may end with operations whose outcome is unknown. */
+    finished: () => true,
   });
 };

@@ -18,18 +18,25 @@ export interface ReplicatedLog {
   readonly commands: number;
   /** The number of reads that do not go through the log (default: 0). */
   readonly reads?: number;
+  /**
+   * The form for following real code, which `follow` uses by default. It has the same states. A replica may not claim to apply
+   * more than is committed, `applyEntry` is added, and a step costs only as much as it changes.
+   */
+  readonly incremental?: boolean;
   /** The name of the replicas' ids. Symmetry needs the name that the protocol uses (default: "replica"). */
   readonly idName?: string;
 }
 
-export const replicatedLog = ({ replicas, entries, commands, reads = 0, idName = "replica" }: ReplicatedLog) => {
+export const replicatedLog = (constants: ReplicatedLog) => {
+  const { replicas, entries, commands, reads = 0, incremental = false, idName = "replica" } = constants;
   const Replica = ids(idName as "replica", replicas);
   const Length = range(0, entries);
-  const Log = listOf(range(0, commands - 1), { atMost: entries });
+  const Command = range(0, commands - 1);
+  const Log = listOf(Command, { atMost: entries });
   /** The length of the log when a read began, and the length of the prefix that it returned. */
   const Reads = listOf(record({ mustSee: Length, saw: optional(Length) }), { atMost: Math.max(1, reads) });
 
-  return spec({
+  const plain = spec({
     name: "replicated-log",
     state: { log: Log, applied: mapOf(Replica, Log), reads: Reads },
     symmetric: [Replica],
@@ -52,6 +59,19 @@ export const replicatedLog = ({ replicas, entries, commands, reads = 0, idName =
         params: { r: Replica, length: Length },
         effect: (s, { r, length }) => {
           s.applied[r] = s.log.slice(0, length);
+        },
+      },
+      /** A replica applies its next command. The first replica to reach an index shows what was committed there. */
+      applyEntry: {
+        when: incremental,
+        params: { r: Replica, index: Length, command: Command },
+        guard: {
+          next: (s, { r, index }) => index === s.applied[r].length + 1,
+          agrees: (s, { index, command }) => index > s.log.length || s.log[index - 1] === command,
+        },
+        effect: (s, { r, index, command }) => {
+          if (index > s.log.length) s.log.push(command);
+          s.applied[r].push(command);
         },
       },
       beginRead: {
@@ -81,4 +101,33 @@ export const replicatedLog = ({ replicas, entries, commands, reads = 0, idName =
     steps: { appendOnly: (before, after) => isPrefix(before.log, after.log) },
     witnesses: { everyoneApplies: (s) => Replica.every((r) => s.applied[r].length === entries) },
   });
+  if (!incremental) return plain;
+
+  const { commit, apply } = plain.actions;
+  const actions: typeof plain.actions = {
+    ...plain.actions,
+    commit: {
+      ...commit,
+      effect: (s, { batch, appliedBy }) => {
+        for (const command of batch) s.log.push(command);
+        if (appliedBy !== null) resizePrefix(s.applied[appliedBy], s.log, s.log.length);
+      },
+    },
+    apply: {
+      ...apply,
+      guard: { committed: (s, { length }) => length <= s.log.length },
+      effect: (s, { r, length }) => resizePrefix(s.applied[r], s.log, length),
+    },
+  };
+  return { ...plain, actions };
 };
+
+/** Makes a prefix of the log shorter or longer, without copying the part that stays. */
+const resizePrefix = (prefix: number[], log: readonly number[], length: number): void => {
+  if (length < prefix.length) prefix.length = length;
+  while (prefix.length < length) prefix.push(log[prefix.length]);
+};
+
+replicatedLog.followDefaults = { entries: 250_000, commands: 1_000_000, reads: 250_000, incremental: true };
+// The invariants follow from the guards, and are too slow to evaluate after every step of a long run.
+replicatedLog.followOptions = { invariants: "end" } as const;

@@ -197,7 +197,7 @@ export interface ProgramProperties<
   L extends string,
 > extends Pick<
     PlainDefinition<S, NoInfer<A & Generated>>,
-    "name" | "fairness" | "fairTogether" | "symmetric" | "boundConditions" | "terminal"
+    "name" | "fairness" | "fairTogether" | "symmetric" | "boundConditions" | "repeatable" | "finished" | "terminal"
   > {
   /** Ordinary actions, beside the steps of the processes. */
   readonly actions?: PlainDefinition<S, A>["actions"];

@@ -10,6 +10,7 @@ import {
 import { memoizeByObject } from "../../model/schema/memoize.ts";
 import { runText } from "../../report/conformance-text.ts";
 import { Actor } from "../run/actor.ts";
+import type { Coverage } from "../run/coverage.ts";
 import { getSimulation } from "../run/create-world.ts";
 import { describeValue } from "../run/describe-value.ts";
 import type { Simulation } from "../run/simulation.ts";
@@ -92,12 +93,23 @@ const FAILURE_KINDS = {
   error: "invalid",
 } as const;
 
+const getWarnedSubjects = memoizeByObject((_: Coverage) => new Set<string>());
+
 const getScenarioRun = memoizeByObject(
   (simulation: Simulation): ScenarioRun => ({
     isOver: () => simulation.isAbandoned,
     runOutside,
     attach: (instance, options) => attachMatcher(simulation, instance, options),
     assume: (assumption) => simulation.assume(assumption),
+    warnOnce: (subject, warning) => {
+      const warned = getWarnedSubjects(simulation.coverage);
+      if (!warned.has(subject)) simulation.warn(warning);
+      warned.add(subject);
+    },
+    listDisturbances: () => [
+      ...simulation.faults,
+      ...(simulation.reachedHorizonMs === undefined ? [] : ["horizon"]),
+    ],
     atEnd: (check) => void simulation.finalChecks.push(check),
     fail: ({ verdict, message }) =>
       simulation.fail({ kind: FAILURE_KINDS[verdict], message }, simulation.locate()),

@@ -18,24 +18,13 @@ export const instantiateWithConstants = (
   resolved: ResolvedTarget,
   constants: unknown,
   notify?: (message: string) => void,
+  createSpec = findSpecFunction(resolved, constants),
 ): AnyInstance => {
-  const { exports, name } = resolved;
-  const template =
-    name === undefined
-      ? undefined
-      : [...exports.instances].find(([exported, instance]) =>
-          matchesName(name, exported, instance),
-        )?.[1];
-  const functionName = name !== undefined && template === undefined ? name : undefined;
-  const createSpec = findSpecFunction(
-    resolved,
-    constants,
-    template?.spec.name ?? resolved.specName,
-    functionName,
-  );
+  const { exports } = resolved;
+  const { template, functionName } = findNamedExport(resolved);
   const spec = createSpec(constants) as AnySpec;
   // A user who names the spec function may pass an optional constant that no instance uses.
-  if (functionName === undefined) rejectUnknownConstants(resolved, constants, spec);
+  if (functionName === undefined) rejectUnknownConstants(resolved, constants, spec, createSpec);
   else rejectMisspelledConstants(resolved, constants, createSpec);
   const specInstances = [...exports.instances.values()].filter(
     (instance) => functionName === undefined && instance.spec.name === spec.name,
@@ -79,24 +68,35 @@ const describeDroppedConstants = (instances: readonly AnyInstance[], given: unkn
     });
 };
 
-/**
- * Finds the one exported function that returns a spec for these constants. `specName` and
- * `functionName` narrow the choice.
- */
-const findSpecFunction = (
+/** A target may name an instance, or else a spec function. */
+const findNamedExport = ({ exports, name }: ResolvedTarget) => {
+  const template =
+    name === undefined
+      ? undefined
+      : [...exports.instances].find(([exported, instance]) =>
+          matchesName(name, exported, instance),
+        )?.[1];
+  return { template, functionName: template === undefined ? name : undefined };
+};
+
+type SpecFunction = (constants: unknown) => unknown;
+
+/** Finds the one exported function that returns a spec for these constants when `call` calls it. */
+export const findSpecFunction = (
   resolved: ResolvedTarget,
   constants: unknown,
-  specName: string | undefined,
-  functionName: string | undefined,
-) => {
+  call = (createSpec: SpecFunction): unknown => createSpec(constants),
+): SpecFunction => {
   const { text, exports } = resolved;
+  const { template, functionName } = findNamedExport(resolved);
+  const specName = template?.spec.name ?? resolved.specName;
   const candidates = [...exports.functions].filter(
     ([exported]) => functionName === undefined || exported === functionName,
   );
   const attempts = candidates.map(([exported, createSpec]) => ({
     exported,
     specOf: createSpec,
-    ...attempt(() => createSpec(constants)),
+    ...attempt(() => call(createSpec)),
   }));
   const specs = attempts.filter(
     ({ value }) => isSpec(value) && (specName === undefined || value.name === specName),
@@ -136,12 +136,14 @@ const rejectUnknownConstants = (
   { text, exports }: ResolvedTarget,
   constants: unknown,
   spec: AnySpec,
+  createSpec: SpecFunction,
 ): void => {
-  const known = [...exports.instances.values()]
+  const used = [...exports.instances.values()]
     .filter((instance) => instance.spec.name === spec.name)
     .flatMap((instance) => Object.keys(instance.constants ?? {}));
+  const known = [...used, ...Object.keys(Reflect.get(createSpec, "followDefaults") ?? {})];
   const unknownName = Object.keys(constants ?? {}).find(
-    (name) => known.length > 0 && !known.includes(name),
+    (name) => used.length > 0 && !known.includes(name),
   );
   if (unknownName === undefined) return;
   throw new SpecError(

@@ -13,7 +13,7 @@ import {
   findUnsupportedFeature,
   parseEtcdEvent,
 } from "./etcd-trace.ts";
-import { type LogResult, NOTHING_MATCHED, toLogLine } from "./follow-log.ts";
+import { type LogResult, NOTHING_MATCHED, toLogLine } from "./log-check.ts";
 import { type LogEntry, readLog } from "./read-log.ts";
 
 /** The function of the spec raft-disk. The checker does not import the catalogue. */

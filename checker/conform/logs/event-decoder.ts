@@ -1,136 +1,32 @@
-// Turns log events into observations for the tracker. A log writes ids and map keys by name, so its
-// JSON is first converted to the spec's own values.
+// Turns log events into observations for the tracker. `IdNames` converts their JSON to the spec's
+// own values, as it does for `follow`.
 
 import { unobserved } from "../../../specs/language/mapping.ts";
-import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { getParameterSchema } from "../../model/definition/model.ts";
-import { indexInDomain } from "../../model/schema/domain-index.ts";
-import { formatScalar } from "../../model/schema/format.ts";
-import { memoizeByObject } from "../../model/schema/memoize.ts";
-import {
-  extendsType,
-  getMessageSchema,
-  isScalar,
-  type MapSchema,
-  type ScalarSchema,
-  type Schema,
-} from "../../model/schema/schema.ts";
+import { isScalar, type Schema } from "../../model/schema/schema.ts";
 import { getVariableSchemas } from "../../model/schema/variables.ts";
-import { fromJson, indexValuesByJson } from "../../model/semantics/json.ts";
 import type { Json } from "../../result.ts";
-import type { LabeledStep } from "../explain-divergence.ts";
-import type { InternedView, Tracker } from "../tracker.ts";
-import { getMemberSchema } from "../wrong-types.ts";
-import type { LogEntry, LoggedHint } from "./read-log.ts";
+import { type LabeledStep, requireFewArguments } from "../explain-divergence.ts";
+import type { HintSet } from "../hints.ts";
+import type { IdNames } from "../id-names.ts";
+import { EMPTY_VIEW, type InternedView, type Tracker } from "../tracker.ts";
+import type { LogEntry, LogEvent, LoggedHint } from "./read-log.ts";
 
 type JsonObject = { readonly [name: string]: Json };
-
-/**
- * Decodes a value of which only some fields may be present. A value outside the schema is left
- * undecoded: no state of the spec then matches it, and the report says why.
- */
-export const decodePartial = (schema: Schema, json: Json, location: string): unknown => {
-  if (isScalar(schema)) return decodeValue(schema, json);
-  switch (schema.kind) {
-    case "record":
-    case "ghost":
-      return isObject(json) ? decodeFields(schema.fields, json, location) : json;
-    case "variants":
-      return isObject(json)
-        ? { ...json, ...decodeFields(schema.shapes[String(json.type)] ?? {}, json, location) }
-        : json;
-    case "map":
-      return isObject(json) ? decodeMap(schema, json, location) : json;
-    case "set":
-    case "network": {
-      const of = schema.kind === "set" ? schema.of : getMessageSchema(schema);
-      const decodeAll = (values: Json) =>
-        Array.isArray(values) ? values.map((value) => decodeValue(of, value)) : values;
-      if (!isObject(json)) return decodeAll(json);
-      return Object.fromEntries(
-        Object.entries(json).map(([asked, values]) => [asked, decodeAll(values)]),
-      );
-    }
-    default:
-      return isObject(json) ? json : decodeValue(schema, json);
-  }
-};
-
-/** Unknown fields are kept, so that `parseView` can reject them. */
-export const decodeFields = (
-  schemas: Readonly<Record<string, Schema>>,
-  fields: JsonObject,
-  location: string,
-): Record<string, unknown> =>
-  Object.fromEntries(
-    Object.entries(fields).map(([name, value]) => {
-      const schema = Object.hasOwn(schemas, name) ? schemas[name] : undefined;
-      return [name, schema ? decodePartial(schema, value, `${location}.${name}`) : value];
-    }),
-  );
-
-const indexKeysByText = memoizeByObject(
-  (keys: ScalarSchema) => new Map(keys.values.map((key) => [formatScalar(keys, key), key])),
-);
-
-const decodeMap = ({ keys, values }: MapSchema, fields: JsonObject, location: string): object => {
-  const known = indexKeysByText(keys);
-  return Object.fromEntries(
-    Object.entries(fields).map(([name, value]) => {
-      const key = known.get(name);
-      if (key === undefined)
-        throw new SpecError(
-          `${location} has no "${name}"; ${suggestion(name, [...known.keys()], "keys")}`,
-        );
-      return [key as string, decodePartial(values, value, `${location}[${name}]`)];
-    }),
-  );
-};
-
-const decodeValue = (schema: Schema, json: Json): unknown => {
-  if (isScalar(schema)) {
-    const text = JSON.stringify(json);
-    const known = indexValuesByJson(schema);
-    if (known.has(text)) return known.get(text);
-    if (schema.kind === "subsets" && Array.isArray(json)) {
-      const of = schema.of as ScalarSchema;
-      return json
-        .map((member) => decodeValue(of, member))
-        .sort((one, other) => indexInDomain(of, one) - indexInDomain(of, other));
-    }
-    if (extendsType(schema) && json !== null) return decodeValue(schema.of, json);
-    // Ids are numbers internally. Return text, so that a logged number cannot match an id.
-    return typeof json === "number" && schema.kind === "ids" ? text : json;
-  }
-  try {
-    return fromJson(schema, json);
-  } catch (error) {
-    if (!(error instanceof SpecError)) throw error;
-    return decodeMembers(schema, json);
-  }
-};
-
-/** Keeps the shape of a value outside its schema, which may only be too large for the instance. */
-const decodeMembers = (schema: Schema, json: Json): unknown => {
-  if (typeof json !== "object" || json === null) return json;
-  const entries = Object.entries(json).map(([key, member]) => {
-    const of = getMemberSchema(schema, json, key);
-    return [key, of ? decodeValue(of, member) : member] as const;
-  });
-  return Array.isArray(json) ? entries.map(([, member]) => member) : Object.fromEntries(entries);
-};
-
-const isObject = (json: Json): json is JsonObject =>
-  typeof json === "object" && json !== null && !Array.isArray(json);
+type Fields = Readonly<Record<string, Schema>>;
 
 export class EventDecoder {
   private readonly tracker: Tracker;
-  private readonly variables: Readonly<Record<string, Schema>>;
-  private readonly parameters: ReadonlyMap<string, Readonly<Record<string, Schema>>>;
+  private readonly names: IdNames;
+  private readonly splitBy: string | undefined;
+  private readonly variables: Fields;
+  private readonly parameters: ReadonlyMap<string, Fields>;
 
-  constructor(tracker: Tracker) {
+  constructor(tracker: Tracker, names: IdNames, splitBy: string | undefined) {
     this.tracker = tracker;
+    this.names = names;
+    this.splitBy = splitBy;
     this.variables = getVariableSchemas(tracker.model.variables);
     this.parameters = new Map(
       tracker.model.actions.map(({ name, parameters }) => [
@@ -148,43 +44,83 @@ export class EventDecoder {
 
   step({ event, file, line }: LogEntry): LabeledStep {
     const location = `${file}:${line}`;
-    const { does, args, before, after } = event;
-    const hint = typeof does === "string" && args !== undefined ? { action: does, args } : does;
-    const hints = Array.isArray(hint)
-      ? hint.map((one) => this.decodeHint(one, location))
-      : this.decodeHint(hint as LoggedHint, location);
-    const name = event.event ?? (typeof does === "string" ? does : "event");
-    return {
-      action: name,
-      args: args ?? {},
-      observed: this.tracker.internStep(
-        this.tracker.parseHints(hints, location),
-        this.decodeView(before, `${location}: before`),
-        this.decodeView(after, `${location}: after`),
-      ),
-    };
+    const { does, args = {}, before, after } = event;
+    const action = event.event ?? (typeof does === "string" ? does : "event");
+    if (this.splitBy !== undefined && event.key === undefined) {
+      const hints = this.parseSharedHints(event, location);
+      const observed = this.tracker.internStep(hints, EMPTY_VIEW, EMPTY_VIEW);
+      return { action, args, location, observed, isShared: true };
+    }
+    const observed = this.tracker.internStep(
+      this.parseHints(this.decodeHints(event, location), location),
+      this.decodeView(before, `${location}: before`),
+      this.decodeView(after, `${location}: after`),
+    );
+    return { action, args, location, observed };
   }
 
-  private decodeView(fields: JsonObject | undefined, location: string): InternedView {
-    return this.tracker.internView(
-      fields && decodeFields(this.variables, fields, location),
-      location,
+  /**
+   * A line without a key is a fault of a whole node. It may or may not affect a run: the node may
+   * not have heard of that transaction yet, or may have finished with it.
+   */
+  private parseSharedHints(event: LogEvent, location: string): HintSet {
+    const hints = this.parseHints([...this.decodeHints(event, location), "stutter"], location);
+    const isFault = hints.alternatives.flat().every(({ action }) => action.environment);
+    if (isFault && !event.before && !event.after && !event.start) return hints;
+    throw new SpecError(
+      `${location} has no value in the field "${this.splitBy}", by which the log is split. Only a step of the environment, such as a crash, may lack one, and it cannot show any state.`,
     );
   }
 
+  private parseHints(hints: readonly unknown[], location: string): HintSet {
+    const parsed = this.tracker.parseHints(hints, location);
+    const prefix = parsed.isUnobserved ? `${location} has no field "does", and ` : `${location}: `;
+    for (const alternative of parsed.alternatives)
+      for (const { action, allArgs } of alternative)
+        if (allArgs === undefined) requireFewArguments(action, prefix);
+    return parsed;
+  }
+
+  private decodeView(fields: JsonObject | undefined, location: string): InternedView {
+    const view = fields && this.names.decodePart(this.variables, fields, location);
+    return this.tracker.internView(view, location);
+  }
+
+  private decodeHints({ does, args }: LogEvent, location: string): readonly unknown[] {
+    const isCall = typeof does === "string" && does !== "stutter" && args !== undefined;
+    const hints = Array.isArray(does) ? does : [isCall ? { action: does, args } : does];
+    return hints.map((hint) => this.decodeHint(hint, location));
+  }
+
+  /** An invalid hint is passed on, and the tracker rejects it. */
   private decodeHint(hint: LoggedHint | undefined, location: string): unknown {
     if (hint === undefined) return unobserved;
     if (typeof hint !== "object" || hint === null) return hint;
     if ("inOrder" in hint && Array.isArray(hint.inOrder))
       return { ...hint, inOrder: hint.inOrder.map((step) => this.decodeHint(step, location)) };
-    if (!("action" in hint) || hint.args === undefined) return hint;
+    if (!("action" in hint)) return hint;
+    const parameters = this.parameters.get(hint.action);
+    if (parameters === undefined || hint.args === undefined) return hint;
+    const given = this.selectArguments(parameters, hint.args ?? {});
     return {
       ...hint,
-      args: decodeFields(
-        this.parameters.get(hint.action) ?? {},
-        hint.args,
-        `${location}: ${hint.action}`,
-      ),
+      args: this.names.decodePart(parameters, given, `${location}: ${hint.action}`),
     };
   }
+
+  /** Leaves out the key of the run, and each null that says that an argument is not known. */
+  private selectArguments(parameters: Fields, args: JsonObject): unknown {
+    if (typeof args !== "object" || Array.isArray(args)) return args;
+    const isArgument = ([name, value]: [string, Json]): boolean => {
+      if (!Object.hasOwn(parameters, name)) return `args.${name}` !== this.splitBy;
+      return value !== null || hasNull(parameters[name]);
+    };
+    return Object.fromEntries(Object.entries(args).filter(isArgument));
+  }
 }
+
+/** Null also stands for an empty list. */
+const hasNull = (schema: Schema): boolean =>
+  schema.kind === "list" ||
+  schema.kind === "subsets" ||
+  (isScalar(schema) && schema.kind !== "range" && schema.values.includes(null));

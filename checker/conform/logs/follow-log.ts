@@ -1,113 +1,113 @@
 // Checks log files against a spec (`quorate conform`).
 //
-// read-log.ts parses the lines, and event-decoder.ts turns them into observations. This file follows
-// one log whose lines are in the order of the events, in constant memory. interleave.ts searches for
-// an order among the logs of several nodes. etcd-raft.ts follows traces in etcd's format.
+// read-log.ts parses the lines, event-decoder.ts turns them into observations, and log-check.ts
+// builds the result. This file follows one log whose lines are in the order of the events, as a
+// stream. interleave.ts searches for an order among the logs of several nodes, and split-logs.ts
+// does so for each of many runs. etcd-raft.ts follows traces in etcd's format.
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { type Coverage, DEFAULT_SAMPLES, measureCoverage } from "../coverage.ts";
-import type { Divergence } from "../divergence.ts";
+import type { LabeledStep } from "../explain-divergence.ts";
 import { RunFollower } from "../run-follower.ts";
-import { EMPTY_VIEW, Tracker } from "../tracker.ts";
-import { EventDecoder } from "./event-decoder.ts";
+import { EMPTY_VIEW } from "../tracker.ts";
+import {
+  LogCheck,
+  type LogFailure,
+  type LogOptions,
+  type LogResult,
+  toLogLine,
+} from "./log-check.ts";
 import type { LogEntry } from "./read-log.ts";
 
 const DEFAULT_WINDOW = 50;
-
-/** The reason for an inconclusive result when all events matched, but none said anything. */
-export const NOTHING_MATCHED = "no event matched an action of the spec, so nothing was checked";
+/** Every run of a split log keeps its own window, so that is only as long as a report needs. */
+const SPLIT_WINDOW = 10;
 
 export const followLog = async (
   instance: Instance<AnySpec>,
   batches: AsyncIterable<readonly LogEntry[]>,
-  { window = DEFAULT_WINDOW, ...options }: LogOptions,
+  options: LogOptions,
 ): Promise<LogResult> => {
-  const tracker = new Tracker(instance, options);
-  const follower = new RunFollower(tracker, window);
-  const decoder = new EventDecoder(tracker);
-  /** The latest lines. A retry with more hidden steps may blame an earlier line than the last. */
-  let recent: LogEntry[] = [];
-  let omitted = 0;
-  let first: LogEntry | undefined;
+  const check = new LogCheck(instance, options);
+  const runs = new Map<string | undefined, LoggedRun>();
+  /** The steps of the environment that concern all runs. A run takes them before its next event. */
+  const shared: LabeledStep[] = [];
 
-  const followEntry = (entry: LogEntry): boolean => {
-    if (!first) {
-      first = entry;
-      follower.begin(entry.event.start ? decoder.start(entry) : EMPTY_VIEW);
-      if (entry.event.start && entry.event.does === undefined)
-        return follower.outcome.verdict === "conforms";
+  const followEntry = (entry: LogEntry): LogFailure | undefined => {
+    const { key } = entry.event;
+    if (options.splitBy !== undefined && key === undefined) {
+      shared.push(check.decodeSharedStep(entry));
+      return undefined;
     }
-    recent.push(entry);
-    if (recent.length > 4 * window) {
-      omitted += 2 * window;
-      recent = recent.slice(2 * window);
-    }
-    return follower.follow(decoder.step(entry)).verdict === "conforms";
+    let run = runs.get(key);
+    if (run === undefined) runs.set(key, (run = new LoggedRun(check, options, shared.length)));
+    return run.follow(entry, shared);
   };
 
-  reading: for await (const batch of batches)
-    for (const entry of batch) if (!followEntry(entry)) break reading;
-  const { outcome, tally } = follower;
-  const common = {
-    schema: 1 as const,
-    target: tracker.model.target,
-    ...measureCoverage(tracker, follower, DEFAULT_SAMPLES),
-  };
-  if (outcome.verdict === "conforms") {
-    const isVacuous = tally.isVacuous;
-    return {
-      ...common,
-      verdict: isVacuous ? "inconclusive" : "conforms",
-      steps: follower.steps,
-      ...(isVacuous ? { because: NOTHING_MATCHED } : {}),
-    };
+  for await (const batch of batches)
+    for (const entry of batch) {
+      const failure = followEntry(entry);
+      if (failure) return check.buildResult(failure);
+    }
+  for (const [key, { follower }] of runs) {
+    const failure = check.endRun(follower, key);
+    if (failure) return check.buildResult(failure);
   }
-  const { divergence } = outcome;
-  const steps = divergence.omitted + divergence.run.length;
-  const at = recent[steps - omitted] ?? first;
-  return {
-    ...common,
-    verdict: outcome.verdict,
-    steps,
-    divergence,
-    ...(at ? { at: toLogLine(at) } : {}),
-  };
+  return check.buildResult();
 };
 
-export const toLogLine = ({ file, line, text }: LogEntry<unknown>): LogLine => ({
-  file,
-  line,
-  text,
-});
+/** One run of the spec in a log. */
+class LoggedRun {
+  readonly follower: RunFollower;
+  readonly #check: LogCheck;
+  /** The number of shared steps that the run has taken, or that came before it. */
+  #sharedTaken: number;
+  #hasBegun = false;
+  /** The latest lines, if a retry with more hidden steps may blame an earlier one than the last. */
+  readonly #recent: LogEntry[] | undefined;
+  readonly #window: number;
 
-/** A line that the spec could not follow. */
-export interface LogLine {
-  readonly file: string;
-  readonly line: number;
-  readonly text: string;
-}
+  constructor(check: LogCheck, options: LogOptions, sharedBefore: number) {
+    const hasHidden = check.tracker.settings.hidden.length > 0;
+    const isShort = options.splitBy !== undefined && !hasHidden;
+    this.#window = options.window ?? (isShort ? SPLIT_WINDOW : DEFAULT_WINDOW);
+    this.follower = new RunFollower(
+      check.tracker,
+      this.#window,
+      undefined,
+      options.engine,
+      check.tally,
+    );
+    this.#check = check;
+    this.#sharedTaken = sharedBefore;
+    this.#recent = hasHidden ? [] : undefined;
+    check.runs++;
+  }
 
-/** The result of checking logs against a spec. */
-export interface LogResult extends Coverage {
-  readonly schema: 1;
-  readonly target: string;
-  /** `inconclusive` if the search gave up, nothing matched, or part of the log was skipped. */
-  readonly verdict: "conforms" | "diverges" | "inconclusive";
-  /** The number of events that the spec could follow. */
-  readonly steps: number;
-  /** Why the verdict is `inconclusive`. */
-  readonly because?: string;
-  readonly at?: LogLine;
-  /** With several logs: the next event of each other log, which could not happen either. */
-  readonly waiting?: readonly LogLine[];
-  readonly divergence?: Divergence;
-}
+  follow(entry: LogEntry, shared: readonly LabeledStep[]): LogFailure | undefined {
+    const { follower } = this;
+    const { decoder } = this.#check;
+    const { start, does } = entry.event;
+    if (!this.#hasBegun) {
+      this.#hasBegun = true;
+      follower.begin(start ? decoder.start(entry) : EMPTY_VIEW);
+      if (start && does === undefined) return this.#findFailure(entry);
+    }
+    while (this.#sharedTaken < shared.length) follower.follow(shared[this.#sharedTaken++]);
+    if (this.#recent && this.#recent.push(entry) > 4 * this.#window)
+      this.#recent.splice(0, this.#window);
+    if (follower.follow(decoder.step(entry)).verdict === "conforms") this.#check.steps++;
+    return this.#findFailure(entry);
+  }
 
-export interface LogOptions {
-  /** Actions of the spec that may happen without being logged. */
-  readonly hidden?: readonly string[];
-  readonly maxHidden?: number;
-  readonly candidates?: number;
-  readonly window?: number;
-  readonly eager?: boolean;
+  #findFailure(entry: LogEntry): LogFailure | undefined {
+    const { outcome, mostCandidates, steps } = this.follower;
+    this.#check.mostCandidates = Math.max(this.#check.mostCandidates, mostCandidates);
+    if (outcome.verdict === "conforms") return undefined;
+    const { verdict, divergence } = outcome;
+    const undone = Math.max(0, steps - 1 - divergence.omitted - divergence.run.length);
+    this.#check.steps -= undone;
+    const at = toLogLine(this.#recent?.at(-1 - undone) ?? entry);
+    const { key } = entry.event;
+    return { verdict, divergence, at, ...(key !== undefined && { key }) };
+  }
 }

@@ -5,14 +5,22 @@
 // At a dead end, the search first moves a blocked event back to the latest point at which it was
 // still possible. If there is none, it backtracks a limited number of times.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { DEFAULT_SAMPLES, MatchTally, measureCoverage } from "../coverage.ts";
 import type { Divergence } from "../divergence.ts";
+import { addEnvironmentSteps } from "../environment-steps.ts";
 import { explainDivergence, type LabeledStep } from "../explain-divergence.ts";
 import type { ObservedValues } from "../observation.ts";
-import { type Candidates, EMPTY_VIEW, type MatchOutcome, Tracker } from "../tracker.ts";
-import { EventDecoder } from "./event-decoder.ts";
-import type { LogOptions, LogResult } from "./follow-log.ts";
-import { NOTHING_MATCHED, toLogLine } from "./follow-log.ts";
+import { MAX_CACHE_ENTRIES } from "../run-follower.ts";
+import { type Candidates, EMPTY_VIEW, type MatchOutcome, type Tracker } from "../tracker.ts";
+import { BegunProcesses, findUnfinished } from "../unfinished.ts";
+import type { EventDecoder } from "./event-decoder.ts";
+import {
+  type EndedRun,
+  LogCheck,
+  type LogFailure,
+  type LogOptions,
+  type LogResult,
+  toLogLine,
+} from "./log-check.ts";
 import type { LogSet, NodeLog } from "./node-logs.ts";
 import type { LogEntry } from "./read-log.ts";
 
@@ -22,7 +30,6 @@ const BACKTRACK_WINDOW = 1_000;
 const MAX_REORDERINGS = 20_000;
 /** How often the search may undo a step when no event can be moved. */
 const MAX_BACKTRACKS = 2_000;
-const MAX_CACHE_ENTRIES = 50_000;
 
 /** An event in the order that is being tried. */
 interface OrderedEvent {
@@ -48,30 +55,26 @@ export const followInterleavedLogs = async (
   logSet: LogSet,
   options: LogOptions,
 ): Promise<LogResult> => {
-  const { window: _window, ...limits } = options;
-  const tracker = new Tracker(instance, limits);
-  const search = new InterleavingSearch(tracker, logSet);
+  const check = new LogCheck(instance, options);
+  return check.buildResult(await followInterleavedRun(check, logSet, undefined));
+};
+
+/** Follows the events of one run, which is all of them unless the logs are split by `key`. */
+export const followInterleavedRun = async (
+  check: LogCheck,
+  logSet: LogSet,
+  key: string | undefined,
+): Promise<LogFailure | undefined> => {
+  check.runs++;
+  const search = new InterleavingSearch(check, logSet);
   const found = await search.run();
-  const common = {
-    schema: 1 as const,
-    target: tracker.model.target,
-    ...measureCoverage(tracker, search, DEFAULT_SAMPLES),
-    steps: found.steps,
-  };
-  if (found.kind === "order") {
-    const { isVacuous } = search.tally;
-    return {
-      ...common,
-      verdict: isVacuous ? "inconclusive" : "conforms",
-      ...(isVacuous ? { because: NOTHING_MATCHED } : {}),
-    };
-  }
+  if (found.kind === "order") return check.endRun(found, key);
   const { divergence, at, waiting, isCertain } = found;
   const because = isCertain
     ? search.bound && `some order of the events has outgrown the instance: ${search.bound}`
     : "the events have too many possible orders to try them all";
   return {
-    ...common,
+    ...(key !== undefined && { key }),
     verdict: because === undefined ? "diverges" : "inconclusive",
     ...(because === undefined ? {} : { because }),
     ...(at ? { at: toLogLine(at) } : {}),
@@ -81,10 +84,9 @@ export const followInterleavedLogs = async (
 };
 
 type InterleavingResult =
-  | { readonly kind: "order"; readonly steps: number }
+  | ({ readonly kind: "order" } & EndedRun)
   | {
       readonly kind: "none";
-      readonly steps: number;
       readonly divergence: Divergence;
       readonly at: LogEntry | undefined;
       readonly waiting: readonly LogEntry[];
@@ -92,10 +94,10 @@ type InterleavingResult =
     };
 
 class InterleavingSearch {
-  readonly tally: MatchTally;
-  mostCandidates = 1;
   /** Describes a bound of the instance that ruled out some order. */
   bound: string | undefined;
+  private readonly check: LogCheck;
+  private readonly begun = new BegunProcesses();
   private readonly tracker: Tracker;
   private readonly decoder: EventDecoder;
   private readonly logSet: LogSet;
@@ -110,11 +112,12 @@ class InterleavingSearch {
   /** Moves that `moveEventEarlier` has already made. */
   private tried = new Set<string>();
 
-  constructor(tracker: Tracker, logSet: LogSet) {
-    this.tracker = tracker;
+  constructor(check: LogCheck, logSet: LogSet) {
+    this.check = check;
+    this.tracker = check.tracker;
+    this.decoder = check.decoder;
     this.logSet = logSet;
-    this.decoder = new EventDecoder(tracker);
-    this.tally = new MatchTally(tracker.model);
+    check.mostCandidates ||= 1;
   }
 
   async run(): Promise<InterleavingResult> {
@@ -125,6 +128,7 @@ class InterleavingSearch {
     let current = initial.to;
     let [reorderings, backtracks] = [0, 0];
     let next = this.heads();
+    if (next.length === 0) return this.finish(current);
     for (;;) {
       const taken = this.advance(current, next);
       if (taken) {
@@ -134,7 +138,7 @@ class InterleavingSearch {
         if (this.logSet.needsFill) await this.logSet.fill();
         next = this.heads();
         if (next.length > 0 && !this.failed.has(this.positionKey(current))) continue;
-        if (next.length === 0) return this.finish();
+        if (next.length === 0) return this.finish(current);
       } else if (this.path.length + this.committed > (this.longest?.steps ?? -1)) {
         const blocked = this.heads().map((log) => log.next as LogEntry);
         this.longest = {
@@ -211,7 +215,7 @@ class InterleavingSearch {
       if (outcome.kind !== "matched") continue;
       log.take();
       this.path.push({ log, entry, step, from, others: next.slice(i + 1) });
-      this.mostCandidates = Math.max(this.mostCandidates, outcome.to.states.length);
+      this.check.mostCandidates = Math.max(this.check.mostCandidates, outcome.to.states.length);
       return outcome.to;
     }
     return undefined;
@@ -229,13 +233,18 @@ class InterleavingSearch {
     return `${current.index} ${this.logSet.logs.map(({ taken }) => taken).join()}`;
   }
 
-  private finish(): InterleavingResult {
+  private finish(last: Candidates): InterleavingResult {
     for (const taken of this.path) this.count(taken);
-    return { kind: "order", steps: this.committed + this.path.length };
+    const states = last.states.map(({ state }) => state);
+    const unfinished = findUnfinished(this.tracker, () => states, this.begun);
+    return { kind: "order", steps: this.committed + this.path.length, states, unfinished };
   }
 
   private count({ from, step }: OrderedEvent): void {
-    this.tally.add(this.tracker.advance(from, step.observed));
+    if (step.isShared) return;
+    this.check.steps++;
+    this.check.tally.add(this.tracker.advance(from, step.observed));
+    this.begun.note(this.tracker.model, step.observed.does);
   }
 
   /** Makes the older half of the path final, which keeps memory bounded. */
@@ -300,7 +309,11 @@ class InterleavingSearch {
     );
     failures.sort((one, other) => (rank.get(other) as number) - (rank.get(one) as number));
     const [best, ...others] = failures;
-    return { ...best.found, waiting: others.map(({ logged: entry }) => entry) };
+    const from =
+      best.found.divergence.closest.length > 0 ? at.states.map(({ state }) => state) : [];
+    const { observed } = this.decode(best.logged);
+    const divergence = addEnvironmentSteps(this.tracker, best.found.divergence, from, observed);
+    return { ...best.found, divergence, waiting: others.map(({ logged: entry }) => entry) };
   }
 
   private buildFailure(
@@ -317,7 +330,6 @@ class InterleavingSearch {
     const divergence = explainDivergence(this.tracker, run, outcome);
     return {
       kind: "none",
-      steps: this.committed + path.length,
       divergence,
       at,
       waiting,

@@ -1,8 +1,8 @@
 // Reads and validates a log file, which has one JSON event on each line.
-import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { parseJsonLine, readLines } from "../../history/input/read-lines.ts";
 import type { Json } from "../../result.ts";
+import { FIELDS, findMisspeltField, parseTime, readKey } from "./log-fields.ts";
 
 type JsonObject = { readonly [name: string]: Json };
 
@@ -32,6 +32,8 @@ export interface LogEvent {
   readonly event?: string;
   /** Parts of the initial state. Used only on the first line. */
   readonly start?: JsonObject;
+  /** In a log that is split into runs, the value of the field that says which run this is. */
+  readonly key?: string;
 }
 
 /** An event with its location in the file. */
@@ -42,31 +44,66 @@ export interface LogEntry<Event = LogEvent> {
   readonly text: string;
 }
 
-const FIELDS = ["does", "args", "before", "after", "node", "time", "event", "start", "extra"];
 const OBJECT_FIELDS = ["args", "before", "after", "start"] as const;
+/** A logger may make up the names of its fields, so only this many are remembered. */
+const MAX_IGNORED_FIELDS = 100;
 
-/** @throws SpecError if the value is not a valid event. */
-export const parseLogEvent = (value: unknown, location: string): LogEvent => {
-  const createError = (message: string) => new SpecError(`${location}: ${message}`);
-  if (!isObject(value))
-    throw createError(`expected an object such as {"does":"commit","after":{...}}`);
-  for (const name in value)
-    if (!FIELDS.includes(name))
+/** Parses the lines of the logs of one check, and remembers what it has passed over. */
+export class LineParser {
+  /** The fields that belong to the program's logger. */
+  readonly ignoredFields = new Set<string>();
+  /** The number of lines that the program logged for other purposes. */
+  skippedLines = 0;
+  readonly #splitBy: string | undefined;
+
+  constructor(splitBy?: string) {
+    this.#splitBy = splitBy;
+  }
+
+  /** @throws SpecError if the value is not a valid event. */
+  readonly translate: LineTranslator = (line, location) => {
+    const createError = (message: string) => new SpecError(`${location}: ${message}`);
+    if (!isObject(line))
+      throw createError(`expected an object such as {"does":"commit","after":{...}}`);
+    const foreign = Object.keys(line).filter((name) => !FIELDS.includes(name));
+    for (const name of foreign) this.#noteForeignField(name, line, location);
+    // Encoders write null for a field that is not set, and some write [] for an empty map.
+    const isSet = (name: string) => (line[name] ?? null) !== null && !isEmptyList(line[name]);
+    const hasState = ["before", "after", "start"].some((name) => isObject(line[name]));
+    if (foreign.length > 0 && (line.does ?? "") === "" && !hasState) {
+      this.skippedLines++;
+      return [];
+    }
+    const event: Record<string, unknown> = {};
+    for (const name of OBJECT_FIELDS.filter(isSet)) {
+      if (!isObject(line[name])) throw createError(`${name} must be an object`);
+      event[name] = line[name];
+    }
+    if (event.args !== undefined && typeof line.does !== "string")
       throw createError(
-        `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Put your own data in the field "extra".`,
+        '"args" needs a single action name in "does". For several actions, give each its own: {"action":...,"args":{...}}.',
       );
-  for (const name of OBJECT_FIELDS)
-    if (value[name] !== undefined && !isObject(value[name]))
-      throw createError(`${name} must be an object`);
-  const event = value as LogEvent;
-  if (event.args !== undefined && typeof event.does !== "string")
-    throw createError(
-      '"args" needs a single action name in "does". For several actions, give each its own: {"action":...,"args":{...}}.',
-    );
-  if (event.time !== undefined && typeof event.time !== "number")
-    throw createError("time must be a number");
-  return event;
-};
+    event.does = line.does ?? undefined;
+    event.node = line.node ?? undefined;
+    event.event = typeof line.event === "string" && line.event !== "" ? line.event : undefined;
+    event.time = parseTime(line.time);
+    event.key = this.#splitBy === undefined ? undefined : readKey(line, this.#splitBy);
+    return [event];
+  };
+
+  #noteForeignField(name: string, line: Record<string, unknown>, location: string): void {
+    if (name === this.#splitBy || this.ignoredFields.has(name)) return;
+    const meant = findMisspeltField(name);
+    if (meant === undefined) {
+      if (this.ignoredFields.size < MAX_IGNORED_FIELDS) this.ignoredFields.add(name);
+    } else if (!Object.hasOwn(line, meant))
+      throw new SpecError(
+        `${location}: unknown field "${name}"; did you mean ${meant}? If the field is your own, rename it or put it inside "extra".`,
+      );
+  }
+}
+
+const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0;
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -77,13 +114,11 @@ export type LineTranslator<Event = LogEvent> = (
   location: string,
 ) => readonly Event[];
 
-const translateNativeLine: LineTranslator = (value, location) => [parseLogEvent(value, location)];
-
 /** Yields the events of a file in batches. The file `-` is the standard input. */
 export async function* readLog<Event = LogEvent>(
   file: string,
   cwd: string,
-  translate = translateNativeLine as LineTranslator<Event>,
+  translate = new LineParser().translate as LineTranslator<Event>,
 ): AsyncGenerator<readonly LogEntry<Event>[]> {
   const name = file === "-" ? "stdin" : file;
   let isEmpty = true;

@@ -13,6 +13,7 @@ import {
   type Schema,
   type Untyped,
 } from "../schema/schema.ts";
+import { hasSearchLimits } from "../schema/search-limits.ts";
 import { validateSchema } from "../schema/validate-schema.ts";
 import type { Arguments } from "./model.ts";
 
@@ -43,12 +44,22 @@ export const resolveDomain = (location: string, declared: Untyped): DomainValues
   if (!COMPOSITE_KINDS.includes(declared.kind)) return undefined;
   validateSchema(declared, location);
   const size = countValues(declared);
-  if (size > MAX_DOMAIN_SIZE)
-    throw new SpecError(
-      `${location} has ${size > 1e15 ? "too many" : size.toLocaleString("en")} values, but at most ${MAX_DOMAIN_SIZE.toLocaleString("en")} can be tried. Compute them from the state instead: { of: a domain, from: (s) => ... }.`,
-    );
-  return { domain: declared, values: enumerateType(declared) };
+  if (size <= MAX_DOMAIN_SIZE) return { domain: declared, values: enumerateType(declared) };
+  const error = new SpecError(
+    `${location} has ${size > 1e15 ? "too many" : size.toLocaleString("en")} values, but at most ${MAX_DOMAIN_SIZE.toLocaleString("en")} can be tried. Compute them from the state instead: { of: a domain, from: (s) => ... }.`,
+  );
+  if (hasSearchLimits()) throw error;
+  return { domain: declared, values: createUnlistedValues(size, error) };
 };
+
+/** Stands for values that are too many to list. Only their number can be read. */
+const createUnlistedValues = (size: number, error: SpecError): readonly unknown[] =>
+  new Proxy([], {
+    get: (_, key) => {
+      if (key === "length") return size;
+      throw error;
+    },
+  });
 
 /** Creates a domain from the distinct values of an array. The caller has to freeze them. */
 export const createListedDomain = (

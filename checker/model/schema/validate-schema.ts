@@ -9,6 +9,7 @@ import {
   type Schema,
   type SetSchema,
 } from "./schema.ts";
+import { hasSearchLimits } from "./search-limits.ts";
 
 type Fields = Readonly<Record<string, Schema>>;
 
@@ -192,7 +193,7 @@ const validateElements = (fields: Fields, location: string): void => {
 const MAX_CAPACITY = 65_536;
 
 const validateCapacity = (atMost: unknown, what: string): void => {
-  if (Number.isInteger(atMost) && (atMost as number) > MAX_CAPACITY)
+  if (hasSearchLimits() && Number.isInteger(atMost) && (atMost as number) > MAX_CAPACITY)
     throw new SpecError(
       `${what}: expected at most ${MAX_CAPACITY}, because every state reserves space for that many, got ${String(atMost)}.`,
     );

@@ -303,5 +303,15 @@ export const threePhaseCommitRecovery = ({ sites, refines = false }: ThreePhaseC
         })),
       ),
     },
+
+    // A resent or duplicated message makes correct code take these steps again.
+    repeatable: {
+      voteYes: (s, { site }) => isIn(s, site, "uncertain"),
+      voteNo: (s, { site }) => isIn(s, site, "aborted"),
+      abort: (s) => isIn(s, first, "aborted"),
+      preCommit: (s) => s.messages.has({ type: "PreCommit", by: first }),
+      commit: (s, { site }) => isIn(s, site, "committed"),
+      learn: (s, { site, m }) => isIn(s, site, m.state),
+    },
   });
 };

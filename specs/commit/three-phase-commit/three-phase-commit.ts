@@ -194,5 +194,19 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
 
     /** Every operational site has decided. A state in which a site waits forever is reported as a deadlock. */
     terminal: (s) => Site.every((site) => !s.site[site].up || !isUndecided(s, { site })),
+
+    // A resent or duplicated message makes correct code take these steps again.
+    repeatable: {
+      canCommit: (s) => s.messages.has({ type: "CanCommit", by: first }),
+      voteYes: (s, { site }) => hasVoted(s, site, "yes"),
+      voteNo: (s, { site }) => hasVoted(s, site, "no"),
+      preCommit: (s) => s.messages.has({ type: "PreCommit", by: first }),
+      abort: (s) => s.messages.has({ type: "DoAbort", by: first }),
+      commit: (s, { site }) => s.messages.has({ type: "DoCommit", by: site }),
+      receiveCommit: (s, { site }) => s.site[site].state === "committed",
+      receiveAbort: (s, { site }) => s.site[site].state === "aborted",
+      takeOver: (s, { site }) => s.messages.has({ type: "StateRequest", by: site }),
+      reportState: (s, { site, m }) => s.messages.has({ type: "State", from: site, to: m.by, state: s.site[site].state }),
+    },
   });
 };

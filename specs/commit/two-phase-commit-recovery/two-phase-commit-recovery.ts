@@ -37,6 +37,7 @@ import { deciding } from "./deciding.ts";
 import { fairnessOf, livenessOf } from "./liveness.ts";
 import { modelOf } from "./model.ts";
 import { disks, failures } from "./recovery.ts";
+import { listRepeats } from "./repeats.ts";
 import { situationsOf } from "./situations.ts";
 import { termination } from "./termination.ts";
 import { transfer } from "./transfer.ts";
@@ -233,5 +234,11 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
         },
       })),
     },
+
+    repeatable: listRepeats(model),
+
+    /** The coordinator is not waiting for votes, and no participant is in doubt, or would be after its restart. */
+    finished: (s) =>
+      s.coordinator.state !== "waiting" && Participant.every((p) => !(isUp(s, p) ? inDoubt(s, p) : inDoubtOnDisk(s, p))),
   });
 };

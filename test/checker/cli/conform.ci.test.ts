@@ -116,11 +116,11 @@ test.each([
   ['{"does":"tmCommit","afer":{}}', 'bad.ndjson:1: unknown field "afer"; did you mean after?'],
   [
     '{"does":"tmCommit","after":{"rm":{"rm7":{}}}}',
-    'bad.ndjson:1: after.rm has no "rm7"; did you mean rm1 or rm2?',
+    'bad.ndjson:1: after.rm has no key "rm7"; did you mean rm1 or rm2?',
   ],
   [
     '{"does":"tmCommit","after":{"tm":"committed"}}',
-    'bad.ndjson:1: after: tm: expected an object with the observed fields, got "committed"',
+    'bad.ndjson:1: after.tm: expected { state, prepared }, got "committed"',
   ],
   ["", "bad.ndjson is empty"],
   ['[{"does":"tmCommit"}', "bad.ndjson:1: expected one event per line, not a JSON array."],
@@ -142,7 +142,7 @@ test("conform rejects a target with several instances", async () => {
   ).toMatchObject({
     status: 2,
     stderr: expect.stringContaining(
-      "instances, but conform needs exactly one. Choose one of: two-phase-commit/",
+      "instances, but conform needs exactly one. Pass --constants with the size of your system, or choose one of: two-phase-commit/",
     ),
   });
 });

@@ -229,6 +229,6 @@ test.each<[string, LogEvent[]]>([
 test("an argument of the wrong type is an error, not a divergence", async () => {
   const log = inBatches(toLogEntries([{ does: "timeout", args: { i: 1 } }]));
   await expect(followLog(twoTerms, log, {})).rejects.toThrow(
-    "expected server (server1 to server3)",
+    'expected one of "server1", "server2", "server3", got 1',
   );
 });

@@ -1,0 +1,44 @@
+// Finds the instance that `quorate conform` compares a log with. `--constants` works as the
+// constants of `follow` do: the spec's defaults fill in the rest, and a list of names stands for a
+// number of ids.
+import { instance } from "../../../specs/language/index.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { instantiate, type NamedInstance } from "../../follow/instantiate.ts";
+import { findSpecFunction, instantiateWithConstants } from "./custom-constants.ts";
+import { findTargets } from "./find-targets.ts";
+import { resolveTargets } from "./resolve-targets.ts";
+import type { TargetSources } from "./target-sources.ts";
+
+export const findFollowedTarget = async (
+  target: string,
+  given: object | undefined,
+  sources: TargetSources,
+): Promise<NamedInstance> => {
+  if (given === undefined) {
+    const instances = await findTargets({ targets: [target] }, sources);
+    if (instances.length === 1) return { instance: instances[0], names: {}, usesDefaults: false };
+    throw new SpecError(
+      `${target} has ${instances.length} instances, but conform needs exactly one. Pass --constants with the size of your system, or choose one of: ${instances.map((one) => one.target).join(", ")}`,
+    );
+  }
+  const found = await resolveTargets([target], sources);
+  if (found.length !== 1)
+    throw new SpecError(
+      `${target} has ${found.length} files of specs, but conform needs exactly one. Choose one of: ${found.map(({ text }) => text).join(", ")}`,
+    );
+  const [resolved] = found;
+  const specOf = findSpecFunction(
+    resolved,
+    given,
+    (one) => instantiate(one as never, given).instance.spec,
+  );
+  const named = instantiate(specOf as never, given);
+  const constants = named.instance.constants as Record<string, unknown>;
+  // The constants of a protocol's small instances are of no interest to someone who checks a log.
+  const notify = resolved.name === undefined ? undefined : sources.notify;
+  const bounded = instantiateWithConstants(resolved, constants, notify, specOf);
+  // The defaults are left out of the name.
+  const own = Object.fromEntries(Object.keys(given).map((key) => [key, constants[key]]));
+  const { name, target: fullName } = instance(() => bounded.spec, own as never);
+  return { ...named, instance: { ...bounded, name, target: fullName } };
+};

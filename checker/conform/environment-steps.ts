@@ -1,0 +1,102 @@
+// Looks for steps of the environment that would explain a divergence. Code that has crashed cannot
+// report its own crash, so the first step after its restart looks like a bug.
+import { holdsId } from "../model/audit/id-types.ts";
+import {
+  type Arguments,
+  getParameterSchema,
+  type Model,
+  type ModelAction,
+} from "../model/definition/model.ts";
+import { applyAction, isActionEnabled, listArguments } from "../model/semantics/step.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
+import type { Divergence, NamedStep } from "./divergence.ts";
+import { hasFewArguments, ignoreSpecErrors } from "./explain-divergence.ts";
+import { listNamedActions } from "./hints.ts";
+import { ReferenceState, takeNamedActions } from "./named-steps.ts";
+import { matchesObservation } from "./observation.ts";
+import { toNamedStep } from "./observation-json.ts";
+import type { ObservedStep } from "./path-search.ts";
+import { createSpecState } from "./spec-state-cache.ts";
+import type { Tracker } from "./tracker.ts";
+
+/** A crash and a restart may be two actions. */
+const MAX_STEPS = 2;
+/** Each try copies a part of the state, which may be large. */
+const MAX_TRIES = 100;
+
+interface Path {
+  readonly state: PlainState;
+  readonly steps: readonly NamedStep[];
+}
+
+/** Adds the steps of the environment that would allow the last step from one of these states. */
+export const addEnvironmentSteps = (
+  tracker: Tracker,
+  divergence: Divergence,
+  from: readonly PlainState[],
+  observed: ObservedStep,
+): Divergence => {
+  const environment = findEnvironmentSteps(tracker, from, observed);
+  return environment === undefined ? divergence : { ...divergence, environment };
+};
+
+/** Returns the fewest steps of the environment after which the spec allows the observed step. */
+const findEnvironmentSteps = (
+  tracker: Tracker,
+  from: readonly PlainState[],
+  observed: ObservedStep,
+): readonly NamedStep[] | undefined => {
+  const { model, settings } = tracker;
+  const actions = model.actions.filter(
+    (action) =>
+      action.environment &&
+      hasFewArguments(action) &&
+      !settings.hidden.some((hidden) => hidden.action === action),
+  );
+  let paths: readonly Path[] = from.map((state) => ({ state, steps: [] }));
+  let tries = 0;
+  for (let length = 1; length <= MAX_STEPS; length++) {
+    const longer: Path[] = [];
+    for (const { state, steps } of paths)
+      for (const action of actions)
+        for (const args of ignoreSpecErrors(() => sampleArguments(model, action, state)) ?? []) {
+          if (++tries > MAX_TRIES) return undefined;
+          const after = ignoreSpecErrors(() => applyAction(model, action, state, args));
+          if (after === undefined) continue;
+          const path = { state: after, steps: [...steps, toNamedStep(action, args)] };
+          if (ignoreSpecErrors(() => allowsStep(tracker, after, observed))) return path.steps;
+          longer.push(path);
+        }
+    paths = longer;
+  }
+  return undefined;
+};
+
+/** Lists enabled arguments. Of those that name the same ids, only the first and the last are kept. */
+const sampleArguments = (model: Model, action: ModelAction, state: PlainState): Arguments[] => {
+  const idParameters = action.parameters.filter(({ source }) =>
+    holdsId(getParameterSchema(source)),
+  );
+  const byIds = new Map<string, Arguments[]>();
+  for (const args of listArguments(model, action, state)) {
+    if (!isActionEnabled(model, action, state, args)) continue;
+    const key = JSON.stringify(toNamedStep({ ...action, parameters: idParameters }, args));
+    const [first] = byIds.get(key) ?? [];
+    byIds.set(key, first === undefined ? [args] : [first, args]);
+  }
+  return [...byIds.values()].flat();
+};
+
+const allowsStep = (tracker: Tracker, state: PlainState, observed: ObservedStep): boolean => {
+  const named = listNamedActions(observed.does);
+  if (named === undefined)
+    return tracker.findPaths([createSpecState(-1, state, "")], observed).ends.length > 0;
+  const current = new ReferenceState(tracker.model, state);
+  // A step that has become a mere repeat is not explained by the environment's steps.
+  const firstTime = named.map(({ action, args }) => ({ action, args }));
+  return (
+    matchesObservation(observed.before, state) &&
+    takeNamedActions(tracker.model, current, firstTime) === undefined &&
+    matchesObservation(observed.after, current.state)
+  );
+};

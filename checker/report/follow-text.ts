@@ -1,0 +1,226 @@
+// The report of `follow` and of `quorate conform`, which compare one run of a program with a spec.
+//
+// A failure must fit on a screen, however large the instance is. So it shows the last few steps,
+// and only those parts of the spec's state that made the step fail.
+import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import type { Coverage } from "../conform/coverage.ts";
+import type { Attempt, Difference, Divergence } from "../conform/divergence.ts";
+import { getFollowedModel, listUncheckedProperties } from "../conform/followed-model.ts";
+import { listFields, splitIntoParts } from "../conform/state-parts.ts";
+import type { Unfinished } from "../conform/unfinished.ts";
+import { memoizeByObject } from "../model/schema/memoize.ts";
+import { getVariableSchemas } from "../model/schema/variables.ts";
+import type { Json } from "../result.ts";
+import type { ConformanceContext } from "./context.ts";
+import { describeEnvironment, formatAttempt, formatSpecStep } from "./divergence-text.ts";
+import { escapeControlCharacters, formatList, indent, type Row } from "./text-layout.ts";
+import { isList, isObject } from "./value-text.ts";
+
+/** The number of steps that a failure shows, including the one that failed. */
+export const MAX_STEPS_SHOWN = 10;
+const MAX_REASON_LINES = 12;
+const MAX_LINE_LENGTH = 300;
+const MAX_ROW_LENGTH = 84;
+const MAX_ELEMENTS_SHOWN = 10;
+const MAX_RECORDS_SHOWN = 3;
+
+/** Advice names an option as its user writes it: in a call, or on the command line. */
+export type OptionStyle = "call" | "flag";
+
+export interface FailedRun {
+  readonly verdict: "diverges" | "inconclusive";
+  readonly divergence: Divergence;
+  /** The step that failed, as the program reported it. */
+  readonly step: string | undefined;
+  /** The last steps, each with its number or its line. */
+  readonly lastSteps: readonly (readonly [label: string, text: string])[];
+  /** How many hidden actions were tried in a row. Undefined if there are none. */
+  readonly maxHidden: number | undefined;
+  readonly style: OptionStyle;
+}
+
+export const formatFailedRun = (
+  instance: Instance<AnySpec>,
+  run: FailedRun,
+  context: ConformanceContext,
+): string[] => {
+  const { verdict, divergence, step, lastSteps } = run;
+  const problem = verdict === "diverges" ? "does not allow" : "is too small to follow";
+  const subject = step ?? (divergence.omitted > 0 ? "the last state" : "its initial state");
+  const width = Math.max(...lastSteps.map(([label]) => label.length));
+  const steps = lastSteps.map(([label, text]) => `  ${label.padEnd(width)}  ${text}`);
+  return [
+    `${instance.target} ${problem} ${subject}`,
+    ...indent(explainFailure(instance, run, context), 2),
+    ...indent(steps.length > 0 ? ["the last steps:", ...steps] : [], 2),
+  ].map((line) => escapeControlCharacters(clip(line)));
+};
+
+const clip = (line: string): string =>
+  line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH - 1)}…` : line;
+
+const explainFailure = (
+  instance: Instance<AnySpec>,
+  { divergence, maxHidden, style }: FailedRun,
+  context: ConformanceContext,
+): string[] => {
+  const { broken, bound, hidden, cap, environment, narrowed } = divergence;
+  const formatMaxHidden = (count: number) =>
+    style === "call" ? `maxHidden: ${count}` : `--max-hidden ${count}`;
+  if (broken) return [describeViolation(broken.invariants)];
+  if (bound) return [bound, `Raise a constant: ${formatConstants(instance)}`];
+  if (hidden) return [`it matches only with ${formatMaxHidden(hidden.needed)}`];
+  if (cap)
+    return [
+      `more than ${cap} states of the spec fit the steps so far. Report more of their arguments, or more of the state.`,
+    ];
+  const lines = [...listReasons(divergence, context), ...describeEnvironment(divergence)];
+  if (environment) {
+    const names = [...new Set(environment.map(({ action }) => action))];
+    const option = style === "call" ? `hidden: ${JSON.stringify(names)}` : `--hidden ${names}`;
+    lines.push(`If that happened, report it too, or let Quorate infer it with ${option}.`);
+  }
+  if (maxHidden !== undefined)
+    lines.push(
+      `hidden actions were tried with ${formatMaxHidden(maxHidden)}. Raise it if the code takes more in a row.`,
+    );
+  if (narrowed && style === "flag")
+    lines.push(
+      "hidden actions were tried only among the latest steps. The log may match with --eager.",
+    );
+  return lines;
+};
+
+/** Explains the attempts from the states that come closest. A reason that several share is given once. */
+const listReasons = (
+  { closest, candidates }: Divergence,
+  context: ConformanceContext,
+): string[] => {
+  const reasons = closest.flatMap(({ attempts }) =>
+    attempts.map((attempt) => formatAttempt(shortenAttempt(attempt), context)),
+  );
+  const distinct = reasons.filter(
+    ([title], i) => reasons.findIndex(([other]) => other === title) === i,
+  );
+  const lines = distinct.length > 0 ? distinct.flat() : ["no action of the spec is enabled"];
+  const omitted = lines.length - MAX_REASON_LINES;
+  return [
+    ...lines.slice(0, MAX_REASON_LINES),
+    ...(omitted > 0 ? [`and ${omitted} more lines`] : []),
+    ...(candidates > 1 ? [`the spec can be in ${candidates} states here, and none allows it`] : []),
+  ];
+};
+
+const shortenAttempt = (attempt: Attempt): Attempt => {
+  const { outcome } = attempt;
+  if (outcome.kind === "no-arguments") return attempt;
+  if (outcome.kind !== "refused")
+    return {
+      ...attempt,
+      outcome: { ...outcome, differences: outcome.differences.map(narrowDifference) },
+    };
+  const refusals = outcome.refusals.map(({ reads = [], ...refusal }) => ({
+    ...refusal,
+    reads: reads.map((read) => ({ ...read, value: keepLastElements(read.value) })),
+  }));
+  return { ...attempt, outcome: { ...outcome, refusals } };
+};
+
+const keepLastElements = (value: Json): Json => {
+  if (!isList(value)) return value;
+  const count = isObject(value[0]) ? MAX_RECORDS_SHOWN : MAX_ELEMENTS_SHOWN;
+  return value.length > count ? [`… ${value.length - count} more`, ...value.slice(-count)] : value;
+};
+
+/** Of two long lists, only the lengths or the first elements that differ are shown. */
+const narrowDifference = (difference: Difference): Difference => {
+  const { path, asked, observed, spec } = difference;
+  if (!isList(spec)) return difference;
+  if (asked === "size") return { ...difference, spec: spec.length };
+  if (asked === "last") return { ...difference, spec: spec.at(-1) ?? null };
+  const isLong = JSON.stringify(spec).length + JSON.stringify(observed).length > 120;
+  if (asked !== "is" || !isList(observed) || !isLong)
+    return { ...difference, spec: keepLastElements(spec) };
+  const index = observed.findIndex((element, i) => i < spec.length && !isPartOf(element, spec[i]));
+  return index < 0
+    ? { path, asked: "size", observed: observed.length, spec: spec.length }
+    : { path: `${path}[${index}]`, asked, observed: observed[index], spec: spec[index] };
+};
+
+const isPartOf = (part: Json, whole: Json): boolean =>
+  isObject(part) && isObject(whole)
+    ? Object.entries(part).every(([name, field]) => isPartOf(field, whole[name]))
+    : JSON.stringify(part) === JSON.stringify(whole);
+
+export const describeViolation = (invariants: readonly string[]): string =>
+  `the run violates the invariant ${invariants.join(" and ")}`;
+
+/** For example: `request[bob] has stopped before pay(bob)`. */
+export const describeUnfinished = ({ next, processes }: Unfinished): string => {
+  const steps = next.map(formatSpecStep);
+  if (processes)
+    return formatList(processes.map((name, i) => `${name} has stopped before ${steps[i]}`));
+  const rest =
+    steps.length > 0 ? `could go on with ${steps.join(", ")}` : "waits for the environment";
+  return `the spec is not finished, and ${rest}`;
+};
+
+const formatConstants = ({ constants }: Instance<AnySpec>): string =>
+  Object.entries(constants ?? {})
+    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+    .join(" ");
+
+/** Says what the option `invariants` leaves unchecked. */
+export const describeInvariants = (
+  invariants: boolean | "end",
+  style: OptionStyle,
+): string | undefined => {
+  if (invariants === true) return undefined;
+  const option = style === "call" ? "invariants: true" : "--invariants always";
+  return invariants ? `checked only in the last state (${option} checks each)` : "not checked";
+};
+
+/** Says how much of the spec a run has exercised, and what was not checked. */
+export const buildFollowRows = (
+  instance: Instance<AnySpec>,
+  { actions, neverMatched, unseen }: Pick<Coverage, "actions" | "neverMatched" | "unseen">,
+  invariants: boolean | "end",
+  style: OptionStyle,
+): Row[] => {
+  const taken = Object.entries(actions).filter(([, { matched }]) => matched > 0);
+  return [
+    ["constants", formatConstants(instance)],
+    ["taken", wrapList(taken.map(([name, { matched }]) => `${name} ${matched}`))],
+    ["never taken", wrapList(neverMatched)],
+    ["not observed", wrapList(summarizeFields(instance, unseen))],
+    ["not checked", wrapList(listUncheckedProperties(instance))],
+    ["invariants", describeInvariants(invariants, style)],
+  ];
+};
+
+const wrapList = (items: readonly string[]): string => {
+  const lines: string[] = [];
+  for (const item of items) {
+    const joined = `${lines.at(-1)}, ${item}`;
+    if (lines.length > 0 && joined.length <= MAX_ROW_LENGTH) lines[lines.length - 1] = joined;
+    else lines.push(item);
+  }
+  return lines.join(",\n");
+};
+
+const getAllFields = memoizeByObject((instance: Instance<AnySpec>) =>
+  listFields(splitIntoParts(getVariableSchemas(getFollowedModel(instance, false).variables))),
+);
+
+/** A record of which nothing was observed stands for all of its fields. */
+const summarizeFields = (instance: Instance<AnySpec>, unseen: readonly string[]): string[] => {
+  if (unseen.length === 0) return [];
+  const seen = getAllFields(instance).filter((field) => !unseen.includes(field));
+  const summarize = (field: string): string => {
+    const names = field.split(".");
+    const prefixes = names.map((_, i) => names.slice(0, i + 1).join("."));
+    const whole = prefixes.find((prefix) => !seen.some((other) => other.startsWith(`${prefix}.`)));
+    return (whole ?? field).replace(/(\[\])+$/, "");
+  };
+  return [...new Set(unseen.map(summarize))];
+};
