@@ -57,7 +57,10 @@ const createEncoder = (schema: Schema): KeyEncoder => {
     }
     case "network": {
       const of = getEncoder(getMessageSchema(schema));
-      return (value) => `{${concatKeys([...value], of)}}`;
+      if (schema.discipline !== "unordered") return (value) => `{${concatKeys([...value], of)}}`;
+      // The `stateHash` of a result depends on this form.
+      return (value) =>
+        `{${concatKeys([...new Set(value)], (message) => `${value.copies(message)}*${of(message)}`)}}`;
     }
   }
 };

@@ -94,3 +94,22 @@ test.for(["unordered", "ordered"] as const)(
     expect(violations).toEqual([]);
   },
 );
+
+test("states with equal messages have the hash that release 0.2.0 gave them", async () => {
+  const network = unordered({
+    between: oneOf("shop", "bank"),
+    messages: { Payout: {}, Receipt: {} },
+    atMost: 3,
+  });
+  const payouts = () =>
+    spec({
+      name: "payouts",
+      state: { network },
+      init: { network: [] },
+      actions: {
+        send: { guard: (s) => s.network.size < 3, effect: (s) => s.network.send(PAYOUT) },
+      },
+      terminal: () => true,
+    });
+  expect((await check(instance(payouts, {}), { hash: true })).stateHash).toBe("a3a38d63ce828e94");
+});
