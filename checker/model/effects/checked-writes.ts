@@ -27,6 +27,8 @@ interface Snapshot {
 
 /** What the running effect has stored. */
 const snapshots: Snapshot[] = [];
+/** The lists and maps that it has assigned as a whole. */
+const assignedContainers = new Set<unknown>();
 let isRunning = false;
 
 export const isEffectRunning = (): boolean => isRunning;
@@ -47,6 +49,7 @@ export const callEffect = (
   REJECTED_WRITE.error = undefined;
   REJECTED_WRITE.redirect = undefined;
   if (snapshots.length !== 0) snapshots.length = 0;
+  if (assignedContainers.size !== 0) assignedContainers.clear();
   isRunning = true;
   let returned: unknown;
   try {
@@ -127,6 +130,9 @@ export const DRAFT_ARRAYS: WeakSet<object> = new WeakSet();
 export const copyElements = (schema: Schema, container: Untyped): void => {
   if (schema.kind !== "list" && schema.kind !== "map") return;
   if (!isObject(container)) return;
+  // One object in two locations would change together in some drafts, but not in others.
+  if (assignedContainers.has(container)) requestRerun();
+  if (!isInterned(container)) assignedContainers.add(container);
   const keys = Object.keys(container);
   if (schema.kind === "map" && keys.length !== schema.keys.values.length) requestRerun();
   const element = schema.kind === "list" ? schema.of : schema.values;

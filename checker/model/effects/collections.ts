@@ -4,7 +4,7 @@ import { createProxyTarget, INSPECT } from "../../../specs/language/inspect.ts";
 import type { SetSchema, Untyped } from "../schema/schema.ts";
 import { createPlainSet, PlainSet } from "../state/collections.ts";
 import type { StateLocation } from "./state-location.ts";
-import type { Part, WorkingCopy } from "./values.ts";
+import type { Part, WorkingCopy } from "./working-copy.ts";
 
 /** Makes a set look like a frozen `PlainSet`, which a spec's own call of immer can copy. */
 const SET_TARGET: object = Object.freeze(

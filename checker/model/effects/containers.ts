@@ -14,7 +14,8 @@ import { Collection } from "./collections.ts";
 import type { EffectRun } from "./effect-run.ts";
 import { freezeProxyTarget, IMMER_DRAFTABLE, withCopyingLibraries } from "./libraries.ts";
 import { createUnknownMemberError, type StateLocation } from "./state-location.ts";
-import { type Origin, type Part, runWrite, Value, WorkingCopy } from "./values.ts";
+import { type Origin, Value } from "./values.ts";
+import { type Part, runWrite, WorkingCopy } from "./working-copy.ts";
 
 /** Calls an effect on a working copy of `draft`, and then writes the changes to `draft`. */
 export const callOnWorkingCopy = (

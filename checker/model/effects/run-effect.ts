@@ -5,7 +5,7 @@
 //
 // 1. On the draft. For most effects, such as `s.node[n].term++`, this is the only run.
 //
-// 2. On a working copy (containers.ts), if the first run threw. A draft stores a record as its
+// 2. On a working copy (working-copy.ts), if the first run threw. A draft stores a record as its
 //    fields, so it rejects the second line here, which would overwrite what `old` refers to:
 //
 //        const old = s.live;
@@ -27,8 +27,8 @@
 //    effect then does something else, it is refused, with the advice to use `equal`.
 //
 // The other files: checked-writes.ts notices rejected and lost writes in every run, effect-run.ts
-// holds what one run on a copy has done, collections.ts copies sets, state-location.ts names the
-// parts of a state, and libraries.ts admits `structuredClone` and immer.
+// holds what one run on a copy has done, state-location.ts names the parts of a state, and
+// libraries.ts admits `structuredClone` and immer.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, ModelAction } from "../definition/model.ts";
 import { BoundError } from "../schema/bounds.ts";

@@ -1,0 +1,208 @@
+// A working copy is a tree of parts that mirrors the state: containers (containers.ts), sets and
+// networks (collections.ts), and immutable values (values.ts). This file has what they share.
+//
+// That includes the editable records. One looks like a shared record, but its fields are redirected
+// (see specs/language/rejected-write.ts) to plain data that can change.
+import { getRecordPrototype, isInterned } from "../../../specs/language/intern.ts";
+import {
+  defineReadOnlyFields,
+  REJECTED_WRITE,
+  type RecordFields,
+  rejectWrite,
+} from "../../../specs/language/rejected-write.ts";
+import type { Untyped } from "../schema/schema.ts";
+import { normalize } from "../schema/values.ts";
+import { copyOnStore, isLiteral, isObject, noteStored } from "./checked-writes.ts";
+import type { EffectRun } from "./effect-run.ts";
+import { createUnknownMemberError, type StateLocation } from "./state-location.ts";
+
+/** A node of the tree. */
+export interface Part {
+  readonly location: StateLocation;
+  /** Returns what the effect sees. */
+  show(): unknown;
+  /** Returns the content, as plain data that shares nothing mutable with the working copy. */
+  toData(): unknown;
+  /** Makes the engine's draft hold this part under `name` in `parent`. */
+  writeBack(parent: Untyped, name: string): void;
+}
+
+/** The objects that the effect has been given in one run. */
+export class WorkingCopy {
+  readonly run: EffectRun;
+  /** The container or collection behind each proxy. */
+  readonly parts: Map<unknown, Part> = new Map();
+  readonly #records: EditableRecord[] = [];
+  readonly #recordsByData = new Map<unknown, EditableRecord>();
+  readonly #recordsByView = new Map<unknown, EditableRecord>();
+  #isFinished = false;
+
+  constructor(run: EffectRun) {
+    this.run = run;
+  }
+
+  /** Runs code of the spec, whose uses of records are redirected. */
+  inSpec<T>(call: () => T): T {
+    return withRedirect(this.findRecord, call);
+  }
+
+  /** Runs code of the checker. Its reads must not count as uses. */
+  inChecker<T>(call: () => T): T {
+    if (this.#isFinished) throw new TypeError("the working copy has been revoked");
+    return withRedirect(undefined, call);
+  }
+
+  finish(): void {
+    this.#isFinished = true;
+  }
+
+  /** Returns the editable record that the effect means by this object, and records the use. */
+  readonly findRecord = (object: object): EditableRecord | undefined => {
+    const { options, recordUses, log } = this.run;
+    if (options.replay) return this.#records[options.replay.findRecord(object, log.length) ?? -1];
+    const record = this.#recordsByView.get(object);
+    if (record !== undefined) (recordUses[log.length] ??= []).push(record.index);
+    return record;
+  };
+
+  /** Replaces the parts of the state in a value by their content. If it has none, returns it. */
+  toData(value: Untyped): Untyped {
+    if (!isObject(value)) return value;
+    const part = this.parts.get(value) ?? this.findRecord(value);
+    if (part !== undefined) return part.toData();
+    if (isInterned(value)) return value;
+    const isList = Symbol.iterator in value;
+    const members: unknown[] = isList ? Array.from(value) : Object.values(value);
+    const copies = members.map((member) => this.toData(member));
+    const isSame = copies.every((copy, i) => Object.is(copy, members[i]));
+    if (isList) return isSame && Array.isArray(value) ? value : copies;
+    return isSame
+      ? value
+      : Object.fromEntries(Object.keys(value).map((name, i) => [name, copies[i]]));
+  }
+
+  /** Logs a value that the effect assigns, and returns what the location is to hold. */
+  storeValue(location: StateLocation, value: Untyped): unknown {
+    const record = isObject(value) ? this.findRecord(value) : undefined;
+    const data = record === undefined ? this.toData(value) : record.toData();
+    this.run.addValueToLog(data);
+    // The rows of a list have one location, so a row stays the same object when it moves.
+    if (record?.location === location) return record.data;
+    if (data === value && isLiteral(value)) {
+      this.run.addOwnObject(value);
+      return value;
+    }
+    noteStored(value);
+    return normalize(location.schema, data);
+  }
+
+  /** Returns the editable record for what a location holds. Only the effect's own data is not copied. */
+  openRecord(location: StateLocation, data: object, writesThrough: boolean): EditableRecord {
+    const known = this.#recordsByData.get(data);
+    if (known !== undefined && (writesThrough || !this.run.isCreatedByEffect(data))) return known;
+    const isKept = writesThrough && this.run.isCreatedByEffect(data);
+    if (!isKept) noteStored(data);
+    const record = new EditableRecord(
+      this,
+      this.#records.length,
+      location,
+      isKept ? data : { ...data },
+    );
+    this.#records.push(record);
+    this.#recordsByData.set(record.data, record);
+    return record;
+  }
+
+  /** Creates an object whose fields are redirected to the record. */
+  createView(record: EditableRecord, value: Untyped): object {
+    const { names } = record.location;
+    const view = Object.create(getRecordPrototype(names));
+    defineReadOnlyFields(
+      view,
+      names,
+      names.map((name) => value[name]),
+    );
+    this.#recordsByView.set(view, record);
+    return Object.freeze(view);
+  }
+
+  /** Saves the current value of each editable record, for the replays. */
+  saveVersions(): void {
+    const { options, versions, edits } = this.run;
+    if (options.replay === undefined)
+      versions[edits.length] = this.#records.map((one) => one.toData());
+  }
+}
+
+const withRedirect = <T>(redirect: typeof REJECTED_WRITE.redirect, call: () => T): T => {
+  const outer = REJECTED_WRITE.redirect;
+  REJECTED_WRITE.redirect = redirect;
+  try {
+    return call();
+  } finally {
+    REJECTED_WRITE.redirect = outer;
+  }
+};
+
+/** Runs a write. An error in it counts even if the effect catches it. */
+export const runWrite = (copy: WorkingCopy, write: () => void): true => {
+  try {
+    copy.inChecker(write);
+  } catch (error) {
+    rejectWrite(error as Error);
+  }
+  return true;
+};
+
+class EditableRecord implements RecordFields {
+  readonly index: number;
+  readonly location: StateLocation;
+  /** The fields. It is the effect's own object, or a copy that only this record has. */
+  readonly data: Untyped;
+  readonly #copy: WorkingCopy;
+  #view: object | undefined;
+
+  constructor(copy: WorkingCopy, index: number, location: StateLocation, data: object) {
+    this.#copy = copy;
+    this.index = index;
+    this.location = location;
+    this.data = data;
+  }
+
+  show(): object {
+    const { options, edits } = this.#copy.run;
+    const createView = (value: object) => this.#copy.createView(this, value);
+    if (options.replay === undefined) return (this.#view ??= createView(this.data));
+    return options.replay.getStandIn(this.index, this.toData(), edits.length, createView);
+  }
+
+  toData(): object {
+    return normalize(this.location.schema, this.data) as object;
+  }
+
+  read(name: string): unknown {
+    const value = this.data[name];
+    if (!isObject(value)) return value;
+    return this.#copy.inChecker(() => {
+      const field = this.location.at(name) as StateLocation;
+      if (!field.isRecord) return copyOnStore(field.schema, value);
+      const record = this.#copy.openRecord(field, value, true);
+      this.data[name] = record.data;
+      return record.show();
+    });
+  }
+
+  write(name: string, value: unknown): void {
+    const { run } = this.#copy;
+    if (run.isStopped) return;
+    runWrite(this.#copy, () => {
+      const { type, path } = this.location;
+      const field = this.location.at(name);
+      run.edits.push(run.log.length);
+      if (field === undefined) throw createUnknownMemberError(type, path, name);
+      run.addToLog(field);
+      this.data[name] = this.#copy.storeValue(field, value);
+      this.#copy.saveVersions();
+    });
+  }
+}
