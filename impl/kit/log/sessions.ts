@@ -9,7 +9,6 @@
 
 import { mayDropLateRequests } from "../../runtime/session.ts";
 import { getBirth } from "../../runtime/session-birth.ts";
-import { dictionary } from "../fields.ts";
 import {
   type EvictCommand,
   getEvictions,
@@ -288,14 +287,15 @@ export const applyOnce = (
   observer?.retainCommand(command);
   if (isForgotten(state, request)) return undefined;
   const { answered } = state;
-  observer?.retainSession(request.session);
-  answered[request.session] ??= dictionary();
   const earlier = findResult(answered, request);
   // Copy both ways: the machine may keep and edit the command, or return a part of its state.
   const result =
     earlier ??
     runTableCommand(state, command, request) ??
     deepCopy(runLoggedCommand(state, machine, copy(command)));
+  observer?.retainSession(request.session);
+  // An idempotency key has only this result. For a literal, V8 reserves no room for more.
+  answered[request.session] ??= request.seq === 1 ? { 1: result } : {};
   evictOldResults(answered, request, earlier === undefined);
   if (earlier !== undefined) return earlier;
   storeResult(answered, request, result);
@@ -312,6 +312,6 @@ export const markChangeStarted = (
   if (isEvicted(state, session)) return;
   const { answered } = state;
   getObserver(state as Replica)?.retainSession(session);
-  answered[session] ??= dictionary();
+  answered[session] ??= {};
   answered[session][seq] = { type: "begun" };
 };

@@ -337,7 +337,7 @@ export const applySnapshotPart = (
   if (header !== undefined) partialReplicas.set(replica, beginReplica(replica, machine, header));
   const partial = partialReplicas.get(replica) as PartialReplica;
   for (const [session, key, value] of results) {
-    partial.answered[session] ??= dictionary();
+    partial.answered[session] ??= {};
     Reflect.set(partial.answered[session], key, value);
   }
   partial.manifest.repairs?.push(...repairs);

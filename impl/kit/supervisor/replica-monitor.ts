@@ -57,7 +57,7 @@ export class ReplicaMonitor implements ReplicaObserver {
   #submittedRound: number | undefined;
   /** The sessions whose results never expire: those of nodes, and of the first releases' clients. */
   #lastingSessions = new Set<string>();
-  /** An upper bound on the number of results, so that they are rarely counted. */
+  /** An upper bound on the results that a trim could remove, so that they are rarely counted. */
   #resultCountBound = Number.POSITIVE_INFINITY;
   readonly streamingPeers = new Set<NodeId>();
 
@@ -108,7 +108,8 @@ export class ReplicaMonitor implements ReplicaObserver {
 
   retainResult(request: RequestId, result: Tagged): void {
     this.#resultBudget?.add(request, result);
-    this.#resultCountBound++;
+    // A session's only result cannot be trimmed, so idempotency keys are no reason to count.
+    if (request.seq > 1) this.#resultCountBound++;
   }
 
   /** Returns the commands that halve the number of results, if they are near their limit. */
@@ -180,8 +181,9 @@ export class ReplicaMonitor implements ReplicaObserver {
   }
 
   refuseNewSession(session: string): string | undefined {
-    if (session in this.view.state.answered || isSupervisorSession(session)) return undefined;
-    return this.#sessionLimit.findRefusal(this.#sessionCounts);
+    const refusal = this.#sessionLimit.findRefusal(this.#sessionCounts);
+    if (refusal === undefined || isSupervisorSession(session)) return undefined;
+    return session in this.view.state.answered ? undefined : refusal;
   }
 
   get minLogBase(): number {
