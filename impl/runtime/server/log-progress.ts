@@ -20,6 +20,8 @@ export interface LogProgress {
   /** Returns the run that wrote that record, if the node reported it. */
   writer(incarnation: string): string | undefined;
   note(node: NodeId, incarnation: string, lsn: Lsn, writer?: string): void;
+  /** Drops the entry of a node that has left the cluster. The next update writes that. */
+  forget(node: NodeId): void;
   /** Resolves when all updates have been written, or have failed to be. */
   written(): Promise<void>;
 }
@@ -60,6 +62,7 @@ export const openLogProgress = (data: string): LogProgress => {
       isDirty = true;
       writing ??= write();
     },
+    forget: (node) => void known.delete(node),
     written: async () => writing,
   };
 };

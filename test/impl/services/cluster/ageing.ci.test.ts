@@ -1,0 +1,144 @@
+// Multiplies one kind of history by ten while the live data stays the same, and checks what the nodes
+// retain. `npm run bench -- --only services/ageing` measures their CPU time under the same growth.
+import assert from "node:assert/strict";
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { test, vi } from "vitest";
+import * as database from "../../../../impl/entries/database.ts";
+import * as kit from "../../../../impl/entries/kit.ts";
+import * as locks from "../../../../impl/entries/lock-service.ts";
+import * as raft from "../../../../impl/entries/raft.ts";
+import { SLACK_BYTES } from "../../../../impl/kit/log/limits.ts";
+import { retentionLimits } from "../../../../impl/kit/retention.ts";
+import { estimateSize } from "../../../../impl/kit/values.ts";
+import { isLarge } from "../../../large.ts";
+import type { Untyped } from "../../kit/machine/clusters.ts";
+import { AgeingCluster, ageingCases, FIRST_NODES, type History, subjects } from "./ageing.ts";
+import { addressOf, withCluster } from "./cluster.ts";
+import { sleep } from "./virtual-clock.ts";
+
+const { SEGMENT_BYTES, started } = vi.hoisted(() => ({
+  SEGMENT_BYTES: 2 ** 12,
+  /** The latest node of each name. `startDatabase` does not return its node. */
+  started: new Map<string, Untyped>(),
+}));
+
+vi.mock(import("../../../../impl/kit/start.ts"), async (original) => {
+  const real = await original();
+  const start = async (protocol: Untyped, options: Untyped) => {
+    started.set(options.id, await real.start(protocol, options));
+    return started.get(options.id);
+  };
+  return { ...real, start };
+});
+
+vi.mock(import("../../../../impl/runtime/wal/open-log.ts"), async (original) => {
+  const real = await original();
+  const small = { segmentBytes: SEGMENT_BYTES, aheadBytes: 0 };
+  const openLog = (data: string, options: Untyped, environment: Untyped): Untyped =>
+    real.openLog(data, { ...options, ...small }, environment);
+  return { ...real, openLog };
+});
+
+Object.assign(retentionLimits, { commands: 2 ** 13, results: 2 ** 12 });
+const MAX_SESSIONS = 48;
+const KEEP = 20;
+const SESSION_BYTES = 160;
+
+const SCALE = isLarge ? 10 : 1;
+const YOUNG_COUNTS: Record<History, number> = {
+  writes: 30,
+  keys: 15,
+  clients: 10,
+  expired: 15,
+  watchers: 3,
+  restarts: 1,
+  members: 1,
+};
+
+const sum = (numbers: readonly number[]) => numbers.reduce((total, one) => total + one, 0);
+
+const measureNode = (folder: string, id: string) => {
+  const memory = started.get(id).node.state;
+  const { state } = memory;
+  const groups: Untyped[] = state.shard ? [...state.directory, ...state.shard] : [state];
+  const sessionBytes = sum(groups.map(({ answered }) => estimateSize(answered)));
+  const entries: Untyped[] = groups.flatMap(({ log }) => log.entries);
+  const measureFiles = (pattern: RegExp) =>
+    sum(
+      readdirSync(join(folder, id))
+        .filter((name) => pattern.test(name))
+        .map((name) => statSync(join(folder, id, name)).size),
+    );
+  const segmentBytes = measureFiles(/\.wal$/);
+  const cappedFileBytes = measureFiles(/^\.(starts|lineage)\.json$/);
+  return {
+    sessions: sum(groups.map(({ answered }) => Object.keys(answered).length)),
+    sessionBytes,
+    entries: Math.max(...groups.map(({ log }) => log.entries.length)),
+    commandBytes: estimateSize(entries.filter(({ members }) => members === undefined)),
+    otherStateBytes: estimateSize(memory) - sessionBytes - estimateSize(entries),
+    segmentBytes,
+    cappedFileBytes,
+    otherFileBytes: measureFiles(/./) - segmentBytes - cappedFileBytes,
+  };
+};
+
+type Usage = ReturnType<typeof measureNode>;
+
+/** What has no limit of its own may grow only by the digits of its counters. */
+const computeLimits = (young: Usage): Usage => {
+  // The limit leaves out the nodes' own sessions, and a batch that is not yet due.
+  const sessions = 1.25 * MAX_SESSIONS;
+  const sessionBytes = sessions * SESSION_BYTES + retentionLimits.results;
+  const otherStateBytes = young.otherStateBytes + 500;
+  const checkpointBytes = sessionBytes + retentionLimits.commands + otherStateBytes;
+  return {
+    sessions,
+    sessionBytes,
+    entries: 2 * KEEP,
+    commandBytes: retentionLimits.commands,
+    otherStateBytes,
+    // A log grows to twice its checkpoint and the slack, and then holds the next checkpoint too.
+    segmentBytes: 3 * checkpointBytes + SLACK_BYTES + 2 * SEGMENT_BYTES,
+    // These files list the latest 64 starts, and the first 16 nodes.
+    cappedFileBytes: 64 * 30 + 16 * 40,
+    otherFileBytes: young.otherFileBytes + 150,
+  };
+};
+
+test.for(ageingCases)(
+  "%s stays within its limits with ten times the history of %s",
+  ([subject, history]) =>
+    withCluster("raft", async ({ folder }) => {
+      const config = { election: [600, 1_200], heartbeat: [200, 200], keep: KEEP };
+      const cluster = new AgeingCluster(subjects[subject]({ kit, raft, locks, database }), {
+        folder,
+        options: { config, maxSessions: MAX_SESSIONS },
+        findAddress: addressOf,
+      });
+      const ageAndMeasure = async (count: number) => {
+        await cluster.age(history, count);
+        await sleep(100);
+        await cluster.write();
+        await sleep(2_000);
+        return FIRST_NODES.map((id) => measureNode(folder, id));
+      };
+      try {
+        await cluster.start();
+        const young = await ageAndMeasure(SCALE * YOUNG_COUNTS[history]);
+        const old = await ageAndMeasure(9 * SCALE * YOUNG_COUNTS[history]);
+        const excesses = FIRST_NODES.flatMap((id, i) =>
+          Object.entries(computeLimits(young[i])).flatMap(([name, limit]) => {
+            const used = old[i][name as keyof Usage];
+            return used > limit ? [`${id} has ${used} ${name}, but the limit is ${limit}`] : [];
+          }),
+        );
+        assert.deepEqual(excesses, []);
+        for (const id of FIRST_NODES)
+          assert.equal((await started.get(id).status()).alarms, undefined);
+      } finally {
+        await cluster.close();
+      }
+    }),
+);
