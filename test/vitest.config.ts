@@ -27,6 +27,7 @@ const isolated = [
   "test/impl/runtime/server/**",
   "test/impl/runtime/tcp/**",
   "test/impl/runtime/wal/**",
+  "test/package/**",
 ];
 
 /** These tests run nodes on a virtual clock, network and disk. */

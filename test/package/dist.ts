@@ -13,12 +13,19 @@ const isCurrent = (dist: string): boolean => {
   return SOURCES.every((source) => changed(join(top, source)) < builtAtMs);
 };
 
-/** Copies the sources into the folder, and builds the package there. */
+/**
+ * Copies the sources into the folder, and builds the package there. If the repository's `dist` is up
+ * to date, as it is after `npm ci`, that is copied instead.
+ */
 export const buildCopy = (folder: string): void => {
   mkdirSync(folder, { recursive: true });
   for (const source of SOURCES)
     cpSync(join(top, source), join(folder, source), { recursive: true });
   symlinkSync(join(top, "node_modules"), join(folder, "node_modules"), "dir");
+  if (isCurrent(join(top, "dist"))) {
+    cpSync(join(top, "dist"), join(folder, "dist"), { recursive: true });
+    return;
+  }
   const { status, stdout, stderr } = spawnSync(process.execPath, [".build/build.js", "--noCheck"], {
     cwd: folder,
     encoding: "utf8",

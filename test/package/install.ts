@@ -1,28 +1,10 @@
 import { spawnSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { buildCopy } from "./dist.ts";
 
 const root = resolve(import.meta.dirname, "../..");
-const sources = [
-  ".build",
-  "package.json",
-  "tsconfig.json",
-  "tsconfig.build.json",
-  "README.md",
-  "LICENSE",
-  "specs",
-  "checker",
-  "impl",
-];
 
 // The variables that npm sets for a script would point a nested npm at this repository.
 const environment = Object.fromEntries(
@@ -56,12 +38,10 @@ const runOrThrow = (folder: string, command: string, ...args: readonly string[])
 /** Packs the package from a copy of the sources, because other tests use `dist` meanwhile. */
 export const pack = (folder: string): string => {
   const copy = join(folder, "copy");
-  mkdirSync(copy);
-  for (const source of sources.filter((name) => existsSync(join(root, name)))) {
-    cpSync(join(root, source), join(copy, source), { recursive: true });
-  }
-  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "dir");
-  runOrThrow(copy, "npm", "pack", "--pack-destination", folder);
+  buildCopy(copy);
+  for (const name of ["README.md", "LICENSE"]) cpSync(join(root, name), join(copy, name));
+  // The script `prepare` would build it again.
+  runOrThrow(copy, "npm", "pack", "--ignore-scripts", "--pack-destination", folder);
   const [tarball] = readdirSync(folder).filter((name) => name.endsWith(".tgz"));
   return join(folder, tarball);
 };

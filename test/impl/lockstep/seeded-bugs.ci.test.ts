@@ -13,6 +13,7 @@ import type {
   ConformanceSetup,
 } from "../../../impl/kit/conformance-plan.mapping.ts";
 import { expectGolden } from "../../golden.ts";
+import { isLarge } from "../../large.ts";
 import { lockstepCases } from "./protocols/cases.ts";
 import { planWithWrongReadResults } from "./protocols/raft.ts";
 import { expectConformingRun, listRuns } from "./runs.ts";
@@ -82,7 +83,10 @@ describe.each(lockstepCases)("%s in lockstep", (name, { plan, bugs }) => {
 
   test("conforms on the same seeds without a bug", () => {
     const runsBySeed = new Map(Object.values(recordedRuns).map((run) => [run.seed, run]));
-    for (const [seed, recorded] of runsBySeed) {
+    // These runs go on to their end, which costs more than all bugs together. CI takes the one with
+    // the highest seed, since short-runs.ci.test.ts has the low ones.
+    const runs = [...runsBySeed].sort(([one], [other]) => one - other).slice(isLarge ? 0 : -1);
+    for (const [seed, recorded] of runs) {
       const run = replay(plan, recorded);
       expectConformingRun(run, `${recorded.setupName}, ${recorded.nodes} nodes, seed ${seed}`);
       expect(run.failure).toBeUndefined();

@@ -10,6 +10,7 @@ import { createSearch } from "../../../checker/check/engine.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as voting from "../../../specs/consensus/voting.instances.ts";
+import { isLarge } from "../../large.ts";
 import type { AnyInstance } from "../protocol-of.ts";
 
 interface Vote {
@@ -77,10 +78,11 @@ const waysToVote = (voters: readonly Voter[], ballots: number): number => {
   );
 };
 
-test("voting with 3 ballots generates TLC's 41,017 states", async () => {
-  const { states } = await exploreAll(voting.threeBallots);
-  expect(1 + sum(states.map(({ acceptor }) => waysToVote(acceptor as Voter[], 3)))).toBe(41_017);
-});
+if (isLarge)
+  test("voting with 3 ballots generates TLC's 41,017 states", async () => {
+    const { states } = await exploreAll(voting.threeBallots);
+    expect(1 + sum(states.map(({ acceptor }) => waysToVote(acceptor as Voter[], 3)))).toBe(41_017);
+  });
 
 const permutations = (size: number): number[][] =>
   size === 0
