@@ -119,7 +119,9 @@ const buildWitnessRuns = (
   const { outOfReach = [] } = model.instance.options;
   const witnessRuns = [...new Set(properties)].flatMap((property) => {
     const run = outOfReach.includes(property) ? undefined : witnessed.get(property)?.run();
-    return run ? [buildTrace(model, run, { verdict: "verified", kind: "witness", property })] : [];
+    // The symbolic engine has no run to a witness that only its saturation reached.
+    if (run === undefined || run.length === 0) return [];
+    return [buildTrace(model, run, { verdict: "verified", kind: "witness", property })];
   });
   return witnessRuns.length === 0 ? {} : { witnessRuns };
 };
