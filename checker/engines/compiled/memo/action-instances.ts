@@ -10,7 +10,7 @@ import { hasNarrowSlots } from "../state/accessors/slots.ts";
 import { createCodec, isNarrow } from "../state/encoding/codec.ts";
 import type { Layout, PartLayout, QueuesLayout, SlotsLayout } from "../state/encoding/layout.ts";
 import type { ReceivedMessage } from "../state/tracer.ts";
-import { DecisionTree, FAILS } from "./decision-tree.ts";
+import { DecisionTree } from "./decision-tree.ts";
 
 /**
  * An action's name and arguments, as step properties see them. There is one object for each
@@ -37,8 +37,6 @@ export interface ActionInstance {
   readonly present: readonly { readonly word: number; readonly bit: number }[];
   readonly tree: DecisionTree;
 }
-
-const SHARED_LEAVES = [FAILS];
 
 /** An action with more choices of arguments is not memoized. */
 const MAX_INSTANCES = 4_096;
@@ -126,7 +124,7 @@ export const listInstances = (
     step: new InternedStep(action.name, args),
     received: undefined,
     present: bits.map((bit) => ({ word: bit >>> 5, bit: 1 << (bit & 31) })),
-    tree: new DecisionTree(SHARED_LEAVES),
+    tree: new DecisionTree(),
   }));
 
 /** The instances of an action that receives a message from slots or queues, created lazily. */
@@ -171,7 +169,7 @@ export const createReceivingInstances = (
         step: new InternedStep(action.name, { ...b.args, [parameter.name]: message, ...a.args }),
         received: part.kind === "slots" ? { part, message } : undefined,
         present: [],
-        tree: new DecisionTree(SHARED_LEAVES),
+        tree: new DecisionTree(),
       })),
     );
     known.set(rank, instances);

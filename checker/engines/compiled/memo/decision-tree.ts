@@ -33,9 +33,25 @@ export interface DecisionLeaf {
   readonly losses?: readonly Schema[];
 }
 
-/** The leaves of all predicates. `FAILS` is also the leaf of every disabled action. */
+/** The leaves of all predicates. */
 export const HOLDS: DecisionLeaf = { kind: "leaf", isEnabled: true, writes: [], operations: [] };
 export const FAILS: DecisionLeaf = { kind: "leaf", isEnabled: false, writes: [], operations: [] };
+
+/**
+ * Returns a key that is the same for leaves that make the same changes. Few leaves stay in the CPU
+ * cache, and each can have code of its own.
+ */
+export const getLeafKey = (leaf: DecisionLeaf): unknown => {
+  const { isEnabled, writes, operations, losses } = leaf;
+  if (!isEnabled) return FAILS;
+  if (losses !== undefined || operations.some(({ rank }) => rank === undefined)) return leaf;
+  let key = "";
+  for (const { word, mask, value } of writes) key += `${word} ${mask} ${value},`;
+  // Any field of some slots tells them from other slots.
+  for (const { verb, rank, writes: fields } of operations)
+    key += `${verb} ${rank} ${fields[0]?.word} ${fields[0]?.mask},`;
+  return key;
+};
 
 /** A branch as an object, for generating code. */
 export interface DecisionBranch<Leaf = DecisionLeaf> {
@@ -72,7 +88,7 @@ const HASHED_LENGTH = 5;
 /** A branch with more possible values than this is hashed. */
 const MAX_DENSE_LINKS = 16;
 
-/** About the size of a leaf that is not shared, with its lists of changes. */
+/** About the size of a leaf, with its lists of changes. */
 const LEAF_BYTES = 200;
 
 /** Most instances of some actions never run, so they share this array until they get a path. */
@@ -81,27 +97,20 @@ const EMPTY = new Int32Array(1);
 export class DecisionTree<Leaf = DecisionLeaf> {
   #ints = EMPTY;
   #usedInts = 1;
-  readonly #sharedLeaves: readonly Leaf[];
-  readonly #leaves: Leaf[];
+  readonly #leaves: Leaf[] = [];
+  #leafIndexes: Map<unknown, number> | undefined;
   readonly #classes: ValueClasses[] = [];
   /** The number of nodes. */
   size = 0;
   /** The bits that any path reads, as masks by word. */
   readonly reads = new Map<number, number>();
 
-  /** Each of the `sharedLeaves` is stored only once, however many paths end in it. */
-  constructor(sharedLeaves: readonly Leaf[] = []) {
-    this.#sharedLeaves = sharedLeaves;
-    this.#leaves = [...sharedLeaves];
-  }
-
   /** An estimate of the memory that the paths take. */
   get bytes(): number {
-    const ownLeaves = this.#leaves.length - this.#sharedLeaves.length;
-    return 4 * (this.#ints.length - EMPTY.length) + LEAF_BYTES * ownLeaves;
+    return 4 * (this.#ints.length - EMPTY.length) + LEAF_BYTES * this.#leaves.length;
   }
 
-  /** The shared leaves, and then the others in the order in which they were added. */
+  /** The distinct leaves, in the order in which they were added. */
   get leaves(): readonly Leaf[] {
     return this.#leaves;
   }
@@ -175,9 +184,10 @@ export class DecisionTree<Leaf = DecisionLeaf> {
 
   /**
    * Adds the path of one run. Returns false if an earlier run saw the same values but went on
-   * differently, which means that the function is not deterministic.
+   * differently, which means that the function is not deterministic. Paths with the same `leafKey`
+   * share the first one's leaf.
    */
-  addPath(reads: readonly BitAccess[], leaf: Leaf): boolean {
+  addPath(reads: readonly BitAccess[], leaf: Leaf, leafKey: unknown = leaf): boolean {
     if (this.#ints === EMPTY) this.#ints = new Int32Array(16);
     let linkAt = ROOT;
     for (const read of reads) {
@@ -189,8 +199,10 @@ export class DecisionTree<Leaf = DecisionLeaf> {
       linkAt = this.#reserveLink(branch, read.value);
     }
     if (this.#ints[linkAt] !== 0) return false;
-    const shared = this.#sharedLeaves.indexOf(leaf);
-    this.#ints[linkAt] = ~(shared >= 0 ? shared : this.#leaves.push(leaf) - 1);
+    this.#leafIndexes ??= new Map();
+    const index = this.#leafIndexes.get(leafKey) ?? this.#leaves.push(leaf) - 1;
+    this.#leafIndexes.set(leafKey, index);
+    this.#ints[linkAt] = ~index;
     this.size++;
     return true;
   }

@@ -7,7 +7,6 @@ import {
   type DecisionBranch,
   type DecisionLeaf,
   DecisionTree,
-  FAILS,
   HOLDS,
   readValueSource,
 } from "./decision-tree.ts";
@@ -71,7 +70,7 @@ type Table = ClusterTable<PredicateMemo>;
 const HOLDS_NUMBER = 0;
 
 export class PredicateMemo {
-  readonly tree = new DecisionTree([FAILS, HOLDS]);
+  readonly tree = new DecisionTree();
   #compiled: CompiledPredicate | undefined;
   #table: Table | undefined;
   #hasOutgrownTable = false;

@@ -129,15 +129,17 @@ export const runTraced = <T>(
   for (const { word } of reads) knownBits[word] = 0;
   for (const word of writtenWords) writtenBits[word] = 0;
   reads = [];
-  writtenWords = new Set();
+  if (writtenWords.size > 0) writtenWords = new Set();
   operations = [];
   received = message;
   const result = runAndRethrowCaught(run);
-  const writes = [...writtenWords]
+  return { result, reads, writes: writtenWords.size === 0 ? [] : listWrites(), operations };
+};
+
+const listWrites = (): BitAccess[] =>
+  [...writtenWords]
     .sort((a, b) => a - b)
     .map((word) => ({ word, mask: writtenBits[word], value: CURRENT[word] & writtenBits[word] }));
-  return { result, reads, writes, operations };
-};
 
 /** Whether the current trace has read any of these bits. `masks` is indexed by word. */
 export const hasRead = (masks: Int32Array): boolean =>

@@ -19,8 +19,8 @@ export class AnswerCaches {
   #maxBytes = MAX_BYTES;
   bytes = 0;
 
-  create<T>(name: string, sharedAnswers?: readonly T[]): AnswerCache<T> {
-    const cache = new AnswerCache(name, this, sharedAnswers);
+  create<T>(name: string): AnswerCache<T> {
+    const cache = new AnswerCache<T>(name, this);
     this.#caches.push(cache);
     return cache;
   }
@@ -39,14 +39,11 @@ export class AnswerCaches {
 export class AnswerCache<T> {
   readonly #name: string;
   readonly #owner: AnswerCaches;
-  readonly #sharedAnswers: readonly T[] | undefined;
-  #tree: DecisionTree<T>;
+  #tree = new DecisionTree<T>();
 
-  constructor(name: string, owner: AnswerCaches, sharedAnswers: readonly T[] | undefined) {
+  constructor(name: string, owner: AnswerCaches) {
     this.#name = name;
     this.#owner = owner;
-    this.#sharedAnswers = sharedAnswers;
-    this.#tree = new DecisionTree(sharedAnswers);
   }
 
   /**
@@ -79,6 +76,6 @@ export class AnswerCache<T> {
   }
 
   clear(): void {
-    if (this.#tree.size > 0) this.#tree = new DecisionTree(this.#sharedAnswers);
+    if (this.#tree.size > 0) this.#tree = new DecisionTree();
   }
 }

@@ -27,8 +27,6 @@ import type { PackedRefinementSymmetry } from "./refinement-symmetry.ts";
 import type { Swaps } from "./swaps.ts";
 import { SwappedSteps } from "./swaps.ts";
 
-const BOOLEANS = [false, true];
-
 const listMaskedBits = ({ words, mask: masks }: MaskedState, at: number): BitAccess[] =>
   [...masks].flatMap((mask, i) =>
     mask === 0 ? [] : [{ word: at + i, mask, value: words[i] & mask }],
@@ -79,7 +77,7 @@ export class EquivarianceCheck implements Equivariance {
 
   /** Wraps a predicate on states, so that each evaluation is also checked for symmetry. */
   ofState(name: string, evaluate: () => TracedResult): () => TracedResult {
-    const cache = this.caches.create(name, BOOLEANS);
+    const cache = this.caches.create<boolean>(name);
     return () => {
       const result = cache.get(evaluate);
       const reads = this.#prove(name, {
@@ -98,13 +96,13 @@ export class EquivarianceCheck implements Equivariance {
     name: string,
     evaluate: (step: StepLabel) => TracedStepResult,
   ): (step: StepLabel) => TracedStepResult {
-    const sharedCache = this.caches.create(name, BOOLEANS);
+    const sharedCache = this.caches.create<boolean>(name);
     const cachesByStep = new Map<StepLabel, AnswerCache<boolean>>();
     let readsStep = false;
     const lookUp = (step: StepLabel, read?: ReadList): boolean => {
       let cache = sharedCache;
       if (readsStep) {
-        cache = cachesByStep.get(step) ?? this.caches.create(name, BOOLEANS);
+        cache = cachesByStep.get(step) ?? this.caches.create<boolean>(name);
         cachesByStep.set(step, cache);
       }
       const trace = () => {
