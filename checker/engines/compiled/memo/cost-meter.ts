@@ -3,19 +3,23 @@
 /** The time that all stopwatches of this thread have measured, with nested calls counted once. */
 let measuredMs = 0;
 
-/** Adds up the time of some calls. Calls of different stopwatches may be nested. */
+/** Adds up the time of some calls. Calls may be nested. */
 export class Stopwatch {
   totalMs = 0;
+  #isRunning = false;
   /** The part of `totalMs` that no nested stopwatch measured. */
   ownMs = 0;
 
   /** Runs a function. A sample that stands for several calls has their number as its `weight`. */
   time<T>(run: () => T, weight = 1): T {
+    if (this.#isRunning) return run();
+    this.#isRunning = true;
     const measuredBeforeMs = measuredMs;
     const startMs = performance.now();
     try {
       return run();
     } finally {
+      this.#isRunning = false;
       const elapsedMs = performance.now() - startMs;
       this.totalMs += weight * elapsedMs;
       this.ownMs += weight * (elapsedMs - (measuredMs - measuredBeforeMs));

@@ -138,7 +138,7 @@ export const memoizeStatePredicate = (
         memo = undefined;
         meter.bytes = 0;
       }
-      onNewPath(traced);
+      meter.tracedRuns.time(() => onNewPath(traced));
       return result;
     },
     get reads() {
@@ -295,7 +295,7 @@ const memoizeStepPredicate = (
         memosByStep = undefined;
         meter.bytes = sharedMemo?.tree.bytes ?? 0;
       }
-      onNewPath({ reads: traced.reads, step });
+      meter.tracedRuns.time(() => onNewPath({ reads: traced.reads, step }));
       return result;
     },
     holdsOnStutter: () => {

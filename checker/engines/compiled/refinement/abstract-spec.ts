@@ -7,6 +7,7 @@ import { buildBounds, buildModel } from "../../../model/definition/build-model.t
 import type { Model, Refinement } from "../../../model/definition/model.ts";
 import { createKernel, type Kernel } from "../kernel/kernel.ts";
 import { NO_OP_LISTENER } from "../kernel/listener.ts";
+import { CostMeter } from "../memo/cost-meter.ts";
 import { encode } from "../state/encoding/encode.ts";
 import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../state/encoding/words.ts";
@@ -32,6 +33,8 @@ export class AbstractSpec {
   readonly refinement: Refinement;
   readonly layout: Layout;
   readonly #kernel: Kernel;
+  /** Measures the runs of the mapping and of the abstract actions. */
+  readonly meter: CostMeter;
   /** The images that are initial states of the abstract spec. */
   readonly initial: Set<number> = new Set();
   /** The successors of each image that has been expanded. */
@@ -44,6 +47,7 @@ export class AbstractSpec {
   constructor(refinement: Refinement) {
     const model = buildBareModel(refinement);
     this.refinement = refinement;
+    this.meter = new CostMeter(`the refinement ${refinement.name}`);
     this.layout = buildLayout(model.variables);
     this.#kernel = createKernel(model, this.layout, NO_OP_LISTENER, { isIndexed: true });
     const { words } = this.layout;
@@ -112,7 +116,9 @@ export class AbstractSpec {
   stepsOf(before: number): ReadonlySet<number> {
     const known = this.#steps.get(before);
     if (known) return known;
-    const steps = this.#preservingWords(() => new Set(this.#kernel.successors(before)));
+    const steps = this.meter.tracedRuns.time(() =>
+      this.#preservingWords(() => new Set(this.#kernel.successors(before))),
+    );
     this.#steps.set(before, steps);
     return steps;
   }

@@ -84,6 +84,7 @@ export class RefinedStep implements StepProperty {
     equivariance?: Equivariance,
     messageIndex?: MessageIndex,
   ): MemoizedPredicate<StepProperty["holds"]> {
+    const { meter } = this.abstraction;
     const readsOfBothStates = new Map<number, number>();
     const onNewReads = () => {
       for (const [word, mask] of this.#images.reads)
@@ -108,11 +109,11 @@ export class RefinedStep implements StepProperty {
       messageIndex?.updateAt(at);
       const cached = this.#images.find(at);
       if (cached >= 0) return cached;
-      const { result, reads } = mappers.get(at)!();
+      const { result, reads } = meter.timeTracedRun(mappers.get(at)!);
       // The trace may have added queries, whose bits the cache's keys need in both states.
       messageIndex?.updateStep();
       if (this.#images.add(at, reads, result)) onNewReads();
-      if (at === 0) onNewPath({ reads });
+      if (at === 0) meter.tracedRuns.time(() => onNewPath({ reads }));
       return result;
     };
     const { reads } = this.#images;
@@ -131,6 +132,7 @@ export class RefinedStep implements StepProperty {
       holdsOnStutter: () => imageAt(0) >= 0,
       reads,
       compile: () => {},
+      meter,
     };
   }
 }
