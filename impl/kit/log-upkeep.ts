@@ -22,6 +22,9 @@ const SPARE_BYTES = 2 ** 21;
 /** Sizes are counted in characters, and one can take this many bytes as escaped JSON. */
 const MAX_BYTES_PER_CHARACTER = 6;
 
+/** A buffer and its getter would take as much of the heap as a shorter text. */
+const MIN_OFF_HEAP_LENGTH = 512;
+
 const MAX_RECORD_DEPTH = 64;
 
 export interface KitLogUpkeep<W extends Schema, S> extends LogUpkeep<RuntimeTypes<W, S>> {
@@ -41,7 +44,7 @@ export const createLogUpkeep = <W extends Schema, S>(
     return (1 + 1 / SPEEDUP) * bytes + SPARE_BYTES;
   };
   return {
-    prepareRecord: moveSnapshotOffHeap,
+    prepareRecord: moveTextOffHeap,
     findReplacements: findAbandonedRecords,
     measureNeededSpace: (memory) => measureCheckpoint(memory) + measureGrowth(memory),
     requireSpace: (memory) => {
@@ -64,16 +67,29 @@ const measureGrowth = ({ bytes, streaming, rewriting }: NodeMemory<unknown>): nu
   return bytes ? Math.max(0, 2 * bytes.checkpoint + SLACK_BYTES - bytes.log) : SLACK_BYTES;
 };
 
+interface RecordWithText extends Tagged {
+  /** A protocol that embeds another wraps its records, and so does a streamed checkpoint. */
+  readonly record?: RecordWithText | null;
+  readonly entries?: readonly object[];
+}
+
 /**
- * Snapshots make up most of a log, and a replay reads each part once. So their text waits in a
- * buffer, which does not count toward the heap's limit.
+ * Snapshots and bundles make up most of a log, and a replay parses each of them once. So their text
+ * waits in buffers, which do not count toward the heap's limit.
  */
-const moveSnapshotOffHeap = (record: Tagged): void => {
-  const { record: inner, text } = record as { readonly record?: Tagged; readonly text?: unknown };
-  if (record.type === "SnapshotPart" && typeof text === "string") {
-    const bytes = Buffer.from(text);
-    Object.defineProperty(record, "text", { enumerable: true, get: () => bytes.toString() });
-  } else if (typeof inner === "object" && inner !== null) moveSnapshotOffHeap(inner);
+const moveTextOffHeap = (record: RecordWithText): void => {
+  if (record.type === "SnapshotPart") moveFieldOffHeap(record, "text");
+  else if (record.type === "Bundles" && Array.isArray(record.entries))
+    for (const entry of record.entries) moveFieldOffHeap(entry, "bundle");
+  else if (typeof record.record === "object" && record.record !== null)
+    moveTextOffHeap(record.record);
+};
+
+const moveFieldOffHeap = (holder: object, field: string): void => {
+  const text: unknown = Reflect.get(Object(holder), field);
+  if (typeof text !== "string" || text.length < MIN_OFF_HEAP_LENGTH) return;
+  const bytes = Buffer.from(text);
+  Object.defineProperty(holder, field, { enumerable: true, get: () => bytes.toString() });
 };
 
 /**

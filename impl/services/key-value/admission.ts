@@ -10,7 +10,7 @@ import { MAX_VALUE_BYTES } from "./string-commands.ts";
 
 /**
  * A node that restarts holds its state, and the writes since its last complete checkpoint. Those can
- * be a quarter larger than the state, and take two bytes for each character.
+ * be a quarter larger than the state. The rest is for retained commands, results and sessions.
  */
 const HEAP_PER_STORED_BYTE = 3.5;
 

@@ -1,10 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { joinRecords, splitRecord } from "../../../impl/kit/fragments.ts";
-import { findAbandonedRecords } from "../../../impl/kit/log-upkeep.ts";
+import { createLogUpkeep, findAbandonedRecords } from "../../../impl/kit/log-upkeep.ts";
 import { toReplayOrder } from "../../../impl/kit/restore-log.ts";
 import type { Tagged } from "../../../impl/kit/schema.ts";
 import { wrapCheckpoint } from "../../../impl/kit/streamed-checkpoint.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 
 const MIB = 2 ** 20;
 const text = "x".repeat(2 * MIB);
@@ -55,4 +57,17 @@ test("all that interrupted checkpoints wrote is abandoned, and nothing of a comp
   expect(listTypes(kept)).toEqual(
     listTypes([...complete, ...cut.filter(({ type }) => type === "write 1")]),
   );
+});
+
+test("the text of snapshots and bundles leaves the heap, and reads the same", () => {
+  const { prepareRecord } = createLogUpkeep(raft(keyValue), "data");
+  const long = "€😀".padEnd(1_000, "x");
+  const part = { type: "SnapshotPart", at: 0, text: long };
+  const entry = { term: 1, bundle: long };
+  const [, wrapped] = wrapCheckpoint([[part]]);
+  for (const record of [wrapped, { type: "Bundles", entries: [{ term: 1 }, entry] }])
+    prepareRecord?.(record);
+  expect(Object.getOwnPropertyDescriptor(part, "text")).not.toHaveProperty("value");
+  expect(Object.getOwnPropertyDescriptor(entry, "bundle")).not.toHaveProperty("value");
+  expect([{ ...part }.text, { ...entry }.bundle]).toEqual([long, long]);
 });

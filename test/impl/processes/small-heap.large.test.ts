@@ -3,15 +3,14 @@ import { expect, test } from "vitest";
 import { built } from "../../build.setup.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-/** The second flag gives Node 20 the young generation that Node 24 has by default. */
-const FLAGS = ["--max-old-space-size=128", "--max-semi-space-size=64"];
+const HEAP_FLAG = "--max-old-space-size=128";
 
 test.each(["large", "small", "zeros", "mixed", "burst"])(
   "a full store of %s values restarts in the same small heap, even from its longest log",
   (kind) => {
     const data = temporaryFolder();
     const run = (phase: string) => {
-      const args = [...FLAGS, built("test/impl/processes/full-store.ts"), phase, data, kind];
+      const args = [HEAP_FLAG, built("test/impl/processes/full-store.ts"), phase, data, kind];
       const { status, signal, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
       return { end: status ?? signal, stderr };
     };
