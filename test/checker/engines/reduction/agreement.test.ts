@@ -6,7 +6,8 @@
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
-import { expectAgreement } from "./expect-agreement.ts";
+import { compareSearches } from "./compare-searches.ts";
+import { expectAgreement, MAX_STATES } from "./expect-agreement.ts";
 import { looseSpec } from "./loose-specs.ts";
 
 test("reduction preserves the results of random, loosely coupled processes", () => {
@@ -14,4 +15,23 @@ test("reduction preserves the results of random, loosely coupled processes", () 
     buildModel(looseSpec(seed)),
   );
   expect(expectAgreement(models).reduced).toBeGreaterThan(models.length / 2);
+});
+
+// A reduction that skips less is still correct, so only its counts show that it got weaker.
+test("reduction keeps the recorded number of states of fixed specs", () => {
+  const counts = [0, 1, 2, 3, 4, 5, 6, 7].map((seed) =>
+    compareSearches(buildModel(looseSpec(seed)), MAX_STATES)?.states.join(" to "),
+  );
+  expect(counts).toMatchInlineSnapshot(`
+    [
+      "18 to 14",
+      "9 to 5",
+      "2 to 2",
+      "4 to 4",
+      "18 to 7",
+      "13 to 9",
+      "2 to 2",
+      "45 to 42",
+    ]
+  `);
 });

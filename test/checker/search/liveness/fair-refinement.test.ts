@@ -139,6 +139,18 @@ test("symmetry, a cluster, partial order reduction and bounds never verify an un
   expect(bounded.properties.jobs.verdict).toBe("incomplete");
 });
 
+test("with keepGoing, a refinement whose safety is violated is reported once", async () => {
+  // The abstract spec has no step from 0 to 2, and its fairness forbids staying at 2.
+  const upper = instance(() => graphSpec("upper", [{ edges: [[2, 3]], fair: "weak" }]), {});
+  const refines = {
+    upper: refinement(upper as Untyped, (s: Untyped) => ({ at: s.at }) as Untyped),
+  };
+  const lower = () => graphSpec("lower", [{ edges: [[0, 2]], fair: "weak" }], refines);
+  const subject = instance(lower as Untyped, {} as never, { fairRefinement: true } as Untyped);
+  const { violations } = await check(subject, { keepGoing: true, all: true });
+  expect(violations.map(({ property, loop }) => [property, loop])).toEqual([["upper", undefined]]);
+});
+
 type Edge = readonly [from: number, to: number];
 interface Action {
   readonly edges: readonly Edge[];

@@ -8,7 +8,9 @@
 // 1.n.
 import { describe, expect, test } from "vitest";
 import { digestTransfer } from "../../../../impl/commit/two-phase-commit/deduplication.ts";
+import { storeCheckpoint } from "../../../../impl/commit/two-phase-commit/records.ts";
 import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/schema.ts";
+import type { Participant } from "../../../../impl/commit/two-phase-commit/state.ts";
 import {
   ack,
   balance,
@@ -66,6 +68,18 @@ describe("a store's checkpoint", () => {
     // The commit takes 5 of x's 8.
     restarted.receive("c", decisionMessage("commit"));
     expect(restarted.request(3, balance("x"))).toEqual(["s#3 after 6: balance 3"]);
+  });
+
+  test.each([{ joining: 7 }, { since: tx(2) }, { term: 3 }])("passes on %j", (field) => {
+    const first = {
+      type: "participantCheckpoint",
+      low: tx(2),
+      accounts: [],
+      transactions: [],
+      ...field,
+    };
+    const site = new TestSite("a", {}, [first as CommitRecord]);
+    expect(storeCheckpoint(site.memory.state as Participant)).toEqual(first);
   });
 
   test("restores the same state if older records are still on disk", () => {

@@ -136,6 +136,26 @@ test("a restarted store aborts prepared work that it never voted for", async () 
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
 });
 
+test("a store that restarts in doubt passes the decision on to its resource manager", async () => {
+  const { shop, bank, store, start, buy } = await startCluster();
+
+  // Without the bank's vote there is no decision.
+  await bank.close();
+  const result = buy("lamp", 30);
+  await until(
+    "the shop has prepared",
+    () => shop.reserved.size === 1 && store.node.state.lsn === store.node.state.durable,
+  );
+  await store.close();
+
+  await start("shop", shop);
+  expect(shop.recover()).toHaveLength(1);
+  await start("bank");
+  const sold = (await result).type === "committed" ? ["lamp"] : [];
+  await until("the shop has finished", () => shop.reserved.size === 0);
+  expect(shop.sold).toEqual(sold);
+});
+
 if (isLarge)
   test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
     const { shop, store, start, buy } = await startCluster();

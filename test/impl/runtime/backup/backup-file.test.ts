@@ -1,5 +1,14 @@
 // The stored format of a backup, and what happens to one that is damaged.
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
@@ -109,6 +118,12 @@ test("a restore that is refused changes nothing", async () => {
   expect(readdirSync(data)).toEqual(["notes"]);
 });
 
+const listOpenFiles = (): string[] =>
+  readdirSync("/proc/self/fd")
+    .map((descriptor) => `/proc/self/fd/${descriptor}`)
+    .filter((link) => lstatSync(link, { throwIfNoEntry: false }) !== undefined)
+    .map((link) => readlinkSync(link));
+
 test("no node starts on an unfinished restore, and a failed one leaves an empty folder", async () => {
   const data = temporaryFolder();
   let starting: Promise<unknown> | undefined;
@@ -122,4 +137,7 @@ test("no node starts on an unfinished restore, and a failed one leaves an empty 
   ).rejects.toThrow("disk is full");
   expect(await starting).toContain("has not finished");
   expect(readdirSync(data)).toEqual([]);
+  // An open file would keep its space on the full disk.
+  if (process.platform === "linux")
+    expect(listOpenFiles().filter((path) => path.startsWith(data))).toEqual([]);
 });
