@@ -8,6 +8,7 @@ import { createRequire } from "node:module";
 import { dirname, join, parse, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { DECLARED } from "../../specs/language/spec.ts";
+import { PACKAGE_ROOT } from "../platform/files.ts";
 import { findInstanceModule } from "../report/context.ts";
 import { readLines } from "../report/source/accepted-warnings.ts";
 import { findCallerFile } from "../report/source/error-location.ts";
@@ -100,7 +101,8 @@ export class TypeErrorPrinter {
 const toProjectFile = (module: string | undefined): string[] => {
   if (module === undefined) return [];
   const path = module.startsWith("file:") ? fileURLToPath(module) : module;
-  return path.split(sep).includes("node_modules") || !existsSync(path) ? [] : [path];
+  const isForeign = path.startsWith(PACKAGE_ROOT) || path.split(sep).includes("node_modules");
+  return isForeign || !existsSync(path) ? [] : [path];
 };
 
 /** Returns none if TypeScript is not installed, or cannot be run. */

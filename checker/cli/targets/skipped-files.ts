@@ -1,7 +1,7 @@
 // Names the files in a folder that use Quorate but are not checked, and says why. Otherwise a spec
 // whose instance is not exported would let CI pass in silence.
 import { existsSync } from "node:fs";
-import { basename, relative } from "node:path";
+import { basename, dirname, relative } from "node:path";
 import { removeAcceptedWarnings } from "../../report/source/accepted-warnings.ts";
 import { escapeControlCharacters } from "../../report/text-layout.ts";
 import { type FileDescription, SCENARIO_FILE, SpecFinder } from "./discovery/spec-finder.ts";
@@ -79,13 +79,15 @@ export const findSkippedFiles = async (
     ...finder.selectSpecFiles(modules),
     ...finder.selectScenarioFiles(modules),
   ]);
+  const specFolders = new Set([...loaded].map((path) => dirname(path)));
   const skipped = [
     ...[...unusedExports]
       .filter(([path]) => !isChecked.has(path))
       .map(([path, reason]) => ({ path, reason, isSuspect: false })),
-    ...finder
-      .selectUnimported(files, [...checked, ...unusedExports.keys()])
-      .flatMap((path) => explainSkip(path, finder.describe(path)!, loaded.has(path)) ?? []),
+    ...finder.selectUnimported(files, [...checked, ...unusedExports.keys()]).flatMap((path) => {
+      const facts = { wasLoaded: loaded.has(path), isBesideSpecs: specFolders.has(dirname(path)) };
+      return explainSkip(path, { ...finder.describe(path)!, ...facts }) ?? [];
+    }),
   ];
   // A whole project has many files that are not meant to be checked.
   if (targets.length === 0)
@@ -125,15 +127,17 @@ const explainUnusedExports = ({ instances }: ModuleExports): string | undefined 
 /** Returns undefined for a file that has nothing to do with specs, and for an ordinary test. */
 const explainSkip = (
   path: string,
-  file: FileDescription,
-  wasLoaded: boolean,
+  file: FileDescription & { readonly wasLoaded: boolean; readonly isBesideSpecs: boolean },
 ): SkippedFile | undefined => {
+  const { wasLoaded } = file;
   const skip = (reason: string, isSuspect: boolean) => ({ path, reason, isSuspect });
   if (file.isUnreadable) return skip("it cannot be read.", true);
   if (TEST_FILE.test(path))
     return file.hasExports ? skip("it is a test. Name the file to check it.", false) : undefined;
   if (LIKELY_TEST.test(path) && (file.usesRuntime || !file.definesSpec)) return undefined;
-  if (file.missingImport !== undefined)
+  // The missing file may have been its way to the language, unless it is far from any spec.
+  const mayBeSpec = file.isCandidate ? !file.usesRuntime : file.isBesideSpecs;
+  if (file.missingImport !== undefined && mayBeSpec)
     return skip(`it imports ${file.missingImport}, which does not exist.`, true);
   // What such a file exports comes from other files of the folder, and is checked there.
   if (!file.isCandidate || (file.hasExports && !wasLoaded)) return undefined;

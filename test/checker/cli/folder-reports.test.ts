@@ -32,6 +32,7 @@ const annotate = async (cwd: string, ...args: string[]) => {
 test("a correct folder passes quietly", async () => {
   const cwd = createProject({
     ...GOOD,
+    "specs/app/client.js": 'import "./generated.js";',
     "specs/index.js": `export * from "./one.js"; ${NEVER_RUN}`,
     "specs/one.test.js": `import { one } from "./one.js"; ${NEVER_RUN}`,
     "specs/one.spec.js": `import { check } from "quorate"; check(); ${NEVER_RUN}`,
