@@ -1,7 +1,7 @@
 // Helpers for building a spec as a variant of another.
 import type { AnySpec, Fields, Initial, Spec } from "./language/index.ts";
 
-/** Adds all properties of the base protocol to a variant's own. The variant must have the base protocol's variables. */
+/** Adds the base protocol's properties and repeatable steps to a variant's own. The variant must have its variables. */
 export const variantOf = <S extends Fields, A, P extends string, More extends string>(
   plain: Omit<AnySpec, "properties"> & { readonly properties: readonly P[] },
   variant: Spec<S, A, More>,
@@ -13,7 +13,8 @@ export const variantOf = <S extends Fields, A, P extends string, More extends st
     refines: { ...plain.refines, ...variant.refines },
     liveness: { ...plain.liveness, ...variant.liveness },
   };
-  return { ...variant, ...merged, properties: Object.values(merged).flatMap(Object.keys) as (P | More)[] };
+  const repeatable = { ...plain.repeatable, ...variant.repeatable } as NonNullable<Spec<S, A, More>["repeatable"]>;
+  return { ...variant, ...merged, repeatable, properties: Object.values(merged).flatMap(Object.keys) as (P | More)[] };
 };
 
 /** The initial state of a spec that has only one. */

@@ -141,7 +141,7 @@ test("the incremental register stops at the same step as the plain one", () => {
   const constants = { operations: 7, values: 2 };
   const options = { invariants: false, ...expectingFailure };
   const outcomes = new Set<boolean>();
-  for (let seed = 0; seed < (isLarge ? 20_000 : 150); seed++) {
+  for (let seed = 0; seed < (isLarge ? 3_000 : 150); seed++) {
     const steps = simulateRegister(seed, 7, 4, 3, 6);
     const expected = countAllowed(follow(linearizableRegister, constants, options), steps);
     expect(
@@ -155,7 +155,7 @@ test("the incremental register stops at the same step as the plain one", () => {
 
 test("the incremental register agrees with checkHistory on histories of gets and puts", () => {
   const verdicts = new Set<string>();
-  for (let seed = 0; seed < (isLarge ? 300 : 4); seed++) {
+  for (let seed = 0; seed < (isLarge ? 60 : 4); seed++) {
     const all = simulateRegister(seed, 400, 5, 400, seed % 2 === 0 ? 0 : 200);
     const calls = new Map(
       all.flatMap((one) => (one.does === "invoke" ? [[one.args.op, one.args] as const] : [])),

@@ -1,0 +1,46 @@
+// A step that a spec calls repeatable must be accepted twice in a row, and change nothing the second
+// time. This test logs random runs of each such spec, with every repeatable step doubled.
+import { expect, test } from "vitest";
+import { followLog } from "../../checker/conform/logs/follow-log.ts";
+import { catalogue } from "../../specs/index.ts";
+import { inBatches, randomRun, toLogEntries } from "../checker/conform/logs/logs.ts";
+import { isInstance } from "../support/is-instance.ts";
+import { seededRandom } from "../support/seeded-random.ts";
+
+const RUNS = 6;
+
+test.each([
+  "transaction-commit",
+  "two-phase-commit",
+  "two-phase-commit-recovery",
+  "three-phase-commit",
+  "three-phase-commit-recovery",
+  "paxos-commit",
+  "paxos",
+  "multi-paxos-on-disk",
+  "raft-disk",
+  "zab-on-disk",
+  "primary-backup-on-disk",
+  "leader-follower-epochs",
+  "quorum-cas",
+  "hinted-handoff",
+])("%s accepts its repeatable steps twice", async (name) => {
+  const exported = await catalogue.find(({ protocol }) => protocol === name)!.load();
+  const instances = Object.values(exported)
+    .filter(isInstance)
+    .filter(({ mutant, spec, options }) => !mutant && spec.repeatable && !options.init)
+    .filter(({ options }) => options.default !== false && !options.expect?.verdict);
+  let repeats = 0;
+  for (let seed = 0; seed < RUNS; seed++) {
+    const random = seededRandom(seed);
+    const unbounded = { ...instances[random(instances.length)], options: {} };
+    const events = randomRun(unbounded, 25, random);
+    const doubled = events.flatMap((event) =>
+      unbounded.spec.repeatable?.[event.does as string] ? [event, event] : [event],
+    );
+    repeats += doubled.length - events.length;
+    const { verdict, at } = await followLog(unbounded, inBatches(toLogEntries(doubled)), {});
+    expect(verdict, `${unbounded.target}: ${at?.text}`).toBe("conforms");
+  }
+  expect(repeats).toBeGreaterThan(0);
+});
