@@ -47,7 +47,7 @@ if (values.only === "applications") process.exit();
 if (values.only === "async") console.log(await benchAsync(seconds));
 if (values.only === "async") process.exit();
 const isForServices = values.only.startsWith("services");
-if (isForServices || values.only === "") await benchServices(values.only, seconds);
+if (isForServices || values.only === "") await benchServices(values.only, seconds, values.release);
 if (isForServices) process.exit();
 
 const runs = Math.max(1, Number(values.runs));

@@ -4,6 +4,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeMachine } from "../baseline.ts";
 import { formatTable } from "../table.ts";
+import { benchAgeing } from "./ageing.ts";
 import { buildEtcdClient, etcdVersion, startEtcd } from "./etcd.ts";
 import { COMPARED_IN_FLIGHT, measureGoals } from "./goals.ts";
 import { benchGrowth } from "./growth.ts";
@@ -139,7 +140,11 @@ const benchLoad = async (only: string, seconds: number, folder: string): Promise
   for (const goal of goals) console.log(goal);
 };
 
-export const benchServices = async (only: string, seconds: number): Promise<void> => {
+export const benchServices = async (
+  only: string,
+  seconds: number,
+  release?: string,
+): Promise<void> => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   try {
     await benchLoad(only, seconds, folder);
@@ -148,7 +153,9 @@ export const benchServices = async (only: string, seconds: number): Promise<void
     ))
       for (const line of await measureRecovery(name, mkdtempSync(join(folder, "data-")), 2))
         console.log(line);
-    await benchGrowth(only, () => mkdtempSync(join(folder, "data-")));
+    const createFolder = () => mkdtempSync(join(folder, "data-"));
+    await benchGrowth(only, createFolder);
+    benchAgeing(only, createFolder, release);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
