@@ -40,6 +40,7 @@ export const startRaftCluster = async (
   names: readonly string[],
   initial = names.length,
   command = builtCommand,
+  commonFlags: readonly string[] = [],
 ): Promise<RaftCluster> => {
   const root = temporaryFolder();
   const addresses: Record<string, Address> = {};
@@ -71,6 +72,7 @@ export const startRaftCluster = async (
       listen,
       "--data",
       join(root, node),
+      ...commonFlags,
     ];
     const args = [commands[node], "run", "raft", ...nodeArgs, "--keep", "200", ...flags];
     const running = spawnProcess(process.execPath, args);

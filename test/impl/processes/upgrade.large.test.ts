@@ -3,10 +3,12 @@
 import { execFileSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { pathToFileURL } from "node:url";
+import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { top } from "../../build.setup.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
@@ -14,25 +16,29 @@ import { until } from "../../support/until.ts";
 import { runCommand } from "./quorate-run.ts";
 import { type RaftCluster, startClients, startRaftCluster } from "./raft-cluster.ts";
 
-const PREVIOUS_RELEASE = "1d859d69";
+const PREVIOUS_RELEASE = "11b5da1a";
 const NODES = ["a", "b", "c"];
+
+/** A busy machine must not cause elections. */
+const FLAGS = ["--election", "[2000,4000]"];
 
 /** Together these are large enough for snapshots to be streamed. */
 const LARGE_KEYS = ["l1", "l2", "l3", "l4", "l5", "l6"];
 const largeValue = (key: string) => key.padEnd(400_000, "x");
 
-/** Compiles a commit against today's dependencies, and returns the path of its command. */
-const buildRelease = (commit: string): string => {
-  const folder = temporaryFolder();
+const folder = temporaryFolder("suite");
+const releasedCommand = join(folder, "dist/checker/cli/main.js");
+
+// Compiles the release against today's dependencies.
+beforeAll(() => {
   const archive = join(folder, "release.tar");
-  execFileSync("git", ["archive", "--output", archive, commit], { cwd: top });
+  execFileSync("git", ["archive", "--output", archive, PREVIOUS_RELEASE], { cwd: top });
   execFileSync("tar", ["-xf", archive], { cwd: folder });
   symlinkSync(join(top, "node_modules"), join(folder, "node_modules"));
   const tsc = join(top, "node_modules/typescript/bin/tsc");
   const flags = ["--project", "tsconfig.build.json", "--noCheck", "--declaration", "false"];
   execFileSync(process.execPath, [tsc, ...flags], { cwd: folder });
-  return join(folder, "dist/checker/cli/main.js");
-};
+});
 
 /** Writes more entries than the leader keeps, so that a node that is down will need a snapshot. */
 const outrunLog = async ({ client }: RaftCluster) => {
@@ -55,7 +61,7 @@ const expectCaughtUp = async (cluster: RaftCluster, node: string) => {
 };
 
 test("a Raft cluster stays linearizable during a rolling upgrade from the previous release", async () => {
-  const cluster = await startRaftCluster(NODES, NODES.length, buildRelease(PREVIOUS_RELEASE));
+  const cluster = await startRaftCluster(NODES, NODES.length, releasedCommand, FLAGS);
   for (const key of LARGE_KEYS) await cluster.client.put({ key, value: largeValue(key) });
   const clients = startClients(cluster, 4);
   const restart = async (node: string, start: (node: string) => Promise<void>) => {
@@ -76,4 +82,45 @@ test("a Raft cluster stays linearizable during a rolling upgrade from the previo
   expect(await clients.stopAndCheck()).toMatchObject({ verdict: "holds", violations: [] });
   const at = Object.values(cluster.addresses).map(formatAddress).join();
   expect(await runCommand("status", "--at", at)).toEqual([0, expect.not.stringMatching(/alarm/i)]);
+});
+
+test("a cluster that refuses new keys recovers once its last node is upgraded", async () => {
+  // Both releases find this text and allow about 3,000 clients and keys, but V8 keeps its heap.
+  vi.stubEnv("NODE_OPTIONS", "--title=--max-old-space-size=8");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const cluster = await startRaftCluster(NODES, NODES.length, releasedCommand, FLAGS);
+  const released: typeof import("../../../impl/entries/raft.ts") = await import(
+    pathToFileURL(join(folder, "dist/impl/entries/raft.js")).href
+  );
+  const at = Object.values(cluster.addresses);
+  const oldClient = released.connect(released.raft(released.keyValue), { at, timeoutMs: 120_000 });
+  onTestFinished(() => oldClient.close());
+  const putOnce = (idempotencyKey: string) =>
+    oldClient.put({ key: "k", value: "v" }, { idempotencyKey });
+  let keys = 0;
+  const putNewKeys = async () => {
+    const results = await Promise.all(Array.from({ length: 250 }, () => putOnce(`key ${keys++}`)));
+    return results.every(({ type }) => type === "value");
+  };
+  while (await putNewKeys());
+  const recentKey = `key ${keys - 251}`;
+  const recentResult = await putOnce(recentKey);
+
+  for (const node of NODES) {
+    await until("a node refuses", async () => !(await putNewKeys()), 120_000);
+    expect((await requestStatus(cluster.addresses.a, 60_000)).sessions?.evicted ?? 0).toBe(0);
+    await cluster.kill(node);
+    await cluster.upgrade(node);
+  }
+  await until("new keys are accepted", putNewKeys, 120_000);
+  for (let round = 0; round < 4; round++) expect(await putNewKeys()).toBe(true);
+
+  await cluster.kill(...NODES);
+  await Promise.all(NODES.map((node) => cluster.start(node)));
+  expect(await putOnce(recentKey)).toEqual(recentResult);
+  for (const client of [oldClient, cluster.client])
+    expect(await client.delete({ key: "k" })).toMatchObject({ type: "value" });
+  const status = await requestStatus(cluster.addresses[await cluster.leader()], 60_000);
+  expect(status.sessions?.evicted).toBeGreaterThan(500);
+  expect(status.alarms).toBeUndefined();
 });
