@@ -114,6 +114,10 @@ if (isLarge)
       );
       expect(runLine(project, "npx tsx conform.mts").output).toMatch(/^conforms lock\/2 /m);
       expect(runLine(project, "sh store.sh").output).toMatch(/^green$/m);
+      expect(runLine(project, "npx quorate check ./hotel.scenario.js").output).toMatch(
+        /^verified hotel\/booking /m,
+      );
+      expect(runLine(project, "npx vitest run").status).toBe(0);
     } finally {
       writeFileSync(file, original);
     }
