@@ -130,7 +130,7 @@ class ConstantFinder {
     return { replaceable, fixed: [...this.#fixed] };
   }
 
-  /** Lists `terminal` and the functions of `init`, which a program wraps. */
+  /** Lists `terminal` and the functions of `init`. The wrappers in program.ts capture them by these names. */
   #listWrappedRoots(): unknown[] {
     const { spec, instance, variables } = this.#model;
     const unwrap = (wrapper: Untyped, name: string): Untyped =>

@@ -1,5 +1,7 @@
 // Reports a write to an immutable object. Freezing the object is not enough: outside strict mode the write is ignored, and a
 // spec may catch the TypeError. So the error is also recorded, and the checker looks for it after each effect.
+//
+// While an effect runs on a working copy, the checker can lift this: it redirects fields, and lets immer copy records.
 
 // The record is stored under a registered symbol, because a spec may be loaded with another copy of this module.
 const registry = globalThis as unknown as Record<symbol, RejectedWrite | undefined>;

@@ -6,7 +6,10 @@ import { createPlainSet, PlainSet } from "../state/collections.ts";
 import type { StateLocation } from "./state-location.ts";
 import type { Part, WorkingCopy } from "./working-copy.ts";
 
-/** Makes a set look like a frozen `PlainSet`, which a spec's own call of immer can copy. */
+/**
+ * Makes a set look like a frozen `PlainSet`, whose only fields are these two. A spec's own call of
+ * immer copies them, and so edits a real `PlainSet` instead of the state.
+ */
 const SET_TARGET: object = Object.freeze(
   Object.create(PlainSet.prototype, {
     collectionType: { enumerable: true, get: () => undefined },

@@ -75,6 +75,7 @@ export class EffectRun implements RecordedRun {
   /**
    * Whether a write through the state may reach this object. After `s.a = x; s.a.n++`, `x.n` must
    * have changed too, unless `x` is a constant of the spec. Only a constant comes in two runs.
+   * @throws A request for a rerun, if no earlier run got this far.
    */
   isCreatedByEffect(object: object): boolean {
     const storedAt = this.#ownObjects.get(object);

@@ -4,8 +4,13 @@
 // editable record: once the shared object for its value, and once a new object with the same fields.
 // Nothing else differs, so different logs mean that the effect has compared the stand-in.
 //
-// A replay should take the real run's path, so the fields of a stand-in are redirected to its record.
-// But the effect may hold the same shared object from another location too. Therefore they are
+// Take `const a = s.a; a.n++; s.flag = a === s.b`, where `s.a` starts as { n: 0 } and `s.b` is { n: 1 }.
+// A stand-in cannot change its identity when it is edited, so there is a pair of replays for each
+// value of the record. In the first, `a` is the shared { n: 0 }, and `flag` is false in both. In the
+// second, `a` is the shared { n: 1 } from the start. Then `flag` is true, but false with a new object.
+//
+// A replay should take the real run's path, so the fields of a stand-in are redirected to its record:
+// `a.n` is 0 before the edit in every replay. But `s.b` may be the same object, so fields are
 // redirected only at those points of the log at which the real run used the record.
 import { mapParts } from "../definition/rival-objects.ts";
 
@@ -53,7 +58,10 @@ export class Replay {
     return standIn;
   }
 
-  /** Returns what to show of a shared value. One that is read too late must not match a stand-in. */
+  /**
+   * Returns what to show of a shared value. If `s.b` were { n: 0 } above, it would match the stand-in
+   * of the first replay, although it is read after `a` has changed. So a late read gets a copy.
+   */
   showShared(value: object, editsSoFar: number): object {
     if (editsSoFar <= this.#editCount || !this.#standIns.some((one) => one.has(value)))
       return value;
@@ -68,6 +76,7 @@ export class Replay {
   /** Returns the number of the record that an object stands for at this point of the log, if any. */
   findRecord(object: object, logLength: number): number | undefined {
     const value = this.#valuesByStandIn.get(object) ?? object;
+    // A write extends the log, so among equal records the one that is written was used last.
     return this.#real.recordUses[logLength]?.findLast((one) => this.#standIns[one]?.has(value));
   }
 }

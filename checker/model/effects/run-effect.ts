@@ -26,6 +26,14 @@
 //    the editable record is another object. A replay shows the shared object in its place. If the
 //    effect then does something else, it is refused, with the advice to use `equal`.
 //
+// An object that the effect creates and stores stays its own: after `s.lease = own`, both `own.term++`
+// and `s.lease.term++` change `own` and the state. A constant must not change, and neither does an
+// object that was assigned to a non-optional record or inside a container, so the first write
+// through the state copies those. Own objects can cost two kinds of further runs:
+//
+// - One to tell them from constants, since only a constant is the same object in two runs.
+// - One in which they read back as themselves, if the effect read one back and then changed it.
+//
 // The other files: checked-writes.ts notices rejected and lost writes in every run, effect-run.ts
 // holds what one run on a copy has done, state-location.ts names the parts of a state, and
 // libraries.ts admits `structuredClone` and immer.
@@ -89,6 +97,10 @@ const createRunner =
     }
   };
 
+/**
+ * Each rerun gets further than the one before it, so the loop ends. The exception is the one that
+ * first shows own objects. It may take another path, so it starts over, but it happens only once.
+ */
 const runOnCopies = <Result>(start: Runner<Result>): Result => {
   let outcome = start({ editable: [] });
   while ("error" in outcome) {

@@ -96,9 +96,13 @@ export class WorkingCopy {
     return normalize(location.schema, data);
   }
 
-  /** Returns the editable record for what a location holds. Only the effect's own data is not copied. */
+  /**
+   * Returns the editable record for what a location holds. It edits a copy of `data`, unless the
+   * effect created that object and edits may reach it (`writesThrough`).
+   */
   openRecord(location: StateLocation, data: object, writesThrough: boolean): EditableRecord {
     const known = this.#recordsByData.get(data);
+    // A record that has moved is kept, unless it edits an own object that this location must copy.
     if (known !== undefined && (writesThrough || !this.run.isCreatedByEffect(data))) return known;
     const isKept = writesThrough && this.run.isCreatedByEffect(data);
     if (!isKept) noteStored(data);

@@ -59,7 +59,7 @@ export const findRowComparisons = (seen: Observations, text: string): Warning[] 
     const isList = hasType(a.rowOf, (type) => unwrapType(type).kind === "list");
     return {
       node,
-      text: `${quote(text, node)} cannot tell two equal ${isList ? "rows" : "messages"} apart, because they are one object. Compare their indexes, as in ${isList ? "rows" : "[...network]"}.some((row, i) => ...). To compare their content, write equal(${left}, ${right}).`,
+      text: `${quote(text, node)} cannot tell two equal ${isList ? "rows" : "messages"} apart, because they are one object. Compare a field that is unique, or their indexes, as in ${isList ? "rows" : "[...network]"}.some((row, i) => ...). To compare their content, write equal(${left}, ${right}).`,
     };
   });
 
@@ -69,6 +69,25 @@ const asksForContent = ({ node, scope: { call } }: Comparison, seen: Observation
   const method = seen.callbacks.get(call.node);
   return node.operator.startsWith("=") ? method !== undefined : method === "some";
 };
+
+/** Finds `s.ann !== s.bob` and `s.rows.includes(s.ann)`, where `s.ann` is edited in place. */
+export const findPartComparisons = ({ comparisons }: Observations, text: string): Warning[] =>
+  comparisons.flatMap(({ node, operands, by }) => {
+    const [{ value: a }, { value: b }] = operands;
+    if (by === "content" || !hasType(a, isComposite) || !hasType(b, isComposite)) return [];
+    if (a === b || (a.inPlace === undefined && b.inPlace === undefined)) return [];
+    // A variable that holds an entry of a map is rightly compared to find the other entries.
+    const hasVariable = operands.some((operand) => operand.node.type === "Identifier");
+    if (a.inPlace === "entry" && b.inPlace === "entry" && hasVariable) return [];
+    const [left, right] = operands.map((operand) => quote(text, operand.node));
+    const isSearch =
+      node.type.endsWith("CallExpression") && !quote(text, node).startsWith("Object");
+    const fix = isSearch ? `${left}.some((x) => equal(x, ${right}))` : `equal(${left}, ${right})`;
+    return {
+      node,
+      text: `${quote(text, node)} compares by identity, but ${a.inPlace ? left : right} is edited in place, so it is identical only to itself. Write ${fix}.`,
+    };
+  });
 
 /** Finds `s.order === CANCELLED` and `s.rows.includes({ ... })`. */
 export const findOwnObjectComparisons = (

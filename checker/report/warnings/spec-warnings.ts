@@ -19,6 +19,7 @@ import { parseSource } from "../source/syntax-tree.ts";
 import {
   findKeyTests,
   findOwnObjectComparisons,
+  findPartComparisons,
   findRowComparisons,
   findTruthTestsOfIds,
   findWrongMissingValues,
@@ -66,6 +67,7 @@ const findWarnings = (source: SpecSource, spec: AnySpec): Warning[] => {
   const { seen } = interpreter;
   return [
     ...findRowComparisons(seen, text),
+    ...findPartComparisons(seen, text),
     ...findOwnObjectComparisons(seen, text, spec),
     ...findWrongMissingValues(seen, text),
     ...findKeyTests(seen, text),

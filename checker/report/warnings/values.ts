@@ -28,6 +28,8 @@ export interface TypedValue {
   readonly rowOf?: Value | undefined;
   /** Whether the code has the row's index. */
   readonly isIndexed?: boolean;
+  /** Set for a part of the state that is edited in place: a field of a record, or an entry of a map. */
+  readonly inPlace?: "field" | "entry" | undefined;
 }
 
 /** A string, a number, `null` or `undefined` that is written in the source. */
@@ -186,8 +188,15 @@ const findMember = (owner: Value, name: string | undefined): Value => {
     kind: "typed",
     schemas: [...new Set(schemas)],
     mayBeUndefined: found.includes(undefined),
+    inPlace: owner.inPlace && isEditedInPlace(schemas[0]) ? getRoleIn(owner) : undefined,
   };
 };
+
+const isEditedInPlace = ({ kind }: Schema): boolean =>
+  ["record", "ghost", "map", "list", "set", "network"].includes(kind);
+
+const getRoleIn = ({ schemas }: TypedValue): "field" | "entry" =>
+  schemas[0].kind === "map" ? "entry" : "field";
 
 /** Lists the member's type in each variant. It is undefined where the member is missing. */
 const listMemberTypes = (

@@ -19,7 +19,8 @@ import {
 
 export const visitSpec = (interpreter: Interpreter, literal: Value, spec: AnySpec): void => {
   const actions: Untyped = spec.actions;
-  const createState = () => createTyped({ kind: "record", fields: spec.state as Untyped });
+  const createState = () =>
+    refine(createTyped({ kind: "record", fields: spec.state as Untyped }), { inPlace: "field" });
 
   /** A guard is one function, or an object of them. */
   const visitPredicates = (written: Value, ...args: Value[]): void => {

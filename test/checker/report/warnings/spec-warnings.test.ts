@@ -27,7 +27,7 @@ ${declare}({
     files: partialMapOf(File, Row),
     owner: optional(Node), target: union(Node, oneOf("all")),
     status: oneOf("sent", "cancelled"), mode: oneOf("up", ...(isLarge ? ["down"] : [])),
-    count: range(0, 2),
+    count: range(0, 2), last: Row, best: Row,
   },
   init: {}, actions: {},
   ${members}
@@ -70,6 +70,17 @@ describe("rows that are compared by identity", () => {
       undefined,
     ],
     ["s.seen.every((a) => s.seen.every((b) => a === b || a.order !== b.order))", undefined],
+  ]);
+});
+
+describe("parts of the state that are edited in place", () => {
+  testInvariants([
+    ["s.last !== s.best", "Write equal(s.last, s.best)"],
+    ["s.files.a === s.last", "s.last is edited in place"],
+    ["!s.rows.includes(s.last)", "s.rows.some((x) => equal(x, s.last))"],
+    ["Node.every((n) => Node.every((m) => n === m || s.log[n] !== s.log[m]))", "equal(s.log[n]"],
+    ["Object.values(s.log).every((a) => Object.values(s.log).some((b) => a !== b))", undefined],
+    ["s.files.a === s.files.b || s.files.a === s.rows[0] || s.seen.has(s.last)", undefined],
   ]);
 });
 
