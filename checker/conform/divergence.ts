@@ -70,6 +70,8 @@ export interface FailedGuard {
   readonly condition?: string;
   /** The source of the condition. */
   readonly text: string;
+  /** The names of later conditions of the guard that are false too. */
+  readonly alsoFalse?: readonly string[];
   /** The values that the condition read. */
   readonly reads?: readonly StateRead[];
 }

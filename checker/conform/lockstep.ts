@@ -8,7 +8,7 @@ import { InPlaceState } from "../model/semantics/in-place-state.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { Attempt, Difference, Divergence, MatchedStep } from "./divergence.ts";
-import { describeCondition, listReads } from "./explain-divergence.ts";
+import { describeCondition, explainCondition } from "./explain-divergence.ts";
 import { listViolatedInvariants } from "./followed-model.ts";
 import {
   type ActionFailure,
@@ -195,8 +195,14 @@ const diagnoseFailure = (
     return { class: "no-action-enabled", attempt: { stuck, outcome: { kind: "no-arguments" } } };
   const { action } = named[stuck];
   const args = argumentsToJson(action, failure.args);
-  const reads = listReads(model, action, failure.args, failure.condition, current.snapshot());
-  const refusals = [{ args, ...describeCondition(failure.condition), reads }];
+  const details = explainCondition(
+    model,
+    action,
+    failure.args,
+    failure.condition,
+    current.snapshot(),
+  );
+  const refusals = [{ args, ...describeCondition(failure.condition), ...details }];
   return { class: "guard-false", attempt: { stuck, outcome: { kind: "refused", refusals } } };
 };
 

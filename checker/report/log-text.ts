@@ -38,10 +38,22 @@ export const formatLogResult = (
   return [
     ...body,
     ...(key === undefined ? [] : [`  in the run with ${formatKey(options, key)}`]),
+    ...(divergence && verdict === "diverges" ? suggestSplit(result, options) : []),
     ...(at ? [formatLogLine(at)] : []),
     ...waiting.slice(0, MAX_BLOCKED_LINES).map((line) => `  also blocked: ${formatLogLine(line)}`),
     ...(because === undefined ? [] : [because]),
     `${colorVerdict(verdict, context.colors)} ${instance.target} steps=${steps} specStates=${result.specStates}${kind ? ` class=${kind}` : ""}`,
+  ];
+};
+
+const LOGGER_FIELDS = /^(level|lvl|msg|message|ts|timestamp|caller|source|logger|pid|hostname)$/i;
+
+/** The second transaction in a log that is not split looks like a bug in the first. */
+const suggestSplit = ({ ignoredFields = [] }: IgnoredInput, { splitBy }: LogOptions): string[] => {
+  const fields = ignoredFields.filter((name) => !LOGGER_FIELDS.test(name)).map(printable);
+  if (splitBy !== undefined || fields.length === 0) return [];
+  return [
+    `  ignored fields: ${formatList(fields)}. If one names a transaction or a key, pass it to --split-by.`,
   ];
 };
 

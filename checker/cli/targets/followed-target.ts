@@ -6,7 +6,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { instantiate, type NamedInstance } from "../../follow/instantiate.ts";
 import { findSpecFunction, instantiateWithConstants } from "./custom-constants.ts";
 import { findTargets } from "./find-targets.ts";
-import { resolveTargets } from "./resolve-targets.ts";
+import { type ResolvedTarget, resolveTargets } from "./resolve-targets.ts";
 import type { TargetSources } from "./target-sources.ts";
 
 export const findFollowedTarget = async (
@@ -27,18 +27,37 @@ export const findFollowedTarget = async (
       `${target} has ${found.length} files of specs, but conform needs exactly one. Choose one of: ${found.map(({ text }) => text).join(", ")}`,
     );
   const [resolved] = found;
-  const specOf = findSpecFunction(
-    resolved,
-    given,
-    (one) => instantiate(one as never, given).instance.spec,
-  );
+  const specOf = await findFollowedFunction(resolved, given, sources);
   const named = instantiate(specOf as never, given);
   const constants = named.instance.constants as Record<string, unknown>;
   // The constants of a protocol's small instances are of no interest to someone who checks a log.
   const notify = resolved.name === undefined ? undefined : sources.notify;
-  const bounded = instantiateWithConstants(resolved, constants, notify, specOf);
+  const bounded = instantiateWithConstants(resolved, constants, notify, specOf as never);
   // The defaults are left out of the name.
   const own = Object.fromEntries(Object.keys(given).map((key) => [key, constants[key]]));
   const { name, target: fullName } = instance(() => bounded.spec, own as never);
   return { ...named, instance: { ...bounded, name, target: fullName } };
+};
+
+/** If the constants do not fit, the user may have meant the protocol's spec for real code. */
+const findFollowedFunction = async (
+  resolved: ResolvedTarget,
+  given: object,
+  sources: TargetSources,
+): Promise<unknown> => {
+  try {
+    return findSpecFunction(
+      resolved,
+      given,
+      (one) => instantiate(one as never, given).instance.spec,
+    );
+  } catch (cause) {
+    const names = [`${resolved.text}-disk`, `${resolved.text}-on-disk`];
+    const other = (await sources.catalogue()).find(({ protocol }) => names.includes(protocol));
+    if (other === undefined) throw cause;
+    throw new SpecError(
+      `${resolved.text} needs other constants than ${JSON.stringify(given)}. To check the log of an implementation, name the spec ${other.protocol}.`,
+      { cause },
+    );
+  }
 };

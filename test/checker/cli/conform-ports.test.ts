@@ -236,3 +236,31 @@ test("--invariants end finds a violation in the last state, and never finds none
     stdout: expect.stringContaining("not checked"),
   });
 });
+
+test("a report names every false condition, and shows the entries around the step's index", async () => {
+  const entries = Array.from({ length: 9 }, (_, value) => step("appendEntry", { i: "a", value }));
+  const reelection = [
+    step("stepDown", { i: "a" }),
+    ...ELECTION.with(1, step("updateTerm", { i: "b", term: 2 })),
+  ];
+  const log = [
+    ...ELECTION,
+    ...entries,
+    ...reelection,
+    step("advanceCommitIndex", { i: "a", index: 4 }),
+  ];
+  const { stdout } = await conform("raft-disk", [log], ...RAFT);
+  expect(stdout).toContain("also false: ownTerm");
+  expect(stdout).toMatch(/… 2 more, .*value: 3,.*… 4 more/);
+});
+
+test("a divergence suggests splitting the log by a field that was ignored", async () => {
+  const { stdout } = await conform("two-phase-commit/2", [
+    [step("tmAbort", {}, { txn: 1 }), step("tmCommit", {}, { txn: 2, level: "INFO" })],
+  ]);
+  expect(stdout).toContain("ignored fields: txn. If one names a transaction");
+});
+
+test("the constants of raft-disk, given to raft, lead to raft-disk", async () => {
+  expect((await conform("raft", [ELECTION], ...RAFT)).stderr).toContain("name the spec raft-disk");
+});
