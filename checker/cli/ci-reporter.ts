@@ -97,7 +97,10 @@ export class CiReporter {
     const target = path === undefined ? "check" : toPortablePath(this.#root, path);
     const location = locateError(error, this.#cwd);
     const at = location && this.#locate(location.path, location.line);
-    const [message, ...rest] = formatError(error, false).split("\n");
+    // esbuild puts the cause of a syntax error on the second line.
+    const [message, ...rest] = formatError(error, false)
+      .replace(/^(.*:)\n/, "$1 ")
+      .split("\n");
     const finding = createFinding(target, "error", message, at);
     this.#reported.push({
       result: { ...ERROR_RESULT, target },

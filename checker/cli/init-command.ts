@@ -8,7 +8,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { generateAppScenario } from "./init/app-starter.ts";
 import { inspectProject } from "./init/project-setup.ts";
 import { ALLOW_BUILDS, asksAboutBuilds, listRemainingSteps } from "./init/remaining-steps.ts";
-import { type Files, generateCopy, generateExample, TSCONFIG_TEMPLATE } from "./init/templates.ts";
+import { type Files, generateCopy, generateExample, generateTsconfig } from "./init/templates.ts";
 import { generateWorkflow, getWorkflowPath } from "./init/workflow.ts";
 import { toPortablePath } from "./paths.ts";
 
@@ -56,7 +56,7 @@ export const initCommand = async (
   }
   writeNewFiles(cwd, {
     ...(from === undefined ? generateExample(folder, setup) : generateCopy(folder, from, setup)),
-    [`${folder}/tsconfig.json`]: TSCONFIG_TEMPLATE,
+    [`${folder}/tsconfig.json`]: generateTsconfig(folder, setup),
     [getWorkflowPath(setup)]: generateWorkflow(folder, setup),
     ...(asksAboutBuilds(setup) && {
       [join(setup.installFolder, "pnpm-workspace.yaml")]: ALLOW_BUILDS,

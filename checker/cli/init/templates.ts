@@ -1,5 +1,9 @@
 // The spec, the test and the tsconfig.json that `quorate init` writes.
+
+import { join } from "node:path";
 import { readCatalogueSources } from "../catalogue-sources.ts";
+import { toPortablePath } from "../paths.ts";
+import { readJson } from "../read-json.ts";
 import type { ProjectSetup } from "./project-setup.ts";
 
 /** The text of each file, by its path. */
@@ -129,10 +133,44 @@ export const generateCopy = (folder: string, protocol: string, setup: ProjectSet
   };
 };
 
-export const TSCONFIG_TEMPLATE = `{
-  "compilerOptions": {
-    "strict": true, "target": "es2022", "lib": ["es2023", "dom"], "module": "nodenext", "noEmit": true,
-    "allowImportingTsExtensions": true, "skipLibCheck": true
-  }
-}
-`;
+/** Imports resolve as Quorate loads them, so a spec can import application code in any style. */
+const COMPILER_OPTIONS = {
+  strict: true,
+  target: "es2022",
+  lib: ["es2023", "dom"],
+  module: "preserve",
+  moduleResolution: "bundler",
+  noEmit: true,
+  allowImportingTsExtensions: true,
+  skipLibCheck: true,
+};
+
+/** Extends the project's tsconfig.json if that may have aliases, without its settings for builds. */
+export const generateTsconfig = (
+  folder: string,
+  { packageFolder, repositoryRoot }: ProjectSetup,
+): string => {
+  const base = join(packageFolder, "tsconfig.json");
+  const { extends: parent, compilerOptions } = readJson(base);
+  const { paths, baseUrl } = (compilerOptions ?? {}) as Record<string, unknown>;
+  const from = join(packageFolder, folder);
+  const config =
+    (parent ?? paths ?? baseUrl) === undefined
+      ? { compilerOptions: COMPILER_OPTIONS }
+      : {
+          extends: toPortablePath(from, base),
+          compilerOptions: {
+            ...COMPILER_OPTIONS,
+            rootDir: toPortablePath(from, repositoryRoot) || ".",
+            composite: false,
+            incremental: false,
+            emitDeclarationOnly: false,
+            verbatimModuleSyntax: false,
+            noUncheckedIndexedAccess: false,
+          },
+          files: [],
+          include: ["."],
+          exclude: [],
+        };
+  return `${JSON.stringify(config, null, 2)}\n`;
+};

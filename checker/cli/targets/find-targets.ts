@@ -81,6 +81,10 @@ const selectInstances = (resolved: ResolvedTarget): AnyInstance[] => {
     throw new SpecError(
       `${text} has no default instance; name one of ${formatTargetNames(resolved)}`,
     );
+  if (exports.mutants.size > 0)
+    throw new SpecError(
+      `${text} exports no instance, only mutants. Check them with: quorate mutants ${quoteForShell(text)}`,
+    );
   const specs = [...exports.functions.keys()].map(
     (exported) => `${quoteForShell(`${text}#${exported}`)} --constants '{...}'`,
   );

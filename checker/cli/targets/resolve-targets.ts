@@ -122,13 +122,15 @@ const resolveName = async (text: string, sources: TargetSources): Promise<Resolv
   const isBuiltIn = (await sources.catalogue()).some((entry) => entry.protocol === protocol);
   const hint = `For the built-in spec, use ${CATALOGUE_PREFIX}${text}.`;
   const onSkipped = (file: string, error: unknown) => skipped.set(file, error);
-  const specs = await findProjectSpecs(text, sources, onSkipped).catch((cause) => {
+  const folder = classifyTarget(text, sources.cwd, sources.finder, findSpecFiles);
+  // The broken files of a folder are reported when it is loaded.
+  const searched = folder.kind === "folder" ? { ...sources, notify: () => {} } : sources;
+  const specs = await findProjectSpecs(text, searched, onSkipped).catch((cause) => {
     throw isBuiltIn && cause instanceof SpecError
       ? new SpecError(`${cause.message}\n${hint}`, { cause })
       : cause;
   });
   const own = specs.flatMap((spec) => selectInProject(spec, text, specs.length > 1));
-  const folder = classifyTarget(text, sources.cwd, sources.finder, findSpecFiles);
   const isFolder = own.length === 0 && folder.kind === "folder";
   if (isFolder) own.push(...(await resolveTarget(folder, sources)));
   if (own.length > 0 || isFolder) {

@@ -2,7 +2,7 @@
 // whose instance is not exported would let CI pass in silence.
 import { existsSync } from "node:fs";
 import { basename, dirname, relative } from "node:path";
-import { removeAcceptedWarnings } from "../../report/source/accepted-warnings.ts";
+import { readLines, removeAcceptedWarnings } from "../../report/source/accepted-warnings.ts";
 import { escapeControlCharacters } from "../../report/text-layout.ts";
 import { type FileDescription, SCENARIO_FILE, SpecFinder } from "./discovery/spec-finder.ts";
 import type { ModuleExports } from "./module-exports.ts";
@@ -14,6 +14,8 @@ import type { TargetSources } from "./target-sources.ts";
 export interface SkippedFile {
   readonly path: string;
   readonly reason: string;
+  /** Set if only this variable of the file is skipped. */
+  readonly variable?: string;
   /** Whether the file looks like a spec that its author expects to be checked. */
   readonly isSuspect: boolean;
 }
@@ -38,15 +40,30 @@ export const reportSkippedFiles = async (
   options: SkipOptions = {},
 ): Promise<string[]> => {
   const warnings: string[] = [];
-  for (const { path, reason, isSuspect } of await findSkippedFiles(targets, sources, options)) {
+  for (const { path, reason, variable, isSuspect } of await findSkippedFiles(
+    targets,
+    sources,
+    options,
+  )) {
     const file = relative(sources.cwd, path);
-    const warning = `${file}:1: this file is not checked, because ${reason}`;
+    const subject =
+      variable === undefined
+        ? "1: this file"
+        : `${findDeclarationLine(path, variable)}: ${variable}`;
+    const warning = `${file}:${subject} is not checked, because ${reason}`;
     const warns = isSuspect && removeAcceptedWarnings([warning], sources.cwd).length > 0;
     if (warns) warnings.push(warning);
+    if (!warns && variable !== undefined) continue;
     const line = warns ? `warning: ${warning}` : `note: ${file} is not checked, because ${reason}`;
     sources.notify?.(escapeControlCharacters(line));
   }
   return warnings;
+};
+
+const findDeclarationLine = (path: string, variable: string): number => {
+  const declares = (line: string) =>
+    /^\s*(?:const|let|var)\s+([\w$]+)/.exec(line)?.[1] === variable;
+  return Math.max(readLines(path).findIndex(declares), 0) + 1;
 };
 
 export const findSkippedFiles = async (
@@ -80,7 +97,15 @@ export const findSkippedFiles = async (
     ...finder.selectScenarioFiles(modules),
   ]);
   const specFolders = new Set([...loaded].map((path) => dirname(path)));
-  const skipped = [
+  const skipped: SkippedFile[] = [
+    ...[...new Set([...checked, ...unusedExports.keys()])].flatMap((path) =>
+      finder.listUnusedVariables(path).map((variable) => ({
+        path,
+        variable,
+        reason: "it is not exported. Export it, or delete it.",
+        isSuspect: true,
+      })),
+    ),
     ...[...unusedExports]
       .filter(([path]) => !isChecked.has(path))
       .map(([path, reason]) => ({ path, reason, isSuspect: false })),

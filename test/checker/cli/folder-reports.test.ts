@@ -115,6 +115,23 @@ test("an instance without its constants is told to pass them", async () => {
   );
 });
 
+test("a spec behind an index file, and an instance that is not exported, get warnings", async () => {
+  const cwd = createProject({
+    "specs/gate.js": GATE,
+    "specs/orphan.js": GATE.replace("const gate", "const orphan").replace(
+      "export const LIMIT",
+      "const LIMIT",
+    ),
+    "specs/index.js": 'export * from "./gate.js"; export * from "./orphan.js";',
+    "specs/one.js": `${GOOD["specs/one.js"].replace("./gate", "./index")}\nconst two = instance(gate, { admits: 2 });`,
+  });
+  const { stderr } = await runCli(cwd, "check", "./specs");
+  expect(stderr.match(/^.* is not checked/gm)).toEqual([
+    "warning: specs/one.js:3: two is not checked",
+    "warning: specs/orphan.js:1: this file is not checked",
+  ]);
+});
+
 test("an error in the arguments is in the report too", async () => {
   const { status, stdout } = await runCli(
     createProject({}),

@@ -182,6 +182,14 @@ test.for([
   },
 );
 
+test("the specs' tsconfig.json extends a project's that has aliases", async () => {
+  const { read } = await initIn(".", {
+    "package.json": "{}",
+    "tsconfig.json": '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
+  });
+  expect(JSON.parse(read("specs/tsconfig.json")).extends).toBe("../tsconfig.json");
+});
+
 test("in a Jest project, init writes a test that does not import Quorate", async () => {
   const { stdout, read } = await initIn(".", {
     "package.json": '{ "devDependencies": { "jest": "30" } }',

@@ -21,6 +21,8 @@ export interface ModuleTrace {
   readonly exports: ReadonlyMap<string, ReadonlySet<Origin>>;
   /** Whether the module uses a function that creates one. */
   readonly creates: boolean;
+  /** The variables that hold such a value, but are neither exported nor used. */
+  readonly unused: readonly string[];
 }
 
 export class ExportTracer {
@@ -52,7 +54,7 @@ export class ExportTracer {
     const flows = this.#getFlows(module);
     // Loading a file that cannot be parsed shows its syntax error.
     if (flows === undefined)
-      return { exports: new Map([[ANY_NAME, new Set([module])]]), creates: true };
+      return { exports: new Map([[ANY_NAME, new Set([module])]]), creates: true, unused: [] };
     const variables = new Map<string, Set<Origin>>();
     const lookUp = ({ specifier, name, isCalled }: Reference): Origin[] => {
       if (specifier !== undefined) return this.#lookUpExport(module.imports.get(specifier), name);
@@ -84,7 +86,12 @@ export class ExportTracer {
     const creates = flows.uses.some((use) =>
       lookUp(use).some((origin) => use.isCalled || origin === "factory"),
     );
-    return { exports, creates };
+    const exported = new Set([...flows.exports.values()].map(({ name }) => name));
+    const unused = [...variables.keys()].filter(
+      (name) =>
+        variables.get(name)!.has(module) && flows.mentions.get(name) === 1 && !exported.has(name),
+    );
+    return { exports, creates, unused };
   }
 
   #lookUpExport(target: ProjectModule | QuorateEntry | undefined, wanted: string): Origin[] {

@@ -32,6 +32,8 @@ export interface ModuleFlows {
   readonly reexported: readonly string[];
   /** Every use of an import or of an undeclared name, wherever its value goes. */
   readonly uses: readonly Reference[];
+  /** How often each top-level name occurs, including its declaration. */
+  readonly mentions: ReadonlyMap<string, number>;
 }
 
 /** Functions whose result contains their arguments, or what those return. */
@@ -55,6 +57,7 @@ class FlowFinder implements ModuleFlows {
   readonly exports = new Map<string, Reference>();
   readonly reexported: string[] = [];
   readonly uses: Reference[] = [];
+  readonly mentions = new Map<string, number>();
   readonly #imports = new Map<string, Reference>();
   readonly #topLevelNames: ReadonlySet<string>;
   /** The variables inside the current statement, with names that no other statement has. */
@@ -186,6 +189,7 @@ class FlowFinder implements ModuleFlows {
         this.#addUses(operand, node.type === "CallExpression" && operand === node.callee);
     else if (reference.specifier !== undefined || !this.#topLevelNames.has(reference.name))
       this.uses.push({ ...reference, isCalled });
+    else this.mentions.set(reference.name, (this.mentions.get(reference.name) ?? 0) + 1);
   }
 
   /** Recognizes `name`, `require("module")`, and a member of a whole module. */

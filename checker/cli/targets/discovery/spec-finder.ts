@@ -18,7 +18,7 @@ import {
   type ProjectModule,
   readModuleText,
 } from "./import-graph.ts";
-import { findModuleFlows, type ModuleFlows } from "./module-flows.ts";
+import { ANY_NAME, findModuleFlows, type ModuleFlows } from "./module-flows.ts";
 
 export const SCENARIO_FILE = /\.scenario\.[cm]?[jt]s$/;
 
@@ -74,7 +74,40 @@ export class SpecFinder {
   /** Selects the files that none of `importers` is or imports, directly or through others. */
   selectUnimported(paths: readonly string[], importers: readonly string[]): string[] {
     const imported = collectImported(importers.flatMap((path) => this.#graph.add(path) ?? []));
-    return this.#select(paths, (module) => !imported.has(module));
+    const roots = new Set(importers.map((path) => this.#graph.add(path)));
+    return this.#select(
+      paths,
+      (module) =>
+        !imported.has(module) || (!roots.has(module) && this.#isUnusedSpec(module, imported)),
+    );
+  }
+
+  /** An index file may import a spec whose exports none of the `users` ever touches. */
+  #isUnusedSpec(module: ProjectModule, users: ReadonlySet<ProjectModule>): boolean {
+    if (!this.#listImportedNames(module).some((name) => name === "spec" || name === "program"))
+      return false;
+    const names = this.#getFlows(module)!.exports;
+    if (names.size === 0 || names.has(ANY_NAME)) return false;
+    return [...collectImporters([module])].every((user) => {
+      if (user === module || !users.has(user)) return true;
+      const flows = this.#getFlows(user);
+      if (flows === undefined) return false;
+      const renamed = [...flows.exports].flatMap(([name, source]) =>
+        name === source.name ? [] : [source],
+      );
+      return ![...flows.uses, ...renamed].some(
+        ({ specifier, name }) => specifier !== undefined && (name === ANY_NAME || names.has(name)),
+      );
+    });
+  }
+
+  /** Lists the variables of a file that hold an instance or scenario which nothing exports or uses. */
+  listUnusedVariables(path: string): string[] {
+    const module = this.#graph.add(path);
+    if (module === undefined) return [];
+    return [this.#instances, this.#scenarios].flatMap(
+      ({ traces }) => traces.get(module)?.unused ?? [],
+    );
   }
 
   describe(path: string): FileDescription | undefined {
