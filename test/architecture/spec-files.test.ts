@@ -9,7 +9,7 @@ const sourceFiles = specs.filter((file) => !/\.(instances|mutants)\.ts$/.test(fi
 /** Protocols that are too large for one file. */
 const MULTI_FILE_SPECS =
   /\/(raft\/|raft-stable\/|two-phase-commit-recovery\/|quorum-register[.-]|version\.ts)/;
-const LIBRARIES = /^specs\/(language\/|histories\/|compat\/|index\.ts)/;
+const LIBRARIES = /^specs\/(language\/|histories\/|compat\/|index\.ts|topics\.ts)/;
 const checkedFiles = sourceFiles.filter(
   (file) => !MULTI_FILE_SPECS.test(file) && !LIBRARIES.test(file),
 );
