@@ -166,6 +166,6 @@ export class SessionLimit {
       evictSessions === false && maxSessions !== undefined
         ? "raise maxSessions (--max-sessions)"
         : HEAP_ADVICE;
-    return `${name}: this node remembers ${count} clients and idempotency keys, and has room for ${this.#capacity}. ${obstacle}, or ${advice}.`;
+    return `${name}: this node remembers ${count} clients and idempotency keys, and from ${this.#capacity} on it refuses the writes of new ones. ${obstacle}, or ${advice}.`;
   }
 }

@@ -18,7 +18,7 @@ export class RequestFailed extends Error {
   readonly outcome: "unknown" | "not-sent";
 
   constructor(seq: number, outcome: keyof typeof OUTCOME_TEXT, why: string, cause?: Error) {
-    super(`${why}: ${OUTCOME_TEXT[outcome]}`, cause && { cause });
+    super(`${why.replace(/\.$/, "")}: ${OUTCOME_TEXT[outcome]}`, cause && { cause });
     this.seq = seq;
     this.outcome = outcome === "refused" ? "not-sent" : outcome;
   }

@@ -118,7 +118,7 @@ test("a full cluster refuses new keys while a peer runs an earlier release, and 
     return false;
   };
   start(...IDS);
-  expect(putNewKeys(9).at(-1).why).toMatch(/room for 8\. Node . runs an earlier release/);
+  expect(putNewKeys(9).at(-1).why).toMatch(/from 8 on .* Node . runs an earlier release/);
   runFor(1_000);
   expect(statusOf("a").alarms).toEqual([expect.stringContaining("earlier release")]);
   links.a.loses = () => false;
@@ -166,6 +166,17 @@ test("one node with evictSessions off keeps the whole cluster from forgetting ke
   runFor(1_000);
   expect(putOnce(0).version).toBe(1);
   expect(putNewKeys(1, "c")[0].why).toContain("It has eviction turned off");
+});
+
+test("a restarted node applies its log before it checks the limit or reports its sessions", () => {
+  const options = { maxSessions: 4, evictSessions: false };
+  const { start, putNewKeys, statusOf } = createStore("raft", options);
+  start(...IDS);
+  putNewKeys(4);
+  start(...IDS);
+  expect(statusOf("a").sessions).toBeUndefined();
+  expect(putNewKeys(1)[0].type).toBe("refused");
+  expect(statusOf("a").sessions.count).toBe(4);
 });
 
 const tick = { type: "directory", of: 0, command: { type: "tick" } };
