@@ -92,6 +92,9 @@ export const listBuiltIns = (): BuiltIns => {
   for (const [name, value] of Object.entries(nodeBuiltIns)) names.set(value, name);
   for (const [name, value] of Object.entries(assert))
     if (!names.has(value)) names.set(value, `assert.${name}`);
+  // Domains such as `majorities(Node)` create weak references when they intern their values. The
+  // prototype has no name, so a spec that captures an existing reference still has no digest.
+  names.set(WeakRef, "WeakRef");
   nameRegistries(names);
   // Code that is made at run time can reach anything.
   names.delete(Function);

@@ -7,11 +7,17 @@ import { createRequire } from "node:module";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { boolean, instance, spec } from "../../../../specs/language/index.ts";
+import * as language from "../../../../specs/language/index.ts";
+
+const { boolean, instance, spec } = language;
 
 /** The digest of a spec whose invariant is returned by this code, which no compiler has rewritten. */
 const digestOf = (code: string, n: number) => {
-  const holds = new Function("n", "require", code)(n, createRequire(import.meta.url));
+  const holds = new Function("n", "require", "language", code)(
+    n,
+    createRequire(import.meta.url),
+    language,
+  );
   const definition = spec({
     name: "one",
     state: { on: boolean },
@@ -80,6 +86,18 @@ describe("the digest depends on a value that is reached through", () => {
   });
 });
 
+test.for(["majorities(Node)", "subsets(Node)", "subsetsOfSize(Node, 1)"])(
+  "a function that calls %s has a digest, which a call does not change",
+  (domain) => {
+    const code = `const { ids, majorities, subsets, subsetsOfSize } = language;
+      const Node = ids("node", n), holds = () => ${domain}.some(() => true);`;
+    const digest = digestOf(`${code} return holds;`, 3);
+    expect(digest).toEqual({ parts: expect.anything() });
+    expect(digestOf(`${code} holds(); return holds;`, 3)).toEqual(digest);
+    expect(digestOf(`${code} return holds;`, 4)).not.toEqual(digest);
+  },
+);
+
 test("the digest ignores what only a neighbouring function captures", () => {
   const code = "const other = () => n; return () => true;";
   expect(digestOf(code, 2)).toEqual(digestOf(code, 1));
@@ -94,6 +112,7 @@ test.for(
     eval: "return () => eval('n');",
     "the Function constructor": "return () => Function('return 1')();",
     "this in an arrow function": "return new (class { n = n; holds = () => this.n; })().holds;",
+    "a weak reference": "const ref = new WeakRef(language.boolean); return () => ref.deref();",
     "an iterator": "const next = [n].values(); return () => next.next();",
   }),
 )("a spec that uses %s has no digest", ([, code]) => {
