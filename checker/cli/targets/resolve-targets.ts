@@ -87,10 +87,21 @@ const resolveDiscoveredFiles = async (
   return resolved;
 };
 
+/** Other tools select a part of a file with a colon. A number after it is a line, not a name. */
+const rejectColonBeforeName = ({ kind, text }: ParsedTarget, cwd: string): void => {
+  const [, file, name] = /^(.+\.[cm]?[jt]s)::?([^:]+)$/.exec(text) ?? [];
+  if (kind === "file" || file === undefined || !existsSync(resolve(cwd, file))) return;
+  const meant = /^\d+$/.test(name) ? file : `${file}#${name}`;
+  throw new SpecError(
+    `unknown target "${text}"; did you mean ${meant}? To select an export of a file, put # before its name.`,
+  );
+};
+
 const resolveTarget = async (
   parsed: ParsedTarget,
   sources: TargetSources,
 ): Promise<ResolvedTarget[]> => {
+  rejectColonBeforeName(parsed, sources.cwd);
   if (parsed.kind === "catalogue") return resolveCatalogue(sources);
   if (parsed.kind === "protocol") return resolveName(parsed.text, sources);
   if (parsed.kind === "file") {

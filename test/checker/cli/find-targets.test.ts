@@ -114,6 +114,14 @@ describe("findTargets suggests alternatives for", () => {
     );
     expect(await getTargetError("lump/3")).toContain('(of "lump/3")');
   });
+  test.for([
+    ["find-targets.test.ts:two", "find-targets.test.ts#two"],
+    ["./find-targets.test.ts:two", "./find-targets.test.ts#two"],
+    ["../cli/find-targets.test.ts:12", "../cli/find-targets.test.ts"],
+  ])("a colon after a file, as in %s", async ([target, meant]) => {
+    const found = findTargets({ targets: [target] }, { ...sources, cwd: import.meta.dirname });
+    expect(await getErrorMessage(found)).toContain(`did you mean ${meant}? To select an export`);
+  });
   test("an unknown instance", async () => {
     expect(await getTargetError("lamp/mountains")).toBe(
       'lamp has no "mountains"; the instances are 1, 2, large.',
