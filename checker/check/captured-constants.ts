@@ -1,8 +1,17 @@
 // Finds the constants in which the functions of a spec may keep an id: those that are or hold a 0.
 //
-// The audit finds `if (id)` by putting a stand-in in place of the first id. With `const nodes =
-// [...Node.values]`, it must replace `nodes[0]` too. So this file starts at the spec's functions,
-// and follows the variables that they capture, which V8's inspector lists.
+// The audit finds `if (id)` by putting a stand-in in place of the first id, which is 0. It must also
+// replace the copies of that id that the spec's functions have captured:
+//
+//     const nodes = [...Node.values];             // Replaceable: the audit can assign to nodes[0].
+//     const pairs = [Object.freeze([0, 1])];      // Replaceable: it can assign a copy to pairs[0].
+//     const first = Node.values[0];               // Fixed: nothing can assign to a variable.
+//
+// So the search starts at the author's functions, asks V8's inspector for the variables that each
+// one captures, and walks their values. Functions that it meets on the way are searched in turn.
+//
+// A 0 is "loose" until the walk, on its way back, reaches an object that can be written to. That
+// member becomes a slot (id-constants.ts). If a 0 is still loose at the variable, it is fixed.
 import { types } from "node:util";
 import { isInterned } from "../../specs/language/intern.ts";
 import {
@@ -49,6 +58,7 @@ export const findCapturedConstants = (model: Model): CapturedConstants | undefin
     inspector = new Inspector();
     return new ConstantFinder(model, inspector).run();
   } catch {
+    // Whatever the cause, the result then states as an assumption what could not be checked.
     return undefined;
   } finally {
     inspector?.close();
@@ -90,7 +100,10 @@ const listFunctions = (value: unknown): unknown[] =>
     ? Object.values(value).flatMap(listFunctions)
     : [value].filter((one) => typeof one === "function");
 
-/** The language and the checker give a wrapper the text of the author's function. */
+/**
+ * Whether the language or the checker has put this function around one of the author's. A wrapper
+ * has a `toString` of its own, which returns the author's text (process.ts, identity-check.ts).
+ */
 const isWrapper = (fn: object): boolean => Object.hasOwn(fn, "toString");
 
 /** A use of a variable: its path, such as `config.leader`, and the value there. */
@@ -101,7 +114,9 @@ class ConstantFinder {
   readonly #inspector: Inspector;
   readonly #slots = new Map<string, Slot[]>();
   readonly #fixed = new Set<string>();
+  /** The functions to search. `run` iterates over the set while it grows. */
   readonly #functions = new Set<object>();
+  /** The objects to skip: those already walked, and those that are not the author's constants. */
   readonly #visited: Set<unknown>;
   #objectCount = 0;
 
@@ -124,13 +139,17 @@ class ConstantFinder {
       if (typeof root === "function") this.#functions.add(root);
     for (const fn of this.#functions) {
       if (this.#functions.size > MAX_FUNCTIONS) throw new RangeError("too many functions");
-      this.#visitFunction(fn);
+      if (isWrapper(fn)) this.#visitWrapper(fn);
+      else this.#visitFunction(fn);
     }
     const replaceable = [...this.#slots].map(([name, slots]) => ({ name, slots }));
     return { replaceable, fixed: [...this.#fixed] };
   }
 
-  /** Lists `terminal` and the functions of `init`. The wrappers in program.ts capture them by these names. */
+  /**
+   * Lists `terminal` and the functions of `init`. `program` wraps these without marking the
+   * wrappers, so the author's are found by the names of their variables in program.ts.
+   */
   #listWrappedRoots(): unknown[] {
     const { spec, instance, variables } = this.#model;
     const unwrap = (wrapper: Untyped, name: string): Untyped =>
@@ -143,22 +162,29 @@ class ConstantFinder {
     return [terminal, written.guard, written.state];
   }
 
+  /** Of all that a wrapper captures, only the function with the same text is the author's. */
+  #visitWrapper(wrapper: object): void {
+    for (const [, value] of this.#listCaptures(wrapper))
+      if (typeof value === "function" && String(value) === String(wrapper))
+        this.#functions.add(value);
+  }
+
   #visitFunction(fn: object): void {
     const constants: Untyped = this.#model.instance.constants;
     for (const [path, value] of this.#listCaptures(fn)) {
-      if (isWrapper(fn)) {
-        if (typeof value === "function" && String(value) === String(fn)) this.#functions.add(value);
-      } else if (value !== 0) {
-        if (!this.#visitValue(path, value)) this.#fixed.add(path);
-      } else if (constants?.[path] !== 0 && mayTestTruth(readFunctionSource(fn), path)) {
-        this.#fixed.add(path);
-      }
+      // A plain 0 is often just a number: a constant of the instance, or one used only in harmless ways.
+      const isFixed =
+        value === 0
+          ? constants?.[path] !== 0 && mayTestTruth(readFunctionSource(fn), path)
+          : this.#findLooseZero(path, value);
+      if (isFixed) this.#fixed.add(path);
     }
   }
 
   #listCaptures(fn: object): Capture[] {
     const hidden = new Map(this.#inspector.readHidden(fn));
     if (hidden.has("[[TargetFunction]]")) return [["a bound function", [...hidden.values()]]];
+    // The last scope is the global one.
     const scopes = Array.from((hidden.get("[[Scopes]]") ?? []) as readonly Scope[]).slice(0, -1);
     if (scopes.length === 0) return [];
     const paths = findFreeVariables(readFunctionSource(fn), this.#inspector);
@@ -168,34 +194,33 @@ class ConstantFinder {
     );
   }
 
-  /** Notes the slots and functions in a value. Returns false if it has a 0 outside any slot. */
-  #visitValue(name: string, value: Untyped): boolean {
-    if (Object(value) !== value || types.isProxy(value)) return value !== 0;
-    if (isInterned(value)) return !hasZero(value);
-    if (this.#visited.has(value) || types.isTypedArray(value)) return true;
+  /** Walks a value of the constant `name`, and returns whether it leaves a loose 0 to its holder. */
+  #findLooseZero(name: string, value: Untyped): boolean {
+    if (Object(value) !== value || types.isProxy(value)) return value === 0;
+    if (isInterned(value)) return hasZero(value);
+    if (this.#visited.has(value) || types.isTypedArray(value)) return false;
     if (++this.#objectCount > MAX_OBJECTS) throw new RangeError("too many objects");
     // Each holder of a frozen object needs a slot of its own.
     if (!Object.isFrozen(value)) this.#visited.add(value);
-    if (types.isSet(value) || types.isMap(value)) return this.#visitCollection(name, value);
-    const members = listDataMembers(value);
-    const { kind, values, nameOf } = Object.fromEntries(members);
-    if (kind === "instance") return true;
-    if (Array.isArray(values) && typeof nameOf === "function")
-      return !holdsId(value) || this.#visitValue(name, values);
-    this.#visitCode(name, value);
-    const withZeros = members.filter(([, member]) => !this.#visitValue(name, member));
-    if (Object.isFrozen(value)) return withZeros.length === 0;
-    for (const [key, member] of withZeros)
-      this.#addSlot(name, createMemberSlot(value, key), [member]);
-    return true;
+    if (!types.isSet(value) && !types.isMap(value)) return this.#findLooseZeroInObject(name, value);
+    // A Set or a Map can always be refilled, so it is a slot itself.
+    const loose = [...value.entries()].flat().filter((part) => this.#findLooseZero(name, part));
+    if (loose.length > 0) this.#addSlot(name, createCollectionSlot(value, new Set(loose)), loose);
+    return false;
   }
 
-  #visitCollection(name: string, collection: Set<unknown> | Map<unknown, unknown>): true {
-    const parts = [...collection.entries()].flat();
-    const withZeros = parts.filter((part) => !this.#visitValue(name, part));
-    if (withZeros.length > 0)
-      this.#addSlot(name, createCollectionSlot(collection, new Set(withZeros)), withZeros);
-    return true;
+  #findLooseZeroInObject(name: string, object: Untyped): boolean {
+    const members = listDataMembers(object);
+    const { kind, values, nameOf } = Object.fromEntries(members);
+    // The language's own objects: an instance is skipped, and of a domain only its ids count.
+    if (kind === "instance") return false;
+    const isDomain = Array.isArray(values) && typeof nameOf === "function";
+    if (isDomain) return holdsId(object) && this.#findLooseZero(name, values);
+    this.#visitCode(name, object);
+    const loose = members.filter(([, member]) => this.#findLooseZero(name, member));
+    if (Object.isFrozen(object)) return loose.length > 0;
+    for (const [key, member] of loose) this.#addSlot(name, createMemberSlot(object, key), [member]);
+    return false;
   }
 
   /** Visits a function, the methods and getters of an object or a class, and its private fields. */
@@ -209,11 +234,13 @@ class ConstantFinder {
         const fn = member.get ?? member.value;
         if (typeof fn === "function") this.#functions.add(fn);
       }
+    // Only a class or its instance has private fields. They cannot be written from outside.
     if (holders.length === 1) return;
     for (const [field, hidden] of this.#inspector.readHidden(value))
-      if (field.startsWith("#") && !this.#visitValue(name, hidden)) this.#fixed.add(name);
+      if (field.startsWith("#") && this.#findLooseZero(name, hidden)) this.#fixed.add(name);
   }
 
+  /** A slot puts copies in place of the `replaced` values. If that is unsafe, the constant is fixed. */
   #addSlot(name: string, slot: Slot, replaced: readonly unknown[]): void {
     if (!replaced.every(isPlainData)) this.#fixed.add(name);
     else if (this.#slots.has(name)) this.#slots.get(name)?.push(slot);

@@ -13,9 +13,9 @@ import { DRAFT_ARRAYS, isLiteral, isObject, noteStored, SEARCH_METHODS } from ".
 import { Collection } from "./collections.ts";
 import type { EffectRun } from "./effect-run.ts";
 import { freezeProxyTarget, IMMER_DRAFTABLE, withCopyingLibraries } from "./libraries.ts";
-import { createUnknownMemberError, type StateLocation } from "./state-location.ts";
+import type { StateLocation } from "./state-location.ts";
 import { type Origin, Value } from "./values.ts";
-import { type Part, runWrite, WorkingCopy } from "./working-copy.ts";
+import { type Part, WorkingCopy } from "./working-copy.ts";
 
 /** Calls an effect on a working copy of `draft`, and then writes the changes to `draft`. */
 export const callOnWorkingCopy = (
@@ -87,7 +87,7 @@ const requireShape = (location: StateLocation, value: Untyped): void => {
   // As in `init`, only a literal is checked for more fields. A message may stand for a record.
   const isChecked = isLiteral(value) || type.kind === "map";
   const unknown = isChecked && Object.keys(value).find((name) => !location.at(name));
-  if (unknown) throw createUnknownMemberError(type, path, unknown);
+  if (unknown) throw location.createWriteError(unknown);
   const missing = location.isPartialMap ? [] : names.filter((name) => !Object.hasOwn(value, name));
   if (missing.length > 0)
     throw new SpecError(
@@ -172,10 +172,10 @@ class Container implements Part, ProxyHandler<object> {
   }
 
   #write(name: string, value: Untyped): void {
-    const { type, path, isList } = this.location;
+    const { path, isList } = this.location;
     const location = this.location.at(name);
     const isLength = isList && name === "length";
-    if (location === undefined && !isLength) throw createUnknownMemberError(type, path, name);
+    if (location === undefined && !isLength) throw this.location.createWriteError(name);
     if (this.copiedTo !== undefined)
       throw new SpecError(
         `the effect changes ${path} after it has assigned it to ${this.copiedTo.path}. In JavaScript both would change, but the state holds a copy. To move it, give ${path} a new value. To copy it, use a spread.`,
@@ -267,7 +267,7 @@ class Container implements Part, ProxyHandler<object> {
   }
 
   set(_: object, name: string | symbol, value: unknown): boolean {
-    return runWrite(this.#copy, () => this.#write(String(name), value));
+    return this.#copy.runWrite(() => this.#write(String(name), value));
   }
 
   deleteProperty(target: object, name: string | symbol): boolean {

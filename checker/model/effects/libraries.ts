@@ -14,6 +14,11 @@ export const rerunOnImmer = <T extends object>(draft: T): T =>
 
 const RERUN: PropertyDescriptor = { get: () => (isEffectRunning() ? requestRerun() : undefined) };
 
+/** The same for a draft that is a proxy, whose `get` trap calls this. */
+export const rerunIfImmerAsks = (name: PropertyKey): void => {
+  if (name === IMMER_STATE && isEffectRunning()) requestRerun();
+};
+
 const nativeClone = structuredClone;
 
 /** Runs a function of the spec that sees the state through proxies. */

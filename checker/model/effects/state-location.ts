@@ -15,7 +15,7 @@ import { describeUnknownField, describeUnknownKey, StateReadError } from "../sta
 const isRecord = (schema: Schema): schema is RecordSchema =>
   schema.kind === "record" || schema.kind === "ghost";
 
-export const isImmutable = (schema: Schema): boolean =>
+const isImmutable = (schema: Schema): boolean =>
   isScalar(schema) || schema.kind === "tuple" || schema.kind === "variants";
 
 /** Maps each property name of a map to its key. */
@@ -89,12 +89,25 @@ export class StateLocation {
       type.kind === "map" ? describeUnknownKey(type.keys, name) : describeUnknownField(name, names);
     return new StateReadError(undefined, describe, path);
   }
+
+  /** Creates the error for an assignment to a field or key that this location does not have. */
+  createWriteError(name: string): SpecError {
+    const { type, path, names } = this;
+    if (type.kind === "map")
+      return new SpecError(
+        `${path} was given the key ${name}. It has one value for each of ${formatSchema(type.keys)}: assign to its keys one by one.`,
+      );
+    const member = path ? "field" : "variable";
+    return new SpecError(
+      `${path && `${path}.`}${name} was assigned, but there is no such ${member}; the ${member}s are ${names.join(", ")}.`,
+    );
+  }
 }
 
 export const isPartialMap = (schema: Schema): boolean =>
   schema.kind === "map" && schema.values.kind === "optional";
 
-export const holdsOnlyValues = (schema: Schema): boolean =>
+const holdsOnlyValues = (schema: Schema): boolean =>
   schema.kind === "list" ||
   (schema.kind === "map" && (isImmutable(schema.values) || schema.values.kind === "list"));
 
@@ -108,15 +121,3 @@ export const getRootLocation = (variables: Variables, upon?: string): StateLocat
   upon === undefined
     ? getStateLocation(variables)
     : (getStateLocation(variables).at(upon) as StateLocation);
-
-/** Creates the error for an assignment to a field or key that the schema does not have. */
-export const createUnknownMemberError = (schema: Schema, path: string, name: string): SpecError => {
-  if (schema.kind === "map")
-    return new SpecError(
-      `${path} was given the key ${name}. It has one value for each of ${formatSchema(schema.keys)}: assign to its keys one by one.`,
-    );
-  const names = Object.keys((schema as RecordSchema).fields).join(", ");
-  return new SpecError(
-    `${path && `${path}.`}${name} was assigned, but there is no such ${path ? "field" : "variable"}; the ${path ? "fields" : "variables"} are ${names}.`,
-  );
-};

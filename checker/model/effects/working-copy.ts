@@ -14,7 +14,7 @@ import type { Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { copyOnStore, isLiteral, isObject, noteStored } from "./checked-writes.ts";
 import type { EffectRun } from "./effect-run.ts";
-import { createUnknownMemberError, type StateLocation } from "./state-location.ts";
+import type { StateLocation } from "./state-location.ts";
 
 /** A node of the tree. */
 export interface Part {
@@ -50,6 +50,16 @@ export class WorkingCopy {
   inChecker<T>(call: () => T): T {
     if (this.#isFinished) throw new TypeError("the working copy has been revoked");
     return withRedirect(undefined, call);
+  }
+
+  /** Runs a write. An error in it counts even if the effect catches it. */
+  runWrite(write: () => void): true {
+    try {
+      this.inChecker(write);
+    } catch (error) {
+      rejectWrite(error as Error);
+    }
+    return true;
   }
 
   finish(): void {
@@ -148,16 +158,6 @@ const withRedirect = <T>(redirect: typeof REJECTED_WRITE.redirect, call: () => T
   }
 };
 
-/** Runs a write. An error in it counts even if the effect catches it. */
-export const runWrite = (copy: WorkingCopy, write: () => void): true => {
-  try {
-    copy.inChecker(write);
-  } catch (error) {
-    rejectWrite(error as Error);
-  }
-  return true;
-};
-
 class EditableRecord implements RecordFields {
   readonly index: number;
   readonly location: StateLocation;
@@ -199,11 +199,10 @@ class EditableRecord implements RecordFields {
   write(name: string, value: unknown): void {
     const { run } = this.#copy;
     if (run.isStopped) return;
-    runWrite(this.#copy, () => {
-      const { type, path } = this.location;
+    this.#copy.runWrite(() => {
       const field = this.location.at(name);
       run.edits.push(run.log.length);
-      if (field === undefined) throw createUnknownMemberError(type, path, name);
+      if (field === undefined) throw this.location.createWriteError(name);
       run.addToLog(field);
       this.data[name] = this.#copy.storeValue(field, value);
       this.#copy.saveVersions();

@@ -15,12 +15,11 @@ import {
   copyElements,
   copyOnStore,
   DRAFT_ARRAYS,
-  isEffectRunning,
   requestRerun,
   SEARCH_METHODS,
 } from "../effects/checked-writes.ts";
-import { IMMER_STATE } from "../effects/libraries.ts";
-import { createUnknownMemberError, type StateLocation } from "../effects/state-location.ts";
+import { IMMER_STATE, rerunIfImmerAsks } from "../effects/libraries.ts";
+import type { StateLocation } from "../effects/state-location.ts";
 import { extendsType, isScalar, type Schema, type Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { MAP_METHODS } from "../state/map-methods.ts";
@@ -118,11 +117,6 @@ const copyWithInternedElements = <T extends object>(container: T, element: Schem
 export const unwrapElements = <T>(value: T): T =>
   (targets.get(value as object) as T | undefined) ?? value;
 
-/** A spec's own call of immer would take the checker's draft for one of its own. */
-export const rerunIfImmerAsks = (name: PropertyKey): void => {
-  if (name === IMMER_STATE && isEffectRunning()) requestRerun();
-};
-
 /** The traps of one draft's proxy. A class, because closures would be created for every draft. */
 class DraftHandler implements ProxyHandler<object> {
   readonly #guard: DraftGuard;
@@ -156,8 +150,7 @@ class DraftHandler implements ProxyHandler<object> {
   set(_: object, name: string | symbol, value: unknown): boolean {
     const part = this.#part;
     const inner = part.at(name);
-    if (inner === undefined && this.#isUnknown(name))
-      rejectWrite(createUnknownMemberError(part.schema, part.path, name));
+    if (inner === undefined && this.#isUnknown(name)) rejectWrite(part.createWriteError(name));
     if (inner === undefined) return Reflect.set(this.#draft, name, value);
     if (inner.isValue) return Reflect.set(this.#draft, name, copyOnStore(inner.schema, value));
     if (!inner.holdsOnlyValues) requestRerun();

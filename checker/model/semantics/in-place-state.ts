@@ -25,23 +25,15 @@ import {
   requestRerun,
   SEARCH_METHODS,
 } from "../effects/checked-writes.ts";
+import { rerunIfImmerAsks } from "../effects/libraries.ts";
 import { type EffectEngine, runEffect } from "../effects/run-effect.ts";
-import {
-  createUnknownMemberError,
-  getKeysByName,
-  getRootLocation,
-  holdsOnlyValues,
-  isImmutable,
-} from "../effects/state-location.ts";
-import { formatScalar } from "../schema/format.ts";
-import type { ListSchema, MapSchema, RecordSchema, Schema, Untyped } from "../schema/schema.ts";
+import { getRootLocation, type StateLocation } from "../effects/state-location.ts";
+import type { ListSchema, Untyped } from "../schema/schema.ts";
 import { isValueOf, normalize } from "../schema/values.ts";
-import { getVariableSchemas } from "../schema/variables.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { toPlainCollection, toTreeCollection } from "../state/tree-collections.ts";
 import { TreeContents } from "../state/tree-contents.ts";
-import { rerunIfImmerAsks } from "./draft.ts";
-import { validateAssignment } from "./next-state.ts";
+import { validateChange } from "./next-state.ts";
 import { applyAction, formatStep, rejectEffectResult } from "./step.ts";
 import { type Place, type Write, WriteLog } from "./write-log.ts";
 
@@ -61,7 +53,6 @@ export class InPlaceState {
   /** Reads like a plain state, but changes with every step. */
   readonly state: PlainState;
   readonly #model: Model;
-  readonly #schema: RecordSchema;
   /** The proxy of the whole state. */
   readonly #root: Untyped;
   /** What effects get for each writable container, and the container of each proxy. */
@@ -74,9 +65,8 @@ export class InPlaceState {
 
   constructor(model: Model, start: PlainState) {
     this.#model = model;
-    this.#schema = { kind: "record", fields: getVariableSchemas(model.variables) };
     this.state = copyContainer(start);
-    this.#root = this.#getDraft(this.state, this.#schema, undefined, "", () => "");
+    this.#root = this.#getDraft(this.state, getRootLocation(model.variables), undefined, "");
   }
 
   /** Runs the action's effect. If that throws, the state stays as it was. */
@@ -101,7 +91,7 @@ export class InPlaceState {
 
   /** Returns the current state as a frozen plain state, which later steps do not change. */
   snapshot(): PlainState {
-    return freezeCopy(this.#schema, this.state);
+    return freezeCopy(getRootLocation(this.#model.variables), this.state);
   }
 
   #runEffect({ effect, upon }: ModelAction, args: Arguments): void {
@@ -144,55 +134,52 @@ export class InPlaceState {
   /** Returns a proxy of the container. A set or a network needs none. */
   #getDraft(
     container: Untyped,
-    schema: Schema,
+    location: StateLocation,
     parent: Place | undefined,
     name: string,
-    getPath: () => string,
   ): Untyped {
     let known = this.#drafts.get(container);
     if (known === undefined) {
-      const place = { container, path: getPath(), parent, name };
-      known = { place, draft: isCollection(schema) ? container : this.#createProxy(schema, place) };
+      const place = { container, path: location.path, parent, name };
+      const draft = location.isCollection ? container : this.#createProxy(location, place);
+      known = { place, draft };
       this.#drafts.set(container, known);
     }
-    if (isCollection(schema)) this.#log.remember(known.place, "contents");
+    if (location.isCollection) this.#log.remember(known.place, "contents");
     return known.draft;
   }
 
-  #createProxy(schema: Schema, place: Place): Untyped {
-    const handler =
-      schema.kind === "list"
-        ? this.#handleList(schema, place)
-        : this.#handleParts(schema as RecordSchema | MapSchema, place);
+  #createProxy(location: StateLocation, place: Place): Untyped {
+    const handler = location.isList
+      ? this.#handleList(location, place)
+      : this.#handleParts(location, place);
     const proxy = new Proxy(place.container, { ...handler, preventExtensions: requestRerun });
     this.#containers.set(proxy, place.container);
-    if (schema.kind === "list" || schema.kind === "map") DRAFT_ARRAYS.add(proxy);
+    if (!location.isRecord) DRAFT_ARRAYS.add(proxy);
     return proxy;
   }
 
   /** Intercepts access to the fields of a record or the entries of a map. */
-  #handleParts(schema: RecordSchema | MapSchema, place: Place): ProxyHandler<Untyped> {
-    const { path } = place;
+  #handleParts(location: StateLocation, place: Place): ProxyHandler<Untyped> {
     const set = (container: Untyped, key: string | symbol, value: Untyped): boolean => {
       const name = String(key);
-      const part = findPart(schema, name);
-      if (part === undefined) return rejectWrite(createUnknownMemberError(schema, path, name));
-      const getPath = () => formatPartPath(schema, path, name);
-      if (!isImmutable(part) && !holdsOnlyValues(part)) requestRerun();
+      const part = location.at(name);
+      if (part === undefined) return rejectWrite(location.createWriteError(name));
+      if (!part.isValue && !part.holdsOnlyValues) requestRerun();
       this.#log.remember(place, name);
       const before = container[name];
       if (this.#containers.has(value)) {
         if (this.#containers.get(value) === before) return true;
-        if (!isImmutable(part)) requestRerun();
+        if (!part.isValue) requestRerun();
       }
-      if (isImmutable(part) && typeof value !== "object" && isValueOf(part, value)) {
+      if (part.isValue && typeof value !== "object" && isValueOf(part.schema, value)) {
         container[name] = value;
         return true;
       }
-      copyElements(part, value);
-      container[name] = isImmutable(part) ? copyOnStore(part, value) : value;
+      copyElements(part.schema, value);
+      container[name] = part.isValue ? copyOnStore(part.schema, value) : value;
       this.#checkAfterEffect(place, () => {
-        container[name] = validateAssignment(part, NEVER_ASSIGNED, container[name], getPath());
+        container[name] = validateChange(part, NEVER_ASSIGNED, container[name]);
       });
       return true;
     };
@@ -201,22 +188,21 @@ export class InPlaceState {
         rerunIfImmerAsks(name);
         const value = container[name];
         if (typeof value !== "object" || value === null || typeof name !== "string") return value;
-        const part = findPart(schema, name);
+        const part = location.at(name);
         if (part === undefined) return value;
         // A map that the effect has assigned as a whole may still hold literals.
-        if (isImmutable(part)) return schema.kind === "map" ? normalize(part, value) : value;
+        if (part.isValue) return location.isRecord ? value : normalize(part.schema, value);
         if (Object.isFrozen(value))
-          container[name] = isCollection(part) ? toTreeCollection(value) : copyContainer(value);
-        return this.#getDraft(container[name], part, place, name, () =>
-          formatPartPath(schema, path, name),
-        );
+          container[name] = part.isCollection ? toTreeCollection(value) : copyContainer(value);
+        return this.#getDraft(container[name], part, place, name);
       },
       set,
       deleteProperty: requestRerun,
     };
   }
 
-  #handleList(schema: ListSchema, place: Place): ProxyHandler<Untyped> {
+  #handleList(location: StateLocation, place: Place): ProxyHandler<Untyped> {
+    const schema = location.schema as ListSchema;
     const remember = (name: PropertyKey) => this.#log.remember(place, String(name));
     // A list that the effect has assigned may hold literals, which only the proxy interns.
     const holdsLiterals = place.container.some(isLiteral);
@@ -228,8 +214,7 @@ export class InPlaceState {
       this.#checkAfterEffect(place, () => {
         const now = index - (shifts - shiftsBefore);
         const isValid = now < 0 || now >= list.length || isValueOf(schema.of, list[now]);
-        if (!isValid || list.length > schema.atMost)
-          validateAssignment(schema, NEVER_ASSIGNED, list, place.path);
+        if (!isValid || list.length > schema.atMost) validateChange(location, NEVER_ASSIGNED, list);
       });
     };
     /** The built-in method would move each remaining element through the proxy. */
@@ -286,8 +271,6 @@ const NEVER_ASSIGNED = Symbol("never assigned");
 const isReplaced = ({ container, parent, name }: Place): boolean =>
   parent !== undefined && (parent.container[name] !== container || isReplaced(parent));
 
-const isCollection = ({ kind }: Schema): boolean => kind === "set" || kind === "network";
-
 /** A run that threw has no writes. */
 const areSameWrites = (a: readonly Write[] | undefined, b: typeof a): boolean => {
   if (a === undefined || b === undefined) return a === b;
@@ -301,17 +284,6 @@ const isSameWrite = (a: Write, b: Write): boolean =>
     ? a.value.hasSameTree(b.value as TreeContents)
     : equal(a.value, b.value));
 
-const findPart = (schema: RecordSchema | MapSchema, name: string): Schema | undefined => {
-  if (schema.kind === "map")
-    return getKeysByName(schema.keys).has(name) ? schema.values : undefined;
-  return Object.hasOwn(schema.fields, name) ? schema.fields[name] : undefined;
-};
-
-const formatPartPath = (schema: RecordSchema | MapSchema, path: string, name: string): string => {
-  if (schema.kind !== "map") return path === "" ? name : `${path}.${name}`;
-  return `${path}[${formatScalar(schema.keys, getKeysByName(schema.keys).get(name))}]`;
-};
-
 /** Returns a writable shallow copy. The prototype makes reading an unknown member an error. */
 const copyContainer = (container: Untyped): Untyped => {
   const prototype = Object.getPrototypeOf(container);
@@ -320,12 +292,12 @@ const copyContainer = (container: Untyped): Untyped => {
     : Object.assign(Object.create(prototype), container);
 };
 
-const freezeCopy = (schema: Schema, value: Untyped): Untyped => {
-  if (isImmutable(schema) || Object.isFrozen(value)) return value;
-  if (isCollection(schema)) return toPlainCollection(value);
+const freezeCopy = (location: StateLocation, value: Untyped): Untyped => {
+  if (location.isValue) return value;
+  if (location.isCollection) return toPlainCollection(value);
   const copy = copyContainer(value);
-  if (schema.kind === "record" || schema.kind === "ghost" || schema.kind === "map")
-    for (const name of Object.keys(copy))
-      copy[name] = freezeCopy(findPart(schema, name) as Schema, copy[name]);
+  for (const name of location.names)
+    if (!Object.isFrozen(copy[name]))
+      copy[name] = freezeCopy(location.at(name) as StateLocation, copy[name]);
   return Object.freeze(copy);
 };

@@ -1,94 +1,62 @@
 // Validates the state that an effect produced: every value must be in its domain.
 import { isObject, requestRerun } from "../effects/checked-writes.ts";
-import { createUnknownMemberError } from "../effects/state-location.ts";
+import type { StateLocation } from "../effects/state-location.ts";
 import { admitValue, createDomainError } from "../schema/bounds.ts";
-import { formatScalar } from "../schema/format.ts";
-import { isDense, isScalar, type MapSchema, type Schema, type Untyped } from "../schema/schema.ts";
+import type { MapSchema, Untyped } from "../schema/schema.ts";
 import { findTypeMismatch } from "../schema/type-check.ts";
 import { canonicalize, normalize } from "../schema/values.ts";
-import { getVariableSchemas, type Variables } from "../schema/variables.ts";
-import { createPlainMap, type PlainState } from "../state/plain-state.ts";
+import { createPlainMap } from "../state/plain-state.ts";
 
-/** Returns the validated state, canonical and frozen. Untouched parts are shared with `before`. */
-export const validateNextState = (
-  variables: Variables,
-  before: PlainState,
-  after: Untyped,
-): PlainState =>
-  after === before ? before : validateFields(getVariableSchemas(variables), before, after, "");
-
-type Fields = Readonly<Record<string, Schema>>;
-
-/** Validates a value that an effect assigned in place of `before`, and returns it as it is stored. */
-export const validateAssignment = (
-  schema: Schema,
+/**
+ * Validates what an effect left at a location, which may be the whole state. Returns it as it is
+ * stored: canonical and frozen. Untouched parts are shared with `before`.
+ */
+export const validateChange = (
+  location: StateLocation,
   before: Untyped,
   after: Untyped,
-  path: string,
-): unknown => {
+): Untyped => {
   if (after === before) return after;
-  if (isScalar(schema)) return validateElement(schema, after, path);
-  switch (schema.kind) {
-    case "record":
-    case "ghost":
-      return validateFields(schema.fields, before, after, path);
-    case "map":
-      return validateMap(schema, before, after, path);
-    case "list":
-      // The copy keeps a constant of the spec out of the state.
-      return Object.freeze([...(validateElement(schema, after, path) as unknown[])]);
-    case "set":
-    case "network":
-      return after;
-    default:
-      return validateElement(schema, after, path);
-  }
+  if (location.isValue) return validateValue(location, after);
+  if (location.isCollection) return after;
+  // The copy keeps a constant of the spec out of the state.
+  if (location.isList) return Object.freeze([...(validateValue(location, after) as unknown[])]);
+  return location.isRecord
+    ? validateRecord(location, before, after)
+    : validateMap(location, before, after);
 };
 
-const validateFields = (
-  fields: Fields,
-  before: Untyped,
-  after: Untyped,
-  path: string,
-): PlainState => {
-  const prefix = path && `${path}.`;
-  const names = Object.keys(fields);
+const validateRecord = (record: StateLocation, before: Untyped, after: Untyped): unknown => {
   const found = Object.keys(after);
-  if (found.length > names.length) {
-    throw createUnknownMemberError(
-      { kind: "record", fields },
-      path,
-      found.find((name) => !Object.hasOwn(fields, name)) as string,
-    );
-  }
+  if (found.length > record.names.length)
+    throw record.createWriteError(found.find((name) => !record.at(name)) as string);
   let copy: Untyped;
-  for (const name of names) {
+  for (const name of record.names) {
     const now = after[name];
-    const value = validateAssignment(fields[name], before[name], now, prefix + name);
+    const value = validateChange(record.at(name) as StateLocation, before[name], now);
     if (value !== now)
       (copy ??= Object.assign(Object.create(Object.getPrototypeOf(before)), after))[name] = value;
   }
   return copy ? Object.freeze(copy) : after;
 };
 
-const validateMap = (schema: MapSchema, before: Untyped, after: Untyped, path: string): unknown => {
-  const { keys, values } = schema;
+const validateMap = (map: StateLocation, before: Untyped, after: Untyped): unknown => {
+  const { names, isArray } = map;
   // A working copy accepts other shapes, or says what is wrong with them.
   const hasSameShape =
     isObject(after) &&
-    Array.isArray(after) === isDense(keys) &&
-    Object.keys(after).length === keys.values.length;
-  if (!hasSameShape || !keys.values.every((key) => Object.hasOwn(after, key as string)))
-    requestRerun();
-  const entries = keys.values.map((key: Untyped) =>
-    after[key] === before[key]
-      ? before[key]
-      : validateAssignment(values, before[key], after[key], `${path}[${formatScalar(keys, key)}]`),
+    Array.isArray(after) === isArray &&
+    Object.keys(after).length === names.length;
+  if (!hasSameShape || !names.every((name) => Object.hasOwn(after, name))) requestRerun();
+  const entries = names.map((name) =>
+    after[name] === before[name]
+      ? before[name]
+      : validateChange(map.at(name) as StateLocation, before[name], after[name]),
   );
-  return createPlainMap(keys, entries);
+  return createPlainMap((map.schema as MapSchema).keys, entries);
 };
 
-const validateElement = (schema: Schema, after: unknown, path: string): unknown => {
+const validateValue = ({ schema, path }: StateLocation, after: unknown): unknown => {
   const found = findTypeMismatch(schema, after);
   if (!found) return canonicalize(schema, after);
   if (admitValue(schema, after))

@@ -188,6 +188,24 @@ test.each([{ once: { finishNext } }, { crashes: finishNext }])(
   },
 );
 
+test.each<[string, object]>([
+  ["terminal", { terminal: () => Boolean(first) }],
+  ["init", { init: { params: { done: boolean }, state: () => ({ done: Boolean(first) }) } }],
+])("a result names a constant that the %s of a program tests", async (_, members) => {
+  const createProgram = () =>
+    program({
+      name: "worker",
+      state: { done: boolean },
+      init: { done: false },
+      processes: (process) => ({
+        worker: process({ each: Node, once: { work: (s: Untyped) => void (s.done = true) } }),
+      }),
+      ...members,
+    });
+  const { assumptions } = await check(instance(createProgram, {}));
+  expect(assumptions).toContainEqual(expect.stringContaining("no id from first"));
+});
+
 test("the zeros that a program keeps for itself cause no assumption", async () => {
   const { verdict, assumptions = [] } = await check(createWorkers({}));
   expect(verdict).toBe("verified");
