@@ -103,7 +103,8 @@ test("the store refuses small requests whose padding would not fit into memory",
   const offset = 500_000;
   const store = keyValue.initial();
   const admit = (part: number) => {
-    const length = Math.ceil((part * MAX_STORE_BYTES) / offset);
+    // Each zero counts as its JSON form, which has six characters.
+    const length = Math.ceil((part * MAX_STORE_BYTES) / (6 * offset));
     const calls = Array.from({ length }, (_, i) => ["setrange", `${part} ${i}`, `${offset}`, "x"]);
     const context = { isClockConfirmed: true, warn: () => {} };
     return keyValue.admit?.(store, { type: "run", calls, whole: true, watched: [] }, context);
