@@ -18,19 +18,23 @@ const shortenImports = (text) => {
   return imports.join("") + body;
 };
 
+const toTabs = (text) =>
+  text.replace(/^( {4})+/gm, (indentation) => "\t".repeat(indentation.length / 4));
+
+/** Indents a declaration file with tabs, which are smaller than the compiler's four spaces. */
+export const indentDeclarations = (file) => writeFileSync(file, toTabs(readFileSync(file, "utf8")));
+
 /** Replaces each repeated type in a declaration file by `typeof` the first constant that has it, and indents with tabs. */
 export const compactDeclarations = (file) => {
   const firstWithType = new Map();
-  const text = readFileSync(file, "utf8")
-    .replace(LONG_CONSTANT, (declaration, name, type) => {
-      if (firstWithType.has(type))
-        return `export declare const ${name}: typeof ${firstWithType.get(type)};`;
-      firstWithType.set(type, name);
-      // People read the language's declarations, but not the inferred type of a protocol.
-      return /[\\/]language[\\/]/.test(file) ? declaration : declaration.replace(/^ +/gm, "");
-    })
-    .replace(/^( {4})+/gm, (indentation) => "\t".repeat(indentation.length / 4));
-  writeFileSync(file, shortenImports(text));
+  const text = readFileSync(file, "utf8").replace(LONG_CONSTANT, (declaration, name, type) => {
+    if (firstWithType.has(type))
+      return `export declare const ${name}: typeof ${firstWithType.get(type)};`;
+    firstWithType.set(type, name);
+    // People read the language's declarations, but not the inferred type of a protocol.
+    return /[\\/]language[\\/]/.test(file) ? declaration : declaration.replace(/^ +/gm, "");
+  });
+  writeFileSync(file, shortenImports(toTabs(text)));
 };
 
 /** Removes those of the declaration files that no entry point of the package leads to. */

@@ -46,6 +46,7 @@ beforeAll(async () => {
     TextDecoder,
     URL,
     setTimeout,
+    structuredClone,
   });
   // Browsers hide it from pages that are not cross-origin isolated.
   runInContext("delete globalThis.SharedArrayBuffer", context);

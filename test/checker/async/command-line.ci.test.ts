@@ -121,7 +121,7 @@ test.each([[file], ["."], []])(
       `import { instance } from "${new URL("../index.js", entry)}";
 import { scenario } from "${entry}"; // "quorate/async"
 const followed = instance(() => ({ name: "private" }), {});
-export const idle = scenario(() => {}, { randomSchedules: 0 });`,
+export const idle = scenario(() => { console.assert(followed); }, { randomSchedules: 0 });`,
     );
     expect(await runCli(project, "check", ...target)).toMatchObject({ status: 0, stderr: "" });
   },

@@ -106,7 +106,9 @@ const describeReasons = (data: TraceData): Child => {
 /** Says in words what the property means, if its author wrote a comment above it. */
 const describeMeaning = (data: TraceData): Child => {
   const comment = data.facts.source?.says;
-  const label = data.kind !== "witness" && "Expected: ";
+  // A scenario has no property to quote, and its text is the message of the failure.
+  const isExpectation = data.kind !== "witness" && data.facts.source?.text !== undefined;
+  const label = isExpectation && "Expected: ";
   return comment !== undefined && el("p", { class: "meaning" }, label, comment);
 };
 

@@ -164,9 +164,11 @@ const layOutSequence = (
   const isNarrow = room < 600;
   const longest = maxOf(stepNames.map((name) => measure(name, "name")));
   const textWidth = measureLines(lanes.flatMap(({ cells }) => cells.flat())) + 2 * BOX_PADDING;
-  // Long step names, such as SQL, get the room that the lanes and columns do not need.
+  // Long step names, such as SQL, get the room that the lanes and columns do not need. A state box
+  // can wrap, and a name cannot.
   const columnsWidth = sumOf(fitAll(columns, room).map(({ width }) => width));
-  const spare = room - gutter - columnsWidth - lanes.length * Math.max(120, textWidth);
+  const laneWidth = Math.min(150, Math.max(120, textWidth));
+  const spare = room - gutter - columnsWidth - lanes.length * laneWidth;
   const left = gutter + (isNarrow ? 0 : Math.ceil(Math.min(longest + 16, Math.max(250, spare))));
   const share = (room - left) / lanes.length;
   // The columns may need scrolling, but must not squeeze the arrows or the state boxes.
