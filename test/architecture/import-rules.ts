@@ -41,7 +41,7 @@ export const importRules: IForbiddenRuleType[] = [
   forbid(
     "the-command-line-knows-the-catalogue-and-implementations",
     { path: "^checker/cli/" },
-    { path: projectFiles, pathNot: "^(checker/|specs/language/|specs/index\\.ts$|impl/)" },
+    { path: projectFiles, pathNot: "^(checker/|specs/language/|specs/(index|topics)\\.ts$|impl/)" },
   ),
   forbid(
     "the-checker-does-not-know-its-command-line",

@@ -71,6 +71,8 @@ const MIN_ROW_HEIGHT = 30;
 const MAX_STRETCHED_ROW_HEIGHT = 46;
 const MAX_LINES = 6;
 const MAX_TEXT_WIDTH = 280;
+/** Step names may take all the room that lanes of this width leave. */
+const MIN_LANE_WIDTH = 120;
 
 /** The lengths of lines to try, in characters, until the diagram fits the window. */
 const LINE_LENGTHS = [36, 26, 20, 15];
@@ -167,8 +169,7 @@ const layOutSequence = (
   // Long step names, such as SQL, get the room that the lanes and columns do not need. A state box
   // can wrap, and a name cannot.
   const columnsWidth = sumOf(fitAll(columns, room).map(({ width }) => width));
-  const laneWidth = Math.min(150, Math.max(120, textWidth));
-  const spare = room - gutter - columnsWidth - lanes.length * laneWidth;
+  const spare = room - gutter - columnsWidth - lanes.length * MIN_LANE_WIDTH;
   const left = gutter + (isNarrow ? 0 : Math.ceil(Math.min(longest + 16, Math.max(250, spare))));
   const share = (room - left) / lanes.length;
   // The columns may need scrolling, but must not squeeze the arrows or the state boxes.
