@@ -3,7 +3,9 @@
 // The first id is 0, so `if (s.owner)` takes it for null, and JavaScript cannot intercept a truth
 // test. The function therefore runs with `0n` and with `Object(0n)` in place of that id. They are
 // the same as keys, as text and in comparisons, but only the first is falsy.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { restoreCopyingLibraries } from "../effects/libraries.ts";
 import type { ScalarSchema } from "../schema/schema.ts";
 import { DETERMINISM_ADVICE } from "../semantics/determinism.ts";
 import type { IdConstant } from "./id-constants.ts";
@@ -122,6 +124,7 @@ export class FunctionAudit {
       } catch (error) {
         if (error !== TIMEOUT) throw error;
         restoreDomains();
+        restoreCopyingLibraries();
         // On a busy machine the run may just not have had its turn.
         spentMs += timer.getCpuTimeMs() - cpuBeforeMs;
         if (spentMs >= TIMEOUT_MS) this.#terminates.set(key, false);

@@ -21,17 +21,26 @@ export const rerunIfImmerAsks = (name: PropertyKey): void => {
 
 const nativeClone = structuredClone;
 
+let replacedClone: typeof structuredClone | undefined;
+
 /** Runs a function of the spec that sees the state through proxies. */
 export const withCopyingLibraries = <T>(run: () => T): T => {
-  const outer = globalThis.structuredClone;
+  if (replacedClone !== undefined) return run();
+  replacedClone = globalThis.structuredClone;
   globalThis.structuredClone = cloneProxies;
   REJECTED_WRITE.areRecordsDraftable = true;
   try {
     return run();
   } finally {
-    globalThis.structuredClone = outer;
-    REJECTED_WRITE.areRecordsDraftable = false;
+    restoreCopyingLibraries();
   }
+};
+
+/** A timeout ends a function without its `finally` blocks, so its handler must call this too. */
+export const restoreCopyingLibraries = (): void => {
+  globalThis.structuredClone = replacedClone ?? globalThis.structuredClone;
+  replacedClone = undefined;
+  REJECTED_WRITE.areRecordsDraftable = false;
 };
 
 /** The native function rejects every proxy. */
