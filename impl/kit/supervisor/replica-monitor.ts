@@ -53,6 +53,8 @@ export class ReplicaMonitor implements ReplicaObserver {
   /** Like `#resultBudget`, it is created on first use, from the snapshot's `#sessionTimes`. */
   #sessions: SessionOrder | undefined;
   #sessionTimes: SessionTimes = [];
+  #lastUsedSession: string | undefined;
+  #lastUsedEntry = -1;
   /** The round of the eviction that this node has submitted since the last tick. */
   #submittedRound: number | undefined;
   /** The sessions whose results never expire: those of nodes, and of the first releases' clients. */
@@ -126,11 +128,17 @@ export class ReplicaMonitor implements ReplicaObserver {
   }
 
   retainSession(session: string): void {
+    // The commands of one entry are applied together, so a run of one client's is a single use.
+    const entry = this.view.index();
+    if (entry === this.#lastUsedEntry && session === this.#lastUsedSession) return;
+    this.#lastUsedEntry = entry;
+    this.#lastUsedSession = session;
     this.sessions.use(session);
     if (!mayDropLateRequests(session)) this.#lastingSessions.add(session);
   }
 
   releaseSession(session: string): void {
+    this.#lastUsedSession = undefined;
     this.sessions.remove(session);
     this.#lastingSessions.delete(session);
   }
@@ -194,6 +202,7 @@ export class ReplicaMonitor implements ReplicaObserver {
     this.#commandBudget = new CommandBudget(this.#share);
     this.#resultBudget = undefined;
     this.#sessions = undefined;
+    this.#lastUsedSession = undefined;
     this.#sessionTimes = sessionTimes;
     this.#resultCountBound = Number.POSITIVE_INFINITY;
     this.comparison.restored();

@@ -37,20 +37,17 @@ const toSigned = (hash: number): number => hash - 2 ** 31;
 const KEY_OVERHEAD_BYTES = 200;
 
 const WIDE_CHARACTER = /[\u0100-\uffff]/;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: JSON escapes the control characters.
-const WIDE_OR_ESCAPED_CHARACTER = /[\x00-\x1f"\\\u0100-\uffff]/;
+/** Latin-1 that JSON does not escape. Matching all of it is faster than searching for the rest. */
+const PLAIN_TEXT = /^[\x20\x21\x23-\x5b\x5d-\xff]*$/;
 
 /**
  * The log holds text as JSON, in which a zero byte takes six characters. One character beyond
  * Latin-1 makes V8 use two bytes for every character of a string.
  */
 const measureText = (text: string): number =>
-  WIDE_OR_ESCAPED_CHARACTER.test(text)
-    ? (WIDE_CHARACTER.test(text) ? 2 : 1) * (JSON.stringify(text).length - 2)
-    : text.length;
-
-const measureKey = (name: string, entry: StoredValue | undefined): number =>
-  entry === undefined ? 0 : measureText(name) + measureText(entry.value) + KEY_OVERHEAD_BYTES;
+  PLAIN_TEXT.test(text)
+    ? text.length
+    : (WIDE_CHARACTER.test(text) ? 2 : 1) * (JSON.stringify(text).length - 2);
 
 /** A time beyond 2^53 ms is a string, and is never reached. */
 const toExpiryKey = (name: string, entry: StoredValue | undefined): string | undefined =>
@@ -80,6 +77,8 @@ export class KeyTable {
   readonly #byExpiry = createTree<string, string>();
   /** The approximate memory of all keys and values. */
   bytes = 0;
+  /** How many values count as more than their length. Without any, an old value needs no scan. */
+  #inflatedCount = 0;
 
   get size(): number {
     return this.#byName.size;
@@ -103,18 +102,30 @@ export class KeyTable {
       for (const [key, value] of this.#cache) this.#byName.set(key, value);
       this.#cache = undefined;
     }
-    this.bytes +=
-      entry && before
-        ? measureText(entry.value) - measureText(before.value)
-        : measureKey(name, entry) - measureKey(name, before);
-    if ((before === undefined) !== (entry === undefined))
+    if (before !== undefined) this.#subtractValue(before.value);
+    if (entry !== undefined) this.#addValue(entry.value);
+    if ((before === undefined) !== (entry === undefined)) {
+      this.bytes += (entry === undefined ? -1 : 1) * (measureText(name) + KEY_OVERHEAD_BYTES);
       this.#updateHashIndex(name, entry !== undefined);
+    }
     if (before?.expires !== entry?.expires) {
       const [oldKey, newKey] = [toExpiryKey(name, before), toExpiryKey(name, entry)];
       if (oldKey !== undefined) this.#byExpiry.delete(oldKey);
       if (newKey !== undefined) this.#byExpiry.set(newKey, name);
     }
     return before;
+  }
+
+  #addValue(value: string): void {
+    const bytes = measureText(value);
+    this.bytes += bytes;
+    if (bytes > value.length) this.#inflatedCount++;
+  }
+
+  #subtractValue(value: string): void {
+    const bytes = this.#inflatedCount === 0 ? value.length : measureText(value);
+    this.bytes -= bytes;
+    if (bytes > value.length) this.#inflatedCount--;
   }
 
   #updateHashIndex(name: string, exists: boolean): void {

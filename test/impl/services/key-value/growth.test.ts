@@ -149,3 +149,19 @@ test("a value with one character beyond Latin-1 counts two bytes for each charac
   };
   expect(measure("€") - measure("é")).toBe(1_000);
 });
+
+test("a table's size depends on what it holds, and not on what it held before", () => {
+  const values = ["plain é", 'a"b', "a\\b", "\0\x1f", "\u0100", "", undefined];
+  const toEntry = (value?: string) => (value === undefined ? undefined : { value, version: 1 });
+  for (const other of values)
+    for (const before of values)
+      for (const after of values) {
+        const [edited, fresh] = [new KeyTable(), new KeyTable()];
+        edited.set("k\n", toEntry(before));
+        for (const table of [edited, fresh]) {
+          table.set("other", toEntry(other));
+          table.set("k\n", toEntry(after));
+        }
+        expect(edited.bytes).toBe(fresh.bytes);
+      }
+});
