@@ -381,7 +381,7 @@ test("search finds a page", async () => {
   await page.goto(`${site}compatibility.html`);
   await page.getByRole("button", { name: "Search" }).click();
   await page.locator("#localsearch-input").fill("Redlock fencing tokens");
-  await page.locator(".results a").first().click();
+  await page.locator('.results a[href*="lessons.html"]').first().click();
   await page.getByRole("heading", { name: "Redlock without fencing tokens" }).waitFor();
 });
 
