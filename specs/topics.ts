@@ -155,7 +155,13 @@ export const topics: readonly Topic[] = [
     name: "leader-election",
     title: "Leader election",
     aliases: ["bully algorithm", "bully", "ring election", "Chang-Roberts"],
-    specs: [{ name: "leader-election", quick: "bully", description: "the ring and bully algorithms elect the highest node" }],
+    specs: [
+      {
+        name: "leader-election",
+        quick: "ring-descending",
+        description: "the ring and bully algorithms elect the highest node",
+      },
+    ],
   },
   {
     name: "byzantine-broadcast",
@@ -232,7 +238,7 @@ export const topics: readonly Topic[] = [
     specs: [
       {
         name: "consistency-levels",
-        quick: "quorum-quorum-repair",
+        quick: "all-quorum-repair",
         description: "what ONE, QUORUM, LOCAL_QUORUM and ALL guarantee",
       },
       {
@@ -269,7 +275,7 @@ export const topics: readonly Topic[] = [
       "strong eventual consistency",
     ],
     specs: [
-      { name: "crdt-counter", quick: "pn-counter", description: "counters whose replicas converge" },
+      { name: "crdt-counter", quick: "g-counter", description: "counters whose replicas converge" },
       { name: "crdt-register", quick: "two-replicas", description: "a register in which the last writer wins" },
       { name: "crdt-set", quick: "two-replicas", description: "a set in which an addition wins over a concurrent removal" },
       { name: "crdt-sequence", quick: "three-replicas", description: "a text that several users edit" },
@@ -357,7 +363,7 @@ export const topics: readonly Topic[] = [
     title: "Distributed queries",
     aliases: ["distributed join", "semi-join", "Bloom join", "broadcast join", "collocated join", "push-down"],
     specs: [
-      { name: "distributed-query", quick: "semi-join", description: "a join of tables whose rows are at several sites" },
+      { name: "distributed-query", quick: "push-down", description: "a join of tables whose rows are at several sites" },
       { name: "fragmented-query", quick: "select", description: "a query over horizontal and vertical fragments" },
     ],
   },
@@ -488,7 +494,7 @@ export const topics: readonly Topic[] = [
     specs: [
       {
         name: "logical-clocks",
-        quick: "vector-3",
+        quick: "vector",
         description: "Lamport, vector and hybrid clocks order events by cause and effect",
       },
     ],
