@@ -99,8 +99,8 @@ export const compareIfFinished = async (
 };
 
 /**
- * For a spec that an engine does not finish: the symbolic search must stop at a limit without an
- * error, and whatever both engines have decided by then must agree.
+ * For a spec that an engine does not finish: the symbolic search must finish or stop at a limit
+ * without an error, and whatever both engines have decided by then must agree.
  */
 export const compareUpToLimit = async (
   instance: Instance<AnySpec>,
@@ -114,7 +114,10 @@ export const compareUpToLimit = async (
     [SYMBOLIC_TUNING_OPTION]: { maxWork: MAX_WORK },
   };
   const symbolic = await check(instance, symbolicOptions);
-  if (!hasGivenUp(symbolic)) expect(symbolic.stoppedBy, symbolic.message).toBe("states");
+  // The limit is tested between slices of time, so a fast search may finish beyond it.
+  const hasFinished = !["error", "incomplete"].includes(symbolic.verdict);
+  if (!hasGivenUp(symbolic) && !hasFinished)
+    expect(symbolic.stoppedBy, symbolic.message).toBe("states");
   for (const [name, { verdict }] of Object.entries(explicit.properties))
     if (verdict !== "incomplete")
       expect([verdict, "incomplete"], name).toContain(symbolic.properties[name].verdict);
