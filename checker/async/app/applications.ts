@@ -71,8 +71,7 @@ const startApplication = (
   };
   world.process(name, main, { crash: options.crash ?? "restart" });
   reserveName(world, name.toLowerCase());
-  simulation.applications.push(name);
-  if (options.startup !== "racing") simulation.starting.push(name);
+  simulation.applications.add(name, options.startup ?? "ordered");
   simulation.trackCallSites();
   addAssumptions(world, options);
 

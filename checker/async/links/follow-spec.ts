@@ -107,8 +107,8 @@ const getScenarioRun = memoizeByObject(
       warned.add(subject);
     },
     listDisturbances: () => [
-      ...simulation.faults,
-      ...(simulation.reachedHorizonMs === undefined ? [] : ["horizon"]),
+      ...simulation.path.faults,
+      ...(simulation.clock.reachedHorizonMs === undefined ? [] : ["horizon"]),
     ],
     atEnd: (check) => void simulation.finalChecks.push(check),
     fail: ({ verdict, message }) =>

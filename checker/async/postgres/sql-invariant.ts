@@ -28,7 +28,7 @@ export class SqlInvariant {
 
   async check(cursor: Cursor): Promise<void> {
     const { simulation, name } = this;
-    const result = await cursor.read(this.sql, simulation.nowMs);
+    const result = await cursor.read(this.sql, simulation.clock.nowMs);
     if ("code" in result) return this.skip(result.code, result.message);
     this.obstacle = undefined;
     this.hasRun = true;

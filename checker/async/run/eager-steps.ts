@@ -10,7 +10,7 @@ import type { Simulation } from "./simulation.ts";
 
 export const keepEagerChoices = (simulation: Simulation, choices: Choice[]): Choice[] => {
   if (!allowsEagerSteps(simulation)) return choices;
-  const eager = simulation.applications.find(
+  const eager = simulation.applications.names.find(
     (name) =>
       choices.some(({ actor, fault }) => actor === name && fault === undefined) &&
       !canReceiveMore(simulation, simulation.getActor(name)),

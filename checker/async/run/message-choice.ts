@@ -50,9 +50,13 @@ export class MessageChoice implements Choice {
 
   get message(): ScheduleStep["message"] {
     const { from } = this.subject;
-    const sentIn = this.simulation.sendSteps?.get(this.subject);
+    const sentIn = this.simulation.trace?.findSendStep(this.subject);
     if (from === undefined || sentIn === undefined) return undefined;
     return { from: from.name, sentIn, isLost: this.fate.isLost };
+  }
+
+  get faultlessId(): string | undefined {
+    return this.fault && this.subject.id;
   }
 
   get request(): RequestLane | undefined {

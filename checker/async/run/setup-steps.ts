@@ -12,19 +12,19 @@ const WORKER_ADVICE = 'For a worker, pass startup: "racing" to world.app.';
 
 /** Returns undefined when the setup is over. */
 export const pickSetupStep = (simulation: Simulation): Choice | undefined => {
-  if (simulation.setupSteps.length === MAX_SETUP_STEPS) {
+  if (simulation.path.setupSteps.length === MAX_SETUP_STEPS) {
     const message = `the startup or world.inOrder did not end within ${MAX_SETUP_STEPS} steps. ${WORKER_ADVICE}`;
     simulation.fail({ kind: "invalid", message });
     return undefined;
   }
   const step = pickStartupStep(simulation);
   if (step !== undefined) return step;
-  simulation.starting = [];
-  return simulation.isInOrder ? listChoices(simulation)[0] : undefined;
+  simulation.applications.finishStartup();
+  return simulation.applications.isInOrder ? listChoices(simulation)[0] : undefined;
 };
 
 const pickStartupStep = (simulation: Simulation): Choice | undefined => {
-  const { starting } = simulation;
+  const { starting } = simulation.applications;
   const events = listReadyEvents(simulation);
   // One application goes as far as it can before the next, so that their migrations do not race.
   for (const name of starting) {

@@ -9,10 +9,10 @@ import type { Message, Simulation } from "./simulation.ts";
 
 /** Two runs with the same key have the same futures, provided that actors share no memory. */
 export const computeStateKey = (simulation: Simulation, histories: History): string => {
-  const { nowMs, faults, isolated, actors, messages, monitors } = simulation;
+  const { clock, path, isolated, actors, messages, monitors } = simulation;
   // Texts are numbered rather than hashed, so no two states collide.
   const numbers = histories.extend("texts");
-  let key = `${nowMs} ${simulation.horizonMs} ${faults.toSorted()} ${[...isolated].sort()}`;
+  let key = `${clock.nowMs} ${clock.horizonMs} ${path.faults.toSorted()} ${[...isolated].sort()}`;
   for (const { history } of actors.values()) key += ` ${history?.id}`;
   for (const { id, text } of messages.toSorted(compareQueues))
     key += ` ${numbers.extend(id).extend(text).id}`;
@@ -23,8 +23,8 @@ export const computeStateKey = (simulation: Simulation, histories: History): str
       simulation.rejectUsage(`world.monitor cannot read ${hidden}. Return plain data.`);
     key += ` ${numbers.extend(describeValue(state)).id}`;
   }
-  if (simulation.promptUntilMs < Infinity) key += ` until ${simulation.promptUntilMs}`;
-  if (simulation.pause !== undefined) key += ` ${describePause(simulation)}`;
+  if (clock.promptUntilMs < Infinity) key += ` until ${clock.promptUntilMs}`;
+  if (clock.pause !== undefined) key += ` ${describePause(simulation)}`;
   return key;
 };
 

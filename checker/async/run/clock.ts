@@ -1,0 +1,78 @@
+// The virtual time of a run, and the limits on how far it moves.
+
+/** The latest `late` fault. */
+export interface Pause {
+  readonly startMs: number;
+  /** The messages that were in flight at its start. */
+  readonly messages: ReadonlySet<object>;
+  /** How often it has moved the clock. */
+  readonly moves: number;
+  readonly lastMoveStep: number;
+}
+
+export class Clock {
+  /** Whether any code has read it. */
+  wasRead = false;
+  #nowMs = 0;
+  #pause: Pause | undefined;
+  #horizonMs = Infinity;
+  #promptUntilMs = Infinity;
+  #reachedHorizonMs: number | undefined;
+  readonly #listeners: (() => void)[] = [];
+
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
+  get pause(): Pause | undefined {
+    return this.#pause;
+  }
+
+  /** The clock does not move past this time. */
+  get horizonMs(): number {
+    return this.#horizonMs;
+  }
+
+  /** `world.together` does not wait for the timers of applications that are due after this time. */
+  get promptUntilMs(): number {
+    return this.#promptUntilMs;
+  }
+
+  /** The first horizon at which the run stopped waiting for timers that were still set. */
+  get reachedHorizonMs(): number | undefined {
+    return this.#reachedHorizonMs;
+  }
+
+  moveTo(timeMs: number): void {
+    this.#nowMs = timeMs;
+    for (const listener of this.#listeners) listener();
+  }
+
+  moveInPause(timeMs: number, pause: Pause): void {
+    this.#pause = pause;
+    this.moveTo(timeMs);
+  }
+
+  /** The listener runs in each step that moves the clock. */
+  onMove(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  setHorizon(timeMs: number): void {
+    this.#horizonMs = timeMs;
+  }
+
+  markHorizonReached(): void {
+    this.#reachedHorizonMs ??= this.#horizonMs;
+  }
+
+  startPromptWait(durationMs: number): void {
+    this.#promptUntilMs = this.#nowMs + durationMs;
+    // An earlier wait may have left its horizon behind.
+    this.#horizonMs = Math.max(this.#horizonMs, this.#promptUntilMs);
+  }
+
+  endPromptWait(): void {
+    this.#promptUntilMs = Infinity;
+  }
+}
