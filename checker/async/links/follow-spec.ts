@@ -100,7 +100,7 @@ const getScenarioRun = memoizeByObject(
     isOver: () => simulation.isAbandoned,
     runOutside,
     attach: (instance, options) => attachMatcher(simulation, instance, options),
-    assume: (assumption) => simulation.assume(assumption),
+    assume: (assumption) => simulation.assume(assumption, {}),
     warnOnce: (subject, warning) => {
       const warned = getWarnedSubjects(simulation.coverage);
       if (!warned.has(subject)) simulation.warn(warning);

@@ -10,3 +10,9 @@ export const shorten = (text: string, maxLength: number): string =>
   text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 
 export const formatLane = ({ number, app }: RequestLane): string => `request ${number} to ${app}`;
+
+const MAX_QUOTED_SQL_LENGTH = 120;
+
+/** Puts a statement on one short line, in braces. */
+export const quoteSql = (sql: string): string =>
+  `{${shorten(sql.replace(/\s+/g, " ").trim(), MAX_QUOTED_SQL_LENGTH)}}`;

@@ -62,6 +62,12 @@ export const findCallSite = (): SourceLocation | undefined => {
   return asyncCallSites.get(executionAsyncResource()) ?? site;
 };
 
+/** Like `findCallSite`, but never gives a line of a library. */
+export const findUserCallSite = (): SourceLocation | undefined => {
+  const site = findCallSite();
+  return site !== undefined && isUserCode(site) ? site : undefined;
+};
+
 /**
  * Most drivers write a query to their socket when the user's line has left the stack. This carries
  * the line along, until the returned function is called. It is slow.
