@@ -3,6 +3,7 @@
 
 import type { Picker } from "../run/choice.ts";
 import { Run } from "../run/run.ts";
+import type { Simulation } from "../run/simulation.ts";
 import { waitForRealImmediates } from "../sandbox/microtasks.ts";
 import { DepthFirstSearch } from "../search/depth-first.ts";
 import type { CoreWorld } from "../world.ts";
@@ -78,9 +79,9 @@ export class SerialOrders {
   async findMismatch(
     outcome: Outcome,
     group: RequestGroup,
-    seed: number,
+    asker: Simulation,
   ): Promise<string | undefined> {
-    const toKey = (facts: Outcome) => JSON.stringify([group, facts]);
+    const toKey = (facts: Outcome) => JSON.stringify([group, asker.details.enabled, facts]);
     const key = toKey(outcome);
     if (this.serialOutcomes.has(key) || this.mismatches.has(key)) return this.mismatches.get(key);
     if (this.serialOutcomes.size > MAX_CACHED_OUTCOMES) this.serialOutcomes.clear();
@@ -96,7 +97,7 @@ export class SerialOrders {
         const serial = await this.run(
           { groupIndex: group.index, order },
           followPrefix(group.prefix, search),
-          seed,
+          asker,
         );
         if (this.serialOutcomes.add(toKey(serial)).has(key)) return undefined;
         rows.push([order.map((index) => index + 1).join(" then "), serial]);
@@ -112,8 +113,20 @@ export class SerialOrders {
     return message;
   }
 
-  private async run(plan: SerialPlan, picker: Picker, seed: number): Promise<Outcome> {
-    const run = new Run({ picker, seed, faults: {}, maxFaults: 0, maxSteps: MAX_STEPS, skewMs: 0 });
+  private async run(
+    plan: SerialPlan,
+    picker: Picker,
+    { seed, details }: Simulation,
+  ): Promise<Outcome> {
+    const run = new Run({
+      picker,
+      seed,
+      details,
+      faults: {},
+      maxFaults: 0,
+      maxSteps: MAX_STEPS,
+      skewMs: 0,
+    });
     await run.execute((world) => this.runScenario(world, plan));
     return plan.outcome ?? [run.simulation.failure?.message ?? "does not end"];
   }

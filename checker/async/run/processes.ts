@@ -61,6 +61,7 @@ export const crashProcess = (simulation: Simulation, actor: Actor): void => {
   // The history continues, because the scenario may still read what the old life wrote.
   const next = new Actor(simulation, actor.name, `${actor.id}'`, actor.history);
   next.skewMs = actor.skewMs;
+  next.leadMs = actor.leadMs;
   next.stateReaders.push(...actor.stateReaders);
   simulation.actors.set(actor.name, next);
   startProcess(simulation, next, actor.process.main, actor.process.options);

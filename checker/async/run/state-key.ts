@@ -13,7 +13,8 @@ export const computeStateKey = (simulation: Simulation, histories: History): str
   // Texts are numbered rather than hashed, so no two states collide.
   const numbers = histories.extend("texts");
   let key = `${clock.nowMs} ${clock.horizonMs} ${path.faults.toSorted()} ${[...isolated].sort()}`;
-  for (const { history } of actors.values()) key += ` ${history?.id}`;
+  for (const { history, leadMs } of actors.values())
+    key += leadMs > 0 ? ` ${history?.id}+${leadMs}` : ` ${history?.id}`;
   for (const { id, text } of messages.toSorted(compareQueues))
     key += ` ${numbers.extend(id).extend(text).id}`;
   for (const readState of monitors) {

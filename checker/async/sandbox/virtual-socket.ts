@@ -57,7 +57,7 @@ export const makeVirtual = (socket: Socket, host: Host, peer: Peer): Socket => {
     },
     _final(done: () => void) {
       done();
-      socket.destroy();
+      if (!peer.end?.()) socket.destroy();
     },
     _destroy(error: Error | null, done: (error: Error | null) => void) {
       idleTimer?.close();

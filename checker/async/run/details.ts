@@ -1,0 +1,40 @@
+// Parts of reality that cost schedules, and that most scenarios cannot observe. A search leaves them
+// out until a run needs one, and then starts again with it.
+//
+// A detail can change which steps exist, so a schedule names those of its search. A schedule that
+// names none, as all from earlier releases do, runs exactly as it did when it was printed.
+
+export const DETAILS = [
+  // The database's clock advances with each of its steps.
+  "clock",
+  // BEGIN is a step of the database, because it fixes the timestamp of the transaction.
+  "begin",
+  // A client that ends its connection waits until the database has released its locks.
+  "close",
+  // A wait for a lock can time out.
+  "timeouts",
+] as const;
+
+export type Detail = (typeof DETAILS)[number];
+
+/** Shared by all runs of one search. */
+export class Details {
+  readonly #missing = new Set<Detail>();
+
+  constructor(readonly enabled: readonly Detail[] = []) {}
+
+  /** The details that a run needed but did not have. The verdict of such a run means nothing. */
+  get missing(): Detail[] {
+    return [...this.#missing];
+  }
+
+  has(detail: Detail): boolean {
+    return this.enabled.includes(detail);
+  }
+
+  /** Notes that the run needs the detail, and returns whether it has it. */
+  need(detail: Detail): boolean {
+    if (!this.has(detail)) this.#missing.add(detail);
+    return this.has(detail);
+  }
+}
