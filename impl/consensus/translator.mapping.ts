@@ -1,7 +1,10 @@
 // Translates nodes, ballots and entries to the ids and numbers of a spec, for the incremental
 // mappings of Multi-Paxos, Zab and primary-backup.
-import { EntryNumbers, ReferenceMachine } from "../kit/log/reference-machine.mapping.ts";
-import type { AnyStateMachine } from "../kit/state-machine.ts";
+import {
+  EntryNumbers,
+  type MachineModel,
+  ReferenceMachine,
+} from "../kit/log/reference-machine.mapping.ts";
 import type { NodeId } from "../runtime/core.ts";
 import type { Ballot } from "./ballot.ts";
 
@@ -10,13 +13,13 @@ export class Translator<Id> {
   readonly nodes: readonly NodeId[];
   readonly entries = new EntryNumbers();
   readonly #ids: readonly Id[];
-  readonly #machine: AnyStateMachine;
+  readonly #model: MachineModel;
 
   /** `nodes` must be sorted, and correspond to the spec's `ids` in order. */
-  constructor(nodes: readonly NodeId[], ids: readonly Id[], machine: AnyStateMachine) {
+  constructor(nodes: readonly NodeId[], ids: readonly Id[], model: MachineModel) {
     this.nodes = nodes;
     this.#ids = ids;
-    this.#machine = machine;
+    this.#model = model;
   }
 
   idOf(node: NodeId): Id {
@@ -43,6 +46,6 @@ export class Translator<Id> {
   }
 
   createReference(): ReferenceMachine {
-    return new ReferenceMachine(this.#machine, this.entries);
+    return new ReferenceMachine(this.#model, this.entries);
   }
 }

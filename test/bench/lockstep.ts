@@ -9,6 +9,8 @@ import { formatTable } from "./table.ts";
 const NODES = 5;
 const FAULTY_MS = 120_000;
 const PARTS = 5;
+/** The target for the cost of a step in the last fifth of a run, relative to the second fifth. */
+const MAX_GROWTH = 1.3;
 
 export const benchLockstep = async (): Promise<string> =>
   `${await benchPlans()}\n\n${benchGrowingStates()}`;
@@ -33,36 +35,58 @@ const benchGrowingStates = (): string => {
   return formatTable(lines);
 };
 
-const benchPlans = async (): Promise<string> => {
-  const lines = [["plan", "steps", "steps/s following", "with the simulator", "µs by fifth"]];
+const readCpuMicroseconds = (): number => {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+};
+
+const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
+
+export const benchPlans = async (): Promise<string> => {
+  const lines = [
+    [
+      "plan",
+      "steps",
+      "steps/CPU s following",
+      "with the simulator",
+      "CPU µs by fifth",
+      "last/second",
+    ],
+  ];
   for (const name of ["raft", "multi-paxos", "zab"]) {
     const [createSetup] = Object.values((await conformancePlans[name]()).setups);
     const { instance, simulation, mapping } = createSetup(NODES);
     const watched = watchConformance(instance, mapping(""), { invariants: false });
-    const stepMs: number[] = [];
-    const startMs = performance.now();
+    const stepMicroseconds: number[] = [];
+    const start = readCpuMicroseconds();
     const observe = () => ({
       begin: (cluster: never) => void watched.start(cluster),
       step: (step: Parameters<typeof watched.step>[0] & { after: never }) => {
-        const beforeMs = performance.now();
+        const before = readCpuMicroseconds();
         const { verdict } = watched.step(step, step.after);
-        stepMs.push(performance.now() - beforeMs);
+        stepMicroseconds.push(readCpuMicroseconds() - before);
         return verdict === "conforms" ? undefined : verdict;
       },
     });
     const { failure } = simulate({ ...simulation(), faulty: FAULTY_MS, observe } as never, {
       seed: 1,
     });
-    const totalMs = performance.now() - startMs;
-    const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);
-    const size = Math.floor(stepMs.length / PARTS);
-    const parts = Array.from({ length: PARTS }, (_, i) => stepMs.slice(i * size, (i + 1) * size));
+    const totalMicroseconds = readCpuMicroseconds() - start;
+    const steps = stepMicroseconds.length;
+    const size = Math.floor(steps / PARTS);
+    const costs = Array.from(
+      { length: PARTS },
+      (_, i) => sum(stepMicroseconds.slice(i * size, (i + 1) * size)) / size,
+    );
+    // The first fifth includes the time in which the code is compiled.
+    const growth = costs[PARTS - 1] / costs[1];
     lines.push([
       failure ? `${name} (ended early: ${failure.what})` : name,
-      String(stepMs.length),
-      ((1_000 * stepMs.length) / sum(stepMs)).toFixed(0),
-      ((1_000 * stepMs.length) / totalMs).toFixed(0),
-      parts.map((part) => ((1_000 * sum(part)) / size).toFixed(0)).join(", "),
+      String(steps),
+      ((1e6 * steps) / sum(stepMicroseconds)).toFixed(0),
+      ((1e6 * steps) / totalMicroseconds).toFixed(0),
+      costs.map((cost) => cost.toFixed(0)).join(", "),
+      `${growth.toFixed(2)} (at most ${MAX_GROWTH}: ${growth <= MAX_GROWTH ? "met" : "NOT met"})`,
     ]);
   }
   return formatTable(lines);

@@ -2,11 +2,14 @@
 // answer with that.
 import type { Mismatch } from "../../../specs/language/index.ts";
 import { clusterCommands } from "../../kit/log/cluster-commands.ts";
-import { compareAsJson, ReferenceMachine } from "../../kit/log/reference-machine.mapping.ts";
+import {
+  compareAsJson,
+  type MachineModel,
+  ReferenceMachine,
+} from "../../kit/log/reference-machine.mapping.ts";
 import { requestKey } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import type { Effect, NodeId } from "../../runtime/core.ts";
 import { isNoAnswer } from "../../runtime/no-answer.ts";
 import type { RaftStep, RaftTypes, RaftView, SpecServer, SpecState } from "./raft-view.mapping.ts";
@@ -22,17 +25,17 @@ export class RaftClients {
   /** Executes the longest log that any server of the spec has committed. */
   readonly reference: ReferenceMachine;
   private readonly view: RaftView;
-  private readonly machine: AnyStateMachine;
+  private readonly model: MachineModel;
   private committed = 0;
   /** The spec's number for each linearizable read. */
   private readonly reads = new Map<string, number>();
   /** The correct results of each request that is not a write. A retry may have another. */
   private readonly allowedResults = new Map<string, object[]>();
 
-  constructor(view: RaftView, machine: AnyStateMachine) {
+  constructor(view: RaftView, model: MachineModel) {
     this.view = view;
-    this.machine = machine;
-    this.reference = new ReferenceMachine(machine, view.numbers);
+    this.model = model;
+    this.reference = new ReferenceMachine(model, view.numbers);
   }
 
   /** Notes a request, and returns whether it begins a linearizable read. */
@@ -40,7 +43,7 @@ export class RaftClients {
     const { command } = request;
     const key = requestKey(request);
     this.view.numbers.recordRequest(request);
-    const isRead = this.machine.reads.includes(command.type) || command.type === "members";
+    const isRead = this.model.reads.includes(command.type) || command.type === "members";
     if (!isRead || isStale(command) || this.reads.has(key)) return false;
     this.reads.set(key, this.reads.size + 1);
     return true;
@@ -90,7 +93,7 @@ export class RaftClients {
       const leaders = view.toNodes([...spec.sent[server.currentTerm].leaders]);
       return leaders.map((id) => ({ type: "leader", id }));
     }
-    if (!this.machine.reads.includes(command.type)) return undefined;
+    if (!this.model.reads.includes(command.type)) return undefined;
     if (isStale(command)) return [reference.read(command, oldCommitIndex)];
     // One step can commit several times, and answer after any commit of the leader's own term.
     return listIndexes(oldCommitIndex, server.commitIndex)

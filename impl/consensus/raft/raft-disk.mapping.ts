@@ -6,8 +6,8 @@ import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint, IncrementalMapping } from "../../../specs/language/mapping.ts";
 import { nameIds } from "../../kit/conformance-plan.mapping.ts";
 import { latestConfiguration, listVoters } from "../../kit/log/configuration.ts";
+import type { MachineModel } from "../../kit/log/reference-machine.mapping.ts";
 import type { Protocol } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { DiskReplay, getActingNode, WriteQueue } from "../../kit/write-queue.mapping.ts";
 import { actionsByNode } from "../../runtime/cluster.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
@@ -28,15 +28,15 @@ type Spec = ReturnType<typeof raftDisk>;
 type Action = ActionHint<ActionsOf<Spec>>;
 type Host = UpHost<RaftTypes>;
 
-/** Creates the mapping for one run of a cluster that replicates `machine`. */
+/** Creates the mapping for one run of a cluster whose state machine must behave like `model`. */
 export const createRaftDiskMapping = (
   protocol: Protocol<RaftSchema, RaftState>,
-  machine: AnyStateMachine,
+  model: MachineModel,
   nodes: readonly NodeId[],
   settings: object,
 ): IncrementalMapping<Spec, RaftCluster, RaftStep> => {
   const view = new RaftView(nodes);
-  const clients = new RaftClients(view, machine);
+  const clients = new RaftClients(view, model);
   const disks = new DiskReplay(protocol, settings);
   const writes = new WriteQueue();
 
@@ -102,7 +102,9 @@ export const createRaftDiskMapping = (
     if (after.core.state.role === "leader" && before.core.state.role !== "leader")
       yield { action: "becomeLeader", args: { i } };
     const proposals = listOwnRecords(step).flatMap(({ record, lsn }) =>
-      "entries" in record ? record.entries.map((entry) => ({ entry, lsn })) : [],
+      "entries" in record
+        ? record.entries.map((entry, k) => ({ entry, lsn, at: record.prevLogIndex + k + 1 }))
+        : [],
     );
     const configuration = latestConfiguration(before.core.state.log);
     // A step may commit under the old voters, change them, and commit more under the new ones.
@@ -114,7 +116,8 @@ export const createRaftDiskMapping = (
     for (const read of clients.listAnsweredReads(step))
       yield { action: "answerRead", args: { i, read } };
     let previous = view.toVoters(configuration.members);
-    for (const { entry, lsn } of proposals) {
+    for (const { entry, lsn, at } of proposals) {
+      if (entry.members !== undefined) view.recordMembershipEntry(at);
       const value = view.toValue(entry);
       const voters = entry.members ? view.toVoters(entry.members) : previous;
       const action: Action =

@@ -23,6 +23,8 @@ export class RaftView {
   /** The spec's commands are numbers. Entries that differ only in their term share one. */
   readonly numbers = new EntryNumbers();
   private readonly servers: ReadonlyMap<NodeId, ServerId>;
+  /** The indexes at which any leader has proposed members, the highest first. */
+  private membershipIndexes: readonly number[] = [];
 
   constructor(nodes: readonly NodeId[]) {
     const { values } = ids("server", nodes.length);
@@ -47,10 +49,16 @@ export class RaftView {
     return this.numbers.numberOf(entry);
   }
 
+  /** Notes that a leader appends an entry with members, so that `getMembers` need not scan logs. */
+  recordMembershipEntry(index: number): void {
+    this.membershipIndexes = [...new Set([index, ...this.membershipIndexes])].sort((a, b) => b - a);
+  }
+
   /** Returns the members as of an index of the spec's log, which must have an entry. */
   getMembers(log: SpecServer["log"], index: number): readonly Member[] {
-    for (let at = index - 1; at >= 0; at--) {
-      const { members } = this.numbers.entries[log[at].value];
+    for (const at of this.membershipIndexes) {
+      if (at > index) continue;
+      const { members } = this.numbers.entries[log[at - 1].value];
       if (members !== undefined) return members;
     }
     return this.toNodes(log[0].voters).map((id) => ({ id, address: null, votes: true }));

@@ -1,16 +1,27 @@
 // Gives meaning to the logs of a spec, whose entries are only numbers. A mapping numbers the
-// implementation's entries, runs the spec's log on a state machine of its own, and compares the
-// states and results of the nodes with that one.
+// implementation's entries, runs the spec's log on a model of the state machine, and compares the
+// states and results of the nodes with the model's.
 import type { Mismatch } from "../../../specs/language/index.ts";
 import { isNoAnswer } from "../../runtime/no-answer.ts";
 import { getBirth } from "../../runtime/session-birth.ts";
 import type { EvictCommand } from "../machine/evictions.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
-import { type AnyStateMachine, applyCommand } from "../state-machine.ts";
-import { deepCopy } from "../values.ts";
+import { deepCopy, freezeDeeply } from "../values.ts";
 import type { Member } from "./configuration.ts";
 import { findResult, requestKey, type SessionTable } from "./sessions.ts";
+
+/**
+ * Says what the commands of a state machine must do. The machine itself has this form too, but as
+ * its own model it would hide every bug in its commands.
+ */
+export interface MachineModel<State = never, Command = never> {
+  /** The commands that change nothing. */
+  readonly reads: readonly string[];
+  readonly initial: () => unknown;
+  /** Each function edits the state in place, and returns the result. */
+  readonly apply: Readonly<Record<string, (state: State, command: Command) => unknown>>;
+}
 
 /** An entry of a replicated log. A no-op has none of the fields. */
 interface Entry {
@@ -65,6 +76,8 @@ interface Execution {
   readonly result: Tagged;
   /** The index of the entry that evicted its session, or infinity. */
   evictedAt: number;
+  /** For each session table, by its number: the stored result that was last found to be equal. */
+  readonly matched: (Tagged | undefined)[];
 }
 
 /**
@@ -74,23 +87,25 @@ interface Execution {
 export class ReferenceMachine {
   /** The numbers of the entries that it has executed. */
   readonly #executed: number[] = [];
-  readonly #machine: AnyStateMachine;
+  readonly #model: MachineModel;
   readonly #numbers: EntryNumbers;
   /** The state after each prefix of the log, starting with the empty one. */
   readonly #states: unknown[];
-  /** All executions, in their order. */
-  #executions: Execution[] = [];
+  /** The executions of each session, in their order. */
+  readonly #bySession = new Map<string, Execution[]>();
   /** The same by request. Only an evicted idempotency key can have more than one. */
   readonly #byRequest = new Map<string, Execution[]>();
   /** Each eviction that took effect, with the latest birth of a client that it removed. */
   #evictions: { readonly index: number; readonly birth: number }[] = [];
   /** Frozen session tables that matched, each with the length of the log. Most steps change none. */
   #matchingSessions = new WeakMap<SessionTable, number>();
+  /** Numbers the session tables by the names under which they are compared. */
+  readonly #tableNumbers = new Map<string, number>();
 
-  constructor(machine: AnyStateMachine, numbers: EntryNumbers) {
-    this.#machine = machine;
+  constructor(model: MachineModel, numbers: EntryNumbers) {
+    this.#model = model;
     this.#numbers = numbers;
-    this.#states = [machine.initial()];
+    this.#states = [model.initial()];
   }
 
   /** Catches up with a log that has only grown, or only shrunk, since the last call. */
@@ -108,11 +123,14 @@ export class ReferenceMachine {
 
   #truncate(length: number): void {
     if (length >= this.#executed.length) return;
-    for (const execution of this.#executions) {
-      if (execution.index >= length) this.#byRequest.get(requestKey(execution.request))?.pop();
-      if (execution.evictedAt >= length) execution.evictedAt = Infinity;
+    for (const [session, executions] of this.#bySession) {
+      for (const execution of executions) {
+        if (execution.index >= length) this.#byRequest.get(requestKey(execution.request))?.pop();
+        if (execution.evictedAt >= length) execution.evictedAt = Infinity;
+      }
+      const remaining = executions.filter(({ index }) => index < length);
+      this.#bySession.set(session, remaining);
     }
-    this.#executions = this.#executions.filter(({ index }) => index < length);
     this.#evictions = this.#evictions.filter(({ index }) => index < length);
     this.#executed.length = length;
     this.#states.length = length + 1;
@@ -121,7 +139,12 @@ export class ReferenceMachine {
 
   /** Returns the result of a read after the first `length` entries. */
   read(command: Tagged, length: number): Tagged {
-    return applyCommand(this.#machine, deepCopy(this.#states[length]), deepCopy(command));
+    return this.#apply(deepCopy(this.#states[length]), command);
+  }
+
+  #apply(state: unknown, command: Tagged): Tagged {
+    const result = this.#model.apply[command.type](state as never, deepCopy(command) as never);
+    return deepCopy(result as Tagged);
   }
 
   /** Compares the state machine and the client sessions of a node or a snapshot. */
@@ -139,23 +162,37 @@ export class ReferenceMachine {
   /** No run is long enough for a result to expire, so the table has all that are not evicted. */
   #compareSessions(field: string, sessions: SessionTable, length: number): Mismatch[] {
     if (this.#matchingSessions.get(sessions) === length) return [];
+    const table = this.#tableNumbers.get(field) ?? this.#tableNumbers.size;
+    this.#tableNumbers.set(field, table);
     const compare = (request: RequestId, expected: Tagged | undefined) =>
       compareAsJson(
         `${field}[${request.session}][${request.seq}]`,
         findResult(sessions, request),
         expected,
       );
-    let count = 0;
-    for (const { request, index, result, evictedAt } of this.#executions) {
-      if (index >= length) break;
-      if (evictedAt < length) continue;
-      if (findDifference(findResult(sessions, request), result)) return compare(request, result);
-      count++;
+    for (const [session, executions] of this.#bySession) {
+      const results = sessions[session] ?? NO_RESULTS;
+      let count = 0;
+      for (const { request, index, result, evictedAt, matched } of executions) {
+        if (index >= length) break;
+        if (evictedAt < length) continue;
+        const stored = results[request.seq];
+        if (stored !== undefined) count++;
+        if (stored !== undefined && stored === matched[table]) continue;
+        if (findDifference(findResult(sessions, request), result)) return compare(request, result);
+        // A frozen result cannot change, so it needs no second look while it stays in its place.
+        matched[table] = freezeDeeply(stored);
+      }
+      const extra =
+        countFieldsBesideBookkeeping(results) > count &&
+        listStoredRequests(session, results).find((one) => !this.#isRemembered(one, length));
+      if (extra) return compare(extra, undefined);
     }
-    const stored = listStoredRequests(sessions);
-    const extra =
-      stored.length > count && stored.find((request) => !this.#isRemembered(request, length));
-    if (extra) return compare(extra, undefined);
+    for (const session in sessions) {
+      if (this.#bySession.has(session)) continue;
+      const [extra] = listStoredRequests(session, sessions[session]);
+      if (extra) return compare(extra, undefined);
+    }
     if (Object.isFrozen(sessions)) this.#matchingSessions.set(sessions, length);
     return [];
   }
@@ -180,9 +217,7 @@ export class ReferenceMachine {
   }
 
   #listRemembered(session: string): Execution[] {
-    return this.#executions.filter(
-      ({ request, evictedAt }) => request.session === session && evictedAt === Infinity,
-    );
+    return (this.#bySession.get(session) ?? []).filter(({ evictedAt }) => evictedAt === Infinity);
   }
 
   /** Whether a client is unknown, and at least as old as one that was evicted. */
@@ -200,9 +235,10 @@ export class ReferenceMachine {
   }
 
   #record(request: RequestId, index: number, result: Tagged): void {
-    const execution = { request, index, result, evictedAt: Infinity };
+    const execution = { request, index, result, evictedAt: Infinity, matched: [] };
     const key = requestKey(request);
-    this.#executions.push(execution);
+    if (!this.#bySession.has(request.session)) this.#bySession.set(request.session, []);
+    this.#bySession.get(request.session)?.push(execution);
     this.#byRequest.set(key, [...(this.#byRequest.get(key) ?? []), execution]);
   }
 
@@ -232,7 +268,7 @@ export class ReferenceMachine {
       const result =
         command.type === "$evictSessions"
           ? this.#evict(command as EvictCommand, request.session, index)
-          : deepCopy(applyCommand(this.#machine, state, deepCopy(command)));
+          : this.#apply(state, command);
       this.#record(request, index, result);
     }
     // A session also remembers that a membership change has begun, so that a retry starts no other.
@@ -250,14 +286,19 @@ function* listRequests({ request, command, bundle }: Entry): Iterable<[RequestId
     for (const [seq, bundled] of requests) yield [{ session, seq }, bundled];
 }
 
+type SessionResults = SessionTable[string];
+
+const NO_RESULTS: SessionResults = {};
+
 /** The fields of a session whose names are not numbers are its bookkeeping. */
-const listStoredRequests = (sessions: SessionTable): RequestId[] => {
-  const requests: RequestId[] = [];
-  for (const session in sessions)
-    for (const name in sessions[session])
-      if (Number.isInteger(Number(name))) requests.push({ session, seq: Number(name) });
-  return requests;
-};
+const listStoredRequests = (session: string, results: SessionResults): RequestId[] =>
+  Object.keys(results)
+    .map((name) => ({ session, seq: Number(name) }))
+    .filter(({ seq }) => Number.isInteger(seq));
+
+/** Returns at least the number of stored results. It is much faster than listing them. */
+const countFieldsBesideBookkeeping = (results: SessionResults): number =>
+  Object.values(results).length - Number("latest" in results) - Number("period" in results);
 
 /** Reports the first part in which two JSON values differ. The order of keys does not matter. */
 export const compareAsJson = (

@@ -23,7 +23,7 @@ import { actionsByNode, type Cluster, type ClusterEvent } from "../../runtime/cl
 import type { NodeId } from "../../runtime/core.ts";
 import type { ReplyEffect } from "../../runtime/host.ts";
 import { isNoAnswer } from "../../runtime/no-answer.ts";
-import { keyValue } from "../../services/key-value/key-value.ts";
+import { storeModel } from "../../services/key-value/store-model.mapping.ts";
 import { listOutgoing, type NodeStep } from "../step-io.mapping.ts";
 import {
   ActionQueue,
@@ -78,7 +78,7 @@ export const createEpochsMapping = (
   /** Executes the log of an epoch's leader. Any log that ends in that epoch is a prefix of it. */
   const references = new Map<number, ReferenceMachine>();
   const getReference = (s: SpecState, epoch: number): ReferenceMachine => {
-    const reference = references.get(epoch) ?? new ReferenceMachine(keyValue, numbers);
+    const reference = references.get(epoch) ?? new ReferenceMachine(storeModel, numbers);
     const log = epoch === 0 ? [] : s.epoch[epoch].log;
     reference.follow(log.length, (i) => log[i].value);
     references.set(epoch, reference);

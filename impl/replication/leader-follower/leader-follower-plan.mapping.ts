@@ -82,7 +82,7 @@ export const createLeaderFollowerPlan = (
     "async, with snapshots": createSetup(protocol, "async", 2),
   },
   notChecked: [
-    "state machines other than the key-value store, whose commands the reference runs with the store's own code",
+    "state machines other than the key-value store",
     "retries in modes other than majority",
     "the contents of a snapshot that is never installed, and snapshots large enough to be sent in parts",
     "whether a request had to time out",

@@ -25,6 +25,7 @@ import {
   simulateScenario,
   varyScenario,
 } from "./plan-scenarios.mapping.ts";
+import { storeModel } from "./store-model.mapping.ts";
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   plain: { config: { keep: 20 }, retries: true },
@@ -70,7 +71,7 @@ export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): Conformanc
       simulation: (draw?: Chooser) =>
         simulateScenario(protocol, varyScenario(scenario, draw), nodes),
       mapping: () => {
-        const names = new Translator(nodes, ids, keyValue);
+        const names = new Translator(nodes, ids, storeModel);
         const disks = new DiskReplay(protocol, scenario.config);
         const compare = createComparison(names, (cluster, node) => disks.read(cluster, node));
         return {

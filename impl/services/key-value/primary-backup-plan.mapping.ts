@@ -22,6 +22,7 @@ import {
   simulateScenario,
   varyScenario,
 } from "./plan-scenarios.mapping.ts";
+import { storeModel } from "./store-model.mapping.ts";
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   plain: { config: { keep: 20 }, retries: true },
@@ -54,7 +55,7 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
       simulation: (draw?: Chooser) =>
         simulateScenario(protocol, varyScenario(scenario, draw), nodes),
       mapping: () => {
-        const names = new Translator(nodes, target.spec.state.server.keys.values, keyValue);
+        const names = new Translator(nodes, target.spec.state.server.keys.values, storeModel);
         const disks = new DiskReplay(protocol, scenario.config);
         const compare = createComparison(names, (cluster, node) => disks.read(cluster, node));
         return {
@@ -67,7 +68,7 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
     });
   }),
   notChecked: [
-    "state machines other than the key-value store, whose commands the reference runs with the store's own code",
+    "state machines other than the key-value store",
     "snapshots large enough to be sent in parts",
     "the Raft group inside the view server, of which only the applied state is compared",
     "a server's view and state in memory while their writes are pending",

@@ -25,6 +25,7 @@ import {
   simulateScenario,
   varyScenario,
 } from "./plan-scenarios.mapping.ts";
+import { storeModel } from "./store-model.mapping.ts";
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   plain: { config: { keep: 20, synchronisation: [600, 600] }, retries: true },
@@ -69,7 +70,7 @@ export const createZabPlan = (subject = zab(keyValue)): ConformancePlan => ({
       simulation: (draw?: Chooser) =>
         simulateScenario(protocol, varyScenario(scenario, draw), nodes),
       mapping: () => {
-        const names = new Translator(nodes, servers, keyValue);
+        const names = new Translator(nodes, servers, storeModel);
         const disks = new DiskReplay(protocol, scenario.config);
         const compare = createComparison(names, (cluster, node) => disks.read(cluster, node));
         return {
