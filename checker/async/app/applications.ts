@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { listMembers } from "../../../specs/language/unknown-members.ts";
 import { serveOrigin } from "../fakes/fetch.ts";
 import { requireKnownOptions, reserveName } from "../fakes/options.ts";
+import { ORDERED_STARTUP } from "../postgres/assumptions.ts";
 import { getSimulation } from "../run/create-world.ts";
 import { runOutside } from "../sandbox/host.ts";
 import type { App, AppOptions, CoreScenario, CoreWorld, Scenario, World } from "../world.ts";
@@ -79,6 +80,7 @@ const startApplication = (
   serveOrigin(world, origin, {
     name,
     options: {},
+    onResponse: (response) => carrier.watchFetched(response),
     server: {
       fetch: (line, content, signal) =>
         carrier.fetch({ app: name, line, content, at: simulation.locate() }, signal),
@@ -119,15 +121,18 @@ const findEntry = (world: World, file: string | URL): string => {
 };
 
 const addAssumptions = (world: World, { startup, shared = [], replace = {} }: AppOptions): void => {
-  if (startup !== "racing")
-    world.assume('applications start in one order, without faults (startup: "racing" lifts this)');
-  world.assume("applications keep no state on built-in objects or in undeclared variables");
+  const { coverage } = getSimulation(world);
+  if (startup !== "racing") coverage.listAssumption(ORDERED_STARTUP);
+  coverage.listAssumption(
+    "applications keep no state on built-in objects or in undeclared variables",
+  );
   if (shared === true) world.assume("no package keeps any state, since all are shared");
   else if (shared.length > 0)
     world.assume(
       `these shared packages and their dependencies keep no state: ${shared.join(", ")}`,
     );
   const replaced = Object.keys(replace);
+  coverage.usesStandIns ||= replaced.length > 0;
   if (replaced.length > 0)
     world.assume(`these modules behave like their stand-ins: ${replaced.join(", ")}`);
 };

@@ -25,6 +25,8 @@ interface HttpServer {
 }
 
 interface Origin extends Service {
+  /** Sees each response before the caller does. */
+  readonly onResponse?: (response: Response) => void;
   readonly server: Remote<HttpServer>;
 }
 
@@ -162,7 +164,13 @@ const send = async (
     if (!isRedirect || typeof location !== "string") {
       const canBeLost = listFaults(origin, world.self().process, origin.name).includes("lose");
       const content = method === "HEAD" ? null : createBody(world, reply, { signal, canBeLost });
-      return createResponse(reply, content, { url: url.href, redirected: redirects > 0, type });
+      const response = createResponse(reply, content, {
+        url: url.href,
+        redirected: redirects > 0,
+        type,
+      });
+      origin.onResponse?.(response);
+      return response;
     }
     if (redirects === MAX_REDIRECTS) throw createNetworkError(new Error("redirect count exceeded"));
     if (!URL.canParse(location, url.href)) throw createNetworkError(new TypeError("Invalid URL"));
@@ -217,11 +225,14 @@ const createResponse = (
   // The constructor cannot set these fields.
   const addOrigin = (response: Response): Response =>
     Object.defineProperties(response, {
-      headers: { value: freezeHeaders(response.headers) },
-      url: { value: origin.url },
-      redirected: { value: origin.redirected },
-      type: { value: origin.type },
-      clone: { value: () => addOrigin(Response.prototype.clone.call(response)) },
+      headers: { value: freezeHeaders(response.headers), configurable: true },
+      url: { value: origin.url, configurable: true },
+      redirected: { value: origin.redirected, configurable: true },
+      type: { value: origin.type, configurable: true },
+      clone: {
+        value: () => addOrigin(Response.prototype.clone.call(response)),
+        configurable: true,
+      },
     });
   return addOrigin(new Response(body, { status, statusText, headers: toHeaders(reply) }));
 };

@@ -94,6 +94,16 @@ export class Cursor {
     return result;
   }
 
+  /** Like `read`, for bookkeeping that ignores the clock and need not be the same in every run. */
+  async readUnchecked(sql: string): Promise<QueryResult> {
+    const { queries } = this.state;
+    if (!queries.has(sql)) {
+      await this.catchUp();
+      queries.set(sql, await this.cache.database.read(sql, 0));
+    }
+    return queries.get(sql)!;
+  }
+
   private async catchUp(): Promise<void> {
     const { cache, path } = this;
     if (cache.owner !== this) {

@@ -45,6 +45,13 @@ export const splitStatements = (sql: string): SqlStatement[] | undefined => {
 /** The same for statements that differ only in their values. */
 export const getShape = (sql: string): string => maskSql(sql).replace(/[\s?]+|\w*\d\w*/g, " ");
 
+/** Replaces each string, number and comment. Unlike `getShape`, it keeps all names. */
+export const removeValues = (sql: string): string =>
+  sql
+    .replace(OPENER, (text) => (text.startsWith('"') || text === "/*" ? text : " "))
+    .replace(/\/\*.*?\*\/|(?<![\p{L}\w])-?\d[\d.]*/gsu, " ")
+    .replace(/\s+/g, " ");
+
 /** A reset restores one database, and these statements reach beyond it. */
 export const findServerWideCommand = (shape: string): string | undefined =>
   /(?:^|;)\s*((?:create|alter|drop) +(?:role|user|group|database|tablespace|system|subscription))\b/i.exec(
