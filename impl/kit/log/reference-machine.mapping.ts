@@ -97,8 +97,8 @@ export class ReferenceMachine {
   readonly #byRequest = new Map<string, Execution[]>();
   /** Each eviction that took effect, with the latest birth of a client that it removed. */
   #evictions: { readonly index: number; readonly birth: number }[] = [];
-  /** Frozen session tables that matched, each with the length of the log. Most steps change none. */
-  #matchingSessions = new WeakMap<SessionTable, number>();
+  /** By name, the last session table that matched and was frozen, with the length of its log. */
+  readonly #matchingTables = new Map<string, { sessions: SessionTable; length: number }>();
   /** Numbers the session tables by the names under which they are compared. */
   readonly #tableNumbers = new Map<string, number>();
 
@@ -134,7 +134,7 @@ export class ReferenceMachine {
     this.#evictions = this.#evictions.filter(({ index }) => index < length);
     this.#executed.length = length;
     this.#states.length = length + 1;
-    this.#matchingSessions = new WeakMap();
+    this.#matchingTables.clear();
   }
 
   /** Returns the result of a read after the first `length` entries. */
@@ -161,7 +161,9 @@ export class ReferenceMachine {
 
   /** No run is long enough for a result to expire, so the table has all that are not evicted. */
   #compareSessions(field: string, sessions: SessionTable, length: number): Mismatch[] {
-    if (this.#matchingSessions.get(sessions) === length) return [];
+    const earlier = this.#matchingTables.get(field);
+    if (earlier?.sessions === sessions && earlier.length === length) return [];
+    const changed = earlier && this.#listChangedSessions(earlier.length, length);
     const table = this.#tableNumbers.get(field) ?? this.#tableNumbers.size;
     this.#tableNumbers.set(field, table);
     const compare = (request: RequestId, expected: Tagged | undefined) =>
@@ -171,6 +173,8 @@ export class ReferenceMachine {
         expected,
       );
     for (const [session, executions] of this.#bySession) {
+      if (changed?.has(session) === false && sessions[session] === earlier?.sessions[session])
+        continue;
       const results = sessions[session] ?? NO_RESULTS;
       let count = 0;
       for (const { request, index, result, evictedAt, matched } of executions) {
@@ -193,8 +197,23 @@ export class ReferenceMachine {
       const [extra] = listStoredRequests(session, sessions[session]);
       if (extra) return compare(extra, undefined);
     }
-    if (Object.isFrozen(sessions)) this.#matchingSessions.set(sessions, length);
+    if (Object.isFrozen(sessions)) this.#matchingTables.set(field, { sessions, length });
     return [];
+  }
+
+  /** Lists the sessions that differ between two lengths of the log, or undefined if any may. */
+  #listChangedSessions(one: number, other: number): Set<string> | undefined {
+    const sessions = new Set<string>();
+    for (const number of this.#executed.slice(Math.min(one, other), Math.max(one, other))) {
+      const entry = this.#numbers.entries[number];
+      if (entry.request) sessions.add(entry.request.session);
+      for (const [{ session }, { type }] of listRequests(entry)) {
+        // The kit's own commands remove the results of other sessions.
+        if (type.startsWith("$")) return undefined;
+        sessions.add(session);
+      }
+    }
+    return sessions;
   }
 
   /** Compares a state machine that claims to have executed the first `length` entries. */
