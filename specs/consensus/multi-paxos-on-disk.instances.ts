@@ -59,6 +59,13 @@ export const refined = instance(
   { name: "refined", symmetry: true, bounds, expect: { states: 2_259, generated: 16_382, depth: 20 } },
 );
 
+/** Clients submit two commands. */
+export const requests = instance(
+  multiPaxosOnDisk,
+  { nodes: 2, ballots: 2, slots: 2, values: 2, refines: true, requests: true },
+  { name: "requests", symmetry: true, bounds, expect: { states: 29_577, generated: 167_228, depth: 31 } },
+);
+
 const [n1, n2, n3] = ids("node", 3).values;
 
 /** A ballot whose first phase has ended. */
@@ -220,4 +227,16 @@ export const savesAhead = mutant(refined, "a node saves progress that it has not
   actions: { saveProgress: { guard: { executed: always } } },
   breaks: "savedIsExecuted",
   after: 1,
+});
+
+export const inventsCommand = mutant(requests, "a leader proposes a command that nobody submitted", {
+  actions: { propose: { guard: { submitted: always } } },
+  breaks: "replicatedLog",
+  after: 8,
+});
+
+export const proposesTwice = mutant(requests, "a leader proposes a command in a second slot", {
+  actions: { propose: { guard: { notProposed: always } } },
+  breaks: "replicatedLog",
+  after: 14,
 });

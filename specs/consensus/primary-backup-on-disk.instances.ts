@@ -61,6 +61,13 @@ export const lateBackup = instance(
   { name: "late-backup", default: false, symmetry: true, expect: { states: 3_698, generated: 16_476, depth: 21 } },
 );
 
+/** Clients submit two operations, and may retry them with the next primary. */
+export const requests = instance(
+  primaryBackupOnDisk,
+  { servers: 2, views: 2, operations: 2, values: 2, refines: true, requests: true },
+  { name: "requests", symmetry: true, expect: { states: 17_112, generated: 82_640, depth: 25 } },
+);
+
 const always = () => true;
 
 export const promotesSpare = mutant(twoServers, "a server without the state becomes the primary", {
@@ -115,4 +122,16 @@ export const acknowledgesOldView = mutant(refined, "a view is acknowledged after
   breaks: "replicatedLog",
   after: 12,
   also: ["singleCopy", "answeredSurvives"],
+});
+
+export const inventsOperation = mutant(requests, "a primary forwards another operation than the one that it was sent", {
+  actions: { forward: { effect: (s, { p }) => requests.spec.actions.forward.effect(s, { p, op: 1 }) } },
+  breaks: "replicatedLog",
+  after: 7,
+});
+
+export const forwardsRetry = mutant(requests, "a primary looks for a retried operation only among those that it has executed", {
+  actions: { forward: { guard: { notInLog: (s, { p, op }) => !s.server[p].log.includes(op) } } },
+  breaks: "replicatedLog",
+  after: 9,
 });

@@ -1,5 +1,5 @@
 // Small instances of Raft with a lagging disk, and mutants that show why each rule is needed.
-import { type InstanceOptions, ids, instancesOf, mutant } from "../language/index.ts";
+import { type InstanceOptions, ids, instancesOf, mutant, type Read } from "../language/index.ts";
 import { type Constants, raftDisk } from "./raft-disk.ts";
 
 export { raftDisk };
@@ -390,6 +390,34 @@ export const slowDisks = instance(
   { default: false, init: elected, expect: { states: 829, generated: 7_016, depth: 14 } },
 );
 
+/** Entries of one term differ, so their order and their commands matter. */
+export const twoCommands = instance(
+  "two-commands",
+  { servers: 2, terms: 2, entries: 2, lag: 0, values: 2, refines: true },
+  { symmetry: true, expect: { states: 4_489, generated: 53_597, depth: 18 } },
+);
+
+/** Clients submit two commands, and may retry them with the next leader. */
+export const requests = instance(
+  "requests",
+  { servers: 2, terms: 2, entries: 2, lag: 0, values: 2, refines: true, requests: true },
+  { symmetry: true, expect: { states: 8_363, generated: 110_610, depth: 23 } },
+);
+
+const noRequests = { requests: [] };
+
+/** The first server still takes requests after the second has replaced it. */
+export const staleRequests = instance(
+  "stale-requests",
+  { servers: 3, terms: 2, entries: 2, lag: 0, values: 2, refines: true, requests: true },
+  {
+    default: false,
+    init: { ...elected, ...noRequests },
+    allow: { noCrashes, candidate: onlyCandidate(s2), partition: isolated(s1) },
+    expect: { states: 3_527, generated: 73_812, depth: 18 },
+  },
+);
+
 // Mutants.
 
 const always = () => true;
@@ -543,4 +571,56 @@ export const appliesOldChange = mutant(competingOnApply, "a server goes back to 
   actions: { applyChange: { guard: { laterChange: always } } },
   breaks: "changesApplyInOrder",
   after: 6,
+});
+
+export const sendsAnotherCommand = mutant(twoCommands, "a leader sends its first command in place of a later one of its term", {
+  actions: {
+    appendEntry: {
+      effect: (s, args) => {
+        twoCommands.spec.actions.appendEntry.effect(s, args);
+        const { currentTerm } = s.server[args.i];
+        const { log } = s.sent[currentTerm];
+        const [first] = log.filter(({ term }) => term === currentTerm);
+        log[log.length - 1] = first;
+      },
+    },
+  },
+  breaks: "replicatedLog",
+  after: 8,
+  also: ["logMatching", "leaderCompleteness", "stateMachineSafety"],
+});
+
+export const inventsCommand = mutant(requests, "a leader logs another command than the one that it was sent", {
+  actions: { appendEntry: { effect: (s, { i }) => requests.spec.actions.appendEntry.effect(s, { i, value: 1 }) } },
+  breaks: "replicatedLog",
+  after: 8,
+});
+
+export const logsRetry = mutant(requests, "a leader looks for a retried command only among the entries of its own term", {
+  actions: {
+    appendEntry: {
+      guard: {
+        notInLog: (s, { i, value }) =>
+          s.server[i].log.every((entry) => entry.term < s.server[i].currentTerm || entry.value !== value),
+      },
+    },
+  },
+  breaks: "replicatedLog",
+  after: 14,
+});
+
+type State = Read<typeof requests.spec.state>;
+
+export const acknowledgesEarly = mutant(requests, "a command is acknowledged as soon as it is in a log", {
+  // The spec's type leaves out the clients' actions.
+  actions: {
+    acknowledge: {
+      guard: {
+        committed: (s: State, { command }: { command: number }) =>
+          [s1, s2].some((i) => s.server[i].log.some(({ value }) => value === command)),
+      },
+    },
+  } as object,
+  breaks: "replicatedLog",
+  after: 7,
 });

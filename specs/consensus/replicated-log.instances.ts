@@ -17,6 +17,12 @@ export const three = instance(
   { name: "three", default: false, expect: { states: 8_859, generated: 176_264, depth: 8 } },
 );
 
+export const requests = instance(
+  replicatedLog,
+  { replicas: 2, entries: 3, commands: 3, requests: true },
+  { name: "requests", expect: { states: 1_921, generated: 25_071, depth: 11 } },
+);
+
 export const overwrites = mutant(two, "a batch replaces the log", {
   actions: {
     commit: {
@@ -51,4 +57,40 @@ export const readsAnyPrefix = mutant(two, "a read returns any prefix", {
 export const neverCommits = mutant(two, "nothing is committed", {
   actions: { commit: { when: false } },
   breaks: "everyoneApplies",
+});
+
+const always = () => true;
+
+export const inventsCommand = mutant(requests, "a command that nobody submitted is committed", {
+  actions: { commit: { guard: { submitted: always } } },
+  breaks: "validity",
+  after: 1,
+  also: ["realTimeOrder"],
+});
+
+export const commitsRetry = mutant(requests, "a retried command is committed again", {
+  actions: { commit: { guard: { once: always } } },
+  breaks: "exactlyOnce",
+  after: 2,
+  also: ["realTimeOrder"],
+});
+
+export const acknowledgesEarly = mutant(requests, "a command is acknowledged before it is committed", {
+  actions: { acknowledge: { guard: { committed: always } } },
+  breaks: "exactlyOnce",
+  after: 2,
+  also: ["realTimeOrder"],
+});
+
+export const overtakes = mutant(requests, "a batch is put before the commands that were already acknowledged", {
+  actions: {
+    commit: {
+      effect: (s, { batch }) => {
+        s.log = [...batch, ...s.log];
+      },
+    },
+  },
+  breaks: "realTimeOrder",
+  after: 5,
+  also: ["appliedIsCommitted", "appendOnly"],
 });

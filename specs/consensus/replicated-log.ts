@@ -2,13 +2,17 @@
  * A replicated log: what Raft, Zab, Multi-Paxos and their relatives promise to clients, stated without an algorithm.
  *
  * There is one log of committed commands, which only grows. Every replica has applied a prefix of it. A read sees at least
- * what was committed when it began.
+ * what was committed when it began. With `requests`, the log holds only commands that clients have submitted, and an
+ * acknowledged command is in it exactly once, before all that were submitted after the acknowledgement.
  *
- * Source:     Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 2.1, and 6.4 for reads.
- * Simplified: Any command may be committed, since the protocols leave out requests and client sessions. Only safety is stated.
+ * Source:     Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 2.1, 6.3 for requests and 6.4 for reads.
+ * Simplified: Without `requests`, any command may be committed. A command has no result. Only safety is stated.
  */
+import { withFollowGuards } from "../language/follow-guards.ts";
 import { ids, listOf, mapOf, optional, range, record, spec, when } from "../language/index.ts";
 import { isPrefix } from "../prefixes.ts";
+import { makeIncremental } from "./incremental-log.ts";
+import { addClients, clientsOf, isSubmitted } from "./log-clients.ts";
 
 export interface ReplicatedLog {
   readonly replicas: number;
@@ -18,21 +22,19 @@ export interface ReplicatedLog {
   readonly commands: number;
   /** The number of reads that do not go through the log (default: 0). */
   readonly reads?: number;
-  /**
-   * The form for following real code, which `follow` uses by default. It has the same states. A replica may not claim to apply
-   * more than is committed, `applyEntry` is added, and a step costs only as much as it changes.
-   */
+  /** Clients `submit` the commands, numbered from 0, and the log may `acknowledge` them. See log-clients.ts. */
+  readonly requests?: boolean;
+  /** The form for long runs of real code, which `follow` uses by default. It adds `applyEntry`. */
   readonly incremental?: boolean;
   /** The name of the replicas' ids. Symmetry needs the name that the protocol uses (default: "replica"). */
   readonly idName?: string;
 }
 
 export const replicatedLog = (constants: ReplicatedLog) => {
-  const { replicas, entries, commands, reads = 0, incremental = false, idName = "replica" } = constants;
+  const { replicas, entries, commands, reads = 0, requests = false, incremental = false, idName = "replica" } = constants;
   const Replica = ids(idName as "replica", replicas);
   const Length = range(0, entries);
-  const Command = range(0, commands - 1);
-  const Log = listOf(Command, { atMost: entries });
+  const Log = listOf(range(0, commands - 1), { atMost: entries });
   /** The length of the log when a read began, and the length of the prefix that it returned. */
   const Reads = listOf(record({ mustSee: Length, saw: optional(Length) }), { atMost: Math.max(1, reads) });
 
@@ -61,19 +63,6 @@ export const replicatedLog = (constants: ReplicatedLog) => {
           s.applied[r] = s.log.slice(0, length);
         },
       },
-      /** A replica applies its next command. The first replica to reach an index shows what was committed there. */
-      applyEntry: {
-        when: incremental,
-        params: { r: Replica, index: Length, command: Command },
-        guard: {
-          next: (s, { r, index }) => index === s.applied[r].length + 1,
-          agrees: (s, { index, command }) => index > s.log.length || s.log[index - 1] === command,
-        },
-        effect: (s, { r, index, command }) => {
-          if (index > s.log.length) s.log.push(command);
-          s.applied[r].push(command);
-        },
-      },
       beginRead: {
         when: reads > 0,
         guard: { room: (s) => s.reads.length < reads },
@@ -95,37 +84,52 @@ export const replicatedLog = (constants: ReplicatedLog) => {
     },
 
     invariants: {
+      /** Every replica has applied a prefix of the log. */
       appliedIsCommitted: (s) => Replica.every((r) => isPrefix(s.applied[r], s.log)),
+      /** A read sees all that was committed when it began. */
       readsAreFresh: when(reads > 0, (s) => s.reads.every(({ mustSee, saw }) => saw === null || saw >= mustSee)),
+      /** The log holds only commands that a client has submitted. */
+      validity: when(requests, (s) => s.log.every((command) => isSubmitted(clientsOf(s), command))),
+      /** No command is in the log twice, and every acknowledged command is in it. */
+      exactlyOnce: when(requests, (s) => {
+        const logged = new Set(s.log);
+        const isKept = clientsOf(s).requests.every(
+          (request, command) => request.acknowledgedAt === null || logged.has(command),
+        );
+        return isKept && logged.size === s.log.length;
+      }),
+      /** A command that was acknowledged before another was submitted comes before it in the log. */
+      realTimeOrder: when(requests, (s) => {
+        let newest = -1;
+        return s.log.every((command) => {
+          newest = Math.max(newest, command);
+          return newest < (clientsOf(s).requests[command]?.acknowledgedAt ?? commands);
+        });
+      }),
     },
     steps: { appendOnly: (before, after) => isPrefix(before.log, after.log) },
     witnesses: { everyoneApplies: (s) => Replica.every((r) => s.applied[r].length === entries) },
   });
-  if (!incremental) return plain;
+  const longForm = makeIncremental(plain, { Replica, entries, commands });
+  const shortForm = withFollowGuards(plain, { apply: { committed: (s, { length }) => length <= s.log.length } });
+  const log = incremental ? longForm : (shortForm as typeof longForm);
 
-  const { commit, apply } = plain.actions;
-  const actions: typeof plain.actions = {
-    ...plain.actions,
-    commit: {
-      ...commit,
-      effect: (s, { batch, appliedBy }) => {
-        for (const command of batch) s.log.push(command);
-        if (appliedBy !== null) resizePrefix(s.applied[appliedBy], s.log, s.log.length);
+  const withClients = addClients(log, {
+    commands,
+    guards: {
+      commit: {
+        submitted: (s, { batch }) => batch.every((command) => isSubmitted(s, command)),
+        once: (s, { batch }) => batch.every((command, i) => !s.log.includes(command) && batch.indexOf(command) === i),
+      },
+      applyEntry: {
+        submitted: (s, { command }) => isSubmitted(s, command),
+        once: (s, { index, command }) => index <= s.log.length || !s.log.includes(command),
       },
     },
-    apply: {
-      ...apply,
-      guard: { committed: (s, { length }) => length <= s.log.length },
-      effect: (s, { r, length }) => resizePrefix(s.applied[r], s.log, length),
-    },
-  };
-  return { ...plain, actions };
-};
-
-/** Makes a prefix of the log shorter or longer, without copying the part that stays. */
-const resizePrefix = (prefix: number[], log: readonly number[], length: number): void => {
-  if (length < prefix.length) prefix.length = length;
-  while (prefix.length < length) prefix.push(log[prefix.length]);
+    isCommitted: (s, command) => s.log.includes(command),
+  });
+  // Without requests, the spec has neither the clients' variable nor their actions.
+  return requests ? withClients : (log as typeof withClients);
 };
 
 replicatedLog.followDefaults = { entries: 250_000, commands: 1_000_000, reads: 250_000, incremental: true };

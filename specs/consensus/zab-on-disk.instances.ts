@@ -52,6 +52,19 @@ export const refined = instance(
   { name: "refined", symmetry: true, bounds, expect: { states: 496, generated: 2_988, depth: 21 } },
 );
 
+/** Transactions of one epoch differ, so their order matters. */
+export const twoCommands = instance(
+  zabOnDisk,
+  { servers: 2, epochs: 2, transactions: 2, values: 2, refines: true },
+  { name: "two-commands", symmetry: true, bounds, expect: { states: 4_628, generated: 11_976, depth: 22 } },
+);
+/** Clients submit two commands, and may retry them with the next leader. */
+export const requests = instance(
+  zabOnDisk,
+  { servers: 2, epochs: 2, transactions: 2, values: 2, refines: true, requests: true },
+  { name: "requests", symmetry: true, bounds, expect: { states: 4_941, generated: 14_050, depth: 27 } },
+);
+
 const [s1, s2, s3] = ids("server", 3).values;
 
 /**
@@ -215,5 +228,37 @@ export const savesAhead = mutant(refined, "a server saves a snapshot of more tha
 export const dropsAcknowledged = mutant(refined, "a late part of a history removes an acknowledged transaction", {
   actions: { writeHistory: { guard: { keepsAcknowledged: always } } },
   breaks: "acknowledgedIsKept",
+  after: 11,
+});
+
+export const storesBackwards = mutant(twoCommands, "a server stores a batch of proposals in reverse order", {
+  actions: {
+    ack: {
+      effect: (s, args) => {
+        const { history } = s.server[args.p];
+        const before = history.length;
+        twoCommands.spec.actions.ack.effect(s, args);
+        const batch = history.slice(before);
+        // Only proposals of one epoch are sent together.
+        if (batch.every(({ epoch }) => epoch === batch[0].epoch)) history.splice(before, batch.length, ...batch.reverse());
+      },
+    },
+  },
+  breaks: "replicatedLog",
+  after: 15,
+  also: ["totalOrder", "leaderHasCommitted", "acknowledgedIsKept"],
+});
+
+export const inventsCommand = mutant(requests, "a leader proposes another command than the one that it was sent", {
+  actions: { propose: { effect: (s, { p }) => requests.spec.actions.propose.effect(s, { p, value: 1 }) } },
+  breaks: "replicatedLog",
+  after: 10,
+});
+
+export const proposesRetry = mutant(requests, "a leader looks for a retried command only among those that it has delivered", {
+  actions: {
+    propose: { guard: { notInLog: (s, { p, value }) => s.server[p].delivered.every((one) => one.value !== value) } },
+  },
+  breaks: "replicatedLog",
   after: 11,
 });

@@ -53,6 +53,19 @@ export const asyncReplies = instance(
   { name: "async-replies", symmetry: true, expect: { states: 2_654, generated: 20_783, depth: 16 } },
 );
 
+/** Entries of one epoch differ, so their order matters. */
+export const twoCommands = instance(
+  leaderFollowerEpochs,
+  { mode: "sync", replicas: 2, epochs: 2, entries: 2, values: 2, refines: true },
+  { name: "two-commands", symmetry: true, expect: { states: 5_699, generated: 47_923, depth: 16 } },
+);
+/** Clients submit two commands, and may retry them with the next leader. */
+export const requests = instance(
+  leaderFollowerEpochs,
+  { mode: "sync", replicas: 2, epochs: 2, entries: 2, values: 2, refines: true, requests: true },
+  { name: "requests", symmetry: true, expect: { states: 8_581, generated: 79_808, depth: 21 } },
+);
+
 const [r1, r2, r3] = ids("replica", 3).values;
 const leaders = [r1, r3, r1, r3];
 const entryOf = (epoch: number) => ({ epoch, value: 0 });
@@ -156,4 +169,32 @@ export const overwritesApplied = mutant(asyncReplies, "a follower overwrites ent
   actions: { acceptEntries: { guard: { keepsApplied: always } } },
   breaks: "appliedWasCommitted",
   after: 9,
+});
+
+export const storesBackwards = mutant(twoCommands, "a follower stores the commands of a batch in reverse order", {
+  actions: {
+    acceptEntries: {
+      effect: (s, { r, after, upTo }) => {
+        twoCommands.spec.actions.acceptEntries.effect(s, { r, after, upTo });
+        const { log, epoch } = s.replica[r];
+        const batch = s.epoch[epoch].log.slice(after, upTo).reverse();
+        for (const [i, { value }] of batch.entries()) log[after + i] = { epoch: log[after + i].epoch, value };
+      },
+    },
+  },
+  breaks: "replicatedLog",
+  after: 8,
+  also: ["logsMatch", "committedSurvives", "appliedAgree"],
+});
+
+export const inventsCommand = mutant(requests, "a leader logs another command than the one that it was sent", {
+  actions: { appendEntry: { effect: (s, { r }) => requests.spec.actions.appendEntry.effect(s, { r, value: 1 }) } },
+  breaks: "replicatedLog",
+  after: 7,
+});
+
+export const logsRetry = mutant(requests, "a leader logs a retried command again", {
+  actions: { appendEntry: { guard: { notInLog: always } } },
+  breaks: "replicatedLog",
+  after: 8,
 });

@@ -15,6 +15,12 @@ const loadMutant = async (spec: string, exportName: string) => {
 test.for([
   ["raft-disk", "replicatedLog", "commitsOldEntry"],
   ["raft-disk", "replicatedLog", "readsStale"],
+  ["raft-disk", "replicatedLog", "inventsCommand"],
+  ["zab-on-disk", "replicatedLog", "inventsCommand"],
+  ["zab-on-disk", "replicatedLog", "storesBackwards"],
+  ["multi-paxos-on-disk", "replicatedLog", "inventsCommand"],
+  ["primary-backup-on-disk", "replicatedLog", "inventsOperation"],
+  ["leader-follower-epochs", "replicatedLog", "inventsCommand"],
   ["zab-on-disk", "replicatedLog", "ignoresCurrentEpoch"],
   ["multi-paxos-on-disk", "replicatedLog", "earliestDecides"],
   ["primary-backup-on-disk", "replicatedLog", "answersAlone"],

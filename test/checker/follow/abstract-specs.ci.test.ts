@@ -44,6 +44,33 @@ test("a replica cannot apply what is not committed, skip an index or apply one t
   );
 });
 
+test("a replica cannot apply what is not committed when the plain form is followed", () => {
+  const log = follow(two, expectingFailure);
+  log.commit({ batch: [1], appliedBy: null });
+  log.apply({ r: "replica1", length: 1 });
+  expect(() => log.apply({ r: "replica2", length: 2 })).toThrow("is disabled: committed");
+});
+
+test("a log with requests rejects an invented command, a repeat and an early acknowledgement", () => {
+  const acknowledgeFirst = () => {
+    const log = follow(replicatedLog, { replicas: ["a", "b"], requests: true }, expectingFailure);
+    log.submit({ command: 0 });
+    log.applyEntry({ r: "a", index: 1, command: 0 });
+    log.applyEntry({ r: "b", index: 1, command: 0 });
+    log.acknowledge({ command: 0 });
+    log.acknowledge({ command: 0 });
+    log.submit({ command: 1 });
+    return log;
+  };
+  const applySecond = (command: number) => () =>
+    acknowledgeFirst().applyEntry({ r: "a", index: 2, command });
+  expect(acknowledgeFirst().$finish().verdict).toBe("conforms");
+  expect(applySecond(1)).not.toThrow();
+  expect(applySecond(2)).toThrow("is disabled: submitted");
+  expect(applySecond(0)).toThrow("is disabled: once");
+  expect(() => acknowledgeFirst().acknowledge({ command: 1 })).toThrow("is disabled: committed");
+});
+
 test("a long replicated log conforms until a replica applies another command", () => {
   const log = follow(replicatedLog, { replicas: ["a", "b", "c"] }, expectingFailure);
   for (let index = 1; index <= OPERATIONS; index++) {
