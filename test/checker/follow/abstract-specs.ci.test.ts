@@ -53,7 +53,8 @@ test("a replica cannot apply what is not committed when the plain form is follow
 
 test("a log with requests rejects an invented command, a repeat and an early acknowledgement", () => {
   const acknowledgeFirst = () => {
-    const log = follow(replicatedLog, { replicas: ["a", "b"], requests: true }, expectingFailure);
+    const constants = { replicas: ["a", "b"], entries: 3, commands: 3, reads: 0, requests: true };
+    const log = follow(replicatedLog, constants, expectingFailure);
     log.submit({ command: 0 });
     log.applyEntry({ r: "a", index: 1, command: 0 });
     log.applyEntry({ r: "b", index: 1, command: 0 });

@@ -55,6 +55,12 @@ test.for([
   expect(result.states).toBe(states);
 });
 
+// Its digest covers every action of the abstract spec, including those that are turned off.
+test("a released checkpoint of an instance that refines the replicated log resumes", async () => {
+  const result = await createProject("11b5da1a").check("zab-on-disk/refined");
+  expect(result.checkpoint).toEqual({ from: expect.any(Number) });
+});
+
 test.for(["outbox/fixed", "./shop.mjs#till"])(
   "a released checkpoint of the program %s resumes, and counts as a fresh search does",
   async (target) => {
