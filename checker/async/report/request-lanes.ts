@@ -4,6 +4,7 @@ import type { Colors } from "../../report/colors.ts";
 import { escapeControlCharacters } from "../../report/text-layout.ts";
 import type { ScheduleStep } from "../result.ts";
 import { formatLane, formatLocation, shorten } from "./step-text.ts";
+import { findFittingLength, measureWidth, padToWidth } from "./text-width.ts";
 
 const TOTAL_WIDTH = 84;
 const MIN_LANE_WIDTH = 24;
@@ -26,9 +27,10 @@ const omitApplication = (text: string, app: string): string =>
 const wrapText = (text: string, width: number): string[] => {
   const lines: string[] = [];
   let rest = shorten(escapeControlCharacters(shortenSql(text)), MAX_CELL_LENGTH);
-  while (rest.length > width) {
-    const space = rest.lastIndexOf(" ", width);
-    const end = space > width / 3 ? space : width;
+  while (measureWidth(rest) > width) {
+    const fitting = findFittingLength(rest, width);
+    const space = rest.lastIndexOf(" ", fitting);
+    const end = space > fitting / 3 ? space : fitting;
     lines.push(rest.slice(0, end));
     rest = `  ${rest.slice(end).trimStart()}`;
   }
@@ -41,7 +43,8 @@ export const formatLanes = (steps: readonly ScheduleStep[], colors: Colors): str
     .sort((a, b) => a.number - b.number);
   const lanes = [...new Set(requests.map(formatLane))];
   const width = Math.max(MIN_LANE_WIDTH, Math.floor(TOTAL_WIDTH / lanes.length));
-  const joinCells = (cells: string[]) => cells.map((cell) => cell.padEnd(width)).join(SEPARATOR);
+  const joinCells = (cells: string[]) =>
+    cells.map((cell) => padToWidth(cell, width)).join(SEPARATOR);
   const formatRow = (number: string, row: string) =>
     `  ${number.padStart(String(steps.length - 1).length)}  ${row}`.trimEnd();
 
