@@ -34,7 +34,7 @@ interface NamedTarget {
   readonly mutant?: string;
 }
 
-interface ProgressContext {
+export interface ProgressContext {
   readonly signal: AbortSignal;
   readonly status: StatusLine;
 }

@@ -5,12 +5,13 @@ import { clearLine, cursorTo } from "node:readline";
  * On a terminal, one line that is overwritten in place. In a log or pipe, a new line at intervals.
  */
 export interface StatusLine {
-  readonly show: (text: (columns: number) => string) => void;
+  /** `firstLogMs` is how long a log waits for its first line. */
+  readonly show: (text: (columns: number) => string, firstLogMs?: number) => void;
   readonly clear: () => void;
 }
 
 const REFRESH_MS = 100;
-const LOG_INTERVAL_MS = 30_000;
+export const LOG_INTERVAL_MS = 30_000;
 const LOG_COLUMNS = 120;
 
 /** `clock` returns milliseconds. */
@@ -19,16 +20,18 @@ export const createStatusLine = (
   clock = () => performance.now(),
 ): StatusLine => {
   let isVisible = false;
+  let hasLogged = false;
   let lastWriteMs = stream.isTTY ? 0 : clock();
   const wipe = () => {
     clearLine(stream, 0);
     cursorTo(stream, 0);
   };
   return {
-    show: (text) => {
+    show: (text, firstLogMs = LOG_INTERVAL_MS) => {
       const now = clock();
       if (!stream.isTTY) {
-        if (now - lastWriteMs < LOG_INTERVAL_MS) return;
+        if (now - lastWriteMs < (hasLogged ? LOG_INTERVAL_MS : firstLogMs)) return;
+        hasLogged = true;
         stream.write(`${text(LOG_COLUMNS)}\n`);
         lastWriteMs = now;
         return;

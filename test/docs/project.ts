@@ -32,7 +32,11 @@ export const runLine = (folder: string, line: string): CommandResult => {
     encoding: "utf8",
   });
   if (error) throw error;
-  return { status, output: stdout.trimEnd() };
+  // On a busy machine, an application takes long enough to start for a line of progress.
+  return {
+    status,
+    output: stdout.replace(/^(starting\b.*|.*, busy for) \d+ s {2}.*\n/gm, "").trimEnd(),
+  };
 };
 
 const install = (folder: string): void => {

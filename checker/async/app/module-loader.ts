@@ -5,6 +5,7 @@ import NodeModule from "node:module";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { runOutside } from "../sandbox/host.ts";
+import { pulse } from "../sandbox/pulse.ts";
 import { getSourceFile, type SourceFile } from "./source-file.ts";
 
 export interface Module {
@@ -51,6 +52,7 @@ export abstract class ModuleLoader {
   }
 
   protected evaluate(file: SourceFile): Module {
+    pulse();
     const { path, folder } = file;
     const { run, imports } = file.compile();
     const parent = this.modules.get(this.entry) ?? null;

@@ -1,9 +1,8 @@
 // The SQL that makes a database repeatable: a virtual clock, seeded UUIDs, and a fast reset.
 
+import { MAX_SHOWN_ROWS } from "../report/step-text.ts";
 import { START_TIME_MS } from "../sandbox/host.ts";
 import { CLOCK_KEYWORDS } from "./sql-text.ts";
-
-const MAX_SHOWN_ROWS = 20;
 
 /** A built-in function is called by its OID, so it must be renamed rather than replaced. */
 const replaceClock = (name: string): string => `
@@ -156,5 +155,7 @@ export const SEAL_SQL: string = `set search_path = pg_catalog; create schema quo
 export const TABLE_SIZES_SQL =
   "select * from quorate.summarize('select to_jsonb(count(*)) from only %s')";
 
-export const TABLE_CONTENTS_SQL: string = `select * from quorate.summarize(
-  'select jsonb_agg(t.*) from (table only %s limit ${MAX_SHOWN_ROWS}) t') where value is not null`;
+/** A row that was written last stands last. The rows travel as text, since jsonb sorts the columns. */
+export const TABLE_CONTENTS_SQL: string = `select name, (value #>> '{}')::json from quorate.summarize(
+  'select to_jsonb(json_agg(fields order by place)::text) from (select ctid, to_json(t.*) from only %s t
+    order by ctid desc limit ${MAX_SHOWN_ROWS}) newest (place, fields)') where value is not null`;

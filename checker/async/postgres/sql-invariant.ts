@@ -44,7 +44,12 @@ export class SqlInvariant {
       );
     else if (values.includes("false"))
       simulation.fail(
-        { kind: "violated", property: name, message: `the invariant ${name} does not hold` },
+        {
+          kind: "violated",
+          property: name,
+          query: this.sql,
+          message: `the invariant ${name} does not hold`,
+        },
         this.at,
       );
     else if (values.includes("null"))

@@ -6,6 +6,7 @@ import { NO_COLORS } from "../../report/colors.ts";
 import type { ResultSummary } from "../../report/last-line.ts";
 import type { ScenarioResult, SourceLocation } from "../result.ts";
 import { formatSteps } from "./scenario-text.ts";
+import { splitQuery } from "./step-text.ts";
 
 export const summarizeScenario = ({
   target,
@@ -47,7 +48,7 @@ export const collectScenarioFindings = (
       isProperty: false,
       type: verdict,
       message: headline,
-      traceLines: [...details, ...traceLines],
+      traceLines: [...details, ...splitQuery(counterexample?.query), ...traceLines],
       steps,
       ...(at && { at }),
     },

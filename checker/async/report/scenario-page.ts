@@ -3,11 +3,12 @@
 
 import { readFileSync } from "node:fs";
 import { renderDocument } from "../../report/page/document.ts";
-import type { State, TraceData } from "../../report/page/page-data.ts";
+import type { State, TraceData, TraceFacts } from "../../report/page/page-data.ts";
 import { diffJson } from "../../report/page/trace-data.ts";
 import type { StepEvent, TracedMessage } from "../../report/trace-events.ts";
+import type { Json } from "../../result.ts";
 import type { Counterexample, ScheduleStep, SourceLocation } from "../result.ts";
-import { formatLane, formatLocation, shorten } from "./step-text.ts";
+import { formatLane, formatLocation, MAX_SHOWN_ROWS, shorten, splitQuery } from "./step-text.ts";
 
 const MAX_LABEL_LENGTH = 32;
 const MAX_SOURCE_LENGTH = 400;
@@ -17,18 +18,18 @@ export const renderScenarioPage = (
   counterexample: Counterexample,
   replayCommand: string,
 ): string => {
-  const { message, at } = counterexample;
   const steps = counterexample.steps.map(moveToRequestLane);
   const lanes = listLanes(steps);
-  const states = steps.map((step) => listLaneStates(step, lanes));
+  const databases = findDatabases(steps, lanes);
+  const states = steps.map((step) => listLaneStates(step, lanes, databases));
   const facts = {
     processes: lanes.map((name) => ({ name, at: [name] })),
     shapes: Object.fromEntries(lanes.map((name) => [name, { kind: "record", fields: {} }])),
     messages: steps.flatMap(listMessages),
     steps: steps.map((_, index) => describeEvent(steps, index)),
-    ...(at && { source: { says: message.split("\n")[0], at: formatLocation(at) } }),
+    ...explainFailure(counterexample),
+    databases: { names: [...databases.keys()], maxRows: MAX_SHOWN_ROWS },
     actions: {},
-    why: message.split("\n"),
     because: [],
   };
   const data = {
@@ -43,6 +44,8 @@ export const renderScenarioPage = (
       source: step.at && quoteSource(step.at),
       patch: index === 0 ? [] : diffJson(states[index - 1], states[index]),
     })),
+    // Rows do not fit into a lane. The details of each step have them.
+    hidden: [...databases].flatMap(([name, tables]) => tables.map((table) => `${name}.${table}`)),
     command: replayCommand,
   };
   const title = `${counterexample.property ?? counterexample.kind} – ${target}`;
@@ -92,9 +95,51 @@ const describeFailure = ({ kind, property, message }: Counterexample): Partial<T
     : { kind: "invariant", property };
 };
 
-const listLaneStates = ({ state }: ScheduleStep, lanes: readonly string[]): State =>
+/** The headline names a broken invariant already, so its SQL takes the place of the message. */
+const explainFailure = ({
+  message,
+  query,
+  at,
+}: Counterexample): Pick<TraceFacts, "source" | "why"> => {
+  const why = query === undefined ? message.split("\n") : splitQuery(query);
+  const quote = query === undefined ? { says: why[0] } : { text: why.join("\n") };
+  return { why, ...(at && { source: { ...quote, at: formatLocation(at) } }) };
+};
+
+const isRecord = (value: Json | undefined): value is { [name: string]: Json } =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+const holdsTables = (state: Json): boolean =>
+  isRecord(state) &&
+  Object.values(state).every((rows) => Array.isArray(rows) && rows.every(isRecord));
+
+/** Finds the lanes whose state is always a list of rows for each table, and those tables' names. */
+const findDatabases = (
+  steps: readonly ScheduleStep[],
+  lanes: readonly string[],
+): Map<string, string[]> => {
+  const databases = new Map<string, string[]>();
+  for (const name of lanes) {
+    const states = steps.flatMap(({ state }) => (Object.hasOwn(state, name) ? [state[name]] : []));
+    if (states.length === 0 || !states.every(holdsTables)) continue;
+    databases.set(name, [...new Set(states.flatMap((tables) => Object.keys(tables!)))].sort());
+  }
+  return databases;
+};
+
+const listLaneStates = (
+  { state }: ScheduleStep,
+  lanes: readonly string[],
+  databases: ReadonlyMap<string, readonly string[]>,
+): State =>
   Object.fromEntries(
-    lanes.map((name) => [name, Object.hasOwn(state, name) ? { state: state[name] } : {}]),
+    lanes.map((name) => {
+      const own = Object.hasOwn(state, name) ? state[name] : undefined;
+      const tables = databases.get(name);
+      if (tables === undefined) return [name, own === undefined ? {} : { state: own }];
+      // A database leaves out its empty tables.
+      return [name, { ...Object.fromEntries(tables.map((table) => [table, []])), ...Object(own) }];
+    }),
   );
 
 const listMessages = ({ text, actor, message }: ScheduleStep, step: number): TracedMessage[] => {

@@ -39,6 +39,13 @@ export interface PageStep extends Pick<TraceStep, "action" | "args"> {
   readonly source?: SourceQuote | undefined;
 }
 
+/** The lanes of a scenario whose state is a list of rows for each table. */
+export interface DatabaseLanes {
+  readonly names: readonly string[];
+  /** A table with this many rows may have more. */
+  readonly maxRows: number;
+}
+
 /** What was derived from a trace and its spec. */
 export interface TraceFacts {
   readonly processes: readonly Process[];
@@ -54,6 +61,7 @@ export interface TraceFacts {
   readonly fullExplanation?: readonly string[];
   readonly because: readonly Reason[];
   readonly fairness?: FairnessAdvice | undefined;
+  readonly databases?: DatabaseLanes;
 }
 
 export interface TraceData extends Pick<Trace, "target" | "mutant" | "kind" | "property" | "loop"> {

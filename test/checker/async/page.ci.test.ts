@@ -4,11 +4,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { explore } from "../../../checker/async/index.ts";
+import { explore, realPostgres, scenarioText } from "../../../checker/async/index.ts";
 import { renderScenarioPage } from "../../../checker/async/report/scenario-page.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { openBrowser, openPage } from "../report/browser.ts";
 import { checkout, claimThenCharge } from "./payments.ts";
+import { runProgram } from "./postgres/programs.ts";
 
 const file = join(temporaryFolder("suite"), "trace.html");
 
@@ -53,4 +54,38 @@ test("the page makes room for long statements, and opens with whole rows", async
   expect(await page.evaluate(isCut)).toBe(false);
   const labels = await page.locator(".message text:not(.spare)").allTextContents();
   expect(labels).toContainEqual(expect.stringMatching(/^select( guest( from)?)?…$/));
+});
+
+test("a broken SQL invariant is shown with its query, and tables as tables of plain text", async () => {
+  const markup = "<img src=x onerror=alert(1)></script>";
+  const query = `select quantity >= 0 /* ${markup} */ from stock`;
+  const postgres = realPostgres(`
+    create table stock (quantity int, item text, "<b>" text);
+    insert into stock values (1, '${markup}', null);
+    create table log as select generate_series(1, 30) as n`);
+  const result = await explore(async (world) => {
+    const db = postgres.attach(world);
+    db.invariant("inStock", query);
+    await runProgram(db.url, ["update stock set quantity = -1; insert into log values (31)"]);
+  });
+  expect(scenarioText(result)).toMatch(
+    /× the invariant inStock does not hold.*\n {4}select quantity/,
+  );
+
+  writeFileSync(file, renderScenarioPage("stock", result.counterexample!, "quorate check"));
+  const browser = await openBrowser();
+  onTestFinished(() => browser.close());
+  const { page, problems } = await openPage(browser, pathToFileURL(file).href);
+  expect(await page.textContent("header .facts")).toContain(query);
+  expect(await page.textContent(".why pre")).toBe(query);
+  const changed = page.locator(".step > .scroll .rows");
+  expect(await changed.locator("caption").allTextContents()).toEqual([
+    "log in db (the 20 newest rows)",
+    "stock in db",
+  ]);
+  const readCells = (selector: string) => changed.locator(selector).allTextContents();
+  expect(await readCells("th[scope=col]")).toEqual(["n", "quantity", "item", "<b>"]);
+  expect(await readCells(".removed td")).toEqual(["1", markup, "null"]);
+  expect(await readCells(".added td")).toEqual(["31", "-1", markup, "null"]);
+  expect(problems).toEqual([]);
 });

@@ -4,6 +4,7 @@ import type { Json } from "../../../result.ts";
 import type { Shape } from "../../state-shape.ts";
 import type { StepEvent, TracedMessage } from "../../trace-events.ts";
 import type { PageStep, State, TraceData, TraceFacts } from "../page-data.ts";
+import { renderTables } from "./database-tables.ts";
 import { type Child, code, el, toNodes } from "./dom.ts";
 import type { ExplorePanel } from "./explore-panel.ts";
 import { renderVariable } from "./state-table.ts";
@@ -26,7 +27,7 @@ export interface StepPanel {
 const link = (step: number) => el("a", { href: `#step-${step}` }, `step ${step}`);
 
 /** Renders the changes grouped by process or variable, so that each name appears once. */
-const renderChanges = ({ processes, shapes }: TraceFacts, before: State, now: State) => {
+const renderChanges = ({ processes, shapes, databases }: TraceFacts, before: State, now: State) => {
   const groups = [
     ...processes,
     ...Object.keys(now)
@@ -35,7 +36,7 @@ const renderChanges = ({ processes, shapes }: TraceFacts, before: State, now: St
   ];
   return groups.flatMap(({ name, at: path }) => {
     const shape = path.length === 2 ? shapes[path[0]].of : shapes[path[0]];
-    if (shape?.kind === "network") return [];
+    if (shape?.kind === "network" || databases?.names.includes(name)) return [];
     const found = listChanges("", getAtPath(before, path), getAtPath(now, path), shape);
     return found.length === 0
       ? []
@@ -110,6 +111,11 @@ const renderEffects = (
     ...sent.map((message) => renderMessage("sent", message, describeFate(message))),
   ];
   const changeRows = renderChanges(facts, states[index - 1], states[index]);
+  const { databases } = facts;
+  const tables =
+    databases?.names.flatMap((name) =>
+      renderTables(name, states[index - 1][name], states[index][name], databases, "changed"),
+    ) ?? [];
   return [
     el(
       "h2",
@@ -123,9 +129,10 @@ const renderEffects = (
       el("table", { class: "messages" }, messageRows),
     ],
     el("h3", {}, "Changed"),
-    changeRows.length === 0
-      ? el("p", {}, messageRows.length > 0 ? "nothing else" : "nothing")
-      : el("table", { class: "changes" }, changeRows),
+    tables,
+    changeRows.length > 0 && el("table", { class: "changes" }, changeRows),
+    changeRows.length + tables.length === 0 &&
+      el("p", {}, messageRows.length > 0 ? "nothing else" : "nothing"),
   ];
 };
 
@@ -180,7 +187,11 @@ export const createStepPanel = (
       "details",
       { open: isStateOpen || index === 0 },
       el("summary", {}, "Full state"),
-      Object.keys(now).map((name) => renderVariable(name, now, before, facts.shapes[name])),
+      Object.keys(now).map((name) =>
+        facts.databases?.names.includes(name)
+          ? renderTables(name, before[name], now[name], facts.databases, "all")
+          : renderVariable(name, now, before, facts.shapes[name]),
+      ),
     );
     details.addEventListener("toggle", () => {
       if (index > 0) isStateOpen = details.open;
