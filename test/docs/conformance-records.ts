@@ -61,6 +61,7 @@ export const FAULT_NAMES: Readonly<Record<string, string>> = {
   duplication: "duplicated messages",
   reordering: "reordered messages",
   delay: "late messages",
+  replay: "old messages that arrive again much later",
   partition: "partitions",
   pause: "pauses",
   crash: "crashes",

@@ -31,12 +31,13 @@ const stepFields = z.discriminatedUnion("action", [
   z.object({ action: z.literal("restart"), kept: natural }),
 ]);
 const swarm = natural.optional();
+const replays = z.literal(true).optional();
 const recordedRun = z.object({
   setup: z.string(),
   nodes: natural,
   source: z.union([
-    z.object({ swarm, seed: natural }),
-    z.object({ swarm, tape: z.array(natural) }),
+    z.object({ swarm, replays, seed: natural }),
+    z.object({ swarm, replays, tape: z.array(natural) }),
     z.object({
       swarm,
       steps: z.array(z.object({ id: natural, node: z.string() }).and(stepFields)),
@@ -44,9 +45,14 @@ const recordedRun = z.object({
   ]),
 });
 
-/** Format 2 adds swarm runs and lists of steps. */
-const chooseFormat = ({ source }: RecordedRun): string =>
-  "steps" in source || source.swarm !== undefined ? "2" : "1";
+/** Format 2 adds swarm runs and lists of steps. Format 3 adds the fault that replays old messages. */
+const FORMATS = ["1", "2", "3"];
+
+/** Returns the oldest format that can hold the run. */
+const chooseFormat = ({ source }: RecordedRun): string => {
+  if (source.replays) return "3";
+  return "steps" in source || source.swarm !== undefined ? "2" : "1";
+};
 
 const MAX_DECODED_BYTES = 2 ** 26;
 
@@ -63,7 +69,7 @@ export const decodeRun = (code: string): RecordedRun => {
 
 const parseCode = (code: string): RecordedRun | undefined => {
   const [format, data = ""] = code.split(".");
-  if (format !== "1" && format !== "2") return undefined;
+  if (!FORMATS.includes(format)) return undefined;
   try {
     const bytes = Buffer.from(data, "base64url");
     const run = JSON.parse(

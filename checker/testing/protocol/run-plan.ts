@@ -8,7 +8,7 @@ import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import type { FailedRun, PlanResult, RunSize } from "../../conform/plan-result.ts";
-import { runSetup, type SetupRun } from "./plan-run.ts";
+import { createSwarmSource, runSetup, type SetupRun } from "./plan-run.ts";
 import { decodeRun, encodeRun, type RecordedRun } from "./replay-code.ts";
 import { shrinkRun } from "./shrink-run.ts";
 
@@ -135,7 +135,7 @@ function* listRuns(plan: ConformancePlan, options: PlanOptions): Iterable<Record
     throw new SpecError(`runs: expected a whole number of at least 1, got ${runs}.`);
   for (let next = seed; next < seed + runs; next++) {
     const isSwarm = plan.swarm && Math.floor(next / names.length) % 2 === 1;
-    const source = isSwarm ? { seed: next, swarm: next } : { seed: next };
+    const source = isSwarm ? createSwarmSource(next) : { seed: next };
     yield { setup: names[next % names.length], nodes, source };
   }
 }

@@ -32,7 +32,7 @@ const isAsynchronous = (setup: ConformanceSetup, source: RunSource): boolean => 
 /** A decision of 0 is the simplest one, so this removes faults, requests and delays. */
 const shrinkDecisions = (
   setup: ConformanceSetup,
-  { swarm }: RunSource,
+  { swarm, replays }: RunSource,
   failed: SetupRun,
   budget: number,
 ): RunSource => {
@@ -40,14 +40,14 @@ const shrinkDecisions = (
   let stepsLeft = budget;
   const tape = shrink(failed.tape, (candidate) => {
     if (stepsLeft <= 0) return false;
-    const run = runSetup(setup, { tape: candidate, swarm }, { maxSteps, window: 1 });
+    const run = runSetup(setup, { tape: candidate, swarm, replays }, { maxSteps, window: 1 });
     stepsLeft -= run.statistics.events;
     if (run.failure?.kind !== failed.failure?.kind) return false;
     if (run.outcome.verdict !== failed.outcome.verdict) return false;
     maxSteps = run.statistics.events;
     return true;
   });
-  return { tape, swarm };
+  return { tape, swarm, replays };
 };
 
 const shrinkSteps = (setup: ConformanceSetup, source: RunSource, budget: number): RunSource => {

@@ -18,7 +18,6 @@ import { getSlotStatus, SLOTS, slotOf } from "./schema.ts";
 import { SlotMigrationMapping, type Types } from "./slot-migration.mapping.ts";
 
 const KEYS_PER_SLOT = 3;
-const SORT_KEYS = ["", "x"];
 /** Bounds on one slot, which no run should reach. */
 const MAX_MOVES = 500;
 const MAX_VALUES = 5_000;
@@ -32,8 +31,36 @@ const findKeys = (slot: number): string[] => {
 
 const pick = <T>(draw: Chooser, values: readonly T[]): T => values[draw.choose(values.length)];
 
+interface Load {
+  readonly clients: number;
+  readonly sortKeys: readonly string[];
+  /** The types of command, each as often as it is listed. */
+  readonly types: readonly ("put" | "get" | "delete" | "list")[];
+  /** The time before a message of a move is sent again. */
+  readonly resendMs: readonly [number, number];
+}
+
+const USUAL_LOAD: Load = {
+  clients: 4,
+  sortKeys: ["", "x"],
+  types: ["put", "put", "get", "delete", "list"],
+  resendMs: [50, 100],
+};
+
+/** A key has one row, so a delete removes it. A lost message stalls a move for many requests. */
+const SHORT_LIVED_KEYS: Load = {
+  clients: 8,
+  sortKeys: [""],
+  types: ["put", "put", "get", "delete", "delete"],
+  resendMs: [200, 400],
+};
+
 /** Clients mostly follow the last redirection, however old it is, and sometimes ask any node. */
-const createClients = (nodes: readonly NodeId[], keys: readonly string[]) => {
+const createClients = (
+  nodes: readonly NodeId[],
+  keys: readonly string[],
+  { sortKeys, types }: Load,
+) => {
   const redirections = new Map<string, number>();
   const lastTargets = new Map<number, NodeId>();
   const getSlot = (command: Types["command"]) => {
@@ -45,13 +72,13 @@ const createClients = (nodes: readonly NodeId[], keys: readonly string[]) => {
       const key = pick(draw, keys);
       if (draw.chance(0.2)) return { type: "move", slot: slotOf(key), to: pick(draw, nodes) };
       if (draw.chance(0.02)) return { type: "table" };
-      const sort = pick(draw, SORT_KEYS);
+      const sort = pick(draw, sortKeys);
       const fields = { key, ...(redirections.has(key) && { redirected: redirections.get(key) }) };
-      const type = pick(draw, ["put", "put", "get", "delete", "list"] as const);
+      const type = pick(draw, types);
       if (type === "put") return { type, ...fields, sort, value: `v${count}` };
       if (type !== "list") return { type, ...fields, sort };
-      const end = draw.chance(0.3) && { until: pick(draw, SORT_KEYS) };
-      return { type, ...fields, from: sort, ...end, most: 1 + draw.choose(SORT_KEYS.length) };
+      const end = draw.chance(0.3) && { until: pick(draw, sortKeys) };
+      return { type, ...fields, from: sort, ...end, most: 1 + draw.choose(sortKeys.length) };
     },
     to: (command: Types["command"], draw: Chooser): NodeId => {
       const target = lastTargets.get(getSlot(command));
@@ -82,7 +109,11 @@ const findUnfinishedMove = (
 
 /** Returns the plan for the hash-partitioned store, or for a copy of it with a seeded bug. */
 export const createHashPartitioningPlan = (protocol = hashPartitioning): ConformancePlan => {
-  const createSetup = (size: number, slots: readonly number[]): ConformanceSetup => {
+  const createSetup = (
+    size: number,
+    slots: readonly number[],
+    load = USUAL_LOAD,
+  ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const keys = slots.map(findKeys);
     const subjects = slots.map((slot) => `slot ${slot}`);
@@ -95,10 +126,11 @@ export const createHashPartitioningPlan = (protocol = hashPartitioning): Conform
     return defineSetup({
       instance: target,
       simulation: () => {
-        const { next, to, onReply } = createClients(nodes, keys.flat());
+        const { next, to, onReply } = createClients(nodes, keys.flat(), load);
         const simulation = kitSimulation(protocol, {
           nodes,
-          config: { again: [50, 100] },
+          config: { again: load.resendMs },
+          clients: load.clients,
           seconds: 3,
           next,
           to,
@@ -135,6 +167,7 @@ export const createHashPartitioningPlan = (protocol = hashPartitioning): Conform
     setups: {
       "one slot": (size) => createSetup(size, [0]),
       "two slots": (size) => createSetup(size, [0, SLOTS - 1]),
+      "short-lived keys": (size) => createSetup(size, [0], SHORT_LIVED_KEYS),
     },
     notChecked:
       "the router; refused commands; redirections that no node gave; Noted messages; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; checkpoints that take several steps; lost disks",

@@ -17,14 +17,21 @@ import { createCasMapping } from "./cas.mapping.ts";
 import type { KeyCommand, List } from "./schema.ts";
 import { store } from "./store.ts";
 
+interface Quorums {
+  readonly read: number;
+  readonly write: number;
+}
+
 interface SetupOptions {
   /** Returns R and W for a number of nodes (default: majorities). */
-  readonly quorums?: (nodes: number) => { readonly read: number; readonly write: number };
+  readonly quorums?: (nodes: number) => Quorums;
   readonly writeBack?: boolean;
   /** Clients retry at the same node. They never retry a `cas`, so they send none. */
   readonly retries?: boolean;
   /** Each request names its own quorums, which are at least those of `quorums`. */
   readonly ownQuorums?: boolean;
+  /** Returns the nodes' R and W, if they differ from `quorums`. Only a swarm run has `draw`. */
+  readonly nodeQuorums?: (nodes: number, draw?: Chooser) => Quorums;
 }
 
 const KEYS = ["k", "kl", "l"];
@@ -53,10 +60,18 @@ const majorities = (nodes: number) => {
   return { read: majority, write: majority };
 };
 
+const readOneWriteAll = (nodes: number): Quorums => ({ read: 1, write: nodes });
+const singleReplicas = (): Quorums => ({ read: 1, write: 1 });
+
+/** A node that ignores a request's quorum does harm only if its own is smaller. */
+const drawQuorums = (nodes: number, draw?: Chooser): Quorums =>
+  draw ? { read: draw.between(1, nodes), write: draw.between(1, nodes) } : singleReplicas();
+
 const createSetup =
   (protocol: typeof store, options: SetupOptions) =>
   (count: number): ConformanceSetup => {
     const { quorums = majorities, writeBack = true, retries = false, ownQuorums = false } = options;
+    const { nodeQuorums = quorums }: SetupOptions = options;
     const nodes = nameNodes(count);
     const { read, write } = quorums(count);
     const next = (draw: Chooser): KeyCommand | List => {
@@ -73,15 +88,14 @@ const createSetup =
         readRepair: draw.chance(0.5),
       };
     };
-    const settings = {
-      // A request's own quorums can then be larger or smaller than the node's.
-      ...(ownQuorums ? { read: 1, write: count } : { read, write }),
+    const common = {
       writeBack,
       retry: { milliseconds: [40, 80], times: 2 },
       // Small limits cause checkpoints. A write that may still be retried must not be forgotten.
       limits: { log: 20, writes: retries ? 1_000 : 2, chunk: { keys: 1, units: 1 } },
     };
-    const config = resolveConfig(protocol, { nodes, ...settings });
+    // The settings of the current run, which its mappings need too.
+    let settings = { ...common, ...nodeQuorums(count) };
     const target = instance(quorumCas, {
       replicas: count,
       read,
@@ -94,7 +108,8 @@ const createSetup =
     return defineSetup({
       instance: target,
       invariants: read + write > count,
-      simulation: () => {
+      simulation: (draw?: Chooser) => {
+        settings = { ...common, ...nodeQuorums(count, draw) };
         const simulation = kitSimulation(recordOwnMessages(protocol), {
           nodes,
           config: settings,
@@ -107,7 +122,14 @@ const createSetup =
           : simulation;
       },
       subjects: () => KEYS,
-      mapping: (key) => createCasMapping(target, protocol, config, key, KEYS),
+      mapping: (key) =>
+        createCasMapping(
+          target,
+          protocol,
+          resolveConfig(protocol, { nodes, ...settings }),
+          key,
+          KEYS,
+        ),
     });
   };
 
@@ -118,14 +140,19 @@ export const createQuorumStorePlan = (protocol: typeof store = store): Conforman
   setups: {
     majorities: createSetup(protocol, {}),
     "retried requests": createSetup(protocol, { retries: true }),
-    "read one, write all": createSetup(protocol, { quorums: (write) => ({ read: 1, write }) }),
+    "read one, write all": createSetup(protocol, { quorums: readOneWriteAll }),
     "no write-back": createSetup(protocol, { writeBack: false }),
-    "own quorums that overlap": createSetup(protocol, { ownQuorums: true }),
+    "own quorums that overlap": createSetup(protocol, {
+      ownQuorums: true,
+      nodeQuorums: readOneWriteAll,
+    }),
     "own quorums of any size": createSetup(protocol, {
       ownQuorums: true,
-      quorums: () => ({ read: 1, write: 1 }),
+      nodeQuorums: readOneWriteAll,
+      quorums: singleReplicas,
       writeBack: false,
     }),
+    "independent quorums": createSetup(protocol, { ownQuorums: true, nodeQuorums: drawQuorums }),
   },
   notChecked: [
     "the spec's invariants in the runs whose quorums need not overlap, which are not linearizable",

@@ -1,6 +1,7 @@
-// The simulated network. It gives each message its own latency, and may lose, duplicate or delay
-// it.
+// The simulated network. It gives each message its own latency, and may lose, duplicate, delay or
+// replay it.
 import type { NodeId, Protocol } from "../core.ts";
+import { MessageReplays } from "./replays.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { InFlightMessage, World } from "./world.ts";
 
@@ -14,15 +15,23 @@ export class SimulatedNetwork<P extends Protocol> {
   /** For each sender and receiver, the highest `order` delivered. It detects reordering. */
   private readonly arrived = new Map<NodeId, Map<NodeId, number>>();
   private readonly recentSenders: NodeId[] = [];
+  private readonly replays: MessageReplays<P>;
 
-  constructor(world: World<P>, machines: Readonly<Record<NodeId, SimulatedNode<P>>>) {
+  constructor(
+    world: World<P>,
+    machines: Readonly<Record<NodeId, SimulatedNode<P>>>,
+    replayProbability: number,
+  ) {
     this.world = world;
     this.machines = machines;
     for (const from of world.driver.nodes) {
       this.blocked.set(from, new Map());
       this.arrived.set(from, new Map());
     }
+    this.replays = new MessageReplays(world, (copy) => this.arrive(copy));
+    this.replays.probability = replayProbability;
     world.onSend = (flight) => this.send(flight);
+    world.onRestart = (node) => this.replays.handleRestart(node);
   }
 
   block(from: NodeId, to: NodeId): void {
@@ -37,6 +46,7 @@ export class SimulatedNetwork<P extends Protocol> {
 
   heal(): void {
     for (const links of this.blocked.values()) links.clear();
+    this.replays.probability = 0;
   }
 
   /** Returns the node that has sent the most of the latest messages. */
@@ -57,6 +67,7 @@ export class SimulatedNetwork<P extends Protocol> {
     const machine = this.machines[to];
     const { faults } = world.statistics;
     const { loss, duplication, delay } = world.rates;
+    this.replays.considerCopying(flight);
     // The outcomes are 0: deliver, 1: lose, 2: duplicate, 3: delay.
     const outcome =
       loss + duplication + delay > 0

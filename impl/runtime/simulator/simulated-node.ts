@@ -87,6 +87,7 @@ export class SimulatedNode<P extends Protocol> {
     const forgotten = disk.discarded - world.tape.choose(disk.discarded - gone + 1);
     const step = bootHost(world.driver, node, disk, forgotten);
     world.moved({ action: "restart", args: { node, forgotten } }, node, step);
+    world.onRestart(node);
     this.applyEffects(step);
   }
 

@@ -36,3 +36,13 @@ export const varySimulation = <P extends Protocol>(
     },
   };
 };
+
+/** Lets most runs replay old messages. A replay is a late duplicate, so it needs both faults. */
+export const addReplays = <P extends Protocol>(
+  simulation: Simulation<P>,
+  draw: Chooser,
+): Simulation<P> => {
+  const { duplication, delay } = resolveFaults(simulation.faults);
+  if (duplication === 0 || delay === 0) return simulation;
+  return { replayProbability: drawOneOf(draw, [0, 0.2, 0.7, 0.7]), ...simulation };
+};

@@ -93,8 +93,9 @@ export class World<P extends Protocol> {
     requests: this.ledger.requests,
     replies: this.ledger.replies,
   };
-  /** Hooks that the network and the clients set, to learn of each message and each reply. */
+  /** Hooks that the network and the clients set, to learn of messages, restarts and replies. */
   onSend: (flight: InFlightMessage<P>) => void = () => {};
+  onRestart: (node: NodeId) => void = () => {};
   onReply: (session: string, seq: number) => void = () => {};
   /** A node has given up on a request, which stays unanswered. */
   onNoAnswer: (session: string, seq: number) => void = () => {};

@@ -34,6 +34,18 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     faults: STORMY,
   },
   snapshots: { config: { keep: 2, batch: 3, synchronisation: [600, 600] }, retries: true },
+  // A round trip takes many heartbeats, so the leader resends what its followers already have.
+  "slow network": {
+    config: {
+      keep: 0,
+      heartbeat: [15, 15],
+      election: [700, 1_000],
+      synchronisation: [2_000, 2_000],
+    },
+    faults: { latency: 200, loss: 0.1, crashes: 1, partitions: 0.5, crashesOnAppend: 0.005 },
+    clients: 8,
+    seconds: 5,
+  },
 };
 
 /** Creates the plan for Zab with the key-value store, or for a mutant of it. */

@@ -1,7 +1,11 @@
 // Tests two kinds of run of a conformance setup. A swarm run draws its own mix of faults. A schedule
 // is a list of steps, which shrinking runs instead of the simulator's random decisions.
 import { expect, test } from "vitest";
-import { type RunSource, runSetup } from "../../../checker/testing/protocol/plan-run.ts";
+import {
+  createSwarmSource,
+  type RunSource,
+  runSetup,
+} from "../../../checker/testing/protocol/plan-run.ts";
 import { noFaults } from "../../../impl/runtime/simulator/faults.ts";
 import { ScheduleRecorder } from "../../../impl/runtime/simulator/schedule.ts";
 import { right } from "./vote-plan.ts";
@@ -23,7 +27,7 @@ const record = (source: RunSource) => {
 };
 
 test.each(SEEDS)("the schedule of swarm run %i repeats its steps exactly", (seed) => {
-  const { steps, events } = record({ seed, swarm: seed });
+  const { steps, events } = record(createSwarmSource(seed));
   expect(record({ steps, swarm: seed }).events).toEqual(events);
 });
 
@@ -31,7 +35,7 @@ test("swarm runs add only faults of the kinds that the setup enables", () => {
   const faults = { ...noFaults, partitions: 1e-9 };
   const onlyPartitions = { ...setup, simulation: () => ({ ...setup.simulation(), faults }) };
   const injected = SEEDS.flatMap((seed) => {
-    const counts = runSetup(onlyPartitions, { seed, swarm: seed }).statistics.faults;
+    const counts = runSetup(onlyPartitions, createSwarmSource(seed)).statistics.faults;
     return Object.entries(counts).flatMap(([kind, count]) => (count > 0 ? kind : []));
   });
   expect(new Set(injected)).toEqual(new Set(["partition"]));

@@ -48,6 +48,26 @@ test.each([FORMAT_1, FORMAT_2])("the stored replay code %# still diverges", asyn
   expect((await runPlan(votesTwice, { replay })).verdict).toBe("diverges");
 });
 
+// One swarm run of `right`, without and with the fault that replays old messages.
+const SWARM_FORMAT_2 =
+  "2.BcExDoAgEEXBu7x6G2L3b0NkCxMFwkosCHd3ZhH-zo7od74qRm3FAx1GtDlOR4twLygZ8eXxoLT3Dw";
+const SWARM_FORMAT_3 =
+  "3.HcYxCsAgDAXQu_zZpbjlNqH-oWA1JEop4t0LfdNbCI5pEFjVqyGh9cKA5ITo009CFoIskCMhHvX7n9OqvgEZPrn3Bw";
+
+test.each([
+  [2, SWARM_FORMAT_2, 182, 0],
+  [3, SWARM_FORMAT_3, 398, 16],
+])("a stored swarm run of format %i keeps its steps", async (_, code, steps, replay) => {
+  expect(await runPlan(right, { replay: code })).toMatchObject({ steps, faults: { replay } });
+});
+
+test("the code of a new swarm run has format 3, and shrinking keeps its failure", async () => {
+  const codes: (string | undefined)[] = [];
+  const onProgress = ({ failed }: PlanProgress) => codes.push(failed?.replay);
+  const { verdict } = await runPlan({ ...throws, swarm: true }, { seed: 1, onProgress });
+  expect([verdict, codes[0]?.slice(0, 2)]).toEqual(["diverges", "3."]);
+});
+
 test("a report has one name for a node, and the values that the false condition read", async () => {
   const text = planText(await runPlan(votesTwice, { replay: FORMAT_2 }));
   expect(text).toMatch(/s\.votedFor\.a\.0 is a/);

@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
-import type { RunSource, SetupRun } from "../../../checker/testing/protocol/plan-run.ts";
+import { createSwarmSource, type SetupRun } from "../../../checker/testing/protocol/plan-run.ts";
 import { buildSetup } from "../../../checker/testing/protocol/run-plan.ts";
 import type {
   ConformancePlan,
@@ -45,7 +45,7 @@ export function* listRuns(plan: ConformancePlan) {
     const isSwarm = plan.swarm && Math.floor(seed / round.length) % 2 === 1;
     yield {
       seed,
-      source: (isSwarm ? { seed, swarm: seed } : { seed }) satisfies RunSource,
+      source: isSwarm ? createSwarmSource(seed) : { seed },
       setupName,
       nodes,
       setup: setups[index],
@@ -66,7 +66,7 @@ export function* listMixedRuns(plan: ConformancePlan, count: number) {
     const key = `${name}, ${nodes} nodes`;
     const setup = setups.get(key) ?? buildSetup(plan, name, nodes);
     setups.set(key, setup);
-    const source = seed % 2 === 1 ? { seed, swarm: seed } : { seed };
+    const source = seed % 2 === 1 ? createSwarmSource(seed) : { seed };
     yield { setup, source, label: `${key}, ${JSON.stringify(source)}` };
   }
 }

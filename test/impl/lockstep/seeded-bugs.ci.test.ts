@@ -24,6 +24,8 @@ interface RecordedRun {
   readonly seed: number;
   /** The seed of a swarm run's settings. */
   readonly swarm?: number | undefined;
+  /** Whether a swarm run may replay old messages. */
+  readonly replays?: true | undefined;
   /** The class of the divergence. "post-mismatch" means that the comparison of states found it. */
   readonly divergence: string;
 }
@@ -49,8 +51,8 @@ const findDivergingRun = (
   throw new Error(`None of ${MAX_RUNS_PER_BUG} runs detects the bug "${bug}".`);
 };
 
-const replay = (plan: ConformancePlan, { setupName, nodes, seed, swarm }: RecordedRun) =>
-  runSetup(buildSetup(plan, setupName, nodes), { seed, swarm });
+const replay = (plan: ConformancePlan, { setupName, nodes, ...source }: RecordedRun) =>
+  runSetup(buildSetup(plan, setupName, nodes), source);
 
 const readGolden = (name: string) => {
   const file = new URL(`../../golden/${name}.txt`, import.meta.url);

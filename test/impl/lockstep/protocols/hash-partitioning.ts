@@ -4,6 +4,7 @@ import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts"
 import { hashPartitioning } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning.ts";
 import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning-plan.mapping.ts";
 import {
+  getRows,
   getSlotStatus,
   type HashPartitioningState,
   slotOf,
@@ -49,6 +50,19 @@ export const hashPartitioningCase: LockstepCase = {
             place.transfer?.role === "imports" &&
             message.count < place.transfer.count
           )
+            node.append({ type: "Place", slot, place, partition });
+          receive.Key(node, message, from);
+        },
+      },
+    }),
+    "a duplicated transfer revives a deleted key": withBug({
+      receive: {
+        Key: (node, message, from) => {
+          const { slot, move, count, partition } = message;
+          const place = getSlotStatus(node.state, slot);
+          const isDuplicate =
+            place.transfer !== null && move === place.move + 1 && count < place.transfer.count;
+          if (isDuplicate && partition !== null && getRows(node.state, partition.key).length === 0)
             node.append({ type: "Place", slot, place, partition });
           receive.Key(node, message, from);
         },

@@ -28,6 +28,10 @@ export const quorumStoreCase: LockstepCase = {
         serve(node, { ...command, w: Math.min(command.w, majority) }, request);
       },
     }),
+    "a request's w is ignored": withBug({
+      serve: (...[node, command, request]: Parameters<typeof serve>) =>
+        serve(node, "w" in command ? { ...command, w: node.config.write } : command, request),
+    }),
     "a listing includes deleted keys": withBug({
       receive: {
         Versions: (node, message, from) => {

@@ -1,4 +1,5 @@
 import { isSame, ZERO_BALLOT } from "../../../../impl/consensus/ballot.ts";
+import type { Snapshot } from "../../../../impl/consensus/zab/follower.ts";
 import { lastZxid, type Transaction } from "../../../../impl/consensus/zab/history.ts";
 import type { ZabState } from "../../../../impl/consensus/zab/schema.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
@@ -62,6 +63,20 @@ export const zabCase: LockstepCase = {
       receive: {
         Commit: (node, message, from) =>
           receive.Commit(node, { ...message, upTo: lastZxid(node.state.history).at }, from),
+      },
+    }),
+    "a late snapshot drops acknowledged transactions": withBug({
+      receive: {
+        Snapshot: (node, message, from) => {
+          const { acceptedEpoch, delivered, history } = node.state;
+          const snapshot = message.snapshot as Snapshot;
+          const { at } = snapshot.last;
+          // Installs the snapshot although the history goes beyond it.
+          const isLate = delivered < at && at < lastZxid(history).at;
+          if (isLate && isSame(message.epoch as never, acceptedEpoch))
+            node.append({ type: "Delivered", snapshot, transactions: [] });
+          receive.Snapshot(node, message, from);
+        },
       },
     }),
     "a snapshot keeps only one key": withBug({

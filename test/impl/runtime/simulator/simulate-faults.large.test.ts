@@ -33,7 +33,7 @@ describe("fault statistics", () => {
     const total: Partial<Record<FaultKind, number>> = {};
     const steps: Record<string, number> = {};
     for (const seed of seeds(150)) {
-      const { statistics, failure } = simulate(crowded, { seed });
+      const { statistics, failure } = simulate({ ...crowded, replayProbability: 0.1 }, { seed });
       expect(failure).toBeUndefined();
       for (const [kind, count] of Object.entries(statistics.faults) as [FaultKind, number][])
         total[kind] = (total[kind] ?? 0) + count;
@@ -45,7 +45,7 @@ describe("fault statistics", () => {
     // No kind is missing, and the fault counts agree with the steps that were taken.
     expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
     expect(steps.crash).toBe(total.crash);
-    expect(steps.duplicate).toBe(total.duplication);
+    expect(steps.duplicate).toBe((total.duplication ?? 0) + (total.replay ?? 0));
     expect(steps.lose).toBeGreaterThan((total.loss ?? 0) + (total.partition ?? 0));
   });
 
