@@ -19,6 +19,7 @@ import { Instance } from "./instance.ts";
 import { getOrigin, RequestCarrier } from "./requests.ts";
 import { SerialOrders, type SerialPlan } from "./serial-orders.ts";
 import { LoadError } from "./source-file.ts";
+import { StandIns } from "./stand-ins.ts";
 import { RequestGroups } from "./together.ts";
 
 const OPTIONS = listMembers<AppOptions>({
@@ -60,7 +61,8 @@ const startApplication = (
   const cwd = resolve(options.cwd ?? "");
   const main = async () => {
     const actor = simulation.getRunningActor();
-    const instance = new Instance(simulation, actor, entry, cwd, options);
+    const replace = new StandIns(simulation, actor).wrapAll(options.replace ?? {});
+    const instance = new Instance(simulation, actor, entry, cwd, { ...options, replace });
     actor.application = instance;
     try {
       await new ApplicationLoader(instance).load(entry).pending;

@@ -1,6 +1,7 @@
 // Finds the outcomes that a group of requests has if they run one after another. While the run that
 // asks is paused, the scenario runs again up to that group, once for each order.
 
+import type { JobFiring } from "../run/background-work.ts";
 import type { Picker } from "../run/choice.ts";
 import { Run } from "../run/run.ts";
 import type { Simulation } from "../run/simulation.ts";
@@ -23,16 +24,24 @@ export interface RequestGroup {
   readonly size: number;
   /** The schedule before the call. */
   readonly prefix: readonly string[];
+  /** The background jobs that raced with the requests. In a serial order, each has a turn too. */
+  readonly jobs: readonly JobFiring[];
 }
+
+/** The index of a request, or a job. */
+type Turn = number | JobFiring;
+
+const describeTurn = (turn: Turn): string =>
+  typeof turn === "number" ? String(turn + 1) : `the job of ${turn.app}`;
 
 export interface SerialPlan {
   readonly groupIndex: number;
-  readonly order: readonly number[];
+  readonly order: readonly Turn[];
   /** Set by the run. */
   outcome?: Outcome;
 }
 
-const listPermutations = (items: readonly number[]): number[][] =>
+const listPermutations = (items: readonly Turn[]): Turn[][] =>
   items.length === 0
     ? [[]]
     : items.flatMap((first, index) =>
@@ -49,7 +58,12 @@ const followPrefix = (prefix: readonly string[], search: Picker): Picker => {
   return {
     triesExtraOutcomes: true,
     pickStep: (choices, computeKey) =>
-      remaining.length > 0 ? follow(choices) : search.pickStep(choices, computeKey),
+      remaining.length > 0
+        ? follow(choices)
+        : search.pickStep(
+            choices.filter(({ early }) => !early),
+            computeKey,
+          ),
     pickValue: (choices) => (remaining.length > 0 ? follow(choices) : search.pickValue(choices)),
   };
 };
@@ -88,7 +102,7 @@ export class SerialOrders {
     // The run that asks must have paused before another one starts.
     await waitForRealImmediates();
     const rows: [string, Outcome][] = [["together", outcome]];
-    let open = listPermutations([...Array(group.size).keys()]).map((order) => ({
+    let open = listPermutations([...Array(group.size).keys(), ...group.jobs]).map((order) => ({
       order,
       search: new DepthFirstSearch({ cachesStates: false, usesSleepSets: false }),
     }));
@@ -100,7 +114,7 @@ export class SerialOrders {
           asker,
         );
         if (this.serialOutcomes.add(toKey(serial)).has(key)) return undefined;
-        rows.push([order.map((index) => index + 1).join(" then "), serial]);
+        rows.push([order.map(describeTurn).join(" then "), serial]);
       }
       open = open.filter(({ search }) => search.advance());
     }
@@ -124,6 +138,7 @@ export class SerialOrders {
       details,
       faults: {},
       maxFaults: 0,
+      maxFirings: Infinity,
       maxSteps: MAX_STEPS,
       skewMs: 0,
     });

@@ -13,6 +13,8 @@ export const DETAILS = [
   "close",
   // A wait for a lock can time out.
   "timeouts",
+  // The promise of a stand-in for a module ends in a step of its own.
+  "stand-ins",
 ] as const;
 
 export type Detail = (typeof DETAILS)[number];

@@ -10,9 +10,10 @@ import type { Simulation } from "./simulation.ts";
 
 export const keepEagerChoices = (simulation: Simulation, choices: Choice[]): Choice[] => {
   if (!allowsEagerSteps(simulation)) return choices;
+  if (choices.some(({ early }) => early?.affectsAll)) return choices;
   const eager = simulation.applications.names.find(
     (name) =>
-      choices.some(({ actor, fault }) => actor === name && fault === undefined) &&
+      choices.some(({ actor, fault, early }) => actor === name && !fault && !early) &&
       !canReceiveMore(simulation, simulation.getActor(name)),
   );
   return eager === undefined ? choices : choices.filter(({ actor }) => actor === eager);
@@ -33,4 +34,4 @@ const canReceiveMore = (simulation: Simulation, actor: Actor): boolean =>
   actor.stateReaders.length > 0 ||
   simulation.listeners.has(actor) ||
   simulation.messages.some(({ owner, to }) => owner === actor.name && to !== actor.name) ||
-  simulation.pendingReplyChecks.some((mayReply) => mayReply(actor));
+  simulation.pendingReplyChecks.some((mayReply) => mayReply(actor, { countsNotifications: true }));

@@ -37,7 +37,7 @@ export class MessageChoice implements Choice {
 
   constructor(
     private readonly simulation: Simulation,
-    private readonly subject: Message,
+    readonly subject: Message,
     private readonly fate: Fate,
   ) {
     this.id = subject.id + fate.idSuffix;
@@ -59,6 +59,10 @@ export class MessageChoice implements Choice {
     return this.fault && this.subject.id;
   }
 
+  get connection(): string | undefined {
+    return this.subject.connection;
+  }
+
   get request(): RequestLane | undefined {
     return this.subject.request;
   }
@@ -75,7 +79,7 @@ export class MessageChoice implements Choice {
 /** Delivers the first messages of a channel in one step. */
 export const createBatchChoice = (simulation: Simulation, batch: readonly Message[]): Choice => {
   const [first, ...others] = batch;
-  const { id, text, actor, owner, at, message, request } = new MessageChoice(
+  const { id, text, actor, owner, at, connection, message, request } = new MessageChoice(
     simulation,
     first,
     DELIVERED,
@@ -94,6 +98,7 @@ export const createBatchChoice = (simulation: Simulation, batch: readonly Messag
     actor,
     owner,
     at,
+    connection,
     message,
     request,
     take,

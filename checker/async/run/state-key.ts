@@ -26,6 +26,7 @@ export const computeStateKey = (simulation: Simulation, histories: History): str
   }
   if (clock.promptUntilMs < Infinity) key += ` until ${clock.promptUntilMs}`;
   if (clock.pause !== undefined) key += ` ${describePause(simulation)}`;
+  if (simulation.applications.names.length > 0) key += ` ${simulation.background.describe()}`;
   return key;
 };
 

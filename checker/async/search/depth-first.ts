@@ -17,6 +17,8 @@ interface Transition {
   readonly text: string;
   /** Undefined if it can affect every actor. */
   readonly actor: string | undefined;
+  /** Set for an early firing. */
+  readonly firingKey: string | undefined;
   isShared: boolean;
 }
 
@@ -42,6 +44,8 @@ export class DepthFirstSearch implements Picker {
   private readonly path: Frame[] = [];
   /** For each state, the ids of the transitions that have not been tried from it. */
   private readonly visited = new Map<string, readonly string[]>();
+  /** The keys of the early firings whose effects depend only on the state of their process. */
+  private readonly skippedFirings = new Set<string | undefined>();
   private depth = 0;
   private lastStep: Frame | undefined;
 
@@ -62,7 +66,7 @@ export class DepthFirstSearch implements Picker {
   /** Prepares the next schedule. Returns false if there is none. */
   advance(): boolean {
     const { path } = this;
-    while (path.length > 0 && ++path.at(-1)!.index >= path.at(-1)!.transitions.length) path.pop();
+    while (path.length > 0 && !this.advanceFrame(path.at(-1)!)) path.pop();
     this.rewind();
     return path.length > 0;
   }
@@ -100,8 +104,20 @@ export class DepthFirstSearch implements Picker {
     if (transition !== undefined) transition.isShared = true;
   }
 
+  skipFiring(): void {
+    const key = this.lastStep?.transitions[this.lastStep.index]?.firingKey;
+    if (key !== undefined) this.skippedFirings.add(key);
+  }
+
   finish(): void {
     if (this.depth < this.path.length) this.reportDivergence(this.path[this.depth], []);
+  }
+
+  /** Moves to the frame's next transition. Returns false if there is none. */
+  private advanceFrame(frame: Frame): boolean {
+    while (++frame.index < frame.transitions.length)
+      if (!this.skippedFirings.has(frame.transitions[frame.index].firingKey)) return true;
+    return false;
   }
 
   private follow(frame: Frame, choices: readonly Choice[]): Choice | undefined {
@@ -156,11 +172,12 @@ export class DepthFirstSearch implements Picker {
     wanted: readonly Choice[],
     asleep: readonly Transition[],
   ): Frame {
-    const transitions = wanted.map(({ id, text, actor }) => ({
+    const transitions = wanted.map(({ id, text, actor, early }) => ({
       id,
       text,
       // The scenario can look into every actor.
-      actor: actor === TEST_ACTOR ? undefined : actor,
+      actor: actor === TEST_ACTOR || early?.affectsAll ? undefined : actor,
+      firingKey: early?.key,
       isShared: false,
     }));
     const frame = { offered: choices.map(({ text }) => text), transitions, asleep, index: 0 };

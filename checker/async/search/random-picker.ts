@@ -9,6 +9,8 @@ import type { Choice, Picker } from "../run/choice.ts";
 
 const STRATEGIES = ["uniform", "events", "processes"] as const;
 const PRIORITY_CHANGES = 2;
+/** The expected number of attempts to fire a timer early in one schedule. */
+const EARLY_FIRINGS = 2;
 
 export class RandomPicker implements Picker {
   readonly triesExtraOutcomes = true;
@@ -33,7 +35,13 @@ export class RandomPicker implements Picker {
     this.steps++;
     const fault = this.pickFault(choices);
     if (fault !== undefined) return fault;
-    const regular = choices.filter((choice) => choice.fault === undefined);
+    // Among the regular steps, an early firing would nearly always come at the start.
+    const firings = choices.filter(({ early }) => early !== undefined);
+    if (firings.length > 0 && this.random.fraction() < EARLY_FIRINGS / this.expectedSteps)
+      return this.pickAny(firings);
+    const regular = choices.filter(
+      ({ fault, early }) => fault === undefined && early === undefined,
+    );
     const highest = Math.max(...regular.map((choice) => this.getPriority(choice)));
     const choice = this.pickAny(regular.filter((each) => this.getPriority(each) === highest));
     if (this.strategy === "events") this.priorities.delete(choice.id);

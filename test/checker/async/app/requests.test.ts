@@ -103,15 +103,17 @@ test("a request that is never answered is reported with its application", async 
   );
 });
 
-test("a periodic job gives a warning instead of an endless schedule", async () => {
-  const result = await explore(
-    sendTwice("setInterval(() => {}, 100); const answer = () => 1"),
-    FEW,
-  );
-  expect(result).toMatchObject({
-    verdict: "verified",
-    warnings: [expect.stringContaining("world.settled(ms)")],
-  });
+test("a response that stays open as an event stream is refused, with or without a heartbeat", async () => {
+  for (const heartbeat of ["", "setInterval(() => response.write(':'), 1000)"]) {
+    const main = `const answer = (_, response) => new Promise(() => {
+      response.writeHead(200, { "Content-Type": "text/event-stream" }).write("data: hi\\n\\n");
+      ${heartbeat}
+    })`;
+    expect(await explore(sendTwice(main), { ...FEW, steps: 50 })).toMatchObject({
+      verdict: "error",
+      message: expect.stringContaining("event stream that stays open, which is not supported"),
+    });
+  }
 });
 
 test("a request from another application can overtake one of together", async () => {

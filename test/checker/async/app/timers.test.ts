@@ -68,11 +68,6 @@ test("together waits for prompt work after an earlier settleMs of 0", async () =
   expect(message).toBeUndefined();
 });
 
-test("a warning calls an interval an interval", async () => {
-  const { warnings } = await sendTwice("const answer = () => void setInterval(() => {}, 100)");
-  expect(warnings).toEqual([expect.stringContaining("did not wait for an interval of a.")]);
-});
-
 test("settled(ms) lets the whole time pass for an application without timers", async () => {
   const entry = writeApp({ "main.cjs": "const answer = () => new Date().toISOString()" });
   const { message } = await explore(async (world) => {

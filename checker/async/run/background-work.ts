@@ -1,0 +1,287 @@
+// Lets the timers of applications race with requests.
+//
+// The clock moves only when nothing else can happen, so by itself a timer's work never overlaps a
+// call. That keeps timeouts from firing, but it would also hide two kinds of real races:
+//
+// - A *job* is an interval, a polling loop or another timer that was set at startup. A server may
+//   have started at any time, so a job can fire at any point. The clock stays where it is.
+// - *Delayed work*, such as the flush of a batch, has a timer that a request set. Other requests may
+//   arrive just as it is due, so the clock can move to it while they are under way.
+//
+// A timer can fire early only after its process has been idle with that timer set. A timeout never
+// gets that far, because the call that it guards is in flight until it is cleared.
+
+import type { BackgroundJob } from "../sandbox/host.ts";
+import type { Actor, PendingTimer } from "./actor.ts";
+import type { Choice } from "./choice.ts";
+import { createFiring, findEarliest } from "./event-loop.ts";
+import { formatTime } from "./pauses.ts";
+import { Probe } from "./probe.ts";
+import type { Simulation } from "./simulation.ts";
+
+/**
+ * A timer that is due this soon counts as the work of a request. A later one is likely an expiry,
+ * which would erase the effects of a race before anything has looked at them.
+ */
+export const PROMPT_WORK_MS = 1000;
+
+/** A job that a schedule has fired early. */
+export interface JobFiring {
+  readonly app: string;
+  readonly periodMs: number;
+}
+
+export class BackgroundWork {
+  /** How far the clock may move to reach delayed work. */
+  #windowMs = PROMPT_WORK_MS;
+  /** Set once the exhaustive search has fired a job that it only probes. */
+  probe: Probe | undefined;
+  #firings = 0;
+  #hasRequests = false;
+  readonly #jobFirings: JobFiring[] = [];
+  /** Delayed work that the clock has moved to. It may still turn out to be an expiry. */
+  #delayed: PendingTimer | undefined;
+  #activityBeforeDelayed: string | undefined;
+
+  constructor(private readonly simulation: Simulation) {}
+
+  get hasFiredEarly(): boolean {
+    return this.#firings > 0;
+  }
+
+  get jobFirings(): readonly JobFiring[] {
+    return this.#jobFirings;
+  }
+
+  /** Its part of the state's key. */
+  describe(): string {
+    return `${this.#firings} ${this.#hasRequests} ${this.#delayed?.timer.id}`;
+  }
+
+  /** Timers race from the first request after the setup, until everything has settled. */
+  noteRequest(): void {
+    this.#hasRequests = true;
+  }
+
+  /** The window lasts until everything has settled. */
+  setWindow(durationMs: number): void {
+    this.#windowMs = durationMs;
+  }
+
+  noteSettled(): void {
+    this.#windowMs = PROMPT_WORK_MS;
+    this.#hasRequests = false;
+  }
+
+  /** Call it just before any timer fires. */
+  noteFiring(actor: Actor, pending: PendingTimer): void {
+    const { job } = pending.timer;
+    if (job !== undefined) {
+      job.hasFired = true;
+      this.simulation.coverage.warnUnlessEver(true, nameJob(actor, pending), "");
+      this.probe?.noteFiring(job);
+    }
+    if (pending === this.#delayed) this.#activityBeforeDelayed = this.describeActivity(actor);
+  }
+
+  /**
+   * Call it after each step of an application. Returns false if the schedule is not worth going on
+   * with: the clock moved to a timer that only changed memory. That is an expiry, such as the end of
+   * a rate limit's window, and requests that are sent together do not have one between them.
+   */
+  finishStep(actor: Actor): boolean {
+    this.releaseTimers(actor);
+    const before = this.#activityBeforeDelayed;
+    if (before === undefined) return true;
+    this.#delayed = this.#activityBeforeDelayed = undefined;
+    return this.simulation.options.allowsAnyOrder || before !== this.describeActivity(actor);
+  }
+
+  /** `isIdle` says whether nothing else can happen until the clock moves. */
+  addChoices(choices: Choice[], isIdle: boolean): void {
+    const { simulation } = this;
+    if (!this.#hasRequests || simulation.isInSetup) return;
+    const early: Choice[] = [];
+    const copies = new Map<string, [Actor, PendingTimer][]>();
+    for (const name of simulation.applications.names) {
+      const actor = simulation.getActor(name);
+      for (const pending of actor.timers) {
+        if (!pending.canFireEarly || pending.dueMs <= simulation.clock.nowMs) continue;
+        const { job } = pending.timer;
+        if (job === undefined) {
+          if (!isIdle && this.canMoveTo(pending)) early.push(this.createDelayed(actor, pending));
+          continue;
+        }
+        early.push(this.createJobFiring(actor, pending));
+        if (isIdle && !this.isProbed(job))
+          copies.set(job.kind, [...(copies.get(job.kind) ?? []), [actor, pending]]);
+      }
+    }
+    for (const jobs of copies.values()) if (jobs.length > 1) early.push(this.createRound(jobs));
+    if (early.length === 0) return;
+    simulation.coverage.hasBackgroundWork = true;
+    if (this.#firings < simulation.options.maxFirings) choices.push(...early);
+  }
+
+  /** Makes a job due, if it is set. A serial order runs a job between requests this way. */
+  startJob({ app, periodMs }: JobFiring): void {
+    const actor = this.simulation.getActor(app);
+    const pending = actor.timers.find(({ timer }) => timer.job && timer.delayMs === periodMs);
+    this.#firings++;
+    if (pending !== undefined) this.makeDue(actor, pending);
+  }
+
+  /** Changes if the actor starts a call, sets a timer or answers a request. */
+  private describeActivity(actor: Actor): string {
+    const lastTimer = actor.timers.findLast(({ step }) => step === this.simulation.step);
+    return `${this.simulation.messages.length} ${actor.serving.size} ${lastTimer?.timer.id}`;
+  }
+
+  /** If the actor is idle, the timers that would fire next without a new request are no timeouts. */
+  private releaseTimers(actor: Actor): void {
+    const timers = actor.timers.filter(({ timer }) => !timer.isExpiry);
+    if (timers.every(({ canFireEarly }) => canFireEarly) || !this.isIdle(actor)) return;
+    const next = findEarliest(timers.filter(({ timer }) => timer.job === undefined));
+    for (const pending of timers) {
+      if (pending.canFireEarly || (pending.timer.job === undefined && pending !== next)) continue;
+      pending.canFireEarly = true;
+      actor.observe(`idle with timer ${pending.timer.id}`);
+    }
+  }
+
+  private isIdle(actor: Actor): boolean {
+    const { name, timers, openCalls, application } = actor;
+    const { clock, messages, pendingReplyChecks } = this.simulation;
+    return (
+      application!.hasStarted &&
+      openCalls === 0 &&
+      timers.every(({ dueMs }) => dueMs > clock.nowMs) &&
+      !messages.some(({ to, owner, isRequest }) => (to === name ? !isRequest : owner === name)) &&
+      !pendingReplyChecks.some((mayReply) => mayReply(actor, { countsNotifications: false }))
+    );
+  }
+
+  /** The clock must not pass another timer on the way, since that one may be a timeout. */
+  private canMoveTo({ dueMs }: PendingTimer): boolean {
+    const { clock, actors } = this.simulation;
+    if (dueMs > Math.min(clock.nowMs + this.#windowMs, clock.promptUntilMs, clock.horizonMs))
+      return false;
+    return [...actors.values()].every(({ timers }) =>
+      timers.every(
+        (other) =>
+          other.timer.job !== undefined ||
+          other.dueMs > dueMs ||
+          other.dueMs <= clock.nowMs ||
+          (other.dueMs === dueMs && other.canFireEarly),
+      ),
+    );
+  }
+
+  private createDelayed(actor: Actor, pending: PendingTimer): Choice {
+    const { simulation } = this;
+    const { timer, dueMs, at, request } = pending;
+    return {
+      id: `${actor.id}:early${timer.id}`,
+      text: `${actor.id}: a timer of ${timer.delayMs} ms fires at ${formatTime(dueMs)}`,
+      actor: actor.name,
+      owner: actor.name,
+      at,
+      request,
+      early: { affectsAll: true, key: identifyFiring(actor, pending) },
+      take: () => {
+        this.#firings++;
+        this.#delayed = pending;
+        this.postponeIntervals(dueMs - simulation.clock.nowMs);
+        simulation.clock.moveTo(dueMs);
+        this.fireNext(actor);
+      },
+    };
+  }
+
+  /** An interval may be in any phase, so it need not multiply the schedules by becoming due too. */
+  private postponeIntervals(delayMs: number): void {
+    const { actors, clock } = this.simulation;
+    for (const actor of actors.values())
+      for (const pending of actor.timers) {
+        if (!pending.timer.job || !pending.timer.repeats || pending.dueMs <= clock.nowMs) continue;
+        pending.dueMs += delayMs;
+        actor.observe(`timer ${pending.timer.id} due ${pending.dueMs}`);
+      }
+  }
+
+  private createJobFiring(actor: Actor, pending: PendingTimer): Choice {
+    const { timer, at } = pending;
+    return {
+      id: `${actor.id}:early${timer.id}`,
+      text: `${actor.id}: a background timer of ${timer.delayMs} ms fires`,
+      actor: actor.name,
+      owner: actor.name,
+      at,
+      early: { key: identifyFiring(actor, pending) },
+      take: () => {
+        this.#firings++;
+        this.#jobFirings.push({ app: actor.name, periodMs: timer.delayMs });
+        if (this.isProbed(timer.job!)) this.startProbe(actor, pending);
+        this.makeDue(actor, pending);
+        this.fireNext(actor);
+      },
+    };
+  }
+
+  private isProbed({ kind }: BackgroundJob): boolean {
+    return this.simulation.options.activeJobs?.includes(kind) === false;
+  }
+
+  private startProbe(actor: Actor, { timer }: PendingTimer): void {
+    this.probe = new Probe(this.simulation, actor, timer.job!);
+    this.simulation.assume(
+      "one run at each point is enough for a background job that writes nothing",
+      {},
+    );
+  }
+
+  /** The copies of a job race with each other for the work that the requests have left. */
+  private createRound(jobs: readonly [Actor, PendingTimer][]): Choice {
+    const [[first, { timer, at }]] = jobs;
+    const names = [...new Set(jobs.map(([{ id }]) => id))].join(" and ");
+    return {
+      id: `:early-${first.id}-${timer.id}`,
+      text: `the background timers of ${timer.delayMs} ms in ${names} are due`,
+      at,
+      early: { affectsAll: true },
+      take: () => {
+        this.#firings++;
+        for (const [actor, pending] of jobs) {
+          this.#jobFirings.push({ app: actor.name, periodMs: timer.delayMs });
+          this.makeDue(actor, pending);
+        }
+      },
+    };
+  }
+
+  /** A job may rely on an earlier timer of the startup, so those that never fired go first. */
+  private makeDue(actor: Actor, pending: PendingTimer): void {
+    const { nowMs } = this.simulation.clock;
+    const earlier = actor.timers
+      .filter(({ timer }) => timer.job?.hasFired === false && !timer.repeats)
+      .filter(({ dueMs }) => dueMs > nowMs && dueMs < pending.dueMs)
+      .sort((a, b) => a.dueMs - b.dueMs);
+    const due = [...earlier, pending];
+    actor.timers = [...actor.timers.filter((each) => !due.includes(each)), ...due];
+    for (const each of due) each.dueMs = nowMs;
+    actor.observe(`early ${pending.timer.id}`);
+  }
+
+  /** Fires the actor's earliest timeout in this step, unless the event loop has other work first. */
+  private fireNext(actor: Actor): void {
+    if (actor.timers.some(({ timer }) => timer.isImmediate)) return;
+    createFiring(this.simulation, actor, findEarliest(actor.timers)!, true).take();
+  }
+}
+
+/** Equal in two runs only if the same timer fires in the same state of its process. */
+const identifyFiring = ({ history }: Actor, { timer }: PendingTimer): string | undefined =>
+  history && `${history.id} ${timer.id}`;
+
+export const nameJob = ({ name }: Actor, { timer }: PendingTimer): string =>
+  `${timer.repeats ? "an interval" : "a timer"} of ${timer.delayMs} ms in ${name}`;
