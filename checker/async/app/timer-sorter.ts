@@ -42,9 +42,11 @@ export class TimerSorter {
   }
 
   private adoptOwnTimer(timer: VirtualTimer, isCron: boolean): void {
-    const { hasFiredEarly } = this.simulation.background;
+    const { hasFiredEarly, jobFirings } = this.simulation.background;
     const startsJob = timer.repeats || !(this.hasServed || hasFiredEarly);
     if (!isCron) timer.job = this.findLoop(timer) ?? (startsJob ? this.addJob(timer) : undefined);
+    timer.continuesJob =
+      this.actor.serving.size === 0 && jobFirings.some(({ app }) => app === this.actor.name);
     // A job would never end, so a schedule does not wait for its next round.
     if (!this.isRacing && (startsJob || (timer.job !== undefined && hasFiredEarly))) timer.unref();
   }

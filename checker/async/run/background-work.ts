@@ -101,26 +101,27 @@ export class BackgroundWork {
   addChoices(choices: Choice[], isIdle: boolean): void {
     const { simulation } = this;
     if (!this.#hasRequests || simulation.isInSetup) return;
-    const early: Choice[] = [];
+    const firingsLeft = simulation.options.maxFirings - this.#firings;
     const copies = new Map<string, [Actor, PendingTimer][]>();
     for (const name of simulation.applications.names) {
       const actor = simulation.getActor(name);
       for (const pending of actor.timers) {
         if (!pending.canFireEarly || pending.dueMs <= simulation.clock.nowMs) continue;
-        const { job } = pending.timer;
+        const { job, continuesJob } = pending.timer;
+        if (job === undefined && (isIdle || !this.canMoveTo(pending))) continue;
+        simulation.coverage.hasBackgroundWork = true;
         if (job === undefined) {
-          if (!isIdle && this.canMoveTo(pending)) early.push(this.createDelayed(actor, pending));
-          continue;
+          // A job that has used the last firing can still wake up from one sleep.
+          if (firingsLeft > (continuesJob ? -1 : 0))
+            choices.push(this.createDelayed(actor, pending));
+        } else if (firingsLeft > 0) {
+          choices.push(this.createJobFiring(actor, pending));
+          if (isIdle && !this.isProbed(job))
+            copies.set(job.kind, [...(copies.get(job.kind) ?? []), [actor, pending]]);
         }
-        early.push(this.createJobFiring(actor, pending));
-        if (isIdle && !this.isProbed(job))
-          copies.set(job.kind, [...(copies.get(job.kind) ?? []), [actor, pending]]);
       }
     }
-    for (const jobs of copies.values()) if (jobs.length > 1) early.push(this.createRound(jobs));
-    if (early.length === 0) return;
-    simulation.coverage.hasBackgroundWork = true;
-    if (this.#firings < simulation.options.maxFirings) choices.push(...early);
+    for (const jobs of copies.values()) if (jobs.length > 1) choices.push(this.createRound(jobs));
   }
 
   /** Makes a job due, if it is set. A serial order runs a job between requests this way. */

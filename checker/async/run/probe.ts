@@ -79,7 +79,8 @@ export class Probe {
     if (!isQuiet) this.markActive();
     this.#dependsOnOthers ||= !isQuiet || (message.to !== actor.name && !message.isPing);
     // What the job has read may be stale when it arrives, as in the refresh of a cache.
-    const canHold = isQuiet && message.to === actor.name && this.#dependsOnOthers && choices.length > 1;
+    const canHold =
+      isQuiet && message.to === actor.name && this.#dependsOnOthers && choices.length > 1;
     if (
       !canHold ||
       simulation.options.picker.pickValue([DELIVER_NOW, DELIVER_LAST]) === DELIVER_NOW

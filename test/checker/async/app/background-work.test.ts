@@ -1,0 +1,254 @@
+// Periodic jobs, polling workers and batchers race with requests. Timeouts and expiries do not.
+import assert from "node:assert/strict";
+import { describe, expect, test } from "vitest";
+import {
+  type ExploreOptions,
+  explore,
+  replay,
+  type Scenario,
+  scenarioText,
+  type TogetherOptions,
+} from "../../../../checker/async/index.ts";
+import { writeApp } from "./write-app.ts";
+
+const EXHAUSTIVE = { randomSchedules: 0, seconds: 600 };
+
+const PRELUDE = `const store = require("store");
+  const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));`;
+
+interface Setup {
+  /** The application that gets each request. */
+  readonly targets?: readonly string[];
+  readonly together?: TogetherOptions;
+  readonly check?: (items: readonly string[], statuses: readonly number[]) => void;
+  readonly settleMs?: number;
+}
+
+/** The application's module `store` is a remote list. */
+const createScenario = (main: string, setup: Setup = {}): Scenario => {
+  const { targets = ["a"], together, check, settleMs } = setup;
+  const entry = writeApp({ "main.cjs": PRELUDE + main });
+  return async (world) => {
+    const items: string[] = [];
+    const list = {
+      count: (item: string) => items.filter((each) => each === item).length,
+      add: (...added: string[]) => void items.push(...added),
+      take: (item: string) => items.includes(item) && items.splice(items.indexOf(item), 1),
+    };
+    // Only the methods that the application uses are offered, or the others would give a warning.
+    const used = Object.entries(list).filter(([name]) => main.includes(`store.${name}(`));
+    const store = world.remote("store", Object.fromEntries(used), { state: () => items });
+    const replace = { store };
+    const apps = new Map(
+      [...new Set(targets)].map((name) => [name, world.app(name, entry, { replace })]),
+    );
+    const requests = targets.map((name) => apps.get(name)!.request("POST /"));
+    const statuses = (await world.together(requests, together)).map(({ status }) => status);
+    if (settleMs !== undefined) await world.settled(settleMs);
+    check?.(items, statuses);
+  };
+};
+
+const search = (main: string, setup?: Setup, options?: ExploreOptions) =>
+  explore(createScenario(main, setup), { ...EXHAUSTIVE, ...options });
+
+const FINISH = `const finish = async () => { if (!(await store.count("done"))) await store.add("done") };`;
+const isDoneOnce: Setup["check"] = (items) =>
+  assert(items.filter((item) => item === "done").length <= 1, "done twice");
+
+describe("a job that was started with the server", () => {
+  test.each([
+    "setInterval(finish, 20)",
+    "setInterval(finish, 86_400_000).unref()",
+    "setTimeout(finish, 5000)",
+    "(async () => { for (;;) { await sleep(2000); await finish() } })()",
+    "setInterval(async () => { await sleep(50); await finish() }, 60_000)",
+    "setTimeout(() => {}, 10); setInterval(finish, 20)",
+  ])("races with a request: %s", async (job) => {
+    const scenario = createScenario(`${FINISH} ${job}; const answer = finish`, {
+      check: isDoneOnce,
+    });
+    const { message, counterexample } = await explore(scenario, EXHAUSTIVE);
+    expect(message).toContain("done twice");
+    expect(await replay(scenario, counterexample!.schedule)).toMatchObject({
+      exact: true,
+      failure: { message },
+    });
+  });
+
+  test("races with a request although it only changes memory", async () => {
+    const main = `const cache = new Map(); setInterval(() => cache.clear(), 60_000);
+      const answer = async () => { cache.set("key", "value"); await store.add("x"); return cache.get("key").length }`;
+    expect((await search(main)).message).toContain("Cannot read properties of undefined");
+  });
+
+  test("races with its copy for the work that the requests have left", async () => {
+    const main = `${FINISH} const answer = () => store.add("job");
+      (async () => { for (;;) { if (await store.take("job")) await finish(); await sleep(2000) } })()`;
+    const { message } = await search(main, { targets: ["a", "b"], check: isDoneOnce });
+    expect(message).toContain("done twice");
+  });
+
+  test("verifies if it is correct, and the bound is printed", async () => {
+    const seen = new Set<string>();
+    const main = `const answer = () => store.add("job");
+      (async () => { for (;;) { if (await store.take("job")) await store.add("done"); await sleep(500) } })()`;
+    const result = await search(main, { check: (items) => seen.add(items.join()) });
+    expect(result).toMatchObject({ verdict: "verified", bounds: { firings: 1 } });
+    expect(result.warnings).toBeUndefined();
+    expect(scenarioText(result)).toContain(
+      "no faults; at most 1 early firing of background timers",
+    );
+    expect(seen).toEqual(new Set(["job", "done"]));
+  });
+
+  test.each([0, 1, 2])("fires at most as often as firings: %i allows", async (firings) => {
+    const counts = new Set<number>();
+    const { warnings } = await search(
+      `setInterval(() => store.add("tick"), 100); const answer = () => store.add()`,
+      { check: (items) => counts.add(items.length) },
+      { firings },
+    );
+    expect([...counts].sort()).toEqual([0, 1, 2].slice(0, firings + 1));
+    expect(warnings).toEqual(
+      firings === 0
+        ? ["an interval of 100 ms in a never fired. Use world.settled(ms) to run it"]
+        : undefined,
+    );
+  });
+
+  test("does not overtake an earlier timer of the startup", async () => {
+    const main = `let config; setTimeout(() => (config = {}), 100);
+      setInterval(() => config.level, 1000); const answer = () => store.add("x")`;
+    expect((await search(main, {}, { randomSchedules: 10 })).verdict).toBe("verified");
+  });
+
+  test("has a turn of its own in a serial order", async () => {
+    const main = (job: string) => `${FINISH} setInterval(${job}, 1000);
+      const answer = async (_, response) => { response.statusCode = 200 + (await store.count("done")) }`;
+    const together = { serial: true };
+    expect((await search(main("finish"), { together })).verdict).toBe("verified");
+    const flickers = `async () => { await store.add("done"); await store.take("done") }`;
+    expect((await search(main(flickers), { together })).message).toMatch(
+      /together +statuses 201\n1 then the job of a +statuses 200/,
+    );
+  });
+
+  test("gives no warning when world.settled(ms) follows", async () => {
+    const main = `const answer = () => 1; (async () => { for (;;) await sleep(500) })()`;
+    const { verdict, warnings } = await search(main, { settleMs: 1500 }, { firings: 0 });
+    expect([verdict, warnings?.join() ?? ""]).toEqual([
+      "verified",
+      expect.not.stringContaining("world.settled"),
+    ]);
+  });
+});
+
+describe("a timer that a request sets", () => {
+  const batchFor = (delayMs: number) => `let batch = [], timer;
+    const flush = async () => { await store.add(...batch); [batch, timer] = [[], undefined] };
+    const answer = () => { batch.push("view"); timer ??= setTimeout(flush, ${delayMs}) }`;
+  const keepsBoth: Setup = {
+    targets: ["a", "a"],
+    check: (items) => assert(items.length === 2, "a view is lost"),
+  };
+
+  test.each([2, 1000])(
+    "races with another request if it flushes a batch after %i ms",
+    async (ms) => {
+      expect((await search(batchFor(ms), keepsBoth)).message).toContain("a view is lost");
+    },
+  );
+
+  test("races within settleMs", async () => {
+    const { message } = await search(batchFor(5000), {
+      ...keepsBoth,
+      together: { settleMs: 5000 },
+    });
+    expect(message).toContain("a view is lost");
+  });
+
+  test("can end a sleep while the calls of another copy are in flight", async () => {
+    const main = `${FINISH} const answer = async () => {
+      if (await store.take("first")) await sleep(200); else await store.add("first");
+      await finish();
+    }`;
+    const setup = { targets: ["a", "b"], check: isDoneOnce };
+    const outcomes = async (firings: number) => {
+      const seen = new Set<string>();
+      await search(main, { ...setup, check: (items) => seen.add(items.join()) }, { firings });
+      return seen;
+    };
+    expect(await outcomes(0)).not.toContain("done,done");
+    expect(await outcomes(1)).toContain("done,done");
+  });
+
+  test("does not fire as a timeout while its call is in flight", async () => {
+    const main = `const answer = async (_, response) => {
+      const timeout = setTimeout(() => { response.statusCode = 503; store.add("timeout") }, 50);
+      await store.add("before");
+      await sleep(10);
+      await store.add("after");
+      clearTimeout(timeout);
+    }`;
+    const check: Setup["check"] = (items) => assert(!items.includes("timeout"));
+    const { verdict, warnings } = await search(
+      main,
+      { targets: ["a", "a"], check },
+      { firings: 2 },
+    );
+    expect([verdict, warnings]).toEqual(["verified", undefined]);
+  });
+
+  test("does not end the window of a rate limit between requests that are sent together", async () => {
+    const main = `let isLimited = false;
+      const answer = (_, response) => {
+        if (isLimited) return (response.statusCode = 429);
+        isLimited = true;
+        setTimeout(() => (isLimited = false), 1000);
+        return store.add("x");
+      }`;
+    const check: Setup["check"] = (_, statuses) => assert(statuses.includes(429));
+    const { verdict } = await search(main, { targets: ["a", "a"], check }, { randomSchedules: 20 });
+    expect(verdict).toBe("verified");
+  });
+});
+
+test("timers for metrics add one schedule for each point of their process", async () => {
+  const main = (timers: string) => `let n = 0; ${timers};
+    const answer = async () => { await store.add("x"); await store.add("y") }`;
+  const setup = { targets: ["a", "b"] };
+  const plain = await search(main(""), setup);
+  const withMetrics = await search(main("setInterval(() => n++, 1000)"), setup);
+  expect(withMetrics.warnings).toBeUndefined();
+  // Each of the two copies waits for a request, for two replies, and for nothing.
+  expect(withMetrics.schedules - plain.schedules).toBe(2 * 4);
+});
+
+test.each([
+  [
+    "a job",
+    `setInterval(async () => store.add(\`saw \${await store.count("x")}\`), 100); const answer = () => store.add("x")`,
+  ],
+  [
+    "a sleep",
+    `const answer = async () => { await sleep(10 + 10 * (await store.count("x"))); await store.add("x"); await store.add(String(Date.now() % 100)) }`,
+  ],
+])("the reductions keep every outcome of %s", async (_, main) => {
+  const listOutcomes = async (reduce: ExploreOptions["reduce"] & {}) => {
+    const seen = new Set<string>();
+    const setup: Setup = { targets: ["a", "b"], check: (items) => seen.add(items.join()) };
+    expect((await search(main, setup, { reduce })).verdict).toBe("verified");
+    return seen;
+  };
+  expect(await listOutcomes(true)).toEqual(await listOutcomes("states"));
+});
+
+test("a bound on preemptions that leaves schedules of applications out gives incomplete", async () => {
+  const main = `const answer = async () => { await store.add("x"); await store.add("y") }`;
+  const bounded = (preemptions: number) => search(main, { targets: ["a", "b"] }, { preemptions });
+  const result = await bounded(1);
+  expect(result.verdict).toBe("incomplete");
+  expect(scenarioText(result)).toContain("every schedule with at most 0 faults and 1 preemption");
+  expect((await bounded(20)).verdict).toBe("verified");
+});
