@@ -214,21 +214,33 @@ describe("a timer that a request sets", () => {
   });
 });
 
-test("timers for metrics add one schedule for each point of their process", async () => {
-  const main = (timers: string) => `let n = 0; ${timers};
-    const answer = async () => { await store.add("x"); await store.add("y") }`;
-  const setup = { targets: ["a", "b"] };
-  const plain = await search(main(""), setup);
-  const withMetrics = await search(main("setInterval(() => n++, 1000)"), setup);
-  expect(withMetrics.warnings).toBeUndefined();
-  // Each of the two copies waits for a request, for two replies, and for nothing.
-  expect(withMetrics.schedules - plain.schedules).toBe(2 * 4);
+test("a timer for metrics fires at each point of its process, in one schedule each", async () => {
+  const points = new Set<string>();
+  const sendToTwo = (timer: string) => {
+    const entry = writeApp({
+      "main.cjs": `const { store, record } = require("probe"); let point = 0; ${timer};
+        const answer = async () => { point++; await store.add(); point++; await store.add(); point++ }`,
+    });
+    return explore(async (world) => {
+      const store = world.remote("store", { add() {} });
+      const start = (name: string) => {
+        const record = (point: number) => void points.add(name + point);
+        return world.app(name, entry, { replace: { probe: { store, record } } });
+      };
+      await world.together(["a", "b"].map((name) => start(name).request("POST /")));
+    }, EXHAUSTIVE);
+  };
+  const plain = await sendToTwo("");
+  const withMetrics = await sendToTwo("setInterval(() => record(point), 1000)");
+  expect([withMetrics.verdict, withMetrics.warnings]).toEqual(["verified", undefined]);
+  expect([...points].sort().join()).toBe("a0,a1,a2,a3,b0,b1,b2,b3");
+  expect(withMetrics.schedules - plain.schedules).toBeLessThanOrEqual(points.size);
 });
 
 test.each([
   [
     "a job",
-    `setInterval(async () => store.add(\`saw \${await store.count("x")}\`), 100); const answer = () => store.add("x")`,
+    `let n = 0; setInterval(() => store.add("job " + n), 100); const answer = async () => { n++; await store.add("x"); n++ }`,
   ],
   [
     "a sleep",
