@@ -18,7 +18,7 @@ export const renderScenarioPage = (
   counterexample: Counterexample,
   replayCommand: string,
 ): string => {
-  const steps = counterexample.steps.map(moveToRequestLane);
+  const steps = counterexample.steps.map(drawBeginInPlace).map(moveToRequestLane);
   const lanes = listLanes(steps);
   const databases = findDatabases(steps, lanes);
   const states = steps.map((step) => listLaneStates(step, lanes, databases));
@@ -50,6 +50,18 @@ export const renderScenarioPage = (
   };
   const title = `${counterexample.property ?? counterexample.kind} – ${target}`;
   return renderDocument(data, title, "trace");
+};
+
+/** A plain BEGIN never reaches the database, so its reply would be an arrow out of nowhere. */
+const drawBeginInPlace = (
+  step: ScheduleStep,
+  _index: number,
+  steps: readonly ScheduleStep[],
+): ScheduleStep => {
+  const { message, ...rest } = step;
+  const [, client, begin] = /^(\S+) ← \S+: ((?:BEGIN|START TRANSACTION)\b.*)/.exec(step.text) ?? [];
+  const isLocal = begin !== undefined && message && steps[message.sentIn].actor !== message.from;
+  return isLocal && !message.isLost ? { ...rest, text: `${client}: ${begin}` } : step;
 };
 
 const moveToRequestLane = (step: ScheduleStep): ScheduleStep => {
@@ -101,8 +113,9 @@ const explainFailure = ({
   query,
   at,
 }: Counterexample): Pick<TraceFacts, "source" | "why"> => {
-  const why = query === undefined ? message.split("\n") : splitQuery(query);
-  const quote = query === undefined ? { says: why[0] } : { text: why.join("\n") };
+  const sql = splitQuery(query);
+  const why = query === undefined ? message.split("\n") : ["This query returned false:", ...sql];
+  const quote = query === undefined ? { says: why[0] } : { text: sql.join("\n") };
   return { why, ...(at && { source: { ...quote, at: formatLocation(at) } }) };
 };
 

@@ -67,7 +67,11 @@ export const pulseUntil = <T>(work: Promise<T>, name: string): Promise<T> => {
       }
     };
     timer = setRealInterval(tick, PULSE_INTERVAL_MS).unref();
-    work.then(resolve, reject);
+    work.then(resolve, (error) => {
+      // Ctrl-C also ends a program that runs the migrations, and that is not its fault.
+      tick();
+      reject(error);
+    });
   }).finally(() => {
     clearRealInterval(timer);
     starting = undefined;

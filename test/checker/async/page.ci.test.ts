@@ -66,7 +66,12 @@ test("a broken SQL invariant is shown with its query, and tables as tables of pl
   const result = await explore(async (world) => {
     const db = postgres.attach(world);
     db.invariant("inStock", query);
-    await runProgram(db.url, ["update stock set quantity = -1; insert into log values (31)"]);
+    await runProgram(db.url, [
+      "begin",
+      "update stock set quantity = -1",
+      "insert into log values (31)",
+      "commit",
+    ]);
   });
   expect(scenarioText(result)).toMatch(
     /× the invariant inStock does not hold.*\n {4}select quantity/,
@@ -77,7 +82,8 @@ test("a broken SQL invariant is shown with its query, and tables as tables of pl
   onTestFinished(() => browser.close());
   const { page, problems } = await openPage(browser, pathToFileURL(file).href);
   expect(await page.textContent("header .facts")).toContain(query);
-  expect(await page.textContent(".why pre")).toBe(query);
+  expect(await page.textContent(".why pre")).toBe(`This query returned false:\n${query}`);
+  expect(await page.locator(".steps li .name").allTextContents()).toContain("test: BEGIN");
   const changed = page.locator(".step > .scroll .rows");
   expect(await changed.locator("caption").allTextContents()).toEqual([
     "log in db (the 20 newest rows)",

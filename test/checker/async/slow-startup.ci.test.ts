@@ -42,6 +42,7 @@ test("Ctrl-C between two modules of a startup gives an incomplete result", async
   });
   expect(stderr).toMatch(/^starting a, \d+ s {2}slow\ninterrupted: stopping/);
   expect(stdout).toMatch(/^incomplete slow schedules=0 /m);
+  expect(stdout).not.toMatch(/covered|assumes/);
   expect(status).toBe(3);
 });
 

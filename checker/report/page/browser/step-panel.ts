@@ -13,6 +13,7 @@ import {
   formatMemberChange,
   formatValue,
   getAtPath,
+  isSame,
   listChanges,
   subtract,
 } from "./values.ts";
@@ -181,6 +182,10 @@ export const createStepPanel = (
     return details;
   };
 
+  /** Most lanes of a scenario have no state to show. */
+  const isStateless = (name: string, state: State) =>
+    facts.shapes[name]?.kind === "record" && isSame(state[name], {});
+
   const renderState = (index: number) => {
     const [before, now] = [states[Math.max(0, index - 1)], states[index]];
     const details = el(
@@ -190,7 +195,7 @@ export const createStepPanel = (
       Object.keys(now).map((name) =>
         facts.databases?.names.includes(name)
           ? renderTables(name, before[name], now[name], facts.databases, "all")
-          : renderVariable(name, now, before, facts.shapes[name]),
+          : !isStateless(name, now) && renderVariable(name, now, before, facts.shapes[name]),
       ),
     );
     details.addEventListener("toggle", () => {
