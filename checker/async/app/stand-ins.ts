@@ -103,6 +103,8 @@ export class StandIns {
     // A subclass is a remote call, or has methods that the application may need.
     if (Object.getPrototypeOf(result) !== Promise.prototype) return result;
     if (contexts.getStore()?.host !== actor || !simulation.details.need("stand-ins")) return result;
+    // An asynchronous stand-in, such as a mailer, is a fake of a service.
+    if (!simulation.isInSetup) simulation.coverage.activity.effects++;
     const { step } = simulation;
     const at = simulation.locate();
     const delayed = new Promise((resolve, reject) => {

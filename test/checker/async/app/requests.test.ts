@@ -190,3 +190,21 @@ test.each([
     message,
   );
 });
+
+test("a timer and a random number are assumptions with their lines, unless only the startup has them", async () => {
+  const listTouched = async (source: string) => {
+    const entry = writeApp({ "main.cjs": source });
+    const { touchedAssumptions } = await explore(
+      async (world) => void (await world.together([world.app("a", entry).request("GET /")])),
+      { randomSchedules: 0 },
+    );
+    return touchedAssumptions!.map(({ text, at }) => `${text.split(" are ")[0]} ${at?.line}`);
+  };
+  expect(await listTouched("const id = Math.random(), answer = () => id")).toEqual([]);
+  expect(
+    await listTouched(`const answer = async () => {
+      await new Promise((wake) => setTimeout(wake, 50));
+      return Math.random();
+    }`),
+  ).toEqual(["calls 2", "random numbers 3"]);
+});

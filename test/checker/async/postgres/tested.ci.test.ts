@@ -41,7 +41,9 @@ const SERVER = `
   const pg = require(${JSON.stringify(createRequire(import.meta.url).resolve("pg"))});
   const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
   if (process.env.PING) pool.query("select 1");
+  if (process.env.JOB) setInterval(() => pool.query("insert into audit values (1)"), 60000);
   const routes = {
+    "/mail": () => require("mailer").send(),
     "/book": async (response) => {
       const { rowCount } = await pool.query("insert into bookings values (1) on conflict do nothing");
       response.statusCode = rowCount === 1 ? 201 : 409;
@@ -137,6 +139,13 @@ describe("requests that never commit a write", () => {
     });
   });
 
+  test("are unwitnessed if they are redirected while a background job writes", async () => {
+    const result = await check(({ world, start }) =>
+      world.together([start("a", { env: { JOB: "1" } }).request("POST /private")]),
+    );
+    expect([result.verdict, result.tablesWritten]).toEqual(["unwitnessed", { db: ["audit"] }]);
+  });
+
   test("are unwitnessed if they are sent with fetch, and nobody looks at the responses", async () => {
     const result = await check(({ start }) => fetch(start().request("GET /private")));
     expect([result.verdict, result.requests]).toEqual([
@@ -170,6 +179,13 @@ describe("requests that never commit a write", () => {
     [
       "they are declared readOnly",
       ({ world, start }) => world.together([start().request("GET /rooms")], { readOnly: true }),
+    ],
+    [
+      "they reach an asynchronous stand-in",
+      ({ world, start }) =>
+        world.together([
+          start("a", { replace: { mailer: { async send() {} } } }).request("POST /mail"),
+        ]),
     ],
     [
       "they reach a fake",
