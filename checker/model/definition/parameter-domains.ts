@@ -103,13 +103,7 @@ const enumerateType = memoizeByObject((schema: Schema): readonly unknown[] =>
   listAllValues(schema as ValueType<unknown>, MAX_DOMAIN_SIZE),
 );
 
-/** Lists every combination of the parameters' values, in declared order. */
-export const listArgumentChoices = (location: string, params: Untyped): readonly Arguments[] => {
-  const { count, argumentsAt } = numberArgumentChoices(location, params);
-  return Array.from({ length: count }, (_, index) => argumentsAt(index));
-};
-
-/** Numbers the combinations in declared order, so that they need not all be in memory. */
+/** Numbers the combinations of the parameters' values in declared order, so that they need not all be in memory. */
 export const numberArgumentChoices = (
   location: string,
   params: Untyped,
