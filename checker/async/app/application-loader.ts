@@ -1,43 +1,81 @@
 // Gives each life of an application fresh modules, except for those that it shares or replaces.
 
 import { isBuiltin } from "node:module";
-import { basename } from "node:path";
+import { basename, delimiter, resolve } from "node:path";
 import { contexts, type Host, runOutside, START_TIME_MS } from "../sandbox/host.ts";
 import { onSearchEnd } from "../sandbox/sandbox.ts";
+import type { CommonJsModule } from "./commonjs.ts";
+import type { CompiledModule } from "./compile-module.ts";
 import { createEnvironment, createSharedEnvironment } from "./environment.ts";
 import { getRunningInstance, type Instance } from "./instance.ts";
-import { type Module, ModuleLoader } from "./module-loader.ts";
+import { createLogTransport, isLogTransport } from "./log-transport.ts";
+import { ModuleLoader, type Substitute } from "./module-loader.ts";
+import { loadAddon } from "./native-addons.ts";
 import { traceQueuedQueries } from "./queued-queries.ts";
-import { getSourceFile, LoadError, type SourceFile } from "./source-file.ts";
+import { getSourceFile, type SourceFile } from "./source-file.ts";
 
-export class ApplicationLoader extends ModuleLoader {
+/** What the loader of an application and that of the shared packages have in common. */
+abstract class SandboxLoader extends ModuleLoader {
+  protected findSubstitute(file: SourceFile): Substitute | undefined {
+    if (file.path.endsWith(".node")) return () => loadAddon(file.path);
+    return isLogTransport(file) ? createLogTransport : undefined;
+  }
+
+  protected override compile(file: SourceFile): CompiledModule {
+    try {
+      return file.compile();
+    } catch (error) {
+      getRunningInstance()?.refusals.record((error as Error).message);
+      throw error;
+    }
+  }
+
+  refuse(operation: string): never {
+    return getRunningInstance()!.refusals.deny({
+      problem: `may not change how modules load, so ${operation} failed`,
+      code: "ERR_ACCESS_DENIED",
+    });
+  }
+}
+
+export class ApplicationLoader extends SandboxLoader {
   constructor(private readonly instance: Instance) {
+    const folders = instance.options.env?.NODE_PATH?.split(delimiter) ?? [];
     super(
-      createEnvironment(instance, (name) => this.load(name).exports),
+      createEnvironment(instance, (name) => this.loadBuiltin(name)),
       instance.entry,
+      folders.map((folder) => resolve(instance.cwd, folder)),
     );
     for (const [name, standIn] of Object.entries(instance.options.replace ?? {})) {
       const isPackage = !name.startsWith(".") && !isBuiltin(name);
       const hasDefault = typeof standIn === "object" && "default" in Object(standIn);
-      this.modules.set(isPackage ? name : getSourceFile(instance.entry).resolve(name, true), {
-        exports: hasDefault ? { ...standIn, __esModule: true } : standIn,
-        isEsModule: true,
-      });
+      this.standIns.set(
+        isPackage ? name : getSourceFile(instance.entry).resolve(name, true),
+        hasDefault ? { ...standIn, __esModule: true } : standIn,
+      );
     }
   }
 
-  protected provide(file: SourceFile): Module {
-    const { shared = [] } = this.instance.options;
-    const { packageName } = file;
+  override resolve(name: string, from: SourceFile, isImport: boolean): string {
+    const path = from.resolve(name, isImport);
+    if (from.packageName === undefined) this.instance.refusals.noteImport(name, path);
+    return path;
+  }
+
+  override evaluate(module: CommonJsModule, source?: string): void {
+    super.evaluate(module, source);
+    if (!this.instance.simulation.options.isTraced) return;
+    const file = getSourceFile(module.filename);
+    if (this.findOwner(file) === this) traceQueuedQueries(file.url, module.exports);
+  }
+
+  protected findOwner({ packageName }: SourceFile): ModuleLoader {
+    const { shared } = this.instance.options;
+    if (shared === undefined || packageName === undefined) return this;
     // dotenv changes the environment as it loads, so each process must load it.
     const isShared =
-      packageName !== undefined &&
-      (shared === true ? !packageName.includes("dotenv") : shared.includes(packageName));
-    if (isShared) return getSharedLoader().load(file.path);
-    if (file.path.endsWith(".node")) rejectAddon(file);
-    const module = this.evaluate(file);
-    if (this.instance.simulation.options.isTraced) traceQueuedQueries(file.url, module.exports);
-    return module;
+      shared === true ? !packageName.includes("dotenv") : shared.includes(packageName);
+    return isShared ? getSharedLoader() : this;
   }
 
   protected waitForFile(name: string): Promise<void> {
@@ -47,23 +85,18 @@ export class ApplicationLoader extends ModuleLoader {
   }
 }
 
-/** Native code could reach a real server. A package may catch this, and fall back on JavaScript. */
-const rejectAddon = ({ packageName, path }: SourceFile): never => {
-  const message = `the native addon of ${packageName ?? path} was not loaded, because the search cannot control it. Give the package a stand-in with the option replace`;
-  getRunningInstance()?.simulation.warn(message);
-  throw new LoadError(`${message}.`);
-};
-
 /** Holds the shared packages and their dependencies, for one search. */
-class SharedLoader extends ModuleLoader {
-  protected provide(file: SourceFile): Module {
-    const instance = getRunningInstance()!;
+class SharedLoader extends SandboxLoader {
+  protected findOwner(file: SourceFile): ModuleLoader {
     if (file.packageName === undefined)
-      instance.simulation.rejectUsage(
+      getRunningInstance()!.simulation.rejectUsage(
         `a shared package loads ${file.path}, which all processes would then share. Remove that package from the option shared.`,
       );
-    if (file.path.endsWith(".node")) rejectAddon(file);
-    return contexts.run({ host: createLoadingHost(instance) }, () => this.evaluate(file));
+    return this;
+  }
+
+  protected override enter<T>(work: () => T): T {
+    return contexts.run({ host: createLoadingHost(getRunningInstance()!) }, work);
   }
 
   /** The file loads in only one schedule, so it cannot have a step. */

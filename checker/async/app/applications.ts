@@ -65,7 +65,7 @@ const startApplication = (
     const instance = new Instance(simulation, actor, entry, cwd, { ...options, replace });
     actor.application = instance;
     try {
-      await new ApplicationLoader(instance).load(entry).pending;
+      await new ApplicationLoader(instance).runEntry();
     } catch (error) {
       if (error instanceof LoadError)
         world.unsupported(`${name} cannot be loaded: ${error.message}`);

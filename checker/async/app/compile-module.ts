@@ -1,47 +1,56 @@
 // Compiles a file into a function that creates a new instance of its module on each call.
 //
-// Node cannot unload an ES module, so esbuild turns it into CommonJS. The patterns here depend on
-// the form of that output, which is why package.json pins esbuild's minor version.
+// CommonJS runs as it is. esbuild compiles TypeScript, as it does for tsx, and transform-imports.ts
+// turns an ES module into a function.
 
 import { existsSync, readFileSync } from "node:fs";
-import { SourceMap } from "node:module";
-import { dirname, resolve } from "node:path";
+import { createRequire, SourceMap, type SourceMapPayload } from "node:module";
+import { dirname, extname, resolve } from "node:path";
 import { compileFunction, runInThisContext } from "node:vm";
-import type { BuildFailure } from "esbuild";
+import type * as Esbuild from "esbuild";
 import { sourceFinders } from "../sandbox/call-site.ts";
-import { findAbove, findPackageName, runEsbuild } from "./resolve-module.ts";
+import { findPackageName, findPackageType, findTsconfig, isTypeScript } from "./project-files.ts";
+import {
+  IMPORT_FUNCTION,
+  type ModuleInterface,
+  parseSource,
+  redirectDynamicImports,
+  transformEsModule,
+} from "./transform-imports.ts";
 
-/** The variables that a module gets from its loader, or instead of the real globals. */
-const SCOPE = [
-  "exports",
-  "require",
-  "module",
-  "__filename",
-  "__dirname",
+/** The variables that every module gets from its loader, or instead of the real globals. */
+const ES_SCOPE = [
   "__loader",
+  IMPORT_FUNCTION,
   "global",
   "globalThis",
   "process",
   "console",
   "Reflect",
 ] as const;
+/** Bundlers give these to TypeScript even if it is written as an ES module. */
+const TYPESCRIPT_SCOPE = [...ES_SCOPE, "require", "__filename", "__dirname"] as const;
+const COMMONJS_SCOPE = [...TYPESCRIPT_SCOPE, "exports", "module"] as const;
 
-export interface CompiledModule {
-  readonly run: (
-    this: unknown,
-    scope: Record<(typeof SCOPE)[number], unknown>,
-  ) => Promise<void> | undefined;
-  /** The static imports, if it is an ES module. */
-  readonly imports?: readonly string[];
+export type Scope = Partial<Record<(typeof COMMONJS_SCOPE)[number], unknown>>;
+
+export interface CompiledCommonJs {
+  readonly format: "commonjs";
+  readonly run: (this: unknown, scope: Scope) => void;
+  /** Set if the file is TypeScript whose `import` and `export` were turned into CommonJS. */
+  readonly convertedImports?: readonly string[] | undefined;
 }
 
-const STATIC_IMPORT = /^((?:var \S+ = (?:__toESM\()?|__reExport\(\S+ ))require\((".+?")\)/gm;
-const DYNAMIC_IMPORT = /\(\(\) => (?:\/\* @__PURE__ \*\/ )?__toESM\(require\(/g;
-const EXPORTS = /^module\.exports = __toCommonJS.*/m;
+export interface CompiledEsModule extends ModuleInterface {
+  readonly format: "module";
+  /** Returns the generator function that transform-imports.ts describes. */
+  readonly run: (scope: Scope) => (...namespaces: object[]) => Generator | AsyncGenerator;
+}
+
+export type CompiledModule = CompiledCommonJs | CompiledEsModule;
+
 const COMMENT_LINE = /^[ \t]*(\/\/.*|\* .*|\/\*.*?\*\/)/gm;
-/** esbuild refuses a top-level `await` in CommonJS. This has the same length and precedence. */
-const AWAIT_PLACEHOLDER = "~+~-~";
-const LINK = "{ const waits = __loader.link(); if (waits) await waits; }";
+const DYNAMIC_IMPORT = /\bimport\s*\(/;
 
 /** Jest runs a test in a context of its own, and only the globals of that context are virtual. */
 const listContextExtensions = (): object[] =>
@@ -62,118 +71,147 @@ const listContextExtensions = (): object[] =>
         },
       ];
 
-/** The inner function lets the code declare a variable such as `__dirname` itself. */
-const wrap = (code: string, filename: string, modifier = ""): CompiledModule["run"] =>
-  compileFunction(
-    `var {${SCOPE}} = arguments[0]; return (${modifier} function () {\n${code}\n}).call(this)`,
-    [],
-    {
-      filename,
-      lineOffset: -1,
-      contextExtensions: listContextExtensions(),
-    },
-  ) as CompiledModule["run"];
+/** The code of `expression` must start on its second line, which counts as line 1. */
+const compileInScope = <T>(scope: readonly string[], expression: string, filename: string): T =>
+  compileFunction(`var {${scope}} = arguments[0]; return ${expression}`, [], {
+    filename,
+    lineOffset: -1,
+    contextExtensions: listContextExtensions(),
+  }) as T;
 
-export const compileModule = (file: string): CompiledModule => {
+/** Returns the format that Node gives the file, or undefined if that depends on its syntax. */
+export const findDeclaredFormat = (file: string): CompiledModule["format"] | undefined => {
+  if (/\.m[jt]s$/.test(file)) return "module";
+  if (!/\.[jt]sx?$/.test(file)) return extname(file) === "" ? undefined : "commonjs";
+  return findPackageType(file) === "module" ? "module" : undefined;
+};
+
+export const compileModule = (file: string, format = findDeclaredFormat(file)): CompiledModule => {
   const source = readFileSync(file, "utf8").replace(/^\uFEFF?(#!.*)?/, "");
   if (file.endsWith(".json"))
-    return { run: ({ module }) => void Reflect.set(Object(module), "exports", JSON.parse(source)) };
-  const mayImport =
-    source.includes("import(") && /\bimport\(/.test(source.replace(COMMENT_LINE, ""));
-  if (!/\.(mjs|jsx|[cm]?tsx?)$/.test(file) && !mayImport) {
-    try {
-      return { run: wrap(source, registerScript(file)) };
-    } catch {
-      // It is an ES module, or has a syntax error, which esbuild reports with its line.
-    }
-  }
-  const { outputFiles, metafile } = transformWithAwaits(file, source);
-  const script = registerScript(file, outputFiles.at(-2)?.text);
-  const code = outputFiles
-    .at(-1)!
-    .text.replaceAll(AWAIT_PLACEHOLDER, "await ")
-    .replace(DYNAMIC_IMPORT, "(async () => __toESM(await __loader.import(");
-  if (code.includes("__decorateClass(")) rejectDecoratorMetadata(file);
-  return metafile.inputs["<stdin>"].format === "esm"
-    ? wrapEsModule(code, script)
-    : { run: wrap(code, script) };
-};
-
-const wrapEsModule = (code: string, script: string): CompiledModule => {
-  const imports = [...code.matchAll(STATIC_IMPORT)].map(([, , name]) => JSON.parse(name));
-  const body = code.replace(STATIC_IMPORT, "$1__loader.get($2)");
-  // The imports run after the exports are declared, so that a cycle sees live bindings.
-  const linked = EXPORTS.test(body) ? body.replace(EXPORTS, `$&${LINK}`) : LINK + body;
-  return { run: wrap(`"use strict";${linked}\n__loader.finish()`, script, "async"), imports };
-};
-
-const transform = (file: string, contents: string) => {
-  const isOwn = findPackageName(file) === undefined;
-  const tsconfig = isOwn ? findAbove(file, "tsconfig.json") : undefined;
-  return runEsbuild({
-    stdin: { contents, loader: file.endsWith("x") ? "tsx" : file.endsWith("ts") ? "ts" : "js" },
-    ...(tsconfig && { tsconfig }),
-    outfile: "unused.js",
-    format: "cjs",
-    charset: "utf8",
-    target: `node${process.versions.node}`,
-    sourcemap: isOwn && "external",
-    supported: { "dynamic-import": false },
-    define: { "import.meta": "__loader.meta" },
-  });
-};
-
-const transformWithAwaits = (file: string, source: string) => {
+    return {
+      format: "commonjs",
+      run: ({ module }) => void Reflect.set(Object(module), "exports", JSON.parse(source)),
+    };
+  if (isTypeScript(file)) return compileTypeScript(file, source, format);
+  if (format === "module") return compileEsModule(file, source);
   try {
-    return transform(file, source);
+    return { format: "commonjs", run: compileCommonJs(file, source) };
   } catch (error) {
-    const { errors } = error as Partial<BuildFailure>;
-    if (errors === undefined) throw error;
-    // Columns count bytes.
-    const lines = source.split("\n").map((line) => Buffer.from(line));
-    for (const { text, location } of errors) {
-      const { line = 1, column = 0, lineText = "" } = location ?? {};
-      if (!text.startsWith("Top-level await")) throw new Error(`${file}:${line}: ${text}`);
-      if (/for await|await using/.test(lineText))
-        throw new Error(
-          `${file}:${line}: "for await" and "await using" are not supported at the top level. Move it into a function.`,
-        );
-      lines[line - 1].write(AWAIT_PLACEHOLDER, column);
-    }
-    return transform(file, `${lines.join("\n")}\nexport {}`);
+    if (format === undefined) return compileEsModule(file, source);
+    // Unlike V8's, Babel's message has the line.
+    parseSource(file, source, "commonjs");
+    throw error;
   }
 };
 
-const rejectDecoratorMetadata = (file: string): void => {
-  const tsconfig = findAbove(file, "tsconfig.json");
-  if (
-    tsconfig &&
-    /^[^/\n]*"emitDecoratorMetadata"\s*:\s*true/m.test(readFileSync(tsconfig, "utf8"))
-  )
+/** The inner function lets the code declare a variable such as `__dirname` itself. */
+export const compileCommonJs = (
+  file: string,
+  source: string,
+  map?: SourceMapPayload,
+): CompiledCommonJs["run"] => {
+  const mayImport =
+    DYNAMIC_IMPORT.test(source) && DYNAMIC_IMPORT.test(source.replace(COMMENT_LINE, ""));
+  const code = mayImport ? redirectDynamicImports(file, source) : source;
+  const call = `(function () {\n${code}\n}).call(this, exports, require, module, __filename, __dirname)`;
+  return compileInScope(COMMONJS_SCOPE, call, registerScript(file, [map]));
+};
+
+const compileEsModule = (
+  file: string,
+  source: string,
+  sourceMap?: SourceMapPayload,
+): CompiledEsModule => {
+  const isOwn = findPackageName(file) === undefined;
+  const { code, map, ...moduleInterface } = transformEsModule(file, source, isOwn);
+  const script = registerScript(file, [map as SourceMapPayload | undefined, sourceMap]);
+  const scope = isTypeScript(file) ? TYPESCRIPT_SCOPE : ES_SCOPE;
+  return {
+    ...moduleInterface,
+    format: "module",
+    run: compileInScope(scope, `(\n${code})`, script),
+  };
+};
+
+const compileTypeScript = (
+  file: string,
+  source: string,
+  format: CompiledModule["format"] | undefined,
+): CompiledModule => {
+  const output = runEsbuild(file, source, format ?? "commonjs");
+  if (output === undefined && format === undefined)
+    return compileTypeScript(file, source, "module");
+  if (output === undefined) throw new SyntaxError(`${file}: CommonJS has no top-level await`);
+  const { code, map, convertedImports } = output;
+  const { emitDecoratorMetadata } = findTsconfig(file)?.config.compilerOptions ?? {};
+  if (emitDecoratorMetadata && code.includes("__decorateClass("))
     throw new Error(
       `${file} needs emitDecoratorMetadata. Build the application, and give world.app the compiled entry file.`,
     );
+  return format === "module"
+    ? compileEsModule(file, code, map)
+    : { format: "commonjs", run: compileCommonJs(file, code, map), convertedImports };
 };
 
-/** Returns the name for stack traces. It differs from the file's, so that no other tool maps it. */
-const registerScript = (file: string, ownMap?: string): string => {
-  if (findPackageName(file) !== undefined) return file;
-  const buildMap = existsSync(`${file}.map`) ? readFileSync(`${file}.map`, "utf8") : undefined;
-  const maps = [ownMap, buildMap].flatMap((text) =>
-    text ? [new SourceMap(JSON.parse(text))] : [],
-  );
-  const script = `${file}.app`;
-  sourceFinders.set(script, (line, column) => {
-    let position = {
-      originalSource: "<stdin>",
-      originalLine: line - 1,
-      originalColumn: column - 1,
+/** Returns undefined if the file cannot be CommonJS, because it has a top-level `await`. */
+const runEsbuild = (file: string, contents: string, format: CompiledModule["format"]) => {
+  // esbuild loads on first use, because most scenarios have no application.
+  const { buildSync }: typeof Esbuild = createRequire(import.meta.url)("esbuild");
+  const { compilerOptions = {} } = findTsconfig(file)?.config ?? {};
+  try {
+    const { outputFiles, metafile } = buildSync({
+      stdin: { contents, loader: file.endsWith("x") ? "tsx" : "ts" },
+      tsconfigRaw: JSON.stringify({ compilerOptions }),
+      ...(format === "commonjs" && { format: "cjs", define: { "import.meta": "__loader.meta" } }),
+      platform: "node",
+      target: `node${process.versions.node}`,
+      keepNames: true,
+      charset: "utf8",
+      sourcemap: "external",
+      outfile: "unused.js",
+      write: false,
+      metafile: true,
+      logLevel: "silent",
+    });
+    const imports = metafile.outputs["unused.js"].imports
+      .filter(({ kind }) => kind !== "dynamic-import")
+      .map(({ path }) => path);
+    return {
+      code: outputFiles.at(-1)!.text,
+      map: JSON.parse(outputFiles.at(-2)!.text) as SourceMapPayload,
+      convertedImports: metafile.inputs["<stdin>"].format === "esm" ? imports : undefined,
     };
+  } catch (error) {
+    const [first] = (error as Partial<Esbuild.BuildFailure>).errors ?? [];
+    if (first === undefined) throw error;
+    if (format === "commonjs" && first.text.startsWith("Top-level await")) return undefined;
+    throw new SyntaxError(`${file}:${first.location?.line ?? 1}: ${first.text}`);
+  }
+};
+
+/** Marks the application's own files in stack traces, so that no other tool maps them. */
+export const OWN_SCRIPT_SUFFIX = ".app";
+
+/** Returns the name for stack traces. `ownMaps` lead from the compiled code back to the file. */
+const registerScript = (
+  file: string,
+  ownMaps: readonly (SourceMapPayload | undefined)[],
+): string => {
+  if (findPackageName(file) !== undefined) return file;
+  const maps = ownMaps.flatMap((map) => (map ? [new SourceMap(map)] : []));
+  const buildMap = existsSync(`${file}.map`)
+    ? new SourceMap(JSON.parse(readFileSync(`${file}.map`, "utf8")))
+    : undefined;
+  const script = file + OWN_SCRIPT_SUFFIX;
+  sourceFinders.set(script, (line, column) => {
+    let position = { originalLine: line - 1, originalColumn: column - 1 };
     for (const map of maps)
       position = { ...position, ...map.findEntry(position.originalLine, position.originalColumn) };
-    const { originalSource = "<stdin>", originalLine = 0 } = position;
+    const { originalSource, originalLine = position.originalLine } =
+      buildMap?.findEntry(position.originalLine, position.originalColumn) ?? Object();
     return {
-      file: originalSource === "<stdin>" ? file : resolve(dirname(file), originalSource),
+      file: originalSource === undefined ? file : resolve(dirname(file), originalSource),
       line: originalLine + 1,
     };
   });

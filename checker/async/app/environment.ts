@@ -1,7 +1,5 @@
-// The `process`, `console`, `globalThis` and built-in modules that an application sees.
+// The `process`, `console` and `globalThis` that an application sees.
 
-import asyncHooks from "node:async_hooks";
-import childProcess from "node:child_process";
 import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import { readFileSync } from "node:fs";
@@ -12,9 +10,10 @@ import { parseEnv } from "node:util";
 import { hashText } from "../run/actor.ts";
 import { runOutside } from "../sandbox/host.ts";
 import { onSearchEnd } from "../sandbox/sandbox.ts";
-import { createFileSystem } from "./file-system.ts";
+import { createBuiltinFactory } from "./builtins.ts";
 import { getRunningInstance, type Instance } from "./instance.ts";
 import type { ModuleEnvironment } from "./module-loader.ts";
+import { setTimeZone } from "./time-zone.ts";
 
 const MAX_PID = 2 ** 22;
 
@@ -30,13 +29,44 @@ const createOutput = (instance: Instance, fd: number): Writable => {
   return Object.assign(new Writable({ write }), { fd });
 };
 
+/** As in Node, a value becomes a string, and `TZ` takes effect at once. */
+const createVariables = (instance: Instance): NodeJS.ProcessEnv => {
+  const env: NodeJS.ProcessEnv = new Proxy(
+    {},
+    {
+      set(variables, name, value) {
+        if (name === "TZ") setTimeZone(instance, String(value));
+        return Reflect.set(variables, name, String(value));
+      },
+    },
+  );
+  for (const [name, value] of Object.entries(instance.options.env ?? {}))
+    if (value !== undefined) env[name] = value;
+  return env;
+};
+
+/** These would act on the real process, which runs the search. */
+const UNSUPPORTED_FUNCTIONS = [
+  "kill",
+  "execve",
+  "setuid",
+  "seteuid",
+  "setgid",
+  "setegid",
+  "setgroups",
+  "initgroups",
+];
+
 const createProcess = (
   instance: Instance,
   loadBuiltin: (name: string) => unknown,
 ): NodeJS.Process => {
-  const { actor, simulation, entry, options } = instance;
-  const variables = Object.entries(options.env ?? {}).filter(([, value]) => value !== undefined);
-  const env = Object.fromEntries(variables.map(([name, value]) => [name, String(value)]));
+  const { actor, simulation, entry, refusals } = instance;
+  const env = createVariables(instance);
+  const reject = (name: string) => () =>
+    simulation.rejectUsage(
+      `${actor.id} calls process.${name}, which is not supported. ${refusals.adviseOnEscape(name)}`,
+    );
   return derive(process, {
     // With an emitter's fields of its own, its handlers of signals never reach the real process.
     ...new EventEmitter(),
@@ -47,6 +77,7 @@ const createProcess = (
     title: "node",
     exitCode: undefined,
     send: undefined,
+    mainModule: undefined,
     stdout: createOutput(instance, 1),
     stderr: createOutput(instance, 2),
     emitWarning: (warning: unknown) => instance.print(`${warning}\n`),
@@ -56,16 +87,17 @@ const createProcess = (
     },
     exit: (code = 0) => instance.exit(code),
     abort: () => instance.exit(134),
-    kill: () => simulation.rejectUsage(`${actor.id} calls process.kill, which is not supported.`),
+    ...Object.fromEntries(UNSUPPORTED_FUNCTIONS.map((name) => [name, reject(name)])),
+    report: derive(Object(process.report), { writeReport: reject("report.writeReport") }),
     dlopen: (_module: unknown, file: string) =>
       simulation.rejectUsage(
-        `${actor.id} loads the native addon ${file}, which the search cannot control. For Prisma, use engineType = "client" with @prisma/adapter-pg. Otherwise use the option replace.`,
+        `${actor.id} loads the native addon ${file}, which the search cannot control. For Prisma, use engineType = "client" with @prisma/adapter-pg. ${refusals.adviseOnEscape(file)}`,
       ),
-    getBuiltinModule: (name: string) =>
-      isBuiltin(name) ? loadBuiltin(name.replace(/^(node:)?/, "node:")) : undefined,
+    getBuiltinModule: (name: string) => (isBuiltin(name) ? loadBuiltin(name) : undefined),
     loadEnvFile(file: string | URL = ".env") {
       const path = typeof file === "string" ? resolve(instance.cwd, file) : file;
-      Object.assign(env, { ...parseEnv(runOutside(() => readFileSync(path, "utf8"))), ...env });
+      const variables = parseEnv(runOutside(() => readFileSync(path, "utf8")));
+      for (const [name, value] of Object.entries(variables)) env[name] ??= value;
     },
   });
 };
@@ -111,31 +143,6 @@ const createGlobal = (globals: Instance["globals"]): typeof globalThis => {
   return global as typeof globalThis;
 };
 
-/** Up to Node 22, a storage that was ever used stays in memory and slows down every promise. */
-class AsyncLocalStorage<T> extends asyncHooks.AsyncLocalStorage<T> {
-  constructor(...args: []) {
-    super(...args);
-    getRunningInstance()?.actor.onRunEnd(() => this.disable());
-  }
-}
-
-/** Named imports are copied from the own properties of a module. */
-const exposeInherited = (object: object): object =>
-  new Proxy(object, {
-    ownKeys: () => [...new Set([...Reflect.ownKeys(object), ...Object.keys(process)])],
-  });
-
-const denyCommand = (command: string) => getRunningInstance()?.deny(`"${command}"`, "EPERM");
-
-const listBuiltins = (global: ModuleEnvironment["global"]): ModuleEnvironment["builtins"] => ({
-  "node:process": () => exposeInherited(global.process),
-  "node:console": () => global.console,
-  "node:child_process": () => ({ ...childProcess, exec: denyCommand, execSync: denyCommand }),
-  "node:fs": createFileSystem,
-  "node:fs/promises": () => createFileSystem().promises,
-  "node:async_hooks": () => ({ ...asyncHooks, AsyncLocalStorage }),
-});
-
 export const createEnvironment = (
   instance: Instance,
   loadBuiltin: (name: string) => unknown,
@@ -147,7 +154,7 @@ export const createEnvironment = (
   const global = createGlobal(
     Object.assign(instance.globals, { process, console, Reflect: reflect }),
   );
-  return { global, builtins: listBuiltins(global) };
+  return { global, createBuiltin: createBuiltinFactory(global) };
 };
 
 /** A shared package sees the `process` and the `console` of whichever application calls it. */
@@ -170,5 +177,5 @@ export const createSharedEnvironment = (): ModuleEnvironment => {
   const global = new Proxy(globalThis, {
     get: (real, key) => forwarded[key] ?? Reflect.get(real, key),
   });
-  return { global, builtins: listBuiltins(global) };
+  return { global, createBuiltin: createBuiltinFactory(global) };
 };

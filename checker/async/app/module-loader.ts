@@ -1,154 +1,263 @@
 // A table of module instances, with `require` and `import` for them. Files are loaded one by one,
 // because applications compute paths that a bundler could not follow.
+//
+// source-file.ts resolves and compiles files, once for all schedules. commonjs.ts and es-module.ts
+// run the two kinds of modules, and this file joins them as Node does.
 
-import NodeModule from "node:module";
-import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { runOutside } from "../sandbox/host.ts";
 import { pulse } from "../sandbox/pulse.ts";
-import { getSourceFile, type SourceFile } from "./source-file.ts";
-
-export interface Module {
-  exports: unknown;
-  readonly isEsModule?: boolean;
-  /** Set while it waits for a top-level `await`. */
-  pending?: Promise<void> | undefined;
-  loaded?: boolean;
-}
+import {
+  type CommonJs,
+  type CommonJsHost,
+  type CommonJsModule,
+  createCommonJs,
+} from "./commonjs.ts";
+import {
+  type CompiledEsModule,
+  type CompiledModule,
+  compileCommonJs,
+  type Scope,
+} from "./compile-module.ts";
+import { EsModule, ForeignModule, type ImportedModule } from "./es-module.ts";
+import { getSourceFile, readOutside, type SourceFile } from "./source-file.ts";
+import { IMPORT_FUNCTION } from "./transform-imports.ts";
 
 /** What a loader's modules see instead of the real process. */
 export interface ModuleEnvironment {
   readonly global: Pick<typeof globalThis, "process" | "console" | "Reflect">;
-  /** Creates the built-in modules that differ from Node's, by names such as `node:fs`. */
-  readonly builtins: Readonly<Record<string, (() => unknown) | undefined>>;
+  /** Creates a built-in module, from a name such as `node:fs`. */
+  createBuiltin(name: string): unknown;
 }
 
-const requireNatively = NodeModule.createRequire(process.execPath);
+/** Creates the exports of a file that must not run. */
+export type Substitute = () => unknown;
 
-export abstract class ModuleLoader {
+/** A query or a fragment makes `import` create another instance of a file. */
+const URL_SUFFIX = /^(?:\.{0,2}\/|file:)[^?#]*(.*)$/;
+
+export abstract class ModuleLoader implements CommonJsHost {
   /** By path. A stand-in for a package is stored by its name, since it need not be installed. */
-  protected readonly modules = new Map<string, Module>();
+  readonly standIns = new Map<string, unknown>();
+  protected readonly commonJs: CommonJs;
+  private readonly builtins = new Map<string, unknown>();
+  private readonly imported = new Map<string, ImportedModule>();
 
   constructor(
     private readonly environment: ModuleEnvironment,
     private readonly entry = "",
-  ) {}
+    readonly globalFolders: readonly string[] = [],
+  ) {
+    this.commonJs = createCommonJs(this);
+  }
 
-  /** Decides where a module comes from. It calls `evaluate` to create one here. */
-  protected abstract provide(file: SourceFile): Module;
+  /** Returns the loader that holds the file's module: this one, or another that it shares. */
+  protected abstract findOwner(file: SourceFile): ModuleLoader;
+
+  protected abstract findSubstitute(file: SourceFile): Substitute | undefined;
 
   /** Stands for the time that `import()` takes to read a file that is not loaded yet. */
   protected abstract waitForFile(name: string): Promise<void> | undefined;
 
-  load(path: string): Module {
-    let module = this.modules.get(path);
-    if (module === undefined) {
-      module = path.startsWith("node:")
-        ? { exports: this.createBuiltin(path) }
-        : this.provide(getSourceFile(path));
-      this.modules.set(path, module);
-    }
-    return module;
+  abstract refuse(operation: string): never;
+
+  /** Runs the top level of a module. */
+  protected enter<T>(work: () => T): T {
+    return work();
   }
 
-  protected evaluate(file: SourceFile): Module {
+  protected compile(file: SourceFile): CompiledModule {
+    return file.compile();
+  }
+
+  resolve(name: string, from: SourceFile, isImport: boolean): string {
+    return from.resolve(name, isImport);
+  }
+
+  async runEntry(): Promise<void> {
+    const file = getSourceFile(this.entry);
+    if (this.compile(file).format === "commonjs") this.commonJs.load(file.path, true);
+    else await (this.findFile(file, "", true) as EsModule).import();
+  }
+
+  loadBuiltin(given: string): unknown {
+    const name = given.startsWith("node:") ? given : `node:${given}`;
+    if (this.standIns.has(name)) return this.standIns.get(name);
+    if (name === "node:module") return this.commonJs.Module;
+    if (!this.builtins.has(name)) this.builtins.set(name, this.environment.createBuiltin(name));
+    return this.builtins.get(name);
+  }
+
+  evaluate(module: CommonJsModule, source?: string): void {
+    const file = getSourceFile(module.filename);
+    if (module.id === "." && file.path === this.entry)
+      this.environment.global.process.mainModule = module as NodeJS.Module;
+    if (source !== undefined) {
+      const run = readOutside(() => compileCommonJs(file.path, source));
+      return run.call(module.exports, this.createScope(file, module));
+    }
+    const owner = this.findOwner(file);
+    if (owner !== this) {
+      // With a parent, a package does not take itself for the main module.
+      module.exports = owner.commonJs.createModule(file.path).require(file.path);
+      return;
+    }
+    const substitute = this.findSubstitute(file);
+    if (substitute !== undefined) {
+      module.exports = substitute();
+      return;
+    }
+    const code = this.compile(file);
+    if (code.format === "module") module.exports = this.requireEsModule(file);
+    else this.enter(() => code.run.call(module.exports, this.createScope(file, module)));
+  }
+
+  private requireEsModule(file: SourceFile): unknown {
+    const module = this.findFile(file, "", true) as EsModule;
+    module.require();
+    const { namespace } = module;
+    if ("module.exports" in namespace) return namespace["module.exports"];
+    if (!("default" in namespace) || "__esModule" in namespace) return namespace;
+    // The mark tells compiled CommonJS where the default export is.
+    return Object.create(null, {
+      __esModule: { value: true, enumerable: true },
+      ...Object.getOwnPropertyDescriptors(namespace),
+    });
+  }
+
+  private findImported(name: string, from: SourceFile): ImportedModule {
+    const path = this.standIns.has(name) ? name : this.resolve(name, from, from.keepsImports);
+    if (this.standIns.has(path))
+      return this.remember(path, () => wrapObject(() => this.standIns.get(path)));
+    if (path.startsWith("node:"))
+      return this.remember(path, () => wrapObject(() => this.loadBuiltin(path)));
+    return this.findFile(getSourceFile(path), readSuffix(name), from.keepsImports);
+  }
+
+  private findFile(file: SourceFile, suffix: string, keepsImports: boolean): ImportedModule {
+    const owner = this.findOwner(file);
+    const code = this.findSubstitute(file) ? undefined : this.compile(file);
+    if (code?.format === "module")
+      return this.remember(file.path + suffix, () =>
+        owner === this
+          ? this.createEsModule(file, code, suffix)
+          : owner.findFile(file, suffix, keepsImports),
+      );
+    const load = () => this.commonJs.load(file.path);
+    return keepsImports && code?.convertedImports === undefined
+      ? this.remember(file.path, () => wrapCommonJs(load))
+      : this.remember(`${file.path} in TypeScript`, () => wrapObject(load));
+  }
+
+  private remember(key: string, create: () => ImportedModule): ImportedModule {
+    if (!this.imported.has(key)) this.imported.set(key, create());
+    return this.imported.get(key)!;
+  }
+
+  private createEsModule(file: SourceFile, code: CompiledEsModule, suffix: string): EsModule {
+    return new EsModule({
+      path: file.path,
+      code,
+      checksNames: !file.isTypeScript,
+      findDependency: (specifier) => this.findImported(specifier, file),
+      instantiate: (namespaces, declare) => {
+        const module = file.isTypeScript ? this.commonJs.createModule(file.path) : undefined;
+        const __loader = { meta: this.createMeta(file, suffix), export: declare };
+        const generate = code.run({ ...this.createScope(file, module), __loader });
+        return generate(Object.create(null), ...namespaces);
+      },
+      enter: (work) => this.enter(work),
+    });
+  }
+
+  private createScope(file: SourceFile, module: CommonJsModule | undefined): Scope {
     pulse();
-    const { path, folder } = file;
-    const { run, imports } = file.compile();
-    const parent = this.modules.get(this.entry) ?? null;
-    const details = { id: path, filename: path, path: folder, paths: [], children: [], parent };
-    const module: Module = Object.assign(details, {
-      exports: {},
-      isEsModule: imports !== undefined,
-    });
-    this.modules.set(path, module);
-    const require = this.createRequire(file);
     const { global } = this.environment;
-    try {
-      const completion = run.call(module.exports, {
-        exports: module.exports,
-        require,
-        module: Object.assign(module, { require }),
-        __filename: path,
-        __dirname: folder,
-        __loader: this.createImporter(file, module, imports),
-        global,
-        globalThis: global,
-        process: global.process,
-        console: global.console,
-        Reflect: global.Reflect,
-      });
-      if (module.isEsModule && !module.loaded) module.pending = completion;
-    } catch (error) {
-      this.modules.delete(path);
-      throw error;
-    }
-    return module;
-  }
-
-  private find(name: string, from: SourceFile, isImport: boolean): Module {
-    return this.modules.get(name) ?? this.load(from.resolve(name, isImport));
-  }
-
-  private createRequire(file: SourceFile): (name: string) => unknown {
-    return Object.assign((name: string) => this.find(name, file, false).exports, {
-      resolve: (name: string) => file.resolve(name, false),
-      main: this.modules.get(this.entry),
-      cache: {},
-      extensions: {},
-    });
-  }
-
-  /** Returns what the compiled code knows as `__loader`. */
-  private createImporter(
-    file: SourceFile,
-    module: Module,
-    imports: readonly string[] = [],
-  ): object {
-    const start = (name: string) => this.find(name, file, file.keepsImports).pending;
-    const get = (name: string): unknown => {
-      const { exports, isEsModule } = this.find(name, file, file.keepsImports);
-      // In Node, the default import of a CommonJS module is all of its exports.
-      return file.keepsImports && !isEsModule && Object(exports).__esModule
-        ? { ...Object(exports), __esModule: true, default: exports }
-        : exports;
-    };
-    const isLoaded = (name: string): boolean => {
-      const key = this.modules.has(name) ? name : file.resolve(name, file.keepsImports);
-      return key.startsWith("node:") || this.modules.has(key);
-    };
     return {
-      get,
-      meta: {
-        url: file.url,
-        filename: file.path,
-        dirname: file.folder,
-        main: file.path === this.entry,
-        resolve: (name: string) => pathToFileURL(file.resolve(name, true)).href,
-      },
-      import: async (name: unknown) => {
-        if (!isLoaded(String(name))) await this.waitForFile(String(name));
-        await start(String(name));
-        return get(String(name));
-      },
-      link() {
-        const waits = imports.map(start).filter((pending) => pending !== undefined);
-        return waits.length > 0 ? Promise.all(waits) : undefined;
-      },
-      finish: () => Object.assign(module, { loaded: true, pending: undefined }),
+      exports: module?.exports,
+      require: module && this.commonJs.createRequire(module),
+      module,
+      __filename: file.path,
+      __dirname: file.folder,
+      __loader: file.isTypeScript ? { meta: this.createMeta(file, "") } : undefined,
+      [IMPORT_FUNCTION]: (name: unknown) => this.importDynamically(name, file),
+      global,
+      globalThis: global,
+      process: global.process,
+      console: global.console,
+      Reflect: global.Reflect,
     };
   }
 
-  private createBuiltin(name: string): unknown {
-    if (name !== "node:module")
-      return this.environment.builtins[name]?.() ?? runOutside(() => requireNatively(name));
-    // Node's own `createRequire` would share its modules with every process.
-    const createRequire = (from: string | URL) => {
-      const path = String(from).startsWith("file:") ? fileURLToPath(from) : String(from);
-      return this.createRequire(getSourceFile(/[\\/]$/.test(path) ? join(path, "index.js") : path));
+  private createMeta(file: SourceFile, suffix: string): object {
+    return {
+      url: file.url + suffix,
+      filename: file.path,
+      dirname: file.folder,
+      main: file.path === this.entry,
+      resolve: (name: string): string => {
+        // As in Node, a relative path need not exist.
+        if (URL_SUFFIX.test(name)) return new URL(name, file.url).href;
+        const path = this.resolve(name, file, true);
+        return path.startsWith("node:") ? path : pathToFileURL(path).href;
+      },
     };
-    class Module extends NodeModule {}
-    const overrides = Object.getOwnPropertyDescriptors({ ...NodeModule, Module, createRequire });
-    return Object.defineProperties(Module, overrides);
+  }
+
+  private async importDynamically(specifier: unknown, from: SourceFile): Promise<object> {
+    // `require` does not understand URLs, and TypeScript may turn `import` into it.
+    const given = String(specifier);
+    const name = !from.keepsImports && given.startsWith("file:") ? fileURLToPath(given) : given;
+    // The module never runs before the code after `import()`, even if there is no file to wait for.
+    await (this.isLoaded(name, from) || this.waitForFile(given));
+    const module = this.findImported(name, from);
+    if (module instanceof EsModule) await module.import();
+    else module.evaluate();
+    return module.namespace;
+  }
+
+  private isLoaded(name: string, from: SourceFile): boolean {
+    const path = this.standIns.has(name) ? name : this.resolve(name, from, from.keepsImports);
+    return (
+      path.startsWith("node:") ||
+      this.standIns.has(path) ||
+      this.imported.has(path + readSuffix(name)) ||
+      path in this.commonJs.cache
+    );
   }
 }
+
+const readSuffix = (name: string): string => URL_SUFFIX.exec(name)?.[1] ?? "";
+
+/** As in Node, the default export is `module.exports`, and the others are copies of its members. */
+const wrapCommonJs = (load: () => unknown): ForeignModule =>
+  new ForeignModule((namespace) => {
+    const exports = load();
+    const members = Object(exports) === exports ? Object.getOwnPropertyDescriptors(exports) : {};
+    const descriptors: PropertyDescriptorMap = {
+      ...members,
+      default: { value: exports, enumerable: true },
+    };
+    for (const name of Object.keys(descriptors).sort()) {
+      const { get, value, enumerable = false } = descriptors[name];
+      // A getter may load more modules or print a warning, so it runs only if the name is used.
+      const read = get === undefined ? { value } : { get: () => get.call(exports) };
+      Object.defineProperty(namespace, name, { ...read, enumerable });
+    }
+  });
+
+/** As in compiled TypeScript, each name reads the object, which `__esModule` can give a default. */
+const wrapObject = (load: () => unknown): ForeignModule =>
+  new ForeignModule((namespace) => {
+    const exports = load();
+    const object = Object(exports);
+    const getDefault = () => (object.__esModule ? object.default : exports);
+    for (const name of [...new Set(["default", ...Object.keys(object)])].sort())
+      Object.defineProperty(namespace, name, {
+        get: name === "default" ? getDefault : () => object[name],
+        enumerable: true,
+      });
+    // biome-ignore lint/suspicious/noThenProperty: `import()` must not take a stand-in for a promise.
+    if (!Object.hasOwn(namespace, "then")) Object.defineProperty(namespace, "then", {});
+    // An instance of a class inherits its methods.
+    Object.setPrototypeOf(namespace, object);
+  });

@@ -1,12 +1,14 @@
 // Remembers the compiled code and the resolved imports of each file, for all schedules.
 
-import { readFileSync } from "node:fs";
+import NodeModule from "node:module";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { runOutside } from "../sandbox/host.ts";
+import { pulse } from "../sandbox/pulse.ts";
 import { onSearchEnd } from "../sandbox/sandbox.ts";
-import { type CompiledModule, compileModule } from "./compile-module.ts";
-import { findAbove, findPackageName, resolveModule } from "./resolve-module.ts";
+import { type CompiledModule, compileModule, findDeclaredFormat } from "./compile-module.ts";
+import { findPackageName, isTypeScript } from "./project-files.ts";
+import { resolveModule } from "./resolve-module.ts";
 
 /** A module cannot be found, compiled or run here. That is a mistake in the scenario, and no race. */
 export class LoadError extends Error {
@@ -15,11 +17,12 @@ export class LoadError extends Error {
 
   constructor(cause: unknown) {
     super(Object(cause).message ?? cause);
+    this.name = Object(cause).name ?? this.name;
     this.code = Object(cause).code;
   }
 }
 
-const readOutside = <T>(read: () => T): T => {
+export const readOutside = <T>(read: () => T): T => {
   try {
     return runOutside(read);
   } catch (error) {
@@ -47,7 +50,12 @@ export class SourceFile {
   readonly packageName: string | undefined;
   readonly folder: string;
   readonly url: string;
+  readonly isTypeScript: boolean;
+  /** The folders in which `require` looks for packages. */
+  readonly packageFolders: readonly string[];
   private code: CompiledModule | undefined;
+  /** Whether `code` has its final format. */
+  private isFormatKnown = false;
   private hasNativeImports: boolean | undefined;
   private readonly required = new Map<string, string>();
   private readonly imported = new Map<string, string>();
@@ -56,28 +64,63 @@ export class SourceFile {
     this.packageName = findPackageName(path);
     this.folder = dirname(path);
     this.url = pathToFileURL(path).href;
+    this.isTypeScript = isTypeScript(path);
+    this.packageFolders = Object(NodeModule)._nodeModulePaths?.(this.folder) ?? [];
   }
 
+  /** TypeScript outside a package of ES modules is CommonJS, unless it has to wait for an import. */
   compile(): CompiledModule {
+    const code = this.compileAlone();
+    if (this.isFormatKnown) return code;
+    if (code.format === "commonjs" && code.convertedImports && !this.path.endsWith(".cts")) {
+      const visited = new Set<SourceFile>();
+      if (this.reachesTopLevelAwait(visited))
+        this.code = readOutside(() => compileModule(this.path, "module"));
+      else for (const file of visited) file.isFormatKnown = true;
+    }
+    this.isFormatKnown = true;
+    return this.code!;
+  }
+
+  private compileAlone(): CompiledModule {
+    if (this.code === undefined) pulse();
     return (this.code ??= readOutside(() => compileModule(this.path)));
   }
 
-  /** False for TypeScript in a CommonJS package, which turns `import` into `require`. */
+  private reachesTopLevelAwait(visited: Set<SourceFile>): boolean {
+    if (visited.has(this)) return false;
+    visited.add(this);
+    const code = this.compileAlone();
+    if (code.format === "module" && code.hasTopLevelAwait) return true;
+    if (code.format === "commonjs" && this.isFormatKnown) return false;
+    const names =
+      code.format === "module"
+        ? code.requests.map(({ specifier }) => specifier)
+        : (code.convertedImports ?? []);
+    return names.some((name) => {
+      try {
+        const path = this.resolve(name, this.keepsImports);
+        return /\.[cm]?[jt]sx?$/.test(path) && getSourceFile(path).reachesTopLevelAwait(visited);
+      } catch {
+        // The module may have a stand-in. Otherwise its error is reported when it is loaded.
+        return false;
+      }
+    });
+  }
+
+  /** False for TypeScript in a CommonJS package, whose `import` means `require`. */
   get keepsImports(): boolean {
-    return (this.hasNativeImports ??= readOutside(() => {
-      if (!/\.tsx?$/.test(this.path)) return !this.path.endsWith(".cts");
-      const manifest = findAbove(this.path, "package.json");
-      return manifest !== undefined && /"type"\s*:\s*"module"/.test(readFileSync(manifest, "utf8"));
-    }));
+    return (this.hasNativeImports ??=
+      !this.isTypeScript || readOutside(() => findDeclaredFormat(this.path)) === "module");
   }
 
   resolve(name: string, isImport: boolean): string {
     const known = isImport ? this.imported : this.required;
-    if (!known.has(name))
-      known.set(
-        name,
-        readOutside(() => resolveModule(name, this.path, isImport)),
-      );
-    return known.get(name)!;
+    let path = known.get(name);
+    if (path === undefined) {
+      path = readOutside(() => resolveModule(name, this.path, isImport));
+      known.set(name, path);
+    }
+    return path;
   }
 }

@@ -11,6 +11,7 @@ import { listEscapePatches, resourceHook } from "./escapes.ts";
 import { contexts } from "./host.ts";
 import { FETCH_PATCH, listNetworkPatches } from "./network.ts";
 import { applyPatches, intercept, isPatched, type Patch } from "./patch.ts";
+import { listProcessWidePatches } from "./process-wide-state.ts";
 import { listRandomnessPatches } from "./randomness.ts";
 import { listTimerPatches } from "./timers.ts";
 
@@ -93,6 +94,7 @@ const runExclusively = async <T>(work: () => Promise<T>): Promise<T> => {
       ...listGlobalPatches(),
       ...listMicrotaskPatches(),
       ...listEscapePatches(),
+      ...listProcessWidePatches(),
       CWD_PATCH,
     ]),
     captureErrors("unhandledRejection"),

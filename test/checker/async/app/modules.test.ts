@@ -1,40 +1,7 @@
 // Each life of an application (from a start to a crash) has its own modules, globals and
-// environment. `writeApp` writes the given files, and turns the main one into an HTTP server that
-// responds with the result of its function `answer`.
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+// environment.
 import { expect, test } from "vitest";
-import { type AppOptions, type ExploreOptions, explore } from "../../../../checker/async/index.ts";
-import { writeApp } from "./write-app.ts";
-
-/** Asks the application `a` twice, and then `b`. `seen` is the failure, or all lists of answers. */
-const ask = async (
-  files: Record<string, string>,
-  options: AppOptions = {},
-  search: ExploreOptions = {},
-) => {
-  const entry = writeApp(files);
-  const cwd = dirname(entry);
-  const outcomes = new Set<string>();
-  const result = await explore(
-    async (world) => {
-      const [a, b] = ["a", "b"].map((NAME) =>
-        world.app(NAME, entry, { env: { NAME }, cwd, ...options }),
-      );
-      const answers = [];
-      for (const { origin } of [a, a, b])
-        answers.push(
-          await fetch(origin).then(
-            (response) => response.text(),
-            () => "failed",
-          ),
-        );
-      outcomes.add(answers.join(" "));
-    },
-    { randomSchedules: 0, reduce: true, seconds: 600, ...search },
-  );
-  return { ...result, cwd, seen: result.message ?? [...outcomes].sort().join(" | ") };
-};
+import { ask } from "./ask.ts";
 
 const COUNTER = "let n = 0; export const next = () => ++n";
 const COMMONJS_COUNTER = "let n = 0; exports.next = () => ++n";
@@ -199,30 +166,110 @@ test("an application leaves the real process unchanged", async () => {
   expect("mark" in globalThis).toBe(false);
 });
 
-test("a write or a command fails, and gives a warning if the application carries on", async () => {
-  const { seen, warnings } = await ask({
-    "main.cjs": `try { require("child_process").execSync("true") } catch {}
-      const answer = () => require("fs").promises.writeFile("id", "").catch(({ code }) => code)`,
-  });
-  expect(seen).toBe("EROFS EROFS EROFS");
-  expect(warnings).toEqual([expect.stringContaining('so "true" failed')]);
+test.each<[string, string, Record<string, string>]>([
+  [
+    "a top-level await keeps its fallback",
+    "fallback",
+    { "main.ts": `const mode = (await undefined) ?? "fallback"; const answer = () => mode` },
+  ],
+  [
+    "TypeScript waits for a top-level await that it imports",
+    "1",
+    {
+      "main.ts": `import { n } from "./index"; const answer = () => n`,
+      "index.ts": `export * from "./n"`,
+      "n.ts": "export const n: number = await 1",
+    },
+  ],
+  ...["mts", "cts"].map((kind): [string, string, Record<string, string>] => [
+    `in .${kind} files, a class keeps its name and extends a sibling through an index file`,
+    "Child Base",
+    {
+      [`main.${kind}`]: `import { Child } from "./index.${kind}"; const answer = () => Child.name + " " + Child.__proto__.name`,
+      [`index.${kind}`]: `export { Base } from "./base.${kind}"; export * from "./child.${kind}"`,
+      [`base.${kind}`]: "export let Base = class Base {}",
+      [`child.${kind}`]: `import { Base } from "./index.${kind}"; export class Child extends Base {}`,
+    },
+  ]),
+  [
+    "inherited paths and a package's imports lead to TypeScript",
+    "3",
+    {
+      "main.mts": `import { a } from "~/a.js"; import { b } from "#b"; const answer = () => a + b`,
+      "lib/a.ts": "export const a = 1",
+      "lib/b.ts": "export const b = 2",
+      "package.json": `{"imports":{"#*":"./lib/*.js"}}`,
+      "tsconfig.json": `{ "extends": "./base" /* a comment */ }`,
+      "base.json": `{"compilerOptions":{"paths":{"~/*":["./lib/*"]}}}`,
+    },
+  ],
+  [
+    "require uses an alias that was set at run time, and a hook for an extension",
+    "select",
+    {
+      "main.cjs": `const Module = require("node:module"), original = Module._resolveFilename;
+        Module._resolveFilename = (name, ...rest) => original(name.replace("@app", __dirname), ...rest);
+        require.extensions[".sql"] = (module, file) => (module.exports = require("fs").readFileSync(file));
+        const answer = () => require("@app/a.sql")`,
+      "a.sql": "select",
+    },
+  ],
+  [
+    "require catches the error of an ES module, and honors its export module.exports",
+    "no 1 ERR_REQUIRE_ASYNC_MODULE",
+    {
+      "main.cjs": `const load = (name) => { try { return require(name) } catch (error) { return error.code ?? error.message } }
+        const answer = () => ["./a.mjs", "./b.mjs", "./c.mjs"].map(load).join(" ")`,
+      "a.mjs": `throw new Error("no")`,
+      "b.mjs": `const n = 1; export { n as "module.exports" }`,
+      "c.mjs": "await 0",
+    },
+  ],
+  [
+    "only the entry is the main module, and variables are strings",
+    "true,false,true,string",
+    {
+      "main.cjs": `process.env.N = 1
+        const answer = () => [require.main === module, require("./b.cjs"), process.mainModule === module, typeof process.env.N]`,
+      "b.cjs": "module.exports = require.main === module || !module.parent",
+    },
+  ],
+])("%s", async (_, answer, files) => {
+  expect((await ask(files)).seen).toBe([answer, answer, answer].join(" "));
 });
 
-test("a failure has the line of the TypeScript source", async () => {
-  const { counterexample } = await ask({
-    "main.ts": `export type A = {\n a: 1\n}\n\nconst answer = () => {\n throw new Error("no") }`,
+test("a shared ES module is evaluated once, and may wait", async () => {
+  const files = {
+    "main.mjs": `import { next as answer } from "b"`,
+    "node_modules/b/package.json": `{"type":"module","main":"index.js"}`,
+    "node_modules/b/index.js": `await 0; const id = Math.random(); export const next = () => id`,
+  };
+  expect(new Set((await ask(files, { shared: true })).seen.split(" ")).size).toBe(1);
+  expect(new Set((await ask(files)).seen.split(" ")).size).toBe(2);
+});
+
+test("an inherited emitDecoratorMetadata is refused", async () => {
+  const { verdict, seen } = await ask({
+    "main.ts": "const answer = () => {}; @answer class A {}",
+    "tsconfig.json": `{"extends":"./base.json"}`,
+    "base.json": `{"compilerOptions":{"experimentalDecorators":true,"emitDecoratorMetadata":true}}`,
   });
-  expect(counterexample!.at).toEqual({ file: expect.stringMatching(/main\.ts$/), line: 6 });
+  expect([verdict, seen]).toEqual(["error", expect.stringContaining("emitDecoratorMetadata")]);
+});
+
+test.each(["main.ts", "main.mts"])("a failure has its line in %s", async (name) => {
+  const { counterexample } = await ask({
+    [name]: `export type A = {\n a: 1\n}\n\nconst answer = () => {\n throw new Error("no") }`,
+  });
+  expect(counterexample!.at).toEqual({ file: expect.stringContaining(name), line: 6 });
 });
 
 test.each([
   ["a missing module", `require("./absent")`, "a cannot be loaded: Cannot find module './absent'"],
   ["a syntax error", "let let let", "main.cjs:1:"],
   ["a native addon", `require("./addon.node")`, "the native addon"],
-  ["a write to a file", `require("fs").writeFileSync("written", "")`, "fs.writeFile of written"],
   ["a file that never listens", "return", "a started, but never listened"],
 ])("%s is an error", async (_, main, message) => {
-  const { verdict, seen, cwd } = await ask({ "main.cjs": main, "addon.node": "" });
+  const { verdict, seen } = await ask({ "main.cjs": main, "addon.node": "" });
   expect([verdict, seen]).toEqual(["error", expect.stringContaining(message)]);
-  expect(existsSync(join(cwd, "written"))).toBe(false);
 });

@@ -1,0 +1,52 @@
+// pino sends its lines to a worker thread, through the package thread-stream. This takes the place
+// of that package: the transport does not run, and the lines go to the application's output.
+
+import { EventEmitter } from "node:events";
+import { getRunningInstance } from "./instance.ts";
+import type { SourceFile } from "./source-file.ts";
+
+export const isLogTransport = ({ packageName, url }: SourceFile): boolean =>
+  packageName === "thread-stream" && url.endsWith("/thread-stream/index.js");
+
+export const createLogTransport = (): unknown =>
+  class ThreadStream extends EventEmitter {
+    readonly ready = true;
+    readonly writableNeedDrain = false;
+    closed = false;
+
+    constructor() {
+      super();
+      getRunningInstance()?.simulation.coverage.listAssumption(
+        "pino's transports only write logs, so they need not run",
+      );
+      process.nextTick(() => this.emit("ready"));
+    }
+
+    get writable(): boolean {
+      return !this.closed;
+    }
+
+    write(line: string): boolean {
+      getRunningInstance()?.print(line);
+      return true;
+    }
+
+    flush(callback?: () => void): void {
+      if (callback !== undefined) process.nextTick(callback);
+    }
+
+    end(): void {
+      if (this.closed) return;
+      this.closed = true;
+      process.nextTick(() => {
+        this.emit("finish");
+        this.emit("close");
+      });
+    }
+
+    flushSync(): void {}
+
+    ref(): void {}
+
+    unref(): void {}
+  };
