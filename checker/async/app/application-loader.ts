@@ -2,6 +2,7 @@
 
 import { isBuiltin } from "node:module";
 import { basename, delimiter, resolve } from "node:path";
+import { isPoolModule, watchPoolClients } from "../postgres/pool-clients.ts";
 import { contexts, type Host, runOutside, START_TIME_MS } from "../sandbox/host.ts";
 import { onSearchEnd } from "../sandbox/sandbox.ts";
 import type { CommonJsModule } from "./commonjs.ts";
@@ -19,6 +20,12 @@ abstract class SandboxLoader extends ModuleLoader {
   protected findSubstitute(file: SourceFile): Substitute | undefined {
     if (file.path.endsWith(".node")) return () => loadAddon(file.path);
     return isLogTransport(file) ? createLogTransport : undefined;
+  }
+
+  override evaluate(module: CommonJsModule, source?: string): void {
+    super.evaluate(module, source);
+    if (!isPoolModule(module.filename)) return;
+    if (this.findOwner(getSourceFile(module.filename)) === this) watchPoolClients(module.exports);
   }
 
   protected override compile(file: SourceFile): CompiledModule {

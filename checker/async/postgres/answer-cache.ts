@@ -2,17 +2,24 @@
 // only when it gets to a new sequence. The server is then reset, and catches up.
 
 import type { Answer, Input, QueryResult, ScratchDatabase } from "./scratch-database.ts";
+import { RealTimeoutError } from "./session.ts";
 
 /** Only the reductions need every state. Without them, memory must not grow with the schedules. */
 const MAX_OPTIONAL_STATES = 2000;
 const MAX_QUERIES_PER_STATE = 100;
+const MAX_ATTEMPTS = 5;
 
 /** The server answered the same inputs in two ways. */
 export class DivergenceError extends Error {}
 
+interface Transition {
+  readonly answer: Answer;
+  readonly target: State;
+}
+
 interface State {
   readonly id: number;
-  readonly transitions: Map<string, { readonly answer: Answer; readonly target: State }>;
+  readonly transitions: Map<string, Transition>;
   readonly queries: Map<string, QueryResult>;
 }
 
@@ -56,6 +63,8 @@ export class Cursor {
   private readonly path: { readonly input: Input; readonly answer: Answer }[] = [];
   /** How much of the path the server has seen. */
   private applied = 0;
+  /** An input that the server has seen after the whole path. */
+  private ahead: { readonly key: string; readonly transition: Transition } | undefined;
 
   constructor(
     private readonly cache: AnswerCache,
@@ -64,17 +73,20 @@ export class Cursor {
     this.state = cache.root;
   }
 
+  /** Returns the answer that `apply` would give, without moving on. */
+  async preview(input: Input): Promise<Answer> {
+    return (await this.findTransition(input)).answer;
+  }
+
   async apply(input: Input): Promise<Answer> {
-    const { cache, options } = this;
-    const { connection, nowMs, action } = input;
-    const key = `${connection} ${nowMs} ${typeof action === "string" ? action : action.key}`;
-    let transition = this.state.transitions.get(key);
-    if (transition === undefined) {
-      await this.catchUp();
-      transition = { answer: await cache.database.apply(input), target: cache.createState() };
+    const { options } = this;
+    const transition = await this.findTransition(input);
+    if (this.ahead?.transition === transition) {
+      this.ahead = undefined;
       this.applied++;
-      if (options.needsStateIds || cache.states < MAX_OPTIONAL_STATES)
-        this.state.transitions.set(key, transition);
+    } else if (this.ahead !== undefined) {
+      this.ahead = undefined;
+      this.cache.owner = undefined;
     }
     this.path.push({ input, answer: transition.answer });
     this.state = transition.target;
@@ -104,10 +116,44 @@ export class Cursor {
     return queries.get(sql)!;
   }
 
-  private async catchUp(): Promise<void> {
+  private async findTransition(input: Input): Promise<Transition> {
+    const { cache, options, state } = this;
+    const { connection, nowMs, action } = input;
+    const key = `${connection} ${nowMs} ${typeof action === "string" ? action : action.key}`;
+    const known = this.ahead?.key === key ? this.ahead.transition : state.transitions.get(key);
+    if (known !== undefined) return known;
+    const answer = await this.retry(async () => {
+      await this.replayPath();
+      return cache.database.apply(input);
+    });
+    const transition = { answer, target: cache.createState() };
+    if (options.needsStateIds || cache.states < MAX_OPTIONAL_STATES)
+      state.transitions.set(key, transition);
+    this.ahead = { key, transition };
+    return transition;
+  }
+
+  private catchUp(): Promise<void> {
+    return this.retry(() => this.replayPath());
+  }
+
+  /** Without the applications between its steps, a second attempt is much faster. */
+  private async retry<T>(work: () => Promise<T>): Promise<T> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await work();
+      } catch (error) {
+        if (!(error instanceof RealTimeoutError) || attempt === MAX_ATTEMPTS) throw error;
+        this.cache.owner = undefined;
+      }
+    }
+  }
+
+  private async replayPath(): Promise<void> {
     const { cache, path } = this;
-    if (cache.owner !== this) {
+    if (cache.owner !== this || this.ahead !== undefined) {
       cache.owner = this;
+      this.ahead = undefined;
       this.applied = 0;
       await cache.database.reset();
     }

@@ -6,7 +6,11 @@ export const ORDERED_STARTUP =
   'applications start in one order, without faults (startup: "racing" lifts this)';
 export const RUNS_ALONE =
   "a SQL statement, with its functions and triggers, runs alone until it ends or waits for a lock";
-export const NO_TIMEOUTS = "PostgreSQL's own timeouts never fire";
+export const NO_TIMEOUTS = "PostgreSQL's own timeouts fire only while a statement waits for a lock";
+export const ARRIVAL_ORDER = "waiters get a lock in their order of arrival";
+export const DISTINCT_TIMESTAMPS = "no two transactions get the same timestamp from PostgreSQL";
+export const BEGIN_ORDER =
+  "transactions get their timestamps in the order of their first statements, not of their BEGINs";
 export const COLLATION_C = "text sorts and changes case as in the collation C";
 export const ONE_SEED = "PostgreSQL's random values are those of one seed";
 
@@ -15,8 +19,8 @@ export const ASSUMPTIONS: readonly string[] = [
   NO_TIMEOUTS,
   COLLATION_C,
   ONE_SEED,
-  "PostgreSQL's clock moves only between transactions, with timers",
-  "no result depends on the order of timestamps: concurrent transactions get equal timestamps",
+  ARRIVAL_ORDER,
+  DISTINCT_TIMESTAMPS,
   // The uses that can be recognized get a warning, which says more than this sentence.
   "no result depends on the real clock, which 'now', 'today', extensions and migrations can read",
   "query plans are those of these small tables",

@@ -11,6 +11,7 @@ import {
   findError,
   getType,
   readField,
+  readProcessId,
   readValues,
   SERVER,
   SYNC,
@@ -35,6 +36,9 @@ const EXTENDED_TYPES: readonly string[] = [
 const EXTENDED_ANSWERS = "123TnCIs";
 
 export interface ServerAddress {
+  /** It holds the socket, and the server's files in `data`. */
+  readonly folder: string;
+  readonly binaries: string;
   readonly socketPath: string;
   /** A port on loopback, for tools that run migrations. */
   readonly port: number;
@@ -53,10 +57,12 @@ export class SqlError extends Error {
 
 export class Backend {
   pid = 0;
-  /** What the server sent after it had accepted the password. */
+  /** The server's answer to the handshake. */
   greeting: readonly Buffer[] = [];
   /** Whether it was in a transaction block at the last ReadyForQuery. */
   isInBlock = false;
+  /** Whether the last frame that it was sent ends with a ReadyForQuery. */
+  isSynced = true;
   private received: Buffer[] = [];
   /** The types of the frames that have no answer yet. The handshake ends like a Sync. */
   private readonly unanswered: string[] = [CLIENT.sync];
@@ -88,9 +94,9 @@ export class Backend {
     });
   }
 
-  /** `parameters` are those of a client's handshake. Its user and its database are overridden. */
+  /** `parameters` are those of a client's handshake. Its database is overridden. */
   static async open(
-    { socketPath, password }: ServerAddress,
+    { socketPath }: ServerAddress,
     database: string,
     parameters = "",
   ): Promise<Backend> {
@@ -100,13 +106,16 @@ export class Backend {
       createFrame(
         "",
         PROTOCOL_VERSION,
+        `user\0${SUPERUSER}\0`,
         parameters,
         REPORT_LOCK_WAITS,
-        `user\0${SUPERUSER}\0database\0${database}\0\0`,
+        `database\0${database}\0\0`,
       ),
     );
-    socket.write(createFrame(CLIENT.password, password, "\0"));
-    backend.greeting = (await backend.call([])).slice(1);
+    backend.greeting = await backend.call([]).catch((error) => {
+      const refusal = findError(backend.received);
+      throw refusal === undefined ? error : new SqlError(refusal);
+    });
     return backend;
   }
 
@@ -119,6 +128,7 @@ export class Backend {
       if (type === CLIENT.sync) this.isSkipping = false;
       if (type !== CLIENT.flush && !this.isSkipping) this.unanswered.push(type);
     }
+    if (frames.length > 0) this.isSynced = getType(frames.at(-1)!) !== CLIENT.flush;
     this.socket.write(Buffer.concat(frames));
   }
 
@@ -166,6 +176,11 @@ export class Backend {
     this.isBlocked = false;
   }
 
+  /** Makes the statement of a frozen process fail as soon as it runs again. */
+  cancel(): void {
+    if (this.error === undefined) process.kill(this.pid, "SIGINT");
+  }
+
   /** Has the effect of a disconnect, but saves the start of a process. */
   async recycle(): Promise<void> {
     this.setFrozen(false);
@@ -193,7 +208,7 @@ export class Backend {
       return;
     }
     this.received.push(frame);
-    if (type === SERVER.processId) this.pid = frame.readInt32BE(5);
+    if (type === SERVER.processId) this.pid = readProcessId(frame);
     if (type === SERVER.copyIn)
       this.error = new Error("COPY FROM STDIN is not supported. Use INSERT.");
     if (type === SERVER.ready) this.isInBlock = frame.toString("utf8", 5) !== "I";

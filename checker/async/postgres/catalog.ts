@@ -1,57 +1,25 @@
-// The SQL that makes a database repeatable: a virtual clock, seeded UUIDs, and a fast reset.
+// The SQL that makes a database repeatable: it redirects definitions to the virtual clock of
+// builtins.ts, and provides a fast reset.
 
 import { MAX_SHOWN_ROWS } from "../report/step-text.ts";
-import { START_TIME_MS } from "../sandbox/host.ts";
-import { CLOCK_KEYWORDS } from "./sql-text.ts";
+import { READ_STEP_FILE_SQL } from "./step-file.ts";
 
-/** A built-in function is called by its OID, so it must be renamed rather than replaced. */
-const replaceClock = (name: string): string => `
-  alter function pg_catalog.${name} rename to real_${name};
-  create function pg_catalog.${name}() returns timestamptz stable
-    return to_timestamp(${START_TIME_MS / 1000}) + current_setting('quorate.ms')::float8 * interval '1 ms';`;
+const OWN_SCHEMAS = "'quorate'::regnamespace, 'pg_catalog'::regnamespace";
 
-const defineKeyword = ([name, type]: [string, string]): string => `
-  create function pg_catalog."${name}"(digits int default 6) returns ${type} stable
-    return pg_catalog.timestamptz(now(), digits)::${type};`;
-
-const replaceAge = (type: string): string => `
-  create or replace function pg_catalog.age(${type}) returns interval stable strict
-    return age(now()::date::${type}, $1);`;
-
-/** Runs before the user's schema. */
-export const PREPARE_SQL: string = `
-  ${["now", "transaction_timestamp", "statement_timestamp", "clock_timestamp"].map(replaceClock).join("")}
-  ${Object.entries(CLOCK_KEYWORDS).map(defineKeyword).join("")}
-  ${["timestamp", "timestamptz"].map(replaceAge).join("")}
-  alter function pg_catalog.timeofday rename to real_timeofday;
-  create function pg_catalog.timeofday() returns text
-    return to_char(now(), 'Dy Mon DD HH24:MI:SS.US YYYY TZ');
-  alter function pg_catalog.gen_random_uuid rename to real_gen_random_uuid;
-  create function pg_catalog.gen_random_uuid() returns uuid
-    return overlay(overlay(md5(random()::text) placing '4' from 13) placing '8' from 17)::uuid;
-  select setseed(0)`;
-
-/** The objects that migrations created still use the real clock and UUIDs. */
+/** The objects that migrations created still use the real clock. */
 const REDIRECT_SQL = String.raw`
-  create function quorate.use_virtual_clock(sql text) returns text language plpgsql as $$
-  declare keyword text; begin
-    foreach keyword in array '{${Object.keys(CLOCK_KEYWORDS)}}'::text[] loop
-      sql := regexp_replace(sql, '(?<![."''])\m' || keyword || '\M(?:\((\d)\))?', '"' || keyword || '"(\1)', 'gi');
-    end loop;
-    return sql;
-  end $$;
-
-  update pg_proc set prosrc = quorate.use_virtual_clock(prosrc)
-    where oid >= 16384 and pronamespace <> 'quorate'::regnamespace and probin is null
+  update pg_proc set prosrc = quorate_use_virtual_clock(prosrc)
+    where oid >= 16384 and pronamespace not in (${OWN_SCHEMAS}) and probin is null
       and prosrc !~* '\m(current_time|current_date|localtime)\s+(timestamp|date|time|:=)';
 
   -- Each expression in the catalog. The head, if there is one, and the body define it again.
-  create view quorate.definitions (name, head, body) as
-    select format('the default of %s.%I', adrelid::regclass, attname),
+  -- A statement reaches it by naming its owner, which is a table, a view, a domain or a function.
+  create view quorate.definitions (name, owner, head, body) as
+    select format('the default of %s.%I', adrelid::regclass, attname), adrelid::regclass::text,
         format('alter table %s alter %I set default ', adrelid::regclass, attname),
         pg_get_expr(adbin, adrelid)
       from pg_attrdef join pg_attribute on (attrelid, attnum) = (adrelid, adnum)
-    union all select format('the view %s', oid::regclass),
+    union all select format('the view %s', oid::regclass), relname,
         case relkind when 'v' then format('create or replace view %s %s as ', oid::regclass,
           'with (' || array_to_string(reloptions, ',') || ')')
         -- A materialized view cannot be replaced, so it becomes a plain view for a moment.
@@ -60,35 +28,30 @@ const REDIRECT_SQL = String.raw`
         pg_get_viewdef(oid) || case relkind when 'v' then ''
           else format('update pg_class set relkind = ''m'' where oid = %s', oid) end
       from pg_class where oid >= 16384 and relkind in ('v', 'm') and relnamespace <> 'quorate'::regnamespace
-    union all select format('the domain %s', oid::regtype),
+    union all select format('the domain %s', oid::regtype), typname,
         format('alter domain %s set default ', oid::regtype), pg_get_expr(typdefaultbin, 0)
       from pg_type where oid >= 16384 and typdefaultbin is not null
-    union all select format('the constraint %I', conname),
+    union all select format('the constraint %I', conname), conrelid::regclass::text,
         format('alter %1$s drop constraint %2$I; alter %1$s add constraint %2$I ',
           case conrelid when 0 then 'domain ' || contypid::regtype else 'table ' || conrelid::regclass end,
           conname), pg_get_constraintdef(oid) || ' not valid'
       from pg_constraint where oid >= 16384 and contype = 'c' and coninhcount = 0
-    union all select format('the policy %I', policyname),
+    union all select format('the policy %I', policyname), tablename,
         format('alter policy %I on %I.%I ', policyname, schemaname, tablename),
         concat('using (' || qual || ') ', 'with check (' || with_check || ')')
       from pg_policies
-    union all select format('the function %s', oid::regproc),
+    union all select format('the function %s', oid::regproc), proname,
         case when prosqlbody is not null then '' end, pg_get_functiondef(oid)
-      from pg_proc where oid >= 16384 and pronamespace <> 'quorate'::regnamespace
+      from pg_proc where oid >= 16384 and pronamespace not in (${OWN_SCHEMAS})
         and probin is null and prokind <> 'a'
-    union all select format('the rule %I', rulename), null, pg_get_ruledef(oid)
+    union all select format('the rule %I', rulename), ev_class::regclass::text, null, pg_get_ruledef(oid)
       from pg_rewrite where oid >= 16384 and rulename <> '_RETURN'
-    union all select format('the trigger %I', tgname), null, pg_get_triggerdef(oid)
+    union all select format('the trigger %I', tgname), tgrelid::regclass::text, null, pg_get_triggerdef(oid)
       from pg_trigger where not tgisinternal;
 
-  do $$ declare r record; begin
-    execute (select coalesce(string_agg(head || quorate.use_virtual_clock(body), ';'), '')
-      from quorate.definitions where body <> quorate.use_virtual_clock(body));
-    for r in select oid::regprocedure as name from pg_proc
-      where proname in ('uuid_generate_v4', 'gen_random_uuid') and probin is not null
-    loop
-      execute format('create or replace function %s returns uuid return pg_catalog.gen_random_uuid()', r.name);
-    end loop;
+  do $$ begin
+    execute (select coalesce(string_agg(head || quorate_use_virtual_clock(body), ';'), '')
+      from quorate.definitions where body <> quorate_use_virtual_clock(body));
   end $$;`;
 
 const INSPECT_SQL = `
@@ -150,7 +113,7 @@ const RESTORE_SQL = `
   alter event trigger quorate enable always;`;
 
 /** Runs after the user's schema. It saves the rows and the sequences. */
-export const SEAL_SQL: string = `set search_path = pg_catalog; create schema quorate; ${REDIRECT_SQL} ${INSPECT_SQL} ${RESTORE_SQL}`;
+export const SEAL_SQL: string = `set search_path = pg_catalog; create schema quorate; ${READ_STEP_FILE_SQL} ${REDIRECT_SQL} ${INSPECT_SQL} ${RESTORE_SQL}`;
 
 export const TABLE_SIZES_SQL =
   "select * from quorate.summarize('select to_jsonb(count(*)) from only %s')";

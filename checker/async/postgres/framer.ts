@@ -1,7 +1,8 @@
 // Cuts what a driver writes into statements. One ends with a Query, a Sync or a Flush.
 //
 // The handshake and a plain BEGIN affect no other session. They are answered here, and reach the
-// server with the next statement, which saves the search from ordering them.
+// server with the next statement, which saves the search from ordering them. Only if the order of
+// timestamps matters is BEGIN a statement like any other, because it fixes the value of now().
 
 import { useVirtualClock } from "./sql-text.ts";
 import {
@@ -11,6 +12,7 @@ import {
   getType,
   readParameters,
   readStrings,
+  rewriteSql,
   SERVER,
 } from "./wire.ts";
 
@@ -30,7 +32,7 @@ export interface Statement {
 export interface FramerOutput {
   sendStatement(statement: Statement): void;
   answerLocally(text: string, frames: readonly Buffer[]): void;
-  greet(): void;
+  greet(parameters: string): void;
   refuse(message: string): never;
 }
 
@@ -42,18 +44,6 @@ const BEGIN =
 const READY_IN_BLOCK = createFrame(SERVER.ready, "T");
 const READY_IDLE = createFrame(SERVER.ready, "I");
 
-const rewriteClock = (frame: Buffer): Buffer => {
-  const type = getType(frame);
-  if (type !== CLIENT.query && type !== CLIENT.parse) return frame;
-  const start = type === CLIENT.query ? 5 : frame.indexOf(0, 5) + 1;
-  const end = frame.indexOf(0, start);
-  const sql = frame.toString("utf8", start, end);
-  const rewritten = useVirtualClock(sql);
-  return rewritten === sql
-    ? frame
-    : createFrame(type, frame.subarray(5, start), rewritten, frame.subarray(end));
-};
-
 export class Framer {
   /** Whether the latest reply left a transaction open. */
   isInTransaction = false;
@@ -63,10 +53,20 @@ export class Framer {
   private begin: string | undefined;
   private unanswered = 0;
   private isIdle = true;
+  /** Whether the latest statement ended with a Flush, which gets no ReadyForQuery. */
+  private isFlushed = false;
   /** The SQL of each prepared statement, by name. */
   private readonly prepared = new Map<string, string>();
 
-  constructor(private readonly output: FramerOutput) {}
+  constructor(
+    private readonly output: FramerOutput,
+    private readonly defersBegin: boolean,
+  ) {}
+
+  /** Whether the client has logged in, and waits for no reply. */
+  get isQuiet(): boolean {
+    return this.parameters !== undefined && this.unanswered === 0 && !this.isFlushed;
+  }
 
   write(bytes: Buffer): void {
     if (this.parameters === undefined) return this.shakeHands(bytes);
@@ -91,18 +91,20 @@ export class Framer {
     if (code === TLS_REQUEST) return this.output.answerLocally("TLS accepted", [Buffer.from("S")]);
     this.parameters = bytes.toString("utf8", 8, bytes.length - 1);
     this.unanswered++;
-    this.output.greet();
+    this.output.greet(this.parameters);
   }
 
   private finishStatement(frames: readonly Buffer[], parameters: string): void {
     const { begin, output } = this;
     const { sql, text } = this.describe(frames);
     const isLocal =
+      this.defersBegin &&
       this.unanswered === 0 &&
       this.isIdle &&
       getType(frames[0]) === CLIENT.query &&
       BEGIN.test(text);
-    if (getType(frames.at(-1)!) !== CLIENT.flush) this.unanswered++;
+    this.isFlushed = getType(frames.at(-1)!) === CLIENT.flush;
+    if (!this.isFlushed) this.unanswered++;
     this.isIdle = false;
     this.begin = isLocal ? text : undefined;
     if (isLocal) {
@@ -113,7 +115,8 @@ export class Framer {
       ]);
     }
     const key = JSON.stringify([parameters, begin, frames.map((frame) => this.identify(frame))]);
-    output.sendStatement({ frames: frames.map(rewriteClock), sql, text, key, parameters, begin });
+    const rewritten = frames.map((frame) => rewriteSql(frame, useVirtualClock));
+    output.sendStatement({ frames: rewritten, sql, text, key, parameters, begin });
   }
 
   private describe(frames: readonly Buffer[]): Pick<Statement, "sql" | "text"> {

@@ -1,7 +1,9 @@
-// Finds the uses of the real clock that catalog.ts and sql-text.ts cannot redirect to the virtual
+// Finds the uses of the real clock that builtins.ts, catalog.ts and sql-text.ts cannot redirect to the virtual
 // one. Text can only hint at them, so they give warnings, and an assumption covers the rest.
 
+import { START_TIME_MS } from "../sandbox/host.ts";
 import type { Backend } from "./backend.ts";
+import type { Definitions } from "./definitions.ts";
 import { listQuotedClockKeywords, quoteLiteral } from "./sql-text.ts";
 
 export interface RealClockUse {
@@ -15,7 +17,9 @@ export interface RealClockUse {
 const RELATIVE_TIME = /(?:'|[[,]")(now|today|tomorrow|yesterday)(?:\(\)| [\d:]+)?['"]/gi;
 
 const REAL_CLOCK_FUNCTION =
-  /\b(pg_(?:postmaster_start_time|conf_load_time|xact_commit_timestamp|sleep(?:_for|_until)?)|uuid_generate_v1(?:mc)?|uuidv7|moddatetime)\s*\(/gi;
+  /\b(pg_(?:postmaster_start_time|conf_load_time|xact_commit_timestamp|sleep(?:_for|_until)?)|moddatetime)\s*\(/gi;
+
+const START_DATE = new Date(START_TIME_MS).toISOString().slice(0, 10);
 
 const listRelativeTimes = (text: string): string[] =>
   [...text.matchAll(RELATIVE_TIME)].map((match) => `'${match[1]}'`);
@@ -35,17 +39,14 @@ export const findRealClockInQuery = (sql: string, text: string = sql): RealClock
 /** Runs after SEAL_SQL. `schemaSql` is empty if a function has made the schema. */
 export const findRealClockInSchema = async (
   backend: Backend,
+  definitions: Definitions,
   schemaSql: string,
 ): Promise<RealClockUse[]> => {
   // A value that was computed during the migrations has lost its source, but often shows the date.
   const [realDate] = await backend.query(
     "select format('%s|%s', pg_postmaster_start_time()::date, current_date)",
   );
-  const definitions = await backend.query(
-    "select json_build_array(name, body) from quorate.definitions",
-  );
-  const inDefinitions = definitions.flatMap((row) => {
-    const [name, body] = JSON.parse(row!);
+  const inDefinitions = definitions.all.flatMap(({ name, body }) => {
     return locate(name, [
       ...listSources(body),
       // Every keyword that is left in a definition reads the real clock.
@@ -57,9 +58,11 @@ export const findRealClockInSchema = async (
   // Tools record when they ran each migration, which does not concern the application.
   for (const table of await backend.query(`select name from quorate.relations
     where relkind in ('r', 'm') and pg_relation_size(name) > 0 and name::text !~* 'migrat'`)) {
-    const rows = await backend.query(
-      `select 1 from only ${table} t where row(t.*)::text ~ ${quoteLiteral(realDate!)} limit 1`,
-    );
+    // A date between the real present and the virtual one was meant to lie in the future.
+    const rows = await backend.query(`select 1 from only ${table} t,
+        regexp_matches(row(t.*)::text, '\\d{4}-\\d\\d-\\d\\d', 'g') found
+      where found[1] ~ ${quoteLiteral(realDate!)}
+        or (found[1] > current_date::text and found[1] < '${START_DATE}') limit 1`);
     if (rows.length > 0) inRows.push(...locate(`the rows of ${table}`, ["a date"]));
   }
   return [...locate("the schema", listRelativeTimes(schemaSql)), ...inDefinitions, ...inRows];

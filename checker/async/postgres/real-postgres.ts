@@ -3,6 +3,8 @@
 // Within a run, connection.ts and framer.ts turn a driver's bytes into messages for
 // database-actor.ts. That asks answer-cache.ts, which asks the real server when it has to:
 // scratch-database.ts, with a session.ts for each connection, on a copy of template.ts.
+// builtins.ts makes that server repeatable, database-clock.ts moves its time, and lock-waits.ts adds
+// the victims of deadlocks and the timeouts.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type FakeOptions, requireKnownOptions, reserveName } from "../fakes/options.ts";
@@ -12,9 +14,10 @@ import { onSearchEnd } from "../sandbox/sandbox.ts";
 import type { World } from "../world.ts";
 import { AnswerCache } from "./answer-cache.ts";
 import { SUPERUSER } from "./backend.ts";
+import { DATABASE } from "./create-schema.ts";
 import { DatabaseActor } from "./database-actor.ts";
 import { ScratchDatabase } from "./scratch-database.ts";
-import { createTemplate, DATABASE } from "./template.ts";
+import { createTemplate } from "./template.ts";
 
 /** A private PostgreSQL server with a schema. */
 export interface RealPostgres {

@@ -1,19 +1,37 @@
 // The copy of the template that schedules run on. Only one of its processes runs at a time.
 
+import { hashText } from "../run/actor.ts";
 import { Backend, SqlError } from "./backend.ts";
+import { DATABASE } from "./create-schema.ts";
 import type { Statement } from "./framer.ts";
-import { type Pause, Session } from "./session.ts";
+import { type Action, type Pause, Session, type Timeout } from "./session.ts";
+import { loadParser, useVirtualXmin } from "./sql-parser.ts";
 import { splitStatements, useVirtualClock } from "./sql-text.ts";
-import { DATABASE, type Template } from "./template.ts";
-import { describeFrames } from "./wire.ts";
+import type { Template } from "./template.ts";
+import {
+  describeFrames,
+  getType,
+  readProcessId,
+  replaceProcessId,
+  rewriteSql,
+  SERVER,
+} from "./wire.ts";
 
 /** Each TRUNCATE leaves dead rows in the catalog. */
 const MAX_RESTORES_PER_COPY = 500;
+/** The server allows 100 connections. */
+const MAX_SPARE_BACKENDS = 30;
+const CUSTOM_SETTING = /\bset_config\b|\b(re)?set\s+(local\s+|session\s+)?"?\w+"?\./i;
+const TIMEOUT_SETTING = /\b(lock|statement)_timeout\b/i;
+const XMIN = /\bxmin\b/i;
+
+/** Real process ids differ between runs, and a cached answer outlives them. */
+export const getVirtualPid = (connection: string): number => (hashText(connection) >>> 1) + 1;
 
 export interface Input {
   readonly connection: string;
   readonly nowMs: number;
-  readonly action: Statement | "resume" | "close";
+  readonly action: Action;
 }
 
 /** The state of a connection after a step of the server. */
@@ -22,6 +40,10 @@ export interface SessionReport {
   readonly reply: { readonly text: string; readonly frames: readonly Buffer[] } | undefined;
   readonly pause: Pause | undefined;
   readonly canResume: boolean;
+  /** Set while it waits for a lock, if that wait can time out. */
+  readonly timeout: Timeout | undefined;
+  /** If this step made it the victim of a deadlock, the other connections of the cycle. */
+  readonly deadlockedWith: readonly string[] | undefined;
   /** Whether the server may send something without a new statement. */
   readonly maySend: boolean;
 }
@@ -36,24 +58,56 @@ export class ScratchDatabase {
   private observer: Backend | undefined;
   private readonly sessions = new Map<string, Session>();
   private readonly spareBackends: Backend[] = [];
+  private readonly greetings = new Map<string, readonly Buffer[]>();
   private checksum: string | null = null;
   private restoresLeft = 0;
   private canRestore = true;
 
-  constructor(readonly template: Template) {}
+  /** A view or a function would compare the real `xmin` with the virtual ids of everything else. */
+  private readonly usesVirtualIds: boolean;
+
+  constructor(readonly template: Template) {
+    this.usesVirtualIds = !template.definitions.all.some(({ body }) => XMIN.test(body));
+  }
+
+  /** Returns the server's answer to a handshake. */
+  async logIn(parameters: string): Promise<readonly Buffer[]> {
+    if (!this.greetings.has(parameters)) {
+      if (this.observer === undefined) await this.reset();
+      const backend = await Backend.open(this.template.address, DATABASE, parameters);
+      this.greetings.set(parameters, backend.greeting);
+      this.keepSpare(backend);
+    }
+    return this.greetings.get(parameters)!;
+  }
 
   /** Ends the sessions that a schedule left behind, so that no process stays frozen. */
   async endSessions(): Promise<void> {
-    const backends = [...this.sessions.values()].map(({ backend }) => backend);
+    const sessions = [...this.sessions.values()];
     this.sessions.clear();
-    this.spareBackends.push(...backends);
-    const results = await Promise.allSettled(backends.map((backend) => backend.recycle()));
+    const results = await Promise.allSettled(sessions.map(({ backend }) => backend.recycle()));
     if (results.some(({ status }) => status === "rejected")) this.restoresLeft = 0;
+    for (const { backend, mayHaveCustomSettings } of sessions)
+      if (mayHaveCustomSettings) backend.close();
+      else this.keepSpare(backend);
   }
 
   async reset(): Promise<void> {
     await this.endSessions();
-    if (this.restoresLeft-- > 0 && (await this.restore())) return;
+    if (!(this.restoresLeft-- > 0 && (await this.restore()))) await this.useNewCopy();
+    if (!this.usesVirtualIds) return;
+    const [id] = await this.observer!.query(
+      "select txid_snapshot_xmax(real_txid_current_snapshot())",
+    );
+    this.template.stepFile.firstTransactionId = Number(id);
+  }
+
+  private keepSpare(backend: Backend): void {
+    if (this.spareBackends.push(backend) > MAX_SPARE_BACKENDS) this.spareBackends.shift()!.close();
+  }
+
+  private async useNewCopy(): Promise<void> {
+    this.template.stepFile.writeTime(0);
     for (const backend of [this.observer, ...this.spareBackends.splice(0)]) backend?.close();
     await this.template.copy();
     // Under a stricter default, its reads would take part in serialization failures.
@@ -67,27 +121,33 @@ export class ScratchDatabase {
     // Restoring a new copy too gives its rows the same places as in later schedules.
     this.canRestore = await this.restore();
     this.restoresLeft = this.canRestore ? MAX_RESTORES_PER_COPY : 0;
-    if (!this.canRestore) await this.reset();
+    if (!this.canRestore) await this.useNewCopy();
   }
 
   /** Returns when the server can do nothing more without another input. */
   async apply(input: Input): Promise<Answer> {
     const active = this.sessions.get(input.connection) ?? (await this.connect(input));
-    const result = await active.handle(input.action, input.nowMs);
+    const action =
+      typeof input.action === "string" ? input.action : await this.prepare(active, input.action);
+    const result = await active.handle(action, input.nowMs);
     const reports: SessionReport[] = [];
     for (const [connection, session] of this.sessions) {
       const frames = [
         ...(session === active ? result : []),
         ...(await session.takeNotifications()),
-      ];
+      ].map((frame) => this.hideProcessId(frame));
       const reply = frames.length > 0 ? { text: describeFrames(frames), frames } : undefined;
       const maySend = session.hasWork || session.isListening;
+      const cycle = session === active ? this.listConnections(active.deadlockedPids) : [];
       if (reply !== undefined || maySend)
         reports.push({
           connection,
           reply,
           pause: session.pause,
           canResume: await session.canResume(),
+          timeout: session.timeout,
+          deadlockedWith:
+            cycle.length > 0 ? cycle.filter((each) => each !== connection) : undefined,
           maySend,
         });
     }
@@ -105,15 +165,44 @@ export class ScratchDatabase {
         code: "",
         message: "it must be one SELECT. Insert rows in the schema, or through the application",
       };
+    const query = XMIN.test(sql)
+      ? useVirtualXmin(await loadParser(), statements[0].sql)
+      : statements[0].sql;
+    this.template.stepFile.writeTime(nowMs);
     try {
       const rows =
         await this.observer!.query(`set transaction read only; set local lock_timeout = 1;
-        set local quorate.ms = ${nowMs}; select to_json(result.*) from (${statements[0].sql}\n) result`);
+        select to_json(result.*) from (${query}\n) result`);
       return rows as string[];
     } catch (error) {
       if (error instanceof SqlError) return { code: error.code, message: error.message };
       throw error;
     }
+  }
+
+  /** Tells the session what the statement may do to it, and returns the statement to run. */
+  private async prepare(session: Session, statement: Statement): Promise<Statement> {
+    const { definitions } = this.template;
+    const { sql, text, frames } = statement;
+    session.mayHaveCustomSettings ||= definitions.reaches(sql, CUSTOM_SETTING);
+    session.mayHaveTimeouts ||=
+      TIMEOUT_SETTING.test(text) || definitions.reaches(sql, TIMEOUT_SETTING);
+    if (!XMIN.test(text)) return statement;
+    const parser = await loadParser();
+    const rewrite = (each: string) => useVirtualXmin(parser, each);
+    return { ...statement, frames: frames.map((frame) => rewriteSql(frame, rewrite)) };
+  }
+
+  private listConnections(pids: readonly number[]): string[] {
+    return [...this.sessions]
+      .filter(([, { backend }]) => pids.includes(backend.pid))
+      .map(([id]) => id);
+  }
+
+  private hideProcessId(frame: Buffer): Buffer {
+    if (getType(frame) !== SERVER.notification) return frame;
+    const [sender = ""] = this.listConnections([readProcessId(frame)]);
+    return replaceProcessId(frame, getVirtualPid(sender));
   }
 
   /** A faulty reset could give a wrong verdict, so each one is checked. */
@@ -124,16 +213,16 @@ export class ScratchDatabase {
     );
   }
 
-  private async connect({ connection, action, nowMs }: Input): Promise<Session> {
+  private async connect({ connection, action }: Input): Promise<Session> {
     const { parameters } = action as Statement;
     const index = this.spareBackends.findIndex((backend) => backend.parameters === parameters);
     const backend =
       index < 0
         ? await Backend.open(this.template.address, DATABASE, parameters)
         : this.spareBackends.splice(index, 1)[0];
-    const session = new Session(backend, this.observer!);
+    const session = new Session(backend, this.observer!, this.template.stepFile);
     this.sessions.set(connection, session);
-    await session.start(connection, nowMs);
+    await session.start(connection);
     return session;
   }
 }

@@ -3,11 +3,13 @@
 // Outside a transaction block, a statement that wrote commits in a second step. Otherwise two such
 // statements could never miss each other's rows, and INSERT … WHERE NOT EXISTS would look safe.
 
-import { type Backend, MAX_STATEMENT_MS, SUPERUSER } from "./backend.ts";
+import { type Backend, MAX_STATEMENT_MS } from "./backend.ts";
 import type { Statement } from "./framer.ts";
 import { quoteLiteral, type SqlStatement, splitStatements } from "./sql-text.ts";
+import type { StepFile, StepTimes } from "./step-file.ts";
 import {
   CLIENT,
+  createError,
   createParse,
   createQuery,
   FLUSH,
@@ -21,25 +23,59 @@ import {
 } from "./wire.ts";
 
 export type Pause = "waits for a lock" | "has yet to commit" | "has more statements";
+
+/** The ways in which a wait for a lock can fail, each with the error that the client gets. */
+const ABORTS = {
+  deadlock: createError("40P01", "deadlock detected"),
+  "lock timeout": createError("55P03", "canceling statement due to lock timeout"),
+  "statement timeout": createError("57014", "canceling statement due to statement timeout"),
+};
+
+export type Abort = keyof typeof ABORTS;
+export type Action = Statement | "resume" | "close" | Abort;
+
+export interface Timeout {
+  readonly abort: Abort;
+  readonly delayMs: number;
+}
+
+/** A timeout of the server fired in real time while the search held a statement back. */
+export class RealTimeoutError extends Error {}
+
 type Work = AsyncGenerator<Pause, Buffer[]>;
 
 const POLL_MS = 200;
 /** ParseComplete, BindComplete and NoData, which a simple query does not get. */
 const EXTENDED_ONLY = "12n";
 const BLOCK_STARTS = ["begin", "start"];
+const DEADLOCK_DETECTED = "40P01";
+/** Unlike a query, these take no snapshot, so the client can still set the isolation level. */
+const SHOW_TIMEOUTS_SQL = "show lock_timeout; show statement_timeout";
+const UNITS_MS: Record<string, number> = { ms: 1, s: 1e3, min: 6e4, h: 36e5, d: 864e5 };
+
+const parseDurationMs = (text: string | null): number =>
+  Number.parseInt(text!, 10) * (UNITS_MS[text!.replace(/\d+/, "")] ?? 1);
 
 export class Session {
   pause: Pause | undefined;
   isListening = false;
+  /** If the latest step ended in a deadlock, the processes of its cycle. */
+  deadlockedPids: number[] = [];
+  /** Whether the timeouts must be read before each statement. */
+  mayHaveTimeouts = false;
+  /** A setting such as `app.user_id` stays defined after DISCARD ALL, as '' instead of null. */
+  mayHaveCustomSettings = false;
   private readonly queue: Work[] = [];
-  private nowMs = 0;
-  /** The time that the server has been told. */
-  private clockMs: number | undefined;
+  private readonly times: StepTimes = { transactionMs: 0, statementMs: 0, nowMs: 0 };
+  /** 0 stands for none. */
+  private timeoutsMs = { lock: 0, statement: 0 };
+  private abort: Abort | undefined;
   private isSynced = true;
 
   constructor(
     readonly backend: Backend,
     private readonly observer: Backend,
+    private readonly stepFile: StepFile,
   ) {}
 
   get hasWork(): boolean {
@@ -50,27 +86,35 @@ export class Session {
     return !this.hasWork && this.isSynced && !this.backend.isInBlock;
   }
 
-  /** Seeds `random()`, and becomes the client's user if the schema has such a role. */
-  async start(name: string, nowMs: number): Promise<void> {
-    const [, user = ""] = /(?:^|\0)user\0([^\0]*)/.exec(this.backend.parameters) ?? [];
-    this.clockMs = nowMs;
-    const setUser =
-      user === SUPERUSER
-        ? ""
-        : `select set_config('session_authorization', rolname, false) from pg_roles where rolname = ${quoteLiteral(user)}`;
-    await this.backend.query(
-      `set quorate.ms = ${nowMs}; select setseed(hashtext(${quoteLiteral(name)}) / 2 ^ 31); ${setUser}`,
+  /** The first timeout that would end the current wait for a lock. */
+  get timeout(): Timeout | undefined {
+    const { lock, statement } = this.timeoutsMs;
+    if (this.pause !== "waits for a lock" || lock + statement === 0) return undefined;
+    const elapsedMs = Math.round(this.times.nowMs - this.times.statementMs);
+    const leftMs = statement === 0 ? Infinity : Math.max(1, statement - elapsedMs);
+    return lock > 0 && lock < leftMs
+      ? { abort: "lock timeout", delayMs: lock }
+      : { abort: "statement timeout", delayMs: leftMs };
+  }
+
+  /** Seeds `random()`, and finds out whether the role or the handshake has set a timeout. */
+  async start(name: string): Promise<void> {
+    const [, ...timeouts] = await this.backend.query(
+      `select setseed(hashtext(${quoteLiteral(name)}) / 2 ^ 31); ${SHOW_TIMEOUTS_SQL}`,
     );
+    this.mayHaveTimeouts = timeouts.some((value) => value !== "0");
   }
 
   /** Takes one step, unless the input has to queue. Returns the reply if there is one. */
-  async handle(action: Statement | "resume" | "close", nowMs: number): Promise<Buffer[]> {
-    this.nowMs = nowMs;
-    if (
-      action !== "resume" &&
-      this.queue.push(action === "close" ? this.close() : this.serve(action)) > 1
-    )
-      return [];
+  async handle(action: Action, nowMs: number): Promise<Buffer[]> {
+    this.deadlockedPids = [];
+    if (typeof action !== "string" || action === "close") {
+      if (this.queue.push(action === "close" ? this.close() : this.serve(action)) > 1) return [];
+    } else if (action !== "resume") {
+      this.abort = action;
+      this.backend.cancel();
+    }
+    this.times.nowMs = nowMs;
     const result = await this.queue[0].next();
     this.pause = result.done ? undefined : result.value;
     if (!result.done) return [];
@@ -102,11 +146,8 @@ export class Session {
   private async *serve({ frames, begin, sql }: Statement): Work {
     const { backend } = this;
     const types = frames.map(getType).join("");
-    if (!backend.isInBlock && this.isSynced && this.clockMs !== this.nowMs) {
-      this.clockMs = this.nowMs;
-      await backend.query(`set quorate.ms = ${this.nowMs}`);
-    }
-    if (/\b(reset|discard)\s+all\b/i.test(sql)) this.clockMs = undefined;
+    this.times.statementMs = this.times.nowMs;
+    if (!backend.isInBlock && this.isSynced) this.times.transactionMs = this.times.nowMs;
     if (begin !== undefined) await backend.query(begin);
     this.isSynced = !types.endsWith(CLIENT.flush);
     this.isListening ||= /\blisten\b/i.test(sql);
@@ -168,19 +209,49 @@ export class Session {
 
   private async *exchange(frames: readonly Buffer[]): Work {
     const { backend } = this;
+    if (this.mayHaveTimeouts) await this.readTimeouts(frames[0]);
+    this.stepFile.write(this.times);
     backend.send(frames);
+    let hasWaited = false;
     while (await this.runsIntoLock()) {
+      hasWaited = true;
       backend.setFrozen(true);
       yield "waits for a lock";
+      this.stepFile.write(this.times);
       backend.setFrozen(false);
     }
-    const reply = backend.takeReceived();
+    return this.inspectError(backend.takeReceived(), hasWaited);
+  }
+
+  /** Turns the cancellation that carried out an abort into the error of that abort. */
+  private inspectError(reply: Buffer[], hasWaited: boolean): Buffer[] {
+    const { abort } = this;
+    this.abort = undefined;
     const error = findError(reply);
-    if (error !== undefined && readField(error, "routine") === "ProcessInterrupts")
-      throw new Error(
-        `${readField(error, "message")}. The server's timeouts use real time, which the search cannot order. Raise the timeout or turn it off.`,
+    if (error === undefined) return reply;
+    if (readField(error, "code") === DEADLOCK_DETECTED)
+      this.deadlockedPids = [...readField(error, "detail").matchAll(/^Process (\d+)/gm)].map(
+        (match) => Number(match[1]),
       );
-    return reply;
+    if (readField(error, "routine") !== "ProcessInterrupts") return reply;
+    if (abort !== undefined) return reply.map((frame) => (frame === error ? ABORTS[abort] : frame));
+    throw new (hasWaited ? RealTimeoutError : Error)(
+      `${readField(error, "message")}. This timeout fired in real time, which the search cannot order. Raise it or turn it off.`,
+    );
+  }
+
+  /** A query would discard the unnamed statement and portal, which `next` may still need. */
+  private async readTimeouts(next: Buffer): Promise<void> {
+    const type = getType(next);
+    const startsAnew =
+      type === CLIENT.query ||
+      type === CLIENT.parse ||
+      (type === CLIENT.bind && readStrings(next)[1] !== "");
+    if (!startsAnew || !this.backend.isSynced) return;
+    // In a failed transaction this fails too, but then nothing can wait for a lock.
+    const shown = await this.backend.query(SHOW_TIMEOUTS_SQL).catch(() => ["0", "0"]);
+    const [lock, statement] = shown.map(parseDurationMs);
+    this.timeoutsMs = { lock, statement };
   }
 
   /** Polling is for waits that send no notice. Two sightings outlast the check for deadlocks. */

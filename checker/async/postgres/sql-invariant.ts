@@ -26,9 +26,9 @@ export class SqlInvariant {
     });
   }
 
-  async check(cursor: Cursor): Promise<void> {
+  async check(cursor: Cursor, nowMs: number): Promise<void> {
     const { simulation, name } = this;
-    const result = await cursor.read(this.sql, simulation.clock.nowMs);
+    const result = await cursor.read(this.sql, nowMs);
     if ("code" in result) return this.skip(result.code, result.message);
     this.obstacle = undefined;
     this.hasRun = true;

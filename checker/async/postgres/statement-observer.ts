@@ -77,6 +77,9 @@ export class StatementObserver {
     let mayHaveCommitted = false;
     for (const { connection, reply } of answer) {
       const frames = reply?.frames ?? [];
+      // A notification that reaches a listener is an effect, like a write.
+      if (!isInSetup && frames.some((frame) => getType(frame) === SERVER.notification))
+        simulation.coverage.activity.effects++;
       if (frames.every((frame) => getType(frame) === SERVER.notification)) continue;
       const statement = this.unanswered.get(connection)?.shift();
       if (this.trackTransaction(connection, frames, statement === sent)) mayHaveCommitted = true;

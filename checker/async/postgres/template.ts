@@ -1,55 +1,38 @@
 // Builds the database that every schedule starts from, and makes copies of it.
 
-import { contexts } from "../sandbox/host.ts";
-import { Backend, type ServerAddress, SqlError, SUPERUSER } from "./backend.ts";
-import { PREPARE_SQL, SEAL_SQL } from "./catalog.ts";
+import { Backend, type ServerAddress, SqlError } from "./backend.ts";
+import { PREPARE_SQL } from "./builtins.ts";
+import { SEAL_SQL } from "./catalog.ts";
+import { createSchema, DATABASE, type Schema } from "./create-schema.ts";
+import { Definitions } from "./definitions.ts";
 import { startPrivateServer } from "./private-server.ts";
 import { findRealClockInSchema, type RealClockUse } from "./real-clock.ts";
-import { useVirtualClock } from "./sql-text.ts";
-import { inspectTimestamps, type TimestampFinder, type TimestampUse } from "./tied-timestamps.ts";
+import { StepFile } from "./step-file.ts";
+import { readTimestampColumns, TimestampOrder } from "./timestamp-order.ts";
 
-/** Queries can see this name, so the migrations and all copies use the same one. */
-export const DATABASE = "app";
 const OBJECT_IN_USE = "55006";
 
-type Migrate = (url: string) => unknown;
+/** Schemas often leave LOGIN and the password to the deployment. Spare backends must fit too. */
+const ALLOW_LOGINS_SQL = `
+  select rolname from pg_authid where oid >= 16384 and not rolcanlogin;
+  update pg_authid set rolcanlogin = true, rolconnlimit = -1 where oid >= 16384`;
 
 export interface Template {
   readonly address: ServerAddress;
-  readonly greeting: readonly Buffer[];
+  readonly stepFile: StepFile;
+  readonly definitions: Definitions;
+  readonly timestampOrder: TimestampOrder;
   readonly hasRowSecurity: boolean;
+  /** The roles that the schema created without LOGIN. */
+  readonly rolesWithoutLogin: readonly string[];
   readonly realClockUses: readonly RealClockUse[];
-  readonly findTimestampUse: TimestampFinder;
-  /** The functions, views and other definitions that sort by or compare a timestamp. */
-  readonly timestampUses: readonly TimestampUse[];
   /** Replaces the database by a new copy. */
   copy(): Promise<void>;
 }
 
-const createSchema = async (
-  backend: Backend,
-  { port, password }: ServerAddress,
-  schema: string | Migrate,
-): Promise<void> => {
-  if (typeof schema === "string") {
-    // pg_dump writes these two commands of psql.
-    await backend.query(useVirtualClock(schema.replace(/^\uFEFF|^\\(un)?restrict .*/gm, "")));
-    return;
-  }
-  // In a context of their own, these connections do not count as real ones that a scenario may use.
-  await contexts.run(
-    {},
-    schema,
-    `postgres://${SUPERUSER}:${password}@127.0.0.1:${port}/${DATABASE}`,
-  );
-  if ((await backend.query("select relid from pg_stat_user_tables")).length === 0)
-    throw new Error(
-      "the migrations created no table. They must use the URL that they are given, and be awaited.",
-    );
-};
-
-export const createTemplate = async (schema: string | Migrate): Promise<Template> => {
+export const createTemplate = async (schema: Schema): Promise<Template> => {
   const address = await startPrivateServer();
+  const stepFile = new StepFile(address.folder);
   const admin = await Backend.open(address, "postgres");
   await admin.query(`create database ${DATABASE}`);
   const backend = await Backend.open(address, DATABASE);
@@ -59,12 +42,17 @@ export const createTemplate = async (schema: string | Migrate): Promise<Template
   });
   await backend.query("discard all");
   await backend.query(SEAL_SQL);
-  const hasRowSecurity = (await backend.query("select oid from pg_policy")).length > 0;
-  const realClockUses = await findRealClockInSchema(
-    backend,
-    typeof schema === "string" ? schema : "",
+  const definitions = await Definitions.read(backend);
+  const schemaSql = typeof schema === "string" ? schema : "";
+  const facts = {
+    timestampOrder: new TimestampOrder(await readTimestampColumns(backend), definitions),
+    hasRowSecurity: (await backend.query("select oid from pg_policy")).length > 0,
+    rolesWithoutLogin: (await backend.query(ALLOW_LOGINS_SQL)) as string[],
+    realClockUses: await findRealClockInSchema(backend, definitions, schemaSql),
+  };
+  const [owner] = await backend.query(
+    "select datdba::regrole from pg_database where datname = current_database()",
   );
-  const timestamps = await inspectTimestamps(backend);
   backend.close();
   await admin.query(`alter database ${DATABASE} rename to original`).catch((error) => {
     if (!(error instanceof SqlError) || error.code !== OBJECT_IN_USE) throw error;
@@ -74,11 +62,11 @@ export const createTemplate = async (schema: string | Migrate): Promise<Template
   });
   const copy = async () => {
     await admin.query(`drop database if exists ${DATABASE} with (force)`);
-    await admin.query(`create database ${DATABASE} template original`);
+    await admin.query(`create database ${DATABASE} template original owner ${owner}`);
     // A copy lacks the settings of ALTER DATABASE, such as the default isolation level.
     await admin.query(`insert into pg_db_role_setting
       select (select oid from pg_database where datname = '${DATABASE}'), setrole, setconfig
       from pg_db_role_setting join pg_database on oid = setdatabase where datname = 'original'`);
   };
-  return { address, greeting: admin.greeting, hasRowSecurity, realClockUses, ...timestamps, copy };
+  return { address, stepFile, definitions, ...facts, copy };
 };

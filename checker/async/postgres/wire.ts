@@ -14,7 +14,6 @@ export const CLIENT = {
   close: "C",
   flush: "H",
   sync: "S",
-  password: "p",
 } as const;
 
 /** The types of the frames that a server sends. */
@@ -51,6 +50,35 @@ export const createFrame = (type: string, ...body: (string | Buffer)[]): Buffer 
   const frame = Buffer.concat([`${type}\0\0\0\0`, ...body].map((part) => Buffer.from(part)));
   frame.writeInt32BE(frame.length - type.length, type.length);
   return frame;
+};
+
+export const createError = (code: string, message: string): Buffer =>
+  createFrame(SERVER.error, `SERROR\0VERROR\0C${code}\0M${message}\0\0`);
+
+/** A BackendKeyData and a notification both start with a process id. */
+export const replaceProcessId = (frame: Buffer, pid: number): Buffer => {
+  const copy = Buffer.from(frame);
+  copy.writeInt32BE(pid, HEADER_BYTES);
+  return copy;
+};
+
+export const readProcessId = (frame: Buffer): number => frame.readInt32BE(HEADER_BYTES);
+
+/** Reads one of the parameters of a handshake. */
+export const readLoginParameter = (parameters: string, name: string): string | undefined =>
+  parameters.split("\0").find((_, index, words) => index % 2 === 1 && words[index - 1] === name);
+
+/** Changes the SQL of a Query or a Parse. Other frames stay as they are. */
+export const rewriteSql = (frame: Buffer, rewrite: (sql: string) => string): Buffer => {
+  const type = getType(frame);
+  if (type !== CLIENT.query && type !== CLIENT.parse) return frame;
+  const start = type === CLIENT.query ? HEADER_BYTES : frame.indexOf(0, HEADER_BYTES) + 1;
+  const end = frame.indexOf(0, start);
+  const sql = frame.toString("utf8", start, end);
+  const rewritten = rewrite(sql);
+  return rewritten === sql
+    ? frame
+    : createFrame(type, frame.subarray(HEADER_BYTES, start), rewritten, frame.subarray(end));
 };
 
 export const createQuery = (sql: string): Buffer => createFrame(CLIENT.query, sql, "\0");

@@ -23,7 +23,16 @@ export type Detail = (typeof DETAILS)[number];
 export class Details {
   readonly #missing = new Set<Detail>();
 
-  constructor(readonly enabled: readonly Detail[] = []) {}
+  /** A replay keeps to the details of its schedule, whatever its run may need. */
+  constructor(
+    readonly enabled: readonly Detail[] = [],
+    private readonly canGrow = false,
+  ) {}
+
+  /** Whether the run must stop, so that the scenario never sees an outcome that cannot happen. */
+  get needsRestart(): boolean {
+    return this.canGrow && this.#missing.size > 0;
+  }
 
   /** The details that a run needed but did not have. The verdict of such a run means nothing. */
   get missing(): Detail[] {

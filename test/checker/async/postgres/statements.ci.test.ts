@@ -60,7 +60,7 @@ const CASES: Record<string, { programs: Program[]; outcomes: string[] }> = {
   },
   "the clock is virtual": {
     programs: [[pauseMs(5000), `${INSERT} returning at::text, current_date::text, today()`]],
-    outcomes: ["2030-01-01 00:00:05+00,2030-01-01,2030-01-01"],
+    outcomes: ["2030-01-01 00:00:05.00125+00,2030-01-01,2030-01-01"],
   },
   "UUIDs repeat": {
     programs: [["select gen_random_uuid(), uuid_generate_v4()"]],
@@ -88,10 +88,10 @@ test("a broken connection may or may not have committed", async () => {
 });
 
 test.each([
-  ["select txid_current()", "cannot repeat"],
+  ["select pg_current_wal_insert_lsn()", "cannot repeat"],
   ["create role reader", "would outlast its schedule"],
   ["copy users from stdin", "COPY FROM STDIN is not supported"],
-  ["set statement_timeout = 20; select pg_sleep(5)", "timeouts use real time"],
+  ["set statement_timeout = 20; select pg_sleep(5)", "fired in real time"],
 ])("%s is refused", async (sql, message) => {
   expect(await listOutcomes(postgres, [[sql]])).toContain(message);
 });

@@ -7,7 +7,6 @@ import {
   type AttachedPostgres,
   explore,
   realPostgres,
-  scenarioText,
   type World,
 } from "../../../../checker/async/index.ts";
 import { writeApp } from "../app/write-app.ts";
@@ -36,7 +35,7 @@ const MIGRATION = `
 /** What cannot be given the virtual clock. */
 const REAL_CLOCK_MIGRATION = `
   create table guests (joined timestamptz default current_timestamp);
-  insert into guests default values;
+  insert into guests values (current_timestamp + interval '7 days');
   create table knex_migrations as select current_timestamp;
   create table notes (frozen timestamptz default 'now', day date default ('now'::text)::date);
   create function is_due(day date default current_date) returns boolean language sql as 'select true';
@@ -149,31 +148,7 @@ test("a query of serial that never has a row gives a warning", async () => {
   ]);
 });
 
-const ledger = realPostgres(`
-  create table ledger (id int, "createdAt" timestamptz default now(), paid timestamp);
-  create view last_payment as select max(paid) from ledger`);
-
-const checkLedger = (sql: string, fails = false) =>
-  explore(
-    async (world) => {
-      await runProgram(ledger.attach(world).url, [sql]);
-      if (fails) world.fail("show the trace");
-    },
-    { randomSchedules: 0, seconds: 600 },
-  );
-
-test("sorting by a timestamp gives a warning, and a note in a counterexample", async () => {
-  const sql = `select id from ledger order by "createdAt" desc`;
-  const { warnings, assumptions } = await checkLedger(sql);
-  expect(warnings).toEqual([
-    expect.stringContaining("the view public.last_payment sorts by or compares"),
-    expect.stringContaining(`{${sql}} sorts by or compares`),
-  ]);
-  expect(assumptions.join()).toContain("concurrent transactions get equal timestamps");
-  expect(scenarioText(await checkLedger(sql, true))).toContain("values of createdAt tie");
-});
-
 test("pg_sleep gives a warning", async () => {
-  const { warnings = [] } = await checkLedger("select pg_sleep(0)");
+  const { warnings = [] } = await check((db) => runProgram(db.url, ["select pg_sleep(0)"]));
   expect(warnings.join()).toContain("pg_sleep in a query does not move the virtual clock");
 });

@@ -1,0 +1,194 @@
+// A connection behaves like a real login: its role, its end, its faults and its waits for locks.
+// statements.ci.test.ts explains programs and outcomes.
+import { createRequire } from "node:module";
+import pg from "pg";
+import { expect, test } from "vitest";
+import {
+  type ExploreOptions,
+  explore,
+  realPostgres,
+  type World,
+} from "../../../../checker/async/index.ts";
+import { writeApp } from "../app/write-app.ts";
+import { append, inTransaction, listOutcomes, type Program, runProgram } from "./programs.ts";
+
+const postgres = realPostgres(`
+  create extension pgcrypto;
+  create extension "uuid-ossp";
+  create table logs (id int primary key, log text);
+  insert into logs values (1, ''), (2, '');
+  create table keys (key text primary key);
+  create function touch(a int, b int) returns void language plpgsql as $$ begin
+    update logs set log = 'x' where id = a; update logs set log = 'x' where id = b; end $$;
+  create role shop login;
+  create role guest;
+  grant all on logs to shop;
+  alter role shop set default_transaction_isolation = 'repeatable read';
+  alter role shop set timezone = 'Asia/Tokyo';
+  alter role shop set lock_timeout = '3s'`);
+
+const check = (body: (url: string, world: World) => unknown, options: ExploreOptions = {}) =>
+  explore(async (world) => void (await body(postgres.attach(world).url, world)), {
+    reduce: true,
+    randomSchedules: 0,
+    seconds: 600,
+    ...options,
+  });
+
+const asRole = (url: string, role: string) => url.replace("//postgres:", `//${role}:`);
+
+test("a role logs in with its own settings, and the greeting reports them", async () => {
+  const { message, warnings } = await check(async (url) => {
+    const client = new pg.Client(asRole(url, "shop"));
+    const reported: Record<string, string> = {};
+    client.connection.on("parameterStatus", ({ parameterName, parameterValue }) => {
+      reported[parameterName] = parameterValue;
+    });
+    await client.connect();
+    expect(reported).toMatchObject({ TimeZone: "Asia/Tokyo", is_superuser: "off" });
+    const program = ["reset all", "select session_user::text", "show transaction_isolation"];
+    expect(await runProgram(asRole(url, "shop"), program)).toBe("shop,repeatable read");
+  });
+  expect([message, warnings]).toEqual([undefined, undefined]);
+});
+
+test("an unknown role is an error, and one without LOGIN gives a warning", async () => {
+  expect(await check((url) => runProgram(asRole(url, "typo"), ["select"]))).toMatchObject({
+    verdict: "error",
+    message: expect.stringContaining('role "typo" does not exist. Create it in the schema'),
+  });
+  expect((await check((url) => runProgram(asRole(url, "guest"), ["select"]))).warnings).toEqual([
+    expect.stringContaining("does not give it LOGIN"),
+  ]);
+});
+
+test("a custom setting does not outlive its schedule", async () => {
+  const isUnset = "select current_setting('app.id', true) is null";
+  const programs = [[isUnset, "set app.id = 7"], [isUnset]];
+  expect(await listOutcomes(postgres, programs)).toEqual(["true | true"]);
+});
+
+test("when end() resolves, the session's locks are released", async () => {
+  const { message } = await check(async (url) => {
+    for (const _ of [1, 2])
+      expect(await runProgram(url, ["select pg_try_advisory_lock(1)"])).toBe("true");
+  });
+  expect(message).toBeUndefined();
+});
+
+test("a notification has the process id that its sender was greeted with", async () => {
+  const { message } = await check(async (url, world) => {
+    const clients = [new pg.Client(url), new pg.Client(url)];
+    const senders: number[] = [];
+    for (const client of clients) await client.connect();
+    await clients[0].on("notification", ({ processId }) => senders.push(processId)).query("listen a");
+    for (const client of clients) await client.query("notify a");
+    await world.settled();
+    expect(senders).toEqual(clients.map((client) => Reflect.get(client, "processID")));
+    expect(senders[0]).not.toBe(senders[1]);
+  });
+  expect(message).toBeUndefined();
+});
+
+test.each([
+  [false, "violated"],
+  [true, "verified"],
+])("if a pool handles errors: %s, a broken idle connection is %s", async (handles, verdict) => {
+  const result = await check(
+    (url, world) =>
+      world.process("a", async () => {
+        const pool = new pg.Pool({ connectionString: url, idleTimeoutMillis: 0 });
+        if (handles) pool.on("error", () => {});
+        await pool.query("select").catch(() => {});
+      }),
+    { faults: { lose: 1 } },
+  );
+  expect(result.verdict).toBe(verdict);
+});
+
+test.each([
+  ["", [expect.stringMatching(/pool\.connect\(\) at \S*main\.cjs:3 was not released/)]],
+  ["client.release()", []],
+])("a request that ends with {%s} gives the warnings %j", async (ending, expected) => {
+  const entry = writeApp({
+    "main.cjs": `const { Pool } = require(${JSON.stringify(createRequire(import.meta.url).resolve("pg"))});
+      const pool = new Pool({ connectionString: process.env.URL });
+      const answer = async () => { const client = await pool.connect();
+        await client.query("delete from logs"); ${ending} }`,
+  });
+  const { verdict, warnings = [] } = await check((URL, world) =>
+    world.together([world.app("a", entry, { env: { URL } }).request("POST /")]),
+  );
+  expect([verdict, warnings]).toEqual(["verified", expected]);
+});
+
+test("the first to wait can be the victim of a deadlock, as well as the last", async () => {
+  const programs = [
+    inTransaction(append("a"), 2, append("a", 2)),
+    [1, ...inTransaction(append("b", 2), 2, append("b"))],
+  ];
+  expect(await listOutcomes(postgres, programs)).toEqual(["a,40P01 | b,b", "a,a | b,40P01"]);
+});
+
+const HOLD_FOR_2_S = inTransaction(append("a"), 2000);
+
+test.each<[Program, string]>([
+  [["set lock_timeout = '1s'", append("b")], "a | 55P03"],
+  [["set lock_timeout = '3s'", append("b")], "a | ab"],
+  [["set statement_timeout = '1s'", append("b")], "a | 57014"],
+  [[`set local lock_timeout = 1500; ${append("b")}`], "a | 55P03"],
+  [[...inTransaction("set local lock_timeout = '1s'"), append("b")], "a | ab"],
+])("behind a lock that is held for 2 s, %j gives {%s}", async (program, outcome) => {
+  expect(await listOutcomes(postgres, [HOLD_FOR_2_S, [1, ...program]])).toEqual([outcome]);
+});
+
+test("the lock_timeout of a role fires", async () => {
+  const { message } = await check(async (url, world) => {
+    world.process("holder", () => runProgram(url, inTransaction(append("a"), 5000)));
+    expect(await runProgram(asRole(url, "shop"), [1, append("b")])).toBe("55P03");
+  });
+  expect(message).toBeUndefined();
+});
+
+const addKeys = (keys: string, order = "") =>
+  `insert into keys select unnest('{${keys}}'::text[]) ${order} on conflict do nothing`;
+
+test.each([
+  ["select touch(1, 2)", "select touch(2, 1)", true],
+  ["select touch(1, 2)", "select touch(1, 2)", false],
+  [addKeys("x,y"), addKeys("y,x"), true],
+  [addKeys("x,y"), addKeys("y,z"), false],
+  [addKeys("x,y", "order by 1"), addKeys("y,x", "order by 1"), false],
+])("{%s} beside {%s} gets a warning of a deadlock: %s", async (first, second, expected) => {
+  const { warnings = [] } = await check((url, world) => {
+    world.process("a", () => runProgram(url, inTransaction(first, 2)));
+    world.process("b", () => runProgram(url, [1, second]));
+  });
+  expect(warnings).toEqual(expected ? [expect.stringContaining("The two can deadlock")] : []);
+});
+
+// A search runs its first schedule again on the server, and fails if any answer differs.
+test.each([
+  ["select encode(gen_random_bytes(20), 'hex')", /^[\da-f]{40}$/],
+  ["select crypt('a', hash) = hash, hash from crypt('a', gen_salt('bf', 4)) hash", /^true,\$2a\$04\$.{53}$/],
+  ["select gen_salt('md5') a, gen_salt('xdes') b, gen_salt('des') c", /^\$1\$.{8},_.{8},..$/],
+  ["select uuid_generate_v1mc(), public.gen_random_uuid()", /^.{14}1.{21},.{14}4.{21}$/],
+  ["select txid_current(), pg_current_xact_id(), pg_current_snapshot()", /^(\d+),\1,\1:\1:$/],
+  ["select txid_status(txid_current())", /^in progress$/],
+  ["update logs set log = '' where id = 1 returning xmin, txid_current()", /^(\d+),\1$/],
+  ["select l.xmin::text::bigint < txid_current(), xmin from logs l limit 1", /^true,\d+$/],
+])("{%s} is the same in every run", async (sql, pattern) => {
+  expect(await listOutcomes(postgres, [[sql]])).toEqual([expect.stringMatching(pattern)]);
+});
+
+test("the generators of newer versions are the same in every run, and version 7 UUIDs ascend", async () => {
+  const [version] = await listOutcomes(postgres, [["show server_version_num"]]);
+  const outcomes = await listOutcomes(postgres, [
+    [
+      "select uuidv7() < uuidv7(), uuid_extract_timestamp(uuidv7())::date::text, uuidv4()",
+      "select array_shuffle('{1,2,3,4,5}'::int[])::text",
+    ],
+  ]);
+  const expected = Number(version) >= 180000 ? /^true,2030-01-01,.{36},\{.{9}\}$/ : /^42883,/;
+  expect(outcomes).toEqual([expect.stringMatching(expected)]);
+});

@@ -1,0 +1,114 @@
+// Time advances from one transaction to the next, and the database, its seeds and its clients agree.
+import { execFileSync } from "node:child_process";
+import pg from "pg";
+import { expect, test } from "vitest";
+import { explore, realPostgres, replay, type World } from "../../../../checker/async/index.ts";
+import { listOutcomes, runProgram } from "./programs.ts";
+
+const postgres = realPostgres(async (url) => {
+  const dateInChild = execFileSync(process.execPath, ["-p", "new Date().toISOString()"]);
+  await runProgram(url, [
+    `create table docs (n int, updated timestamptz(3) default now());
+    insert into docs values (0);
+    create table ledger (id serial, at timestamptz default now());
+    create table seeds (at timestamptz default current_timestamp);
+    insert into seeds values (default), ('${new Date().toISOString()}'), ('${dateInChild}')`,
+  ]);
+});
+
+const OPTIONS = { reduce: true, randomSchedules: 0, seconds: 600 };
+
+const connect = async (url: string) => {
+  const client = new pg.Client(url);
+  await client.connect();
+  return client;
+};
+
+test("seeds get the virtual date from a default, from Date, and in a child process", async () => {
+  expect(await listOutcomes(postgres, [["select distinct at::text from seeds"]])).toEqual([
+    "2030-01-01 00:00:00+00",
+  ]);
+});
+
+/** Two clients each add 1, unless the row has changed since they read it. */
+const editTwice = (stamp: "now()" | "Date") => async (world: World) => {
+  const db = postgres.attach(world);
+  let edits = 0;
+  for (const name of ["a", "b"])
+    world.process(name, async () => {
+      const client = await connect(db.url);
+      const [{ n, updated }] = (await client.query("table docs")).rows;
+      const { rowCount } = await client.query(
+        "update docs set n = $1, updated = coalesce($2, now()) where updated = $3",
+        [n + 1, stamp === "Date" ? new Date() : null, updated],
+      );
+      edits += rowCount!;
+    });
+  await world.settled();
+  expect(await db.query("select n from docs")).toEqual([{ n: edits }]);
+};
+
+test.each(["now()", "Date"] as const)("a lock on a timestamp from %s verifies", async (stamp) => {
+  expect(await explore(editTwice(stamp), OPTIONS)).toMatchObject({ verdict: "verified" });
+});
+
+test("a schedule that names no clock replays with equal timestamps, as release 0.2.0 printed it", async () => {
+  const line = "1 a b a.db1.1< b.db1.1< a.db1.1> b.db1.1> a.db1.2< a.db1.2> a.db1.1+ a.db1.3< b.db1.2< b.db1.2> b.db1.1+ b.db1.3< :settled";
+  expect(await replay(editTwice("now()"), line)).toMatchObject({
+    failure: { kind: "violated" },
+    exact: true,
+  });
+});
+
+test("of two rows that are inserted in turn, the second is the latest", async () => {
+  const insert = "insert into ledger default values";
+  const latest = 'select id, at::text as "time" from ledger order by "time" desc limit 1';
+  expect(await listOutcomes(postgres, [[insert, insert, latest]])).toEqual([
+    expect.stringMatching(/^2,/),
+  ]);
+});
+
+const appendUnderLock = async (url: string, time: string) => {
+  const client = await connect(url);
+  await client.query("begin");
+  await client.query(`lock ledger; insert into ledger (at) values (${time}); commit`);
+};
+
+const checkLedger = (time: string, invariant: string) =>
+  explore((world) => {
+    const db = postgres.attach(world);
+    db.invariant("inOrder", invariant);
+    for (const name of ["a", "b"])
+      world.process(name, () => appendUnderLock(db.url, time));
+  }, OPTIONS);
+
+const IS_IN_ORDER = "select id = row_number() over (order by at) from ledger";
+
+test("now() is the time of BEGIN, so the transaction that gets a lock last can be the older", async () => {
+  const { verdict, counterexample } = await checkLedger("now()", IS_IN_ORDER);
+  expect(verdict).toBe("violated");
+  expect(counterexample!.schedule).toMatch(/^1 :with-clock :with-begin /);
+});
+
+test("clock_timestamp() fixes that race, and BEGIN is a step only if the order matters", async () => {
+  const ordered = await checkLedger("clock_timestamp()", IS_IN_ORDER);
+  const unordered = await checkLedger("now()", "select id > 0 from ledger");
+  expect([ordered.verdict, unordered.verdict]).toEqual(["verified", "verified"]);
+  expect(unordered.schedules).toBeLessThan(ordered.schedules);
+});
+
+test("the Date of a process is never behind a row that it was told of", async () => {
+  const { message } = await explore(async (world) => {
+    const { url } = postgres.attach(world);
+    world.process("writer", async () => {
+      const client = await connect(url);
+      await client.query("insert into ledger default values");
+      expect((await client.query("select from ledger where at <= $1", [new Date()])).rowCount).toBe(1);
+    });
+    await world.settled();
+    const client = await connect(url);
+    const startMs = Date.now();
+    expect((await client.query("table ledger")).rows[0].at.getTime()).toBeLessThan(startMs);
+  }, OPTIONS);
+  expect(message).toBeUndefined();
+});
