@@ -29,7 +29,7 @@ test("the fix is verified, and the result names the defaults", async () => {
     "idle pools",
     "runs alone",
     "order of arrival",
-    "timeouts never fire",
+    "timeouts fire only while",
   ])
     expect(result.assumptions.join()).toContain(assumption);
 });

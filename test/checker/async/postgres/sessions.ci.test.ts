@@ -81,7 +81,9 @@ test("a notification has the process id that its sender was greeted with", async
     const clients = [new pg.Client(url), new pg.Client(url)];
     const senders: number[] = [];
     for (const client of clients) await client.connect();
-    await clients[0].on("notification", ({ processId }) => senders.push(processId)).query("listen a");
+    await clients[0]
+      .on("notification", ({ processId }) => senders.push(processId))
+      .query("listen a");
     for (const client of clients) await client.query("notify a");
     await world.settled();
     expect(senders).toEqual(clients.map((client) => Reflect.get(client, "processID")));
@@ -170,7 +172,10 @@ test.each([
 // A search runs its first schedule again on the server, and fails if any answer differs.
 test.each([
   ["select encode(gen_random_bytes(20), 'hex')", /^[\da-f]{40}$/],
-  ["select crypt('a', hash) = hash, hash from crypt('a', gen_salt('bf', 4)) hash", /^true,\$2a\$04\$.{53}$/],
+  [
+    "select crypt('a', hash) = hash, hash from crypt('a', gen_salt('bf', 4)) hash",
+    /^true,\$2a\$04\$.{53}$/,
+  ],
   ["select gen_salt('md5') a, gen_salt('xdes') b, gen_salt('des') c", /^\$1\$.{8},_.{8},..$/],
   ["select uuid_generate_v1mc(), public.gen_random_uuid()", /^.{14}1.{21},.{14}4.{21}$/],
   ["select txid_current(), pg_current_xact_id(), pg_current_snapshot()", /^(\d+),\1,\1:\1:$/],

@@ -21,7 +21,11 @@ const order = new TimestampOrder(
     defineFunction("in_sql", "sql", "select id from t order by at"),
     defineFunction("nested", "plpgsql", "begin return (table latest); end"),
     defineFunction("assigns", "plpgsql", "declare n int; begin n := (select min(at) from t); end"),
-    defineFunction("touches", "plpgsql", "begin update t set at = now() where id > 0; return 1; end"),
+    defineFunction(
+      "touches",
+      "plpgsql",
+      "begin update t set at = now() where id > 0; return 1; end",
+    ),
   ]),
 );
 

@@ -53,7 +53,8 @@ test.each(["now()", "Date"] as const)("a lock on a timestamp from %s verifies", 
 });
 
 test("a schedule that names no clock replays with equal timestamps, as release 0.2.0 printed it", async () => {
-  const line = "1 a b a.db1.1< b.db1.1< a.db1.1> b.db1.1> a.db1.2< a.db1.2> a.db1.1+ a.db1.3< b.db1.2< b.db1.2> b.db1.1+ b.db1.3< :settled";
+  const line =
+    "1 a b a.db1.1< b.db1.1< a.db1.1> b.db1.1> a.db1.2< a.db1.2> a.db1.1+ a.db1.3< b.db1.2< b.db1.2> b.db1.1+ b.db1.3< :settled";
   expect(await replay(editTwice("now()"), line)).toMatchObject({
     failure: { kind: "violated" },
     exact: true,
@@ -78,8 +79,7 @@ const checkLedger = (time: string, invariant: string) =>
   explore((world) => {
     const db = postgres.attach(world);
     db.invariant("inOrder", invariant);
-    for (const name of ["a", "b"])
-      world.process(name, () => appendUnderLock(db.url, time));
+    for (const name of ["a", "b"]) world.process(name, () => appendUnderLock(db.url, time));
   }, OPTIONS);
 
 const IS_IN_ORDER = "select id = row_number() over (order by at) from ledger";
@@ -103,7 +103,9 @@ test("the Date of a process is never behind a row that it was told of", async ()
     world.process("writer", async () => {
       const client = await connect(url);
       await client.query("insert into ledger default values");
-      expect((await client.query("select from ledger where at <= $1", [new Date()])).rowCount).toBe(1);
+      expect((await client.query("select from ledger where at <= $1", [new Date()])).rowCount).toBe(
+        1,
+      );
     });
     await world.settled();
     const client = await connect(url);
