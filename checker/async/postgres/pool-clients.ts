@@ -7,7 +7,8 @@ import { Simulation } from "../run/simulation.ts";
 import { findCallSite } from "../sandbox/call-site.ts";
 import { contexts } from "../sandbox/host.ts";
 
-export const isPoolModule = (path: string): boolean => path.endsWith("/node_modules/pg-pool/index.js");
+export const isPoolModule = (path: string): boolean =>
+  path.endsWith("/node_modules/pg-pool/index.js");
 
 /** Call it once with the exports of each copy of that module. */
 export const watchPoolClients = (exports: unknown): void => {
