@@ -62,6 +62,26 @@ export const replacementAhead = instance(
   { name: "replacement-ahead", default: false, expect: { states: 519_089, generated: 4_653_654, depth: 28 } },
 );
 
+const [a1, , a3] = ids("acceptor", 3).values;
+
+/**
+ * The leader of a third ballot can be told of two different votes. To stay small, the first acceptor takes no part in the second
+ * ballot, and the third acceptor in the others.
+ */
+export const threeBallots = instance(
+  multiPaxos,
+  { acceptors: 3, replicas: 1, commands: 2, slots: 1, ballots: 3 },
+  {
+    name: "three-ballots",
+    allow: {
+      quorums: (_before, _after, { name, args }) =>
+        (name !== "phase1b" && name !== "phase2b") || args.acc !== (args.m.bal === 1 ? a1 : a3),
+    },
+    outOfReach: ["gapFilled"],
+    expect: { states: 2_149, generated: 18_496, depth: 20 },
+  },
+);
+
 const [replacing] = ids("command", 3).values;
 const Quorum = majorities(steady.spec.state.acceptor.keys);
 
@@ -194,4 +214,22 @@ export const keepsAcceptors = mutant(replacementStrict, "a leader counts the vot
   actions: { phase2a: { effect: (s, { bal, slot, cmd }) => s.messages.add({ type: "2a", bal, slot, cmd, members: "first" }) } },
   breaks: "membersFollowLog",
   after: 6,
+});
+
+export const anyVoteDecides = mutant(threeBallots, "a new leader proposes any reported command, not that of the latest vote", {
+  actions: {
+    phase2a: {
+      guard: {
+        safe: (s, args) => {
+          const { safe } = threeBallots.spec.actions.phase2a.guard as Record<string, (...given: unknown[]) => boolean>;
+          const { bal, slot, cmd } = args;
+          const reports = s.messages.where({ type: "1b", bal, slot });
+          const hasQuorum = [null, ...reports.map((m) => m.cmd)].some((other) => safe(s, { ...args, cmd: other }));
+          return safe(s, args) || (hasQuorum && reports.some((m) => m.mbal >= 0 && m.cmd === cmd));
+        },
+      },
+    },
+  },
+  breaks: "logAgreement",
+  after: 17,
 });

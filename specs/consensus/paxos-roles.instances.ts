@@ -1,5 +1,5 @@
 // Two proposers, three acceptors, and one or two learners, with and without crashes of proposers.
-import { instancesOf, mutant, restarts } from "../language/index.ts";
+import { ids, instancesOf, mutant, restarts } from "../language/index.ts";
 import { paxosRoles } from "./paxos-roles.ts";
 
 export { paxosRoles };
@@ -25,6 +25,26 @@ export const crashes = instance(
   paxosRoles,
   { proposers: 2, acceptors: 3, learners: 1, ballots: 2, crashes: true },
   { name: "crashes", expect: { states: 74_171, generated: 617_183, depth: 26 } },
+);
+
+const [a1, , a3] = ids("acceptor", 3).values;
+
+/**
+ * The proposer of a third ballot can be told of two different votes. To stay small, the first acceptor takes no part in the
+ * second ballot, and the third acceptor in the others.
+ */
+export const threeBallots = instance(
+  paxosRoles,
+  { proposers: 2, acceptors: 3, learners: 1, ballots: 3 },
+  {
+    name: "three-ballots",
+    default: false,
+    allow: {
+      quorums: (_before, _after, { name, args }) =>
+        (name !== "promise" && name !== "vote") || args.acc !== (args.m.bal === 1 ? a1 : a3),
+    },
+    expect: { states: 4_243, generated: 31_262, depth: 28 },
+  },
 );
 
 const { proposer, learner } = crashes.spec.state;
@@ -80,4 +100,18 @@ export const neverVotes = mutant(twoAcceptors, "no acceptor votes", {
 export const oneProposer = mutant(twoAcceptors, "only the first proposer asks", {
   actions: { ask: { guard: { own: (_s, { p, bal }) => p === 0 && bal === 0 } } },
   breaks: "adopted",
+});
+
+export const lastReportDecides = mutant(threeBallots, "a proposer takes the vote that was reported last, whatever its ballot", {
+  actions: {
+    receivePromise: {
+      effect: (s, { p, m }) => {
+        s.proposer[p].promised.add(m.acc);
+        if (m.mval !== null) s.proposer[p].value = m.mval;
+      },
+    },
+  },
+  breaks: "paxos",
+  after: 20,
+  also: ["learnedStays"],
 });

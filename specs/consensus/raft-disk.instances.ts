@@ -418,6 +418,18 @@ export const staleRequests = instance(
   },
 );
 
+/** The first server is confirmed as the leader during one read, and replaced before the next. */
+export const twoReads = instance(
+  "two-reads",
+  { servers: 3, terms: 2, entries: 2, lag: 0, reads: 2, refines: true },
+  {
+    default: false,
+    init: oneCommitted,
+    allow: { noCrashes, candidate: onlyCandidate(s2), partition: isolated(s1), lastTerm: onlyAppendsIn(2) },
+    expect: { states: 868, generated: 22_419, depth: 16 },
+  },
+);
+
 // Mutants.
 
 const always = () => true;
@@ -623,4 +635,21 @@ export const acknowledgesEarly = mutant(requests, "a command is acknowledged as 
   } as object,
   breaks: "replicatedLog",
   after: 7,
+});
+
+export const reusesConfirmation = mutant(twoReads, "a confirmation from before a read began counts for that read", {
+  actions: {
+    answerRead: {
+      guard: {
+        confirmed: (s, { i }) => {
+          const { confirmed } = s.sent[s.server[i].currentTerm];
+          const voters = twoReads.spec.state.server.keys;
+          return 2 * voters.count((j) => j === i || confirmed[j] > 0) > voters.size;
+        },
+      },
+    },
+  },
+  breaks: "replicatedLog",
+  after: 11,
+  also: ["readsLinearizable"],
 });

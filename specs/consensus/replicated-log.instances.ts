@@ -23,6 +23,13 @@ export const requests = instance(
   { name: "requests", expect: { states: 1_921, generated: 25_071, depth: 11 } },
 );
 
+/** A command can be committed between the beginnings of two reads. */
+export const twoReads = instance(
+  replicatedLog,
+  { replicas: 1, entries: 2, commands: 1, reads: 2 },
+  { name: "two-reads", expect: { states: 252, generated: 2_394, depth: 7 } },
+);
+
 export const overwrites = mutant(two, "a batch replaces the log", {
   actions: {
     commit: {
@@ -93,4 +100,10 @@ export const overtakes = mutant(requests, "a batch is put before the commands th
   breaks: "realTimeOrder",
   after: 5,
   also: ["appliedIsCommitted", "appendOnly"],
+});
+
+export const sharesReadIndex = mutant(twoReads, "a read is only as fresh as the first one", {
+  actions: { answerRead: { guard: { current: (s, { saw }) => saw >= s.reads[0].mustSee && saw <= s.log.length } } },
+  breaks: "readsAreFresh",
+  after: 4,
 });

@@ -1,6 +1,6 @@
 // Instances of consistent hashing on small rings, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
-import { consistentHashing } from "./consistent-hashing.ts";
+import { type ConsistentHashing, consistentHashing } from "./consistent-hashing.ts";
 import { ringOf, tokenOf } from "./ring.ts";
 
 export { consistentHashing };
@@ -68,6 +68,13 @@ export const larger = instance(
     leaving: ["A", "B"],
   },
   { name: "larger", default: false, expect: { states: 5_297, generated: 57_934, depth: 20 } },
+);
+
+/** With three replicas, the search for them can meet a node again after it has passed another. */
+export const threeCopies = instance(
+  consistentHashing,
+  { positions: { A: [10, 30], B: [20], C: [40], D: [50] }, keys: [5, 45], copies: 3, members, leaving: ["D"] },
+  { name: "three-copies", expect: { states: 4, generated: 14, depth: 4 } },
 );
 
 const Node = joinAndLeave.spec.state.node.keys;
@@ -152,4 +159,24 @@ export const keepsOldCopies = mutant(virtualNodes, "nodes keep the keys that are
 export const neverSettles = mutant(virtualNodes, "clients never switch to the new ring", {
   actions: { settle: { when: false } },
   breaks: "moved",
+});
+
+export const skipsOnlyNeighbours = mutant(threeCopies, "a virtual node is skipped only right after another of the same node", {
+  actions: {
+    settle: {
+      effect: (s) => {
+        threeCopies.spec.actions.settle.effect(s, {});
+        const { positions, copies } = threeCopies.constants as ConsistentHashing;
+        const ring = ringOf(positions, s.ring);
+        const places = (key: string) => {
+          const first = ring.indexOf(tokenOf(ring, Number(key)));
+          const clockwise = [...ring.slice(first), ...ring.slice(0, first)].map(({ node }) => node);
+          return clockwise.filter((node, i) => node !== clockwise[i - 1]).slice(0, copies);
+        };
+        for (const n of s.ring) s.node[n].holds.assign(s.node[n].holds.filter((key) => places(key).includes(n)));
+      },
+    },
+  },
+  breaks: "enoughCopies",
+  after: 3,
 });

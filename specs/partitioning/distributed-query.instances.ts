@@ -60,6 +60,18 @@ export const larger = instance(
   { name: "larger", default: false, expect: { states: 13_312, generated: 71_168, depth: 10 } },
 );
 
+/** Both sites can have selected orders to count, and a site can join rows that came from both. */
+export const twoWanted = instance(
+  distributedQuery,
+  { customers: 2, orders: [1, 2, 2], wanted: [1, 2], strategy: "hash-partitioned" },
+  { name: "two-wanted", expect: { states: 832, generated: 4_448, depth: 10 } },
+);
+export const twoBroadcast = instance(
+  distributedQuery,
+  { customers: 2, orders: [1, 2, 2], wanted: [1, 2], strategy: "broadcast" },
+  { name: "two-broadcast", expect: { states: 832, generated: 4_448, depth: 10 } },
+);
+
 export const joinsEarly = mutant(semiJoin, "a site answers before it knows all selected customers", {
   actions: { siteAnswers: { guard: { heardAll: () => true } } },
   breaks: "sameAsAtOneSite",
@@ -96,4 +108,18 @@ export const countsTwice = mutant(collocated, "the coordinator adds a count twic
 export const neverAnswers = mutant(shipWhole, "the second site does not answer", {
   actions: { siteAnswers: { guard: { heardAll: (_s, { from }) => from === 0 } } },
   breaks: "answered",
+});
+
+export const keepsLargestCount = mutant(twoWanted, "the coordinator keeps the largest count instead of the sum", {
+  actions: {
+    coordinatorReceives: {
+      effect: (s, { m }) => {
+        const { count } = s.coordinator;
+        twoWanted.spec.actions.coordinatorReceives.effect(s, { m });
+        s.coordinator.count = Math.max(count, s.coordinator.count - count);
+      },
+    },
+  },
+  breaks: "countsTheSame",
+  after: 9,
 });

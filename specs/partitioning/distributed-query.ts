@@ -39,6 +39,11 @@ export interface DistributedQuery {
   readonly derived?: boolean;
 }
 
+const sortRows = ({ customers, orders }: Part): Part => ({
+  customers: customers.toSorted((one, other) => one - other),
+  orders: orders.toSorted((one, other) => one - other),
+});
+
 export const distributedQuery = (constants: DistributedQuery) => {
   const Site = range(0, 1);
   const Customer = range(1, constants.customers);
@@ -51,7 +56,10 @@ export const distributedQuery = (constants: DistributedQuery) => {
     bits: (customer) => [customer % 2],
     site: (customer) => customer % 2,
   };
-  const { exchange, result, joined = false } = strategyOf(constants.strategy);
+  const { exchange, result: computeResult, joined = false } = strategyOf(constants.strategy);
+  // A site that joins the rows of several sites has them out of order, but a message holds sorted sets.
+  const result: typeof computeResult =
+    joined && exchange !== undefined ? (...args) => sortRows(computeResult(...args)) : computeResult;
 
   const part = { customers: setOf(Customer), orders: setOf(Order) };
   const state = {

@@ -32,6 +32,13 @@ export const larger = instance(
   { name: "fixed-larger", default: false, expect: { states: 40_357, generated: 288_604, depth: 19 } },
 );
 
+/** There are more jobs than workers. */
+export const backlog = instance(
+  jobQueue,
+  { jobs: 2, workers: 1, timeout: 2, fencing: true, pauses: false, live: true },
+  { name: "fixed-backlog", expect: { states: 97, generated: 252, depth: 9 } },
+);
+
 export const anyOwner = mutant(fixed, "a commit checks only that the job has an owner", {
   actions: {
     commit: {
@@ -60,4 +67,17 @@ export const uselessHeartbeat = mutant(live, "a heartbeat does not keep the job 
 export const neverFinishes = mutant(fixed, "no job is ever finished", {
   actions: { work: { guard: (_, me) => !me.finished } },
   breaks: "allDone",
+});
+
+export const oneJobEach = mutant(backlog, "a worker counts as busy with a job that it has committed", {
+  actions: {
+    claim: {
+      guard: (s, me) =>
+        s.commits[me.job] === 0 &&
+        !me.clock.isRunning("hidden", me.job) &&
+        backlog.spec.state.owner.keys.every((job) => s.commits[job] === 0 || s.owner[job] !== me.id),
+    },
+  },
+  breaks: "allDone",
+  also: ["finishes", "deadlock"],
 });

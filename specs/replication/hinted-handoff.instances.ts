@@ -97,6 +97,13 @@ export const strictHints = instance(
   { ...options, name: "strict-hints", default: false, expect: { states: 566, generated: 1_409, depth: 14 } },
 );
 
+/** Two fallbacks can stand in for one write. */
+export const twoFallbacks = instance(
+  hintedHandoff,
+  { ...quorums, centres: [3], fallbacks: 2, sloppy: true, levels: ["all"], operations: 1, versions: 1, refines: true },
+  { ...options, name: "two-fallbacks", default: false, expect: { states: 7_626, generated: 60_042, depth: 16 } },
+);
+
 const always = () => true;
 
 export const dropsEarly = mutant(oneWrite, "a hint is dropped before its replica has the copy", {
@@ -145,5 +152,18 @@ export const standsInTwice = mutant(sloppyReplies, "one fallback stands in for t
 export const reusesVersion = mutant(sloppyReplies, "two writes take the same version", {
   actions: { coordinatorWrites: { guard: { unused: (_, { version }) => version > 0 } } },
   breaks: "readsReturnWrites",
+  after: 9,
+});
+
+export const remembersOneStandIn = mutant(twoFallbacks, "a coordinator remembers only its last stand-in", {
+  actions: {
+    coordinatorCounts: {
+      effect: (s, { op, r, n }) => {
+        if (n !== r) s.operation[op].standIns.clear();
+        twoFallbacks.spec.actions.coordinatorCounts.effect(s, { op, r, n });
+      },
+    },
+  },
+  breaks: "repliesAreDurable",
   after: 9,
 });

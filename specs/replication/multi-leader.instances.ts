@@ -71,6 +71,13 @@ export const larger = instance(
   { name: "larger", default: false, expect: { states: 30_286, generated: 135_484, depth: 11 } },
 );
 
+/** The first replica's clock is one tick ahead, so two writes can have the same time. */
+export const sameTime = instance(
+  multiLeader,
+  { rule: "last writer wins", replicas: 2, writes: 2, inTurn: true, ahead: 1 },
+  { name: "same-time", expect: { states: 15, generated: 21, depth: 5 } },
+);
+
 export const keepsLatest = mutant(two, "of two siblings the later one is kept", {
   actions: {
     replicaSends: {
@@ -125,4 +132,17 @@ export const writesOnce = mutant(two, "clients write once", {
   actions: { clientWrites: { guard: { more: (s) => s.written === 0 } } },
   breaks: "allMerged",
   also: ["siblings", "deadlock"],
+});
+
+export const keepsOwnOnTie = mutant(sameTime, "a replica ignores a version with the same time as its own", {
+  actions: {
+    replicaSends: {
+      effect: (s, { from, to }) => {
+        const isTie = s.replica[from].versions.every((sent) => s.replica[to].versions.some(({ time }) => time === sent.time));
+        if (!isTie) sameTime.spec.actions.replicaSends.effect(s, { from, to });
+      },
+    },
+  },
+  breaks: "converges",
+  after: 3,
 });

@@ -23,6 +23,13 @@ export const five = instance(
   { name: "5-3-3", default: false, expect: { states: 109_337, generated: 656_689, depth: 19 } },
 );
 
+/** With W below a majority, a replica must hear from more than W others. */
+export const smallWrites = instance(
+  quorumReplacement,
+  { replicas: 4, write: 2, read: 3, clients: [["write", "read"]] },
+  { name: "4-2-3", default: false, expect: { states: 19_807, generated: 92_142, depth: 18 } },
+);
+
 export const countsAtOnce = mutant(three, "a replica counts before it has caught up", {
   actions: { replicaAnswers: { guard: { counts: () => true } } },
   breaks: "readsSeeAcknowledged",
@@ -46,4 +53,13 @@ export const oneRound = mutant(three, "replicas tell while clients still count t
 export const waitsForItself = mutant(three, "a replica waits until all have told, itself included", {
   actions: { replicaJoins: { guard: { heard: (s) => s.lost.told.size === 3 } } },
   breaks: "replaced",
+});
+
+export const asksWriteQuorum = mutant(smallWrites, "a replica catches up from W others", {
+  actions: {
+    replicaJoins: { guard: { heard: (s) => s.lost.told.size >= (smallWrites.constants as { write: number }).write } },
+  },
+  breaks: "acknowledgedIsKept",
+  after: 9,
+  also: ["readsSeeAcknowledged"],
 });

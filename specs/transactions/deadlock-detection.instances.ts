@@ -71,6 +71,13 @@ export const larger = instance(
   { name: "larger", default: false, expect: { states: 1_712, generated: 3_805, depth: 19 } },
 );
 
+/** The third transaction can wait for a cycle without being part of it. */
+export const bystander = instance(
+  deadlockDetection,
+  { ...PAIR, programs: [...PAIR.programs, "w(x)"], detection: "central" },
+  { name: "bystander", outOfReach: ["allDeadlocked"], expect: { states: 169, generated: 510, depth: 11 } },
+);
+
 const { keys: Txn } = central.spec.state.txn;
 /** The key that each transaction in the cycle locks last. */
 const SECOND_KEY = new Map(Txn.values.map((t, i) => [t, ["y", "z", "x"][i]]));
@@ -154,4 +161,21 @@ export const abortsAll = mutant(central, "the centre aborts every transaction of
     },
   },
   breaks: "othersCommit",
+});
+
+export const abortsBystander = mutant(bystander, "the centre aborts any transaction whose waiting leads to a cycle", {
+  actions: {
+    abortVictim: {
+      guard: {
+        cycleReported: (s, { t }) => {
+          const { keys: Site, values: edges } = bystander.spec.state.reported;
+          const waitsForever = (from: Id<"t"> | null, steps: number): boolean =>
+            from !== null && (steps === 0 || Site.some((site) => waitsForever(s.reported[site][from], steps - 1)));
+          return waitsForever(t, edges.keys.size);
+        },
+      },
+    },
+  },
+  breaks: "onlyDeadlocks",
+  after: 5,
 });

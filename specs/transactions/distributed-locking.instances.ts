@@ -34,6 +34,13 @@ export const larger = instance(
   { name: "larger", default: false, expect: { states: 5_834, generated: 17_203, depth: 22 } },
 );
 
+/** A transaction holds two locks at one site. */
+export const twoKeys = instance(
+  distributedLocking,
+  { programs: ["w(x) w(y) w(z)", "r(y) w(z)"], sites: ["xy", "z"] },
+  { name: "two-keys", expect: { states: 573, generated: 1_305, depth: 16 } },
+);
+
 const { keys: Key } = two.spec.state.lock;
 const [site1] = two.spec.state.txn.values.fields.at.keys.values;
 
@@ -96,4 +103,19 @@ export const allAtOnce = mutant(two, "all sites hear the decision at once", {
     },
   },
   breaks: "halfReleased",
+});
+
+export const releasesOne = mutant(twoKeys, "a site releases only the first of a transaction's locks", {
+  actions: {
+    obey: {
+      effect: (s, { t, site }) => {
+        const held = twoKeys.spec.state.lock.keys.filter((key) => s.lock[key].exclusive === t);
+        twoKeys.spec.actions.obey.effect(s, { t, site });
+        const released = held.filter((key) => s.lock[key].exclusive === null);
+        for (const key of released.slice(1)) s.lock[key].exclusive = t;
+      },
+    },
+  },
+  breaks: "released",
+  after: 8,
 });

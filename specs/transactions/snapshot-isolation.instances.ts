@@ -59,6 +59,13 @@ export const validatedReplicas = instance(
   { name: "replicas-serializable", expect: { states: 2_307, generated: 6_160, depth: 17 }, default: false },
 );
 
+/** A snapshot can hold two versions of one key. */
+export const twoVersions = instance(
+  snapshotIsolationStore,
+  { programs: ["w(x)", "w(x)", "r(x)"], nodes: 1, level: "snapshot" },
+  { name: "two-versions", expect: { states: 537, generated: 971, depth: 11 } },
+);
+
 const { keys: Txn } = update.spec.state.txn;
 const reader = noReadOnlyAnomaly.spec.state.txn.keys.values[2];
 
@@ -151,4 +158,21 @@ export const oneCommits = mutant(update, "only the first transaction may commit"
 export const neverApplied = mutant(replicas, "commits are not applied", {
   actions: { apply: { when: false } },
   breaks: "apart",
+});
+
+export const readsOldest = mutant(twoVersions, "a read finds the oldest version in its snapshot", {
+  actions: {
+    read: {
+      effect: (s, args) => {
+        // A read takes the last version, so it is shown the snapshot's commits in reverse.
+        const commits = [...s.commits];
+        const { snapshot } = s.txn[args.t];
+        s.commits = [...commits.slice(0, snapshot).reverse(), ...commits.slice(snapshot)];
+        twoVersions.spec.actions.read.effect(s, args);
+        s.commits = commits;
+      },
+    },
+  },
+  breaks: "oneSnapshot",
+  after: 8,
 });

@@ -1,6 +1,7 @@
 // Instances of timestamp ordering with two and three transactions, and its mutants.
 import { instancesOf, mutant } from "../language/index.ts";
-import { timestampOrdering } from "./timestamp-ordering.ts";
+import { programsOf } from "./programs.ts";
+import { type TimestampOrdering, timestampOrdering } from "./timestamp-ordering.ts";
 
 export { timestampOrdering };
 
@@ -22,6 +23,13 @@ export const three = instance(
   timestampOrdering,
   { programs: ["r(x) w(y)", "r(y) w(x)", "r(x) w(x)"], clocks: 2, ignoresLateWrites: true },
   { name: "three", expect: { states: 2_873, generated: 6_780, depth: 13 }, default: false },
+);
+
+/** A transaction reads a key that it has written. */
+export const ownWrite = instance(
+  timestampOrdering,
+  { programs: ["w(x) r(x)", "r(x) w(x)"], clocks: 2 },
+  { name: "own-write", expect: { states: 195, generated: 309, depth: 9 } },
 );
 
 const { keys: Txn } = two.spec.state.txn;
@@ -81,4 +89,19 @@ export const neverLate = mutant(two, "transactions run one after the other, with
   },
   breaks: "tooLate",
   also: ["deadlock"],
+});
+
+export const waitsForItself = mutant(ownWrite, "a read waits for the last writer, even if that is its own transaction", {
+  actions: {
+    read: {
+      guard: {
+        writerEnded: (s, { t }) => {
+          const [key] = programsOf((ownWrite.constants as TimestampOrdering).programs).next(t, s.txn[t].done)!.keys;
+          const writer = s.key[key].writers.at(-1);
+          return writer === undefined || s.txn[writer].state === "committed";
+        },
+      },
+    },
+  },
+  breaks: "allCommit",
 });

@@ -63,6 +63,13 @@ export const phantom = instance(
   { name: "phantom", expect: { verdict: "violated", breaks: "serializable", states: 44, generated: 69, depth: 7 } },
 );
 
+/** A transaction reads a key that it has written. */
+export const ownWrite = instance(
+  twoPhaseLocking,
+  { programs: ["w(x) r(x)", "r(y) r(x)"], aborts: true },
+  { name: "own-write", expect: { states: 38, generated: 54, depth: 7 } },
+);
+
 const { keys: Txn } = strict.spec.state.txn;
 const { keys: Key } = strict.spec.state.lock;
 
@@ -120,4 +127,19 @@ export const oneByOne = mutant(strict, "a transaction begins when no other is ru
     },
   },
   breaks: "waits",
+});
+
+export const downgrades = mutant(ownWrite, "a read replaces the transaction's own exclusive lock with a shared one", {
+  actions: {
+    read: {
+      effect: (s, { t }) => {
+        ownWrite.spec.actions.read.effect(s, { t });
+        for (const key of ownWrite.spec.state.lock.keys)
+          if (s.lock[key].exclusive === t && s.lock[key].shared.has(t)) s.lock[key].exclusive = null;
+      },
+    },
+  },
+  breaks: "readCommitted",
+  after: 6,
+  also: ["serializable", "strictSerializable"],
 });

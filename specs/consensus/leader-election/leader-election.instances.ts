@@ -66,6 +66,18 @@ export const five = instance(
   { name: "ring-five", default: false, expect: { states: 3_968, generated: 12_530, depth: 25 } },
 );
 
+/** With an even number of nodes, two halves can each have a candidate. */
+export const evenMajority = instance(
+  byBullies,
+  { algorithm: "bully", nodes: 2, faults: 2, partitions: true, majority: true },
+  { name: "bully-even", outOfReach: ["takenOver"], expect: { states: 880, generated: 1_933, depth: 20 } },
+);
+export const evenAsynchronous = instance(
+  withAnyTiming,
+  { algorithm: "asynchronous-bully", nodes: 2, terms: 2 },
+  { name: "bully-asynchronous-even", expect: { states: 75, generated: 113, depth: 7 } },
+);
+
 const highest = descending.spec.state.node.keys.values[3];
 
 export const forwardsAll = mutant(three, "a node forwards lower ids, too", {
@@ -130,4 +142,25 @@ export const waitsForEver = mutant(bully, "a candidate need not contact the othe
 export const staysDown = mutant(bully, "a crashed node never restarts", {
   actions: { restart: { when: false } },
   breaks: "takenOver",
+});
+
+export const halfLeads = mutant(evenMajority, "a node leads with half of the nodes", {
+  actions: {
+    lead: { guard: { majority: (s, { n }) => s.node[n].followers.size * 2 >= evenMajority.spec.state.node.keys.size } },
+  },
+  breaks: "oneLeaderATerm",
+  after: 5,
+});
+export const halfFollows = mutant(evenAsynchronous, "a candidate leads once half of the nodes follow it", {
+  actions: {
+    lead: {
+      guard: {
+        majority: (s, { n }) =>
+          s.messages.where({ type: "Follows", term: s.node[n].term, to: n }).length * 2 >=
+          evenAsynchronous.spec.state.node.keys.size,
+      },
+    },
+  },
+  breaks: "oneLeaderATerm",
+  after: 4,
 });
