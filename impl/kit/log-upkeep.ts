@@ -5,16 +5,16 @@ import type { LogUpkeep } from "../runtime/server/running-node.ts";
 import { readFreeBytes } from "../runtime/wal/real-files.ts";
 import { prepareHandlers, type RuntimeTypes } from "./create-core.ts";
 import { type FragmentRecord, isFragment } from "./fragments.ts";
-import { SLACK_BYTES } from "./log/limits.ts";
 import { UnsavableStateError } from "./machine/capture.ts";
 import type { NodeMemory } from "./node-memory.ts";
 import type { Protocol } from "./protocol.ts";
 import type { Schema, Tagged } from "./schema.ts";
+import { sizeLimits } from "./size-limits.ts";
 import { ABANDONED_RECORD, isWrapper, SPEEDUP, takeCheckpoint } from "./streamed-checkpoint.ts";
 import { estimateSize } from "./values.ts";
 
-/** Less than this is not worth a copy of the log's tail. */
-const MIN_ABANDONED_SIZE = SLACK_BYTES / 16;
+/** Less than this part of a checkpoint's slack is not worth a copy of the log's tail. */
+const MIN_ABANDONED_RATIO = 1 / 16;
 
 /** Room for the preallocated end of the log, and for the small files beside it. */
 const SPARE_BYTES = 2 ** 21;
@@ -64,7 +64,8 @@ export const createLogUpkeep = <W extends Schema, S>(
 /** Returns how much the log grows before its next checkpoint begins. */
 const measureGrowth = ({ bytes, streaming, rewriting }: NodeMemory<unknown>): number => {
   if (streaming !== undefined || rewriting !== null) return 0;
-  return bytes ? Math.max(0, 2 * bytes.checkpoint + SLACK_BYTES - bytes.log) : SLACK_BYTES;
+  const { slackBytes } = sizeLimits;
+  return bytes ? Math.max(0, 2 * bytes.checkpoint + slackBytes - bytes.log) : slackBytes;
 };
 
 interface RecordWithText extends Tagged {
@@ -117,5 +118,9 @@ export const findAbandonedRecords = (records: readonly Tagged[]): Map<number, Ta
   }
   const positions = abandoned.concat(run);
   const size = positions.reduce((sum, position) => sum + estimateSize(records[position]), 0);
-  return new Map(size < MIN_ABANDONED_SIZE ? [] : positions.map((at) => [at, ABANDONED_RECORD]));
+  return new Map(
+    size < MIN_ABANDONED_RATIO * sizeLimits.slackBytes
+      ? []
+      : positions.map((at) => [at, ABANDONED_RECORD]),
+  );
 };

@@ -4,7 +4,7 @@
 import type { Lsn, NodeId } from "../runtime/core.ts";
 import { dictionary } from "./fields.ts";
 import type { RequestId } from "./protocol.ts";
-import { ResultBudget } from "./retention.ts";
+import { ResultBudget, retentionLimits } from "./retention.ts";
 import type { Tagged } from "./schema.ts";
 import type { StreamedCheckpoint } from "./streamed-checkpoint.ts";
 
@@ -99,12 +99,15 @@ export const limitCachedResults = (
   if (budget === undefined) {
     const findGeneration = (name: string) =>
       name in requests.young ? requests.young : requests.old;
-    budget = new ResultBudget({
-      has: (name) => name in findGeneration(name),
-      replace: (name, placeholder) => {
-        findGeneration(name)[name] = placeholder;
+    budget = new ResultBudget(
+      {
+        has: (name) => name in findGeneration(name),
+        replace: (name, placeholder) => {
+          findGeneration(name)[name] = placeholder;
+        },
       },
-    });
+      retentionLimits.results,
+    );
     budgets.set(requests, budget);
   }
   budget.add(cacheKey(request), result);

@@ -21,6 +21,7 @@ import type { Schema, Tagged } from "./schema.ts";
 import { replayWithSkips, WriteFilter } from "./skip-commands.ts";
 import { orderForReplay, takeCheckpoint } from "./streamed-checkpoint.ts";
 import { ReplicaMonitor } from "./supervisor/replica-monitor.ts";
+import { systemEnvironment } from "./system-environment.ts";
 import { reiterable } from "./values.ts";
 
 export interface LoadedBackup {
@@ -120,7 +121,10 @@ export const replayBackup = <W extends Schema, S>(
   fitRetentionToHeap(getUsableHeapBytes());
   const views = protocol.replicas?.(memory.state) ?? [];
   for (const [replica, view] of views.entries())
-    filter.attach(new ReplicaMonitor(view, self, false, () => undefined, views.length), replica);
+    filter.attach(
+      new ReplicaMonitor(view, self, false, () => undefined, views.length, systemEnvironment),
+      replica,
+    );
   return { handlers, memory, position: applyRecords(handlers, memory, records) };
 };
 

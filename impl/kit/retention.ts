@@ -5,10 +5,17 @@ import type { Tagged } from "./schema.ts";
 import { estimateSize } from "./values.ts";
 
 /**
- * A node's limits, which tests lower. `sessions` is a count. The others are sizes as `estimateSize`
- * counts them, in characters of one or two bytes.
+ * `sessions` is a count. The others are sizes as `estimateSize` counts them, in characters of one or
+ * two bytes.
  */
-export const retentionLimits: { commands: number; results: number; sessions: number } = {
+export interface RetentionLimits {
+  commands: number;
+  results: number;
+  sessions: number;
+}
+
+/** The limits of real nodes. Tests of whole processes lower them. */
+export const retentionLimits: RetentionLimits = {
   commands: 2 ** 28,
   results: 2 ** 26,
   // V8 becomes very slow to add a field to an object that has 2^23.
@@ -35,7 +42,8 @@ const DROPPED_RESULT = noAnswer("the request ran, but its result is no longer ke
 export const MAX_SMALL_RESULT_SIZE: number = estimateSize(DROPPED_RESULT);
 
 /** The number of results at which even small ones fill the limit. See trim-results.ts. */
-export const getMaxResultCount = (): number => retentionLimits.results / MAX_SMALL_RESULT_SIZE;
+export const getMaxResultCount = ({ results }: RetentionLimits): number =>
+  results / MAX_SMALL_RESULT_SIZE;
 
 /** A table of results, which may also remove them by its own rules. */
 export interface ResultTable<Key> {
@@ -45,10 +53,10 @@ export interface ResultTable<Key> {
 
 const MIN_RESULTS_PER_SWEEP = 4_096;
 
-/** Drops the oldest large results of a table when they exceed its share of the limit. */
+/** Drops the oldest large results of a table when they exceed `maxSize` together. */
 export class ResultBudget<Key> {
   readonly #table: ResultTable<Key>;
-  readonly #share: number;
+  readonly #maxSize: number;
   /** Oldest first. It includes those that the table has removed since the last sweep. */
   #keys: Key[] = [];
   /** The size for each key. A second array saves an object for every write. */
@@ -56,16 +64,16 @@ export class ResultBudget<Key> {
   #size = 0;
   #sweepAtLength = MIN_RESULTS_PER_SWEEP;
 
-  constructor(table: ResultTable<Key>, share = 1) {
+  constructor(table: ResultTable<Key>, maxSize: number) {
     this.#table = table;
-    this.#share = share;
+    this.#maxSize = maxSize;
   }
 
   /** Counts a result that was just stored. This one is never dropped, since its client waits. */
   add(key: Key, result: Tagged): void {
     const size = estimateSize(result);
     if (size <= MAX_SMALL_RESULT_SIZE) return;
-    const limit = this.#share * retentionLimits.results;
+    const limit = this.#maxSize;
     // Free a quarter, so that sweeps are rare.
     if (this.#size + size > limit || this.#keys.length >= this.#sweepAtLength)
       this.#sweep(0.75 * limit - size);
@@ -99,20 +107,20 @@ const ENTRY_OVERHEAD_BYTES = 100;
 /** Commands are released in blocks, because each compaction copies the list of entries. */
 const BLOCKS_PER_LIMIT = 8;
 
-/** Tracks how many of the latest applied commands fit into a log's share of the limit. */
+/** Tracks how many of the latest applied commands fit into `maxSize`. */
 export class CommandBudget {
-  readonly #share: number;
+  readonly #maxSize: number;
   readonly #blocks = [{ lastIndex: 0, size: 0 }];
   #size = 0;
   /** The entries up to this index must be dropped, even if a peer needs them. */
   minLogBase = 0;
 
-  constructor(share: number) {
-    this.#share = share;
+  constructor(maxSize: number) {
+    this.#maxSize = maxSize;
   }
 
   add(index: number, command: Tagged): void {
-    const limit = this.#share * retentionLimits.commands;
+    const limit = this.#maxSize;
     const size = estimateSize(command) + ENTRY_OVERHEAD_BYTES;
     const blocks = this.#blocks;
     let block = blocks[blocks.length - 1];

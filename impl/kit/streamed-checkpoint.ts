@@ -13,8 +13,6 @@ type CheckpointRecord =
   | { readonly type: typeof TYPE; readonly step: "begin" | "end" }
   | { readonly type: typeof TYPE; readonly step: "record"; readonly record: Tagged };
 
-/** The characters that are written whenever the disk has caught up. */
-const PORTION_SIZE = 2 ** 18;
 /** The checkpoint grows this much faster than the rest of the log, so that it ends under any load. */
 export const SPEEDUP = 4;
 
@@ -23,6 +21,8 @@ export const ABANDONED_RECORD = { type: TYPE, step: "record", record: null } as 
 
 export class StreamedCheckpoint {
   readonly #records: Iterator<CheckpointRecord>;
+  /** The characters that are written whenever the disk has caught up. */
+  readonly #portionSize: number;
   /** The characters that may be written now. */
   #budget = 0;
   #logSize = 0;
@@ -32,8 +32,9 @@ export class StreamedCheckpoint {
   /** The characters written so far. */
   size = 0;
 
-  constructor(upTo: Lsn, sources: readonly Iterable<Tagged>[]) {
+  constructor(upTo: Lsn, sources: readonly Iterable<Tagged>[], portionSize: number) {
     this.upTo = upTo;
+    this.#portionSize = portionSize;
     this.#records = wrapCheckpoint(sources);
   }
 
@@ -43,7 +44,7 @@ export class StreamedCheckpoint {
    */
   advance(durable: Lsn, logSize: number, write: (record: Tagged) => Lsn): boolean {
     this.#budget += SPEEDUP * (logSize - this.#logSize);
-    if (durable >= this.#lastLsn) this.#budget = Math.max(this.#budget, PORTION_SIZE);
+    if (durable >= this.#lastLsn) this.#budget = Math.max(this.#budget, this.#portionSize);
     this.#logSize = logSize;
     while (this.#budget > 0) {
       const record: CheckpointRecord = this.#records.next().value;

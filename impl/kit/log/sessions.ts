@@ -238,7 +238,7 @@ const evictSessions = (
 /** Returns a budget that has counted the results which the table holds already. */
 export const createResultBudget = (
   answered: SessionTable,
-  share: number,
+  maxSize: number,
 ): ResultBudget<RequestId> => {
   const budget = new ResultBudget<RequestId>(
     {
@@ -249,7 +249,7 @@ export const createResultBudget = (
         storeResult(answered, request, refusal ?? placeholder);
       },
     },
-    share,
+    maxSize,
   );
   for (const session in answered)
     for (const [key, result] of Object.entries(withoutRing(answered[session])))

@@ -1,26 +1,36 @@
 // Sends a replica to a peer, for any protocol with a message that holds a whole snapshot.
 //
-// A large replica goes in parts, which the receiver logs. part-sender.ts paces them. The last part
-// carries the protocol's own message, so to the protocol, a transfer is one message that took a long
-// time to arrive.
+// A large replica goes in parts, which the receiver logs. The last part carries the protocol's own
+// message, so to the protocol, a transfer is one message that took a long time to arrive.
+//
+// The states of a transfer, and what holds in each, are listed in machine/outgoing-transfer.ts for
+// the sender and in machine/snapshot-parts.ts for the receiver.
 
 import { z } from "zod";
 import type { NodeId } from "../../runtime/core.ts";
-import { isDeepEqual } from "../../runtime/plain-data.ts";
 import { natural } from "../fields.ts";
 import { UnsavableStateError } from "../machine/capture.ts";
-import { getObserver, type MachineFinder, type Replica } from "../machine/replica.ts";
+import {
+  OutgoingTransfer,
+  type PartAck,
+  type PartMessage,
+  type SnapshotOffer,
+} from "../machine/outgoing-transfer.ts";
+import {
+  getContext,
+  getObserver,
+  type MachineFinder,
+  type Replica,
+  type ReplicaObserver,
+} from "../machine/replica.ts";
+import type { SnapshotPart } from "../machine/snapshot-parts.ts";
 import type { FieldTypes, Tagged } from "../schema.ts";
 import { deepCopy } from "../values.ts";
-import { MAX_RESENT_SIZE, MAX_UNSTREAMED_SIZE } from "./limits.ts";
-import { type PartAck, type PartMessage, PartSender } from "./part-sender.ts";
 import {
   captureReplica,
   countReceivedParts,
   discardParts,
   isReceivingSnapshot,
-  MAX_PART_INTERVAL_MS,
-  type SnapshotPart,
   STREAMED,
   saveReplica,
 } from "./snapshots.ts";
@@ -49,43 +59,14 @@ type Saved = { readonly machine: unknown; readonly answered: unknown };
 
 // The sender.
 
-/** Describes the sender at the moment when a peer needs its replica. */
-export interface SnapshotOffer {
-  /** The log index of the replica. */
-  readonly index: number;
-  /** The index of the oldest snapshot that the sender's log can continue. */
-  readonly logBase: number;
-  /**
-   * The fields of the message that name the sender's term. A transfer may outlast several elections,
-   * so it ends with those of the latest offer.
-   */
-  readonly leadership: object;
-}
-
-interface Transfer {
-  readonly offer: SnapshotOffer;
-  readonly message: Tagged;
-  readonly sender: PartSender;
-}
-
-/** Keyed by the replica's results, so that its transfers end when a snapshot replaces it. */
-const transfers = new WeakMap<Replica["answered"], Map<NodeId, Transfer>>();
-/** When a replica last turned out to be unsavable. */
-const failures = new WeakMap<Replica, number>();
-
 /** The wait before an unsavable state is inspected again. */
 const RETRY_MS = 1_000;
-/** The time that a peer has after a transfer to fetch the entries that follow the snapshot. */
-const CATCH_UP_MS = 10_000;
 
 /** Returns the transfers that are under way or have just ended, and forgets the others. */
-const getTransfers = ({ answered }: Replica): Map<NodeId, Transfer> | undefined => {
-  const all = transfers.get(answered);
-  for (const [to, { sender }] of all ?? []) {
-    const timeoutMs = sender.isDone ? CATCH_UP_MS : MAX_PART_INTERVAL_MS;
-    if (sender.isRejected || performance.now() - sender.acknowledgedAt > timeoutMs) all?.delete(to);
-  }
-  return all;
+const getTransfers = (replica: Replica): Map<NodeId, OutgoingTransfer> => {
+  const { outgoing } = getContext(replica);
+  for (const [to, transfer] of outgoing) if (transfer.isObsolete) outgoing.delete(to);
+  return outgoing;
 };
 
 /**
@@ -96,7 +77,7 @@ export const chooseLogBase = (replica: Replica, wanted: number): number => {
   const observer = getObserver(replica);
   if (observer === undefined) return wanted;
   let base = wanted;
-  for (const { offer } of getTransfers(replica)?.values() ?? [])
+  for (const { offer } of getTransfers(replica).values())
     if (offer.index >= observer.minLogBase) base = Math.min(base, offer.index);
   return Math.max(base, observer.minLogBase);
 };
@@ -115,31 +96,24 @@ export const offerSnapshot = (
   const { state } = node;
   const observer = getObserver(state);
   if (observer === undefined) return saveReplica(state, node.findMachine?.(state));
-  if (performance.now() - (failures.get(state) ?? -RETRY_MS) < RETRY_MS) return undefined;
-  return catchUnsavable(state, () => {
-    const all = getTransfers(state) ?? new Map<NodeId, Transfer>();
-    let transfer = all.get(to);
-    if (transfer === undefined || !canContinue(transfer, offer)) {
-      const maxSize = observer.streamingPeers.has(to) ? MAX_RESENT_SIZE : MAX_UNSTREAMED_SIZE;
+  const { environment } = observer;
+  if (environment.clock.monotonicMs() - getContext(state).unsavableAt < RETRY_MS) return undefined;
+  return catchUnsavable(state, observer, () => {
+    const transfers = getTransfers(state);
+    let transfer = transfers.get(to);
+    if (transfer === undefined || !transfer.canContinue(offer)) {
+      const { maxResentSize, maxUnstreamedSize } = environment.sizes;
+      const maxSize = observer.streamingPeers.has(to) ? maxResentSize : maxUnstreamedSize;
       const captured = captureReplica(state, observer.machine, maxSize);
       if ("saved" in captured) return captured.saved;
       const message = deepCopy(createMessage(STREAMED));
-      transfer = { offer: deepCopy(offer), message, sender: new PartSender(captured.parts) };
-      transfers.set(state.answered, all.set(to, transfer));
+      transfer = new OutgoingTransfer(deepCopy(offer), captured.parts, message, environment);
+      transfers.set(to, transfer);
     }
-    const message = { ...transfer.message, ...deepCopy(offer.leadership) };
-    transfer.sender.advance((part) => node.send(to, part as never), message);
+    transfer.advance((part) => node.send(to, part as never), deepCopy(offer.leadership));
     return undefined;
   });
 };
-
-/**
- * In a later term, the peer may hold committed entries up to the base of the sender's log, which an
- * older snapshot would erase.
- */
-const canContinue = ({ sender, offer: first }: Transfer, latest: SnapshotOffer): boolean =>
-  !sender.isDone &&
-  (first.index >= latest.logBase || isDeepEqual(first.leadership, latest.leadership));
 
 /** Like `offerSnapshot`, but sends a small replica itself. Returns whether it did. */
 export const sendSnapshot = <N extends TransferNode>(
@@ -154,31 +128,31 @@ export const sendSnapshot = <N extends TransferNode>(
 };
 
 /** The supervisor has raised an alarm, and the node goes on. */
-const catchUnsavable = <T>(replica: Replica, run: () => T): T | undefined => {
+const catchUnsavable = <T>(
+  replica: Replica,
+  { environment }: ReplicaObserver,
+  run: () => T,
+): T | undefined => {
   try {
     return run();
   } catch (error) {
     if (!(error instanceof UnsavableStateError)) throw error;
-    failures.set(replica, performance.now());
-    transfers.delete(replica.answered);
+    const context = getContext(replica);
+    context.unsavableAt = environment.clock.monotonicMs();
+    context.outgoing.clear();
     return undefined;
   }
 };
 
 export const handleSnapshotPartAck = (node: TransferNode, ack: PartAck, from: NodeId): void => {
-  const sender = transfers.get(node.state.answered)?.get(from)?.sender;
-  catchUnsavable(node.state, () =>
-    sender?.handleAck((part) => node.send(from, part as never), ack),
+  const { observer, outgoing } = getContext(node.state);
+  if (observer === undefined) return;
+  catchUnsavable(node.state, observer, () =>
+    outgoing.get(from)?.handleAck((part) => node.send(from, part as never), ack),
   );
 };
 
 // The receiver.
-
-/** The transfer whose parts a replica has accepted last. */
-const incoming = new WeakMap<
-  Replica,
-  { readonly id: string; readonly from: NodeId; isComplete: boolean }
->();
 
 /**
  * Logs a part. After the last one, it passes the protocol's own message to `deliver`. `leader` is
@@ -194,8 +168,9 @@ export const handleSnapshotPart = <M>(
   const { state } = node;
   const acknowledge = (next: number | null) =>
     node.send(from, { type: "SnapshotPartAck", id, next } as never);
-  let current = incoming.get(state);
-  if (current?.id !== id) {
+  const context = getContext(state);
+  let current = context.incoming;
+  if (current?.id !== id || current.state === "abandoned") {
     // Several nodes may offer a snapshot at once. Only the leader may interrupt another.
     const isBusy =
       current !== undefined &&
@@ -204,14 +179,15 @@ export const handleSnapshotPart = <M>(
       isReceivingSnapshot(state);
     if (at > 0 || isBusy) return acknowledge(null);
     discardParts(state);
-    incoming.set(state, (current = { id, from, isComplete: false }));
+    current = context.incoming = { id, from, state: "receiving" };
   }
-  if (current.isComplete || at < countReceivedParts(state)) return acknowledge(at + 1);
-  // Either a part was lost, which the sender will notice, or this node has given up.
-  if (at > countReceivedParts(state)) return acknowledge(countReceivedParts(state) || null);
+  const next = countReceivedParts(state);
+  if (current.state === "complete" || at < next) return acknowledge(at + 1);
+  // A part was lost, which the sender will notice.
+  if (at > next) return acknowledge(next);
   node.append({ type: "SnapshotPart", at, text });
   if (message !== undefined) {
-    current.isComplete = true;
+    current.state = "complete";
     deliver(message);
     // The protocol may have had no use for the snapshot.
     discardParts(state);

@@ -21,12 +21,18 @@ import {
 } from "../machine/capture.ts";
 import { applyRepairs, type Repair } from "../machine/repairs.ts";
 import {
+  getContext,
   getObserver,
   markRestored,
   type Replica,
   ReplicaError,
-  type SessionTimes,
 } from "../machine/replica.ts";
+import {
+  MAX_PART_INTERVAL_MS,
+  type Manifest,
+  type PartialReplica,
+  type SnapshotPart,
+} from "../machine/snapshot-parts.ts";
 import {
   getActiveMachine,
   getActiveVersion,
@@ -36,7 +42,6 @@ import {
 } from "../machine/versions.ts";
 import { type AnyStateMachine, toPlainState } from "../state-machine.ts";
 import { deepCopy, estimateSize } from "../values.ts";
-import { MAX_UNSTREAMED_SIZE, PART_SIZE } from "./limits.ts";
 import { isImpliedRepair, restorePrototypes } from "./prototypes.ts";
 import { type SessionTable, withoutRing, withoutRings } from "./sessions.ts";
 
@@ -52,26 +57,8 @@ export const STREAMED = { machine: null, answered: null } as const;
 /** `at` counts the parts of a snapshot from 0. */
 export const snapshotPartRecord = { SnapshotPart: { at: natural, text: z.string() } };
 
-export interface SnapshotPart {
-  readonly type: "SnapshotPart";
-  readonly at: number;
-  readonly text: string;
-}
-
 /** Many small items take longer to handle than their size suggests. */
 const MAX_ITEMS_PER_PART = 2_000;
-
-/** Describes a saved state. It is stored under the empty session id, where all releases keep it. */
-interface Manifest {
-  readonly version: number;
-  /** The fields of the machine's initial state. */
-  readonly fields: readonly string[];
-  readonly aliases: readonly Alias[];
-  /** Earlier releases wrote none. In a streamed snapshot, later parts add to them. */
-  readonly repairs?: Repair[];
-  /** Only running nodes write these, and earlier releases ignore them. */
-  readonly sessionTimes?: SessionTimes;
-}
 
 /** The first part has `header`, and each later one has at most one of the next three fields. */
 interface PartContents {
@@ -89,9 +76,6 @@ export type CapturedReplica =
   | { readonly saved: { readonly machine: unknown; readonly answered: SessionTable } }
   | { readonly parts: Iterable<string> };
 
-/** The replicas whose chunks turned out to share an object. */
-const withSharedChunks = new WeakSet<Replica>();
-
 /**
  * Captures a replica. It returns parts if `maxUnstreamedSize` is set and the replica exceeds it.
  * @throws UnsavableStateError now, or while the parts are read.
@@ -103,18 +87,25 @@ export const captureReplica = (
 ): CapturedReplica => {
   const observer = getObserver(replica);
   if (observer === undefined) return captureSimulatedReplica(replica, machine);
+  const { sizes } = observer.environment;
+  const { partSize } = sizes;
   try {
     const active = getActiveMachine(replica, machine);
     const canStream = maxUnstreamedSize !== undefined;
     const sessionTimes = observer.sessions.sampleTimes();
-    if (canStream && active.chunks !== undefined && !withSharedChunks.has(replica)) {
-      if (isLarger(active.chunks.save(replica.machine), MAX_UNSTREAMED_SIZE)) {
+    if (canStream && active.chunks !== undefined && !getContext(replica).hasSharedChunks) {
+      if (isLarger(active.chunks.save(replica.machine), sizes.maxUnstreamedSize)) {
         const chunks = startIterating(active.chunks.save(replica.machine));
         const header = {
           manifest: { ...createManifest(active, []), sessionTimes },
           isChunked: true,
         };
-        return streamReplica(replica, header, groupChunks(replica, active, chunks));
+        return streamReplica(
+          replica,
+          header,
+          groupChunks(replica, active, chunks, partSize),
+          partSize,
+        );
       }
     }
     const state = toPlainState(undraft(replica.machine));
@@ -129,7 +120,12 @@ export const captureReplica = (
         isLarger(listResults(replica.answered), maxUnstreamedSize))
     ) {
       const header = { manifest: { ...manifest, repairs: [] }, isChunked: false };
-      return streamReplica(replica, header, splitState(deepCopy(state), repairs));
+      return streamReplica(
+        replica,
+        header,
+        splitState(deepCopy(state), repairs, partSize),
+        partSize,
+      );
     }
     const answered = withoutRings(copySessions(replica));
     storeManifest(answered, { ...manifest, repairs: [...repairs] });
@@ -142,7 +138,7 @@ export const captureReplica = (
 
 const UNTRACKED: SeenObjects = { get: () => undefined, set: () => undefined };
 
-/** The checker and the simulator freeze and share objects themselves, so neither is recorded. */
+/** A pure core freezes and shares objects itself, so neither is recorded. */
 const captureSimulatedReplica = (replica: Replica, machine: AnyStateMachine): CapturedReplica => {
   const active = getActiveMachine(replica, machine);
   const state = toPlainState(undraft(replica.machine));
@@ -174,7 +170,8 @@ export const saveReplica = (
 ): { readonly machine: unknown; readonly answered: unknown } => {
   if (machine === undefined)
     return { machine: replica.machine, answered: withoutRings(replica.answered) };
-  const captured = captureReplica(replica, machine, stream && MAX_UNSTREAMED_SIZE);
+  const maxSize = stream && getObserver(replica)?.environment.sizes.maxUnstreamedSize;
+  const captured = captureReplica(replica, machine, maxSize);
   if ("saved" in captured) return captured.saved;
   stream?.(toRecords(captured.parts));
   return STREAMED;
@@ -232,12 +229,14 @@ const streamReplica = (
   replica: Replica,
   header: PartContents["header"],
   contents: Iterable<PartContents>,
+  partSize: number,
 ): CapturedReplica => {
   const answered = copySessions(replica);
   function* generateParts(): Iterable<string> {
     try {
       yield JSON.stringify({ header });
-      for (const results of groupBySize(listResults(answered))) yield JSON.stringify({ results });
+      for (const results of groupBySize(listResults(answered), partSize))
+        yield JSON.stringify({ results });
       for (const part of contents) yield JSON.stringify(part);
     } catch (error) {
       if (error instanceof UnsavableStateError && !(error instanceof SharedChunksError))
@@ -248,18 +247,23 @@ const streamReplica = (
   return { parts: generateParts() };
 };
 
-function* splitState(state: unknown, allRepairs: readonly Repair[]): Iterable<PartContents> {
-  for (const items of groupBySize(splitValue(state, PART_SIZE))) yield { items };
-  for (const repairs of groupBySize(allRepairs)) yield { repairs };
+function* splitState(
+  state: unknown,
+  allRepairs: readonly Repair[],
+  partSize: number,
+): Iterable<PartContents> {
+  for (const items of groupBySize(splitValue(state, partSize), partSize)) yield { items };
+  for (const repairs of groupBySize(allRepairs, partSize)) yield { repairs };
 }
 
 function* groupChunks(
   replica: Replica,
   active: AnyStateMachine,
   chunks: Iterable<unknown>,
+  partSize: number,
 ): Iterable<PartContents> {
   const seen = trackObjectsWeakly();
-  for (const items of groupBySize(chunks)) {
+  for (const items of groupBySize(chunks, partSize)) {
     const itemRepairs: Repair[] = [];
     for (const [i, chunk] of items.entries()) {
       const { aliases, repairs } = inspectJson(active, chunk, {
@@ -278,7 +282,7 @@ function* groupChunks(
 }
 
 const abandonChunks = (replica: Replica, active: AnyStateMachine): never => {
-  withSharedChunks.add(replica);
+  getContext(replica).hasSharedChunks = true;
   getObserver(replica)?.warnOnce(
     "shared chunks",
     `${active.name}: its chunks hold the same object twice. To keep it one object, snapshots copy the whole state instead, which pauses this node. Store an id in one of the places.`,
@@ -286,11 +290,11 @@ const abandonChunks = (replica: Replica, active: AnyStateMachine): never => {
   throw new SharedChunksError(active, "its chunks hold the same object twice");
 };
 
-function* groupBySize<T>(items: Iterable<T>): Iterable<T[]> {
+function* groupBySize<T>(items: Iterable<T>, partSize: number): Iterable<T[]> {
   let [group, size]: [T[], number] = [[], 0];
   for (const item of items) {
     size += estimateSize(item);
-    if (group.push(item) < MAX_ITEMS_PER_PART && size < PART_SIZE) continue;
+    if (group.push(item) < MAX_ITEMS_PER_PART && size < partSize) continue;
     yield group;
     [group, size] = [[], 0];
   }
@@ -299,24 +303,7 @@ function* groupBySize<T>(items: Iterable<T>): Iterable<T[]> {
 
 // Loading.
 
-/** A replica that is being built from parts, beside the one that still serves. */
-interface PartialReplica {
-  readonly active: AnyStateMachine;
-  readonly manifest: Manifest;
-  readonly isChunked: boolean;
-  readonly state: { root: unknown };
-  readonly answered: SessionTable;
-  parts: number;
-  /** The time of the last part, and the serving replica's index then. */
-  updatedAt: number;
-  index?: number | undefined;
-}
-
-const partialReplicas = new WeakMap<Replica, PartialReplica>();
-
-/** A snapshot is given up if its next part takes longer than this. It allows for a slow link. */
-export const MAX_PART_INTERVAL_MS = 120_000;
-/** The same, once the replica applies commands again, and so probably needs no snapshot. */
+/** The wait for the next part once the replica applies commands again, and so may need no more. */
 const MAX_UNNEEDED_PART_INTERVAL_MS = 1_000;
 
 /** Applies a `SnapshotPart` record. A part whose predecessors were compacted is ignored. */
@@ -334,8 +321,9 @@ export const applySnapshotPart = (
     items = [],
     itemRepairs = [],
   } = JSON.parse(text) as PartContents;
-  if (header !== undefined) partialReplicas.set(replica, beginReplica(replica, machine, header));
-  const partial = partialReplicas.get(replica) as PartialReplica;
+  const context = getContext(replica);
+  if (header !== undefined) context.partial = beginReplica(replica, machine, header);
+  const partial = context.partial as PartialReplica;
   for (const [session, key, value] of results) {
     partial.answered[session] ??= {};
     Reflect.set(partial.answered[session], key, value);
@@ -345,8 +333,8 @@ export const applySnapshotPart = (
     if (partial.isChunked) partial.active.chunks?.load(partial.state.root, item);
     else addFragment(partial.state, item as Fragment);
   partial.parts++;
-  partial.updatedAt = performance.now();
-  partial.index = getObserver(replica)?.index();
+  partial.updatedAt = context.observer?.environment.clock.monotonicMs() ?? 0;
+  partial.index = context.observer?.index();
 };
 
 const beginReplica = (
@@ -365,18 +353,25 @@ const beginReplica = (
 };
 
 export const countReceivedParts = (replica: Replica): number =>
-  partialReplicas.get(replica)?.parts ?? 0;
+  getContext(replica).partial?.parts ?? 0;
 
-export const discardParts = (replica: Replica): void => void partialReplicas.delete(replica);
+export const discardParts = (replica: Replica): void => {
+  const context = getContext(replica);
+  if (context.partial === undefined) return;
+  context.partial = undefined;
+  if (context.incoming?.state === "receiving") context.incoming.state = "abandoned";
+};
 
 /** Whether parts are still arriving. Those of a snapshot that was given up are discarded. */
 export const isReceivingSnapshot = (replica: Replica): boolean => {
-  const partial = partialReplicas.get(replica);
-  if (partial === undefined) return false;
-  const isNeeded = partial.index === getObserver(replica)?.index();
+  const observer = getObserver(replica);
+  const partial = observer && getContext(replica).partial;
+  if (observer === undefined || partial === undefined) return false;
+  const isNeeded = partial.index === observer.index();
   const timeoutMs = isNeeded ? MAX_PART_INTERVAL_MS : MAX_UNNEEDED_PART_INTERVAL_MS;
-  if (performance.now() - partial.updatedAt > timeoutMs) discardParts(replica);
-  return partialReplicas.has(replica);
+  if (observer.environment.clock.monotonicMs() - partial.updatedAt <= timeoutMs) return true;
+  discardParts(replica);
+  return false;
 };
 
 /**
@@ -410,7 +405,7 @@ export const loadReplica = (
 type LoadedReplica = Replica & { readonly manifest: Manifest | undefined };
 
 const takeParts = (replica: Replica): LoadedReplica => {
-  const partial = partialReplicas.get(replica);
+  const { partial } = getContext(replica);
   if (partial === undefined)
     throw new ReplicaError(replica, "The log has a snapshot without its parts. Replace this node.");
   discardParts(replica);

@@ -2,17 +2,19 @@
 //
 // In this folder, versions.ts runs each command under the right version of the machine, capture.ts
 // reads a state for snapshots, repairs.ts completes a loaded one, and digest.ts hashes it.
+// snapshot-parts.ts and outgoing-transfer.ts hold the state of snapshots that are sent in parts.
+import type { NodeId } from "../../runtime/core.ts";
+import type { NodeEnvironment } from "../environment.ts";
 import type { Tagged } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
+import type { OutgoingTransfer } from "./outgoing-transfer.ts";
+import type { IncomingTransfer, PartialReplica, SessionTimes } from "./snapshot-parts.ts";
 
 /** The fields that every protocol with a state machine has in its own state. */
 export interface Replica {
   machine: unknown;
   answered: Record<string, Record<number, Tagged>>;
 }
-
-/** Says that the sessions of a snapshot up to each position were last used by that Unix time. */
-export type SessionTimes = readonly (readonly [position: number, seconds: number])[];
 
 /** A running node's record of when each session was last used. */
 export interface SessionUses {
@@ -22,9 +24,10 @@ export interface SessionUses {
   sampleTimes(): SessionTimes;
 }
 
-/** Follows a replica of a running node. Under the checker and the simulator there is none. */
+/** Follows a replica of a running node. A pure core has none. */
 export interface ReplicaObserver {
   readonly machine: AnyStateMachine;
+  readonly environment: NodeEnvironment;
   /** Called before a logged command runs, which may then edit `command`. */
   beforeCommand(command: Tagged): void;
   /** Called with the result of that command, unless the machine did not run it. */
@@ -61,20 +64,49 @@ export interface MachineFinder {
   findMachine?(replica: Replica): AnyStateMachine | undefined;
 }
 
-const observers = new WeakMap<Replica, ReplicaObserver>();
+/**
+ * What a node knows about a replica besides its state. It is kept beside the state, which must stay
+ * plain data that the checker can copy and compare. A restart begins with a new one.
+ */
+export class ReplicaContext {
+  observer: ReplicaObserver | undefined;
+  /** The number of snapshots that have replaced the state. */
+  restoreCount = 0;
+  /** Whether the machine's chunks turned out to share an object, so that snapshots avoid them. */
+  hasSharedChunks = false;
+  /** The monotonic time at which a transfer last found that the state cannot be saved. */
+  unsavableAt = Number.NEGATIVE_INFINITY;
+  /** The transfers to peers that are under way or have just ended. */
+  readonly outgoing = new Map<NodeId, OutgoingTransfer>();
+  /** The transfer whose parts this replica has accepted last. */
+  incoming: IncomingTransfer | undefined;
+  /** Exists from the first part of a snapshot until that is installed or given up. */
+  partial: PartialReplica | undefined;
+}
 
-export const observeReplica = (replica: Replica, observer: ReplicaObserver): void =>
-  void observers.set(replica, observer);
+const contexts = new WeakMap<Replica, ReplicaContext>();
 
+export const getContext = (replica: Replica): ReplicaContext => {
+  let context = contexts.get(replica);
+  if (context === undefined) contexts.set(replica, (context = new ReplicaContext()));
+  return context;
+};
+
+export const observeReplica = (replica: Replica, observer: ReplicaObserver): void => {
+  getContext(replica).observer = observer;
+};
+
+/** It creates no context, because a pure core has a new replica in every step. */
 export const getObserver = (replica: Replica): ReplicaObserver | undefined =>
-  observers.get(replica);
-
-const restoreCounts = new WeakMap<Replica, number>();
+  contexts.get(replica)?.observer;
 
 /** Records that a snapshot has replaced the replica's state. */
 export const markRestored = (replica: Replica, sessionTimes?: SessionTimes): void => {
-  restoreCounts.set(replica, (restoreCounts.get(replica) ?? 0) + 1);
-  getObserver(replica)?.restored(sessionTimes);
+  const context = getContext(replica);
+  context.restoreCount++;
+  // They hold the state from before, which the log may no longer continue.
+  context.outgoing.clear();
+  context.observer?.restored(sessionTimes);
 };
 
 /**
@@ -84,12 +116,12 @@ export const markRestored = (replica: Replica, sessionTimes?: SessionTimes): voi
 export class ReplicaError extends Error {
   override readonly name = "ReplicaError";
   readonly #replica: Replica;
-  readonly #restoreCount: number | undefined;
+  readonly #restoreCount: number;
 
   constructor(replica: Replica, message: string, options?: ErrorOptions) {
     super(message, options);
     this.#replica = replica;
-    this.#restoreCount = restoreCounts.get(replica);
+    this.#restoreCount = getContext(replica).restoreCount;
   }
 
   isOfSameReplica(other: ReplicaError): boolean {
@@ -97,6 +129,6 @@ export class ReplicaError extends Error {
   }
 
   get isSuperseded(): boolean {
-    return restoreCounts.get(this.#replica) !== this.#restoreCount;
+    return getContext(this.#replica).restoreCount !== this.#restoreCount;
   }
 }

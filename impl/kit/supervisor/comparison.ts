@@ -5,6 +5,7 @@
 // If the state is too large to capture, nodes hash the results of each block of entries instead.
 import { z } from "zod";
 import type { NodeId } from "../../runtime/core.ts";
+import type { Clock } from "../environment.ts";
 import { natural } from "../fields.ts";
 import { describeAlias, UnsavableStateError } from "../machine/capture.ts";
 import { MAX_UNCHUNKED_VALUES, ResultHash, startDigest } from "../machine/digest.ts";
@@ -32,6 +33,7 @@ export class Comparison {
   readonly #view: ReplicaView;
   readonly #self: NodeId;
   readonly #reporter: Reporter;
+  readonly #clock: Clock;
   /** The latest digests of each node, including this one, oldest first. */
   readonly #digests = new Map<NodeId, Digest[]>();
   /** The state has not changed since this index. */
@@ -50,7 +52,8 @@ export class Comparison {
   /** Set for good once this node's state is known to be the wrong one. */
   divergedAt: number | undefined;
 
-  constructor(view: ReplicaView, self: NodeId, reporter: Reporter) {
+  constructor(view: ReplicaView, self: NodeId, reporter: Reporter, clock: Clock) {
+    this.#clock = clock;
     this.#view = view;
     this.#self = self;
     this.#reporter = reporter;
@@ -109,7 +112,7 @@ export class Comparison {
     const index = this.#view.index();
     const progress = this.#indexAtLastTick < 0 ? 0 : index - this.#indexAtLastTick;
     this.#indexAtLastTick = index;
-    if (this.#view.isLeader() && !this.isWorking && performance.now() >= this.#nextDigestAt)
+    if (this.#view.isLeader() && !this.isWorking && this.#clock.monotonicMs() >= this.#nextDigestAt)
       this.wanted = index + Math.max(0, Math.ceil(progress / 2));
     this.captureIfDue();
   }
@@ -123,14 +126,14 @@ export class Comparison {
     if (holders?.().includes(this.#self) === false) return;
     this.#capturedPosition = position;
     const active = getActiveMachine(state, machine);
-    const startedAt = performance.now();
+    const startedAt = this.#clock.monotonicMs();
     this.#catchUnsavable(() => {
       const started = startDigest(active, state.machine);
       if (started === undefined) return this.#giveUp();
       const { work, aliases } = started;
       if (aliases.length > 0) this.#reporter.warnOnce("alias", describeAlias(active, aliases[0]));
       const scope = `${epoch} ${active.version ?? 1} ${active.chunks ? "chunks" : "whole"}`;
-      this.#job = { index, scope, work, costMs: performance.now() - startedAt };
+      this.#job = { index, scope, work, costMs: this.#clock.monotonicMs() - startedAt };
     });
   }
 
@@ -146,15 +149,15 @@ export class Comparison {
   work(deadline: number): boolean {
     const job = this.#job;
     if (job === undefined) return false;
-    const startedAt = performance.now();
+    const startedAt = this.#clock.monotonicMs();
     let hash: string | undefined;
     this.#catchUnsavable(() => {
       let next = job.work.next();
-      while (next.done !== true && performance.now() < deadline) next = job.work.next();
+      while (next.done !== true && this.#clock.monotonicMs() < deadline) next = job.work.next();
       if (next.done === true) hash = next.value;
     });
-    job.costMs += performance.now() - startedAt;
-    this.#nextDigestAt = performance.now() + IDLE_FACTOR * job.costMs;
+    job.costMs += this.#clock.monotonicMs() - startedAt;
+    this.#nextDigestAt = this.#clock.monotonicMs() + IDLE_FACTOR * job.costMs;
     if (hash === undefined) return false;
     this.#job = undefined;
     this.#reporter.reportUnsavable(undefined);

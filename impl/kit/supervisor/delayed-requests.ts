@@ -4,7 +4,7 @@
 
 export interface DelayedRequest<Input> {
   readonly input: Input;
-  /** A `performance.now` time. It must not be before that of an earlier request. */
+  /** A monotonic time. It must not be before that of an earlier request. */
   readonly deadline: number;
   readonly shouldWait: () => boolean;
   /** Without a prefix, the request is checked after every step. */

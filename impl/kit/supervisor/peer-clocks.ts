@@ -2,35 +2,38 @@
 // time into the log. Clocks are kept as offsets from the monotonic clock, which never jumps.
 import type { NodeId } from "../../runtime/core.ts";
 import { MAX_CLOCK_SKEW_MS } from "../clock.ts";
+import type { Clock } from "../environment.ts";
 
 /** A slower reply says too little about when the peer read its clock. */
 const MAX_ROUND_TRIP_MS = 1_000;
 const MAX_SAMPLE_AGE_MS = 30_000;
 
-const readOwnOffset = (): number => Date.now() - performance.now();
+const readOffset = (clock: Clock): number => clock.wallMs() - clock.monotonicMs();
 
 const isClose = (a: number, b: number): boolean => Math.abs(a - b) <= MAX_CLOCK_SKEW_MS;
 
 export class PeerClocks {
   readonly #samples = new Map<NodeId, { readonly offset: number; readonly takenAt: number }>();
   readonly #warn: (text: string) => void;
+  readonly #clock: Clock;
   /** The clock on which a majority agrees. */
   #agreedOffset: number | undefined;
   #lastConfirmedTime = 0;
   #isAlone = false;
   #hasWarned = false;
 
-  constructor(warn: (text: string) => void) {
+  constructor(warn: (text: string) => void, clock: Clock) {
     this.#warn = warn;
+    this.#clock = clock;
   }
 
   /** Returns this node's time, or that of the majority if the two differ by too much. */
   now(): number {
-    const own = Date.now();
+    const own = this.#clock.wallMs();
     if (this.#agreedOffset === undefined) return own;
     // Many requests arrive within one millisecond, and reading a second clock is not free.
     if (own === this.#lastConfirmedTime) return own;
-    const agreed = Math.round(performance.now() + this.#agreedOffset);
+    const agreed = Math.round(this.#clock.monotonicMs() + this.#agreedOffset);
     if (!isClose(own, agreed)) return agreed;
     this.#lastConfirmedTime = own;
     return own;
@@ -45,7 +48,7 @@ export class PeerClocks {
   get isConfirmed(): boolean {
     return (
       this.#isAlone ||
-      (this.#agreedOffset !== undefined && isClose(readOwnOffset(), this.#agreedOffset))
+      (this.#agreedOffset !== undefined && isClose(readOffset(this.#clock), this.#agreedOffset))
     );
   }
 
@@ -55,7 +58,7 @@ export class PeerClocks {
 
   /** Records the time that a peer gave in reply to a ping, which was sent at `sentAt`. */
   record(peer: NodeId, time: number, sentAt: number): void {
-    const takenAt = performance.now();
+    const takenAt = this.#clock.monotonicMs();
     if (sentAt <= takenAt && takenAt - sentAt <= MAX_ROUND_TRIP_MS)
       this.#samples.set(peer, { offset: time - (sentAt + takenAt) / 2, takenAt });
   }
@@ -63,9 +66,9 @@ export class PeerClocks {
   /** Finds the majority's clock among this node and `peers`, and warns if this node's differs. */
   update(peers: readonly NodeId[]): void {
     for (const [peer, { takenAt }] of this.#samples)
-      if (!peers.includes(peer) || performance.now() - takenAt > MAX_SAMPLE_AGE_MS)
+      if (!peers.includes(peer) || this.#clock.monotonicMs() - takenAt > MAX_SAMPLE_AGE_MS)
         this.#samples.delete(peer);
-    const own = readOwnOffset();
+    const own = readOffset(this.#clock);
     const others = [...this.#samples.values()].map(({ offset }) => offset);
     const offsets = [own, ...others];
     this.#lastConfirmedTime = 0;

@@ -3,9 +3,11 @@
 
 import type { NodeId } from "../../runtime/core.ts";
 import { mayDropLateRequests } from "../../runtime/session.ts";
+import type { NodeEnvironment } from "../environment.ts";
 import { countResults, createResultBudget, getLastSeq } from "../log/sessions.ts";
 import { type EvictCommand, getEvictions } from "../machine/evictions.ts";
-import { observeReplica, type ReplicaObserver, type SessionTimes } from "../machine/replica.ts";
+import { observeReplica, type ReplicaObserver } from "../machine/replica.ts";
+import type { SessionTimes } from "../machine/snapshot-parts.ts";
 import { planTrims, type TrimCommand } from "../machine/trim-results.ts";
 import { getActiveVersion } from "../machine/versions.ts";
 import type { ReplicaView, RequestId } from "../protocol.ts";
@@ -34,6 +36,7 @@ const INDEXES_PER_ENTRY = 10_000;
 export class ReplicaMonitor implements ReplicaObserver {
   readonly view: ReplicaView;
   readonly machine: AnyStateMachine;
+  readonly environment: NodeEnvironment;
   readonly comparison: Comparison;
   readonly #warn: (text: string) => void;
   readonly #warnedTopics = new Set<string>();
@@ -44,7 +47,7 @@ export class ReplicaMonitor implements ReplicaObserver {
   #offset = 0;
   #isReplaying = true;
   #unsavable: string | undefined;
-  /** This replica's share of the node's `retentionLimits`. */
+  /** This replica's share of the node's limits on retention. */
   readonly #share: number;
   #commandBudget: CommandBudget;
   /** It is created on first use, once a snapshot's results are in place. */
@@ -69,14 +72,16 @@ export class ReplicaMonitor implements ReplicaObserver {
     collectsCommands: boolean,
     warn: (text: string) => void,
     replicaCount: number,
-    sessionLimit: SessionLimit = new SessionLimit({}, replicaCount),
+    environment: NodeEnvironment,
+    sessionLimit: SessionLimit = new SessionLimit({}, replicaCount, environment.retention),
   ) {
+    this.environment = environment;
     this.#sessionLimit = sessionLimit;
     this.#share = 1 / replicaCount;
-    this.#commandBudget = new CommandBudget(this.#share);
+    this.#commandBudget = new CommandBudget(this.#share * this.environment.retention.commands);
     this.view = view;
     this.machine = view.machine;
-    this.comparison = new Comparison(view, self, this);
+    this.comparison = new Comparison(view, self, this, environment.clock);
     this.#applied = collectsCommands ? [] : undefined;
     this.#warn = warn;
     observeReplica(view.state, this);
@@ -105,7 +110,10 @@ export class ReplicaMonitor implements ReplicaObserver {
 
   retainCommand(command: Tagged): void {
     this.#commandBudget.add(this.view.index(), command);
-    this.#resultBudget ??= createResultBudget(this.view.state.answered, this.#share);
+    this.#resultBudget ??= createResultBudget(
+      this.view.state.answered,
+      this.#share * this.environment.retention.results,
+    );
   }
 
   retainResult(request: RequestId, result: Tagged): void {
@@ -116,7 +124,7 @@ export class ReplicaMonitor implements ReplicaObserver {
 
   /** Returns the commands that halve the number of results, if they are near their limit. */
   planTrims(replica: number): TrimCommand[] {
-    const limit = this.#share * getMaxResultCount();
+    const limit = this.#share * getMaxResultCount(this.environment.retention);
     if (this.#resultCountBound <= limit) return [];
     this.#loadSessions();
     const counts = countResults(this.view.state.answered, [...this.#lastingSessions]);
@@ -151,7 +159,7 @@ export class ReplicaMonitor implements ReplicaObserver {
     if (this.#sessions !== undefined) return this.#sessions;
     const names = Object.keys(this.view.state.answered).filter(Boolean);
     this.#lastingSessions = new Set(names.filter((session) => !mayDropLateRequests(session)));
-    return (this.#sessions = new SessionOrder(names, this.#sessionTimes));
+    return (this.#sessions = new SessionOrder(names, this.#sessionTimes, this.environment.clock));
   }
 
   get #sessionCounts(): SessionCounts {
@@ -199,7 +207,7 @@ export class ReplicaMonitor implements ReplicaObserver {
   }
 
   restored(sessionTimes: SessionTimes = []): void {
-    this.#commandBudget = new CommandBudget(this.#share);
+    this.#commandBudget = new CommandBudget(this.#share * this.environment.retention.commands);
     this.#resultBudget = undefined;
     this.#sessions = undefined;
     this.#lastUsedSession = undefined;

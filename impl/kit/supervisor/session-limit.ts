@@ -2,7 +2,7 @@
 // the least recently used (machine/evictions.ts) if all nodes can and want to. Otherwise it refuses
 // the writes of new ones.
 import type { NodeId } from "../../runtime/core.ts";
-import { retentionLimits } from "../retention.ts";
+import { type RetentionLimits, retentionLimits } from "../retention.ts";
 import type { Gossip } from "./gossip.ts";
 
 /** The options that limit the clients and idempotency keys of a replicated state machine. */
@@ -61,6 +61,7 @@ export interface SessionCounts {
 
 export class SessionLimit {
   readonly #options: SessionOptions;
+  readonly #retention: RetentionLimits;
   /** Each replica's share of the limits. */
   readonly #share: number;
   /** What each peer said last. */
@@ -72,13 +73,14 @@ export class SessionLimit {
   /** A peer that has said nothing since this node started. */
   unheardPeer: NodeId | undefined;
 
-  constructor(options: SessionOptions, replicaCount: number) {
+  constructor(options: SessionOptions, replicaCount: number, retention: RetentionLimits) {
+    this.#retention = retention;
     this.#options = options;
     this.#share = 1 / replicaCount;
   }
 
   get #ownLimit(): number {
-    return this.#options.maxSessions ?? retentionLimits.sessions;
+    return this.#options.maxSessions ?? this.#retention.sessions;
   }
 
   /** What this node tells its peers. */
@@ -136,7 +138,7 @@ export class SessionLimit {
   /** The number of sessions at which a node that cannot evict refuses new ones. */
   get #capacity(): number {
     // A lower limit is no reason to refuse writes, unless the user has asked for that.
-    const limit = this.#options.evictSessions === false ? this.#ownLimit : retentionLimits.sessions;
+    const limit = this.#options.evictSessions === false ? this.#ownLimit : this.#retention.sessions;
     return Math.max(1, Math.floor(this.#share * limit));
   }
 

@@ -1,14 +1,14 @@
 // Orders the sessions of a replica by their last use. Each node keeps its own order, which is not
 // part of the replicated state: the leader's command names the sessions to evict.
-import { createSessionId, SESSION_PREFIX } from "../../runtime/session.ts";
-import type { SessionTimes } from "../machine/replica.ts";
+import { SESSION_PREFIX } from "../../runtime/session.ts";
+import type { Clock } from "../environment.ts";
+import type { SessionTimes } from "../machine/snapshot-parts.ts";
 
 /** The sessions of supervisors start with this. They take no place from a client or key. */
 const SUPERVISOR_SESSION_PREFIX = `${SESSION_PREFIX}$`;
 
-/** The id has no birth, so the session can be used again after it was evicted. */
-export const createSupervisorSessionId = (): string =>
-  createSessionId().replace(SESSION_PREFIX, () => SUPERVISOR_SESSION_PREFIX);
+/** The session has no birth, so it can be used again after it was evicted. */
+export const toSupervisorSession = (id: string): string => SUPERVISOR_SESSION_PREFIX + id;
 
 export const isSupervisorSession = (session: string): boolean =>
   session.startsWith(SUPERVISOR_SESSION_PREFIX);
@@ -19,7 +19,7 @@ const isCounted = (session: string): boolean => !isSupervisorSession(session);
 const TIMES_PER_SNAPSHOT = 256;
 
 /** Whole seconds are small integers, which V8 stores without allocating. */
-const getSeconds = (): number => Math.round(Date.now() / 1_000);
+const getSeconds = (clock: Clock): number => Math.round(clock.wallMs() / 1_000);
 
 /** The slot that closes the ring: its `newer` is the oldest session, and its `older` the newest. */
 const END = 0;
@@ -30,6 +30,7 @@ const END = 0;
  * search ever longer for it.
  */
 export class SessionOrder {
+  readonly #clock: Clock;
   readonly #slots = new Map<string, number>();
   readonly #freeSlots: number[] = [];
   readonly #names: string[] = [""];
@@ -41,7 +42,8 @@ export class SessionOrder {
   count = 0;
 
   /** `sessions` and `times` come from a snapshot. A session without a time counts as used now. */
-  constructor(sessions: readonly string[], times: SessionTimes) {
+  constructor(sessions: readonly string[], times: SessionTimes, clock: Clock) {
+    this.#clock = clock;
     let next = 0;
     sessions.forEach((session, position) => {
       while (next < times.length && times[next][0] < position) next++;
@@ -49,7 +51,7 @@ export class SessionOrder {
     });
   }
 
-  use(session: string, seconds: number = getSeconds()): void {
+  use(session: string, seconds: number = getSeconds(this.#clock)): void {
     let slot = this.#slots.get(session);
     if (slot === undefined) {
       slot = this.#freeSlots.pop() ?? this.#names.length;
@@ -105,7 +107,7 @@ export class SessionOrder {
   /** The time since the least recently used session was used. */
   get windowSeconds(): number {
     const oldest = this.#newer[END];
-    return oldest === END ? 0 : Math.max(0, getSeconds() - this.#usedAt[oldest]);
+    return oldest === END ? 0 : Math.max(0, getSeconds(this.#clock) - this.#usedAt[oldest]);
   }
 
   sampleTimes(): SessionTimes {

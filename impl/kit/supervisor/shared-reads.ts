@@ -1,14 +1,18 @@
 // Most protocols log reads, and so remember each reader's session. A node that refuses new sessions
 // serves the reads of new clients under one session of its own.
 import type { Effect, Protocol } from "../../runtime/core.ts";
-import { createSessionId } from "../../runtime/session.ts";
+import { SESSION_PREFIX } from "../../runtime/session.ts";
 import type { RequestId } from "../protocol.ts";
 
 export class SharedReads {
-  readonly session: string = createSessionId();
+  readonly session: string;
   /** The clients' requests, by their number in the shared session. */
   readonly #pending = new Map<number, RequestId>();
   #lastSeq = 0;
+
+  constructor(id: string) {
+    this.session = SESSION_PREFIX + id;
+  }
 
   /** Returns the id under which the protocol should serve a client's read. */
   add({ session, seq }: RequestId): RequestId {

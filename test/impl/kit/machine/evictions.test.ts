@@ -1,4 +1,4 @@
-// Tests the eviction of clients and idempotency keys. `linkCores` runs nodes in virtual time, and
+// Tests the eviction of clients and idempotency keys. `serverCluster` runs nodes in virtual time, and
 // test/impl/services/cluster/evictions.ci.test.ts adds real clients and disks.
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -11,11 +11,12 @@ import {
 import { applyOnce, markChangeStarted } from "../../../../impl/kit/log/sessions.ts";
 import { retentionLimits } from "../../../../impl/kit/retention.ts";
 import { SessionOrder } from "../../../../impl/kit/supervisor/session-order.ts";
+import { systemEnvironment } from "../../../../impl/kit/system-environment.ts";
 import { addBirth } from "../../../../impl/runtime/session-birth.ts";
 import { database } from "../../../../impl/services/database/database.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { serverCluster } from "../timed-cluster.ts";
 import { type LogName, logs, type Untyped } from "./clusters.ts";
-import { linkCores } from "./linked-cores.ts";
 
 const IDS = ["a", "b", "c"];
 const put = { type: "put", key: "k", value: "v" };
@@ -28,7 +29,7 @@ const lowerHeapLimit = (sessions: number) => {
 };
 
 const createStore = (log: LogName, options: object, ids = IDS) => {
-  const cluster = linkCores((logs[log] as Untyped)(keyValue), ids);
+  const cluster = serverCluster((logs[log] as Untyped)(keyValue), ids);
   for (const id of ids) cluster.options[id] = options;
   let keys = 0;
   const putOnce = (key: number, id = "a") =>
@@ -40,7 +41,7 @@ const createStore = (log: LogName, options: object, ids = IDS) => {
 
 describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
   test("honors the latest maxSessions keys at every moment, and forgets older ones", () => {
-    const { start, putOnce, putNewKeys, stateOf, statusOf, runFor } = createStore(log, {
+    const { start, putOnce, putNewKeys, stateOf, statusOf, run } = createStore(log, {
       maxSessions: 20,
     });
     start(...IDS);
@@ -49,7 +50,7 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
       const oldest = Math.max(0, key - 19);
       expect(putOnce(oldest).version).toBe(oldest + 1);
     }
-    runFor(1_000);
+    run(1_000);
     expect(statusOf("a").sessions).toMatchObject({ count: 20, max: 20, evicted: 40 });
     expect(statusOf("a").alarms).toBeUndefined();
     expect(stateOf("b").answered).toEqual(stateOf("a").answered);
@@ -57,12 +58,12 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
   });
 
   test("never runs a request of an evicted client again, and serves it in a new session", () => {
-    const { start, request, putNewKeys, stateOf, runFor } = createStore(log, { maxSessions: 3 });
+    const { start, request, putNewKeys, stateOf, run } = createStore(log, { maxSessions: 3 });
     const client = nameClient("idle", 100);
     start(...IDS);
     request("a", put, 1, client);
     putNewKeys(5);
-    runFor(1_000);
+    run(1_000);
     for (const id of IDS)
       expect(request(id, put, 1, client)).toMatchObject({
         type: "$no-answer",
@@ -74,7 +75,7 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
   });
 
   test("does not run a request again that a peer forwards after the eviction", () => {
-    const { start, request, putNewKeys, stateOf, runFor, send } = createStore(log, {
+    const { start, request, putNewKeys, stateOf, run, send } = createStore(log, {
       maxSessions: 3,
     });
     const client = nameClient("late", 100);
@@ -84,19 +85,19 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
     // Only the request of the client that was born later may run.
     for (const session of [client, nameClient("new", 101)])
       send("b", "a", { type: "Ask", request: { session, seq: 1 }, command: put });
-    runFor(1_000);
+    run(1_000);
     expect(stateOf("a").machine.version).toBe(7);
   });
 
   test("a single node evicts, and replays its evictions after a restart", () => {
-    const { start, putOnce, putNewKeys, statusOf, runFor } = createStore(log, { maxSessions: 5 }, [
+    const { start, putOnce, putNewKeys, statusOf, run } = createStore(log, { maxSessions: 5 }, [
       "a",
     ]);
     start("a");
     putNewKeys(20);
     start("a");
     expect(putOnce(19).version).toBe(20);
-    runFor(100);
+    run(100);
     expect(statusOf("a").sessions).toMatchObject({ count: 5, evicted: 15 });
   });
 });
@@ -112,17 +113,17 @@ test("a client that keeps writing outlives newer keys", () => {
 
 test("a full cluster refuses new keys while a peer runs an earlier release, and then recovers", () => {
   lowerHeapLimit(8);
-  const { start, putNewKeys, putOnce, statusOf, runFor, links } = createStore("raft", {});
+  const { start, putNewKeys, putOnce, statusOf, run, links } = createStore("raft", {});
   links.a.loses = (message) => {
     delete message.maxSessions;
     return false;
   };
   start(...IDS);
   expect(putNewKeys(9).at(-1).why).toMatch(/from 8 on .* Node . runs an earlier release/);
-  runFor(1_000);
+  run(1_000);
   expect(statusOf("a").alarms).toEqual([expect.stringContaining("earlier release")]);
   links.a.loses = () => false;
-  runFor(1_000);
+  run(1_000);
   expect(putNewKeys(20).at(-1).version).toBe(28);
   expect(putOnce(28).version).toBe(28);
   expect(statusOf("a").alarms).toBeUndefined();
@@ -130,15 +131,15 @@ test("a full cluster refuses new keys while a peer runs an earlier release, and 
 
 test("the first eviction waits for a silent peer, but later ones do not", () => {
   lowerHeapLimit(8);
-  const { start, stop, putNewKeys, runFor } = createStore("raft", {});
+  const { start, crash, putNewKeys, run } = createStore("raft", {});
   start("a", "b");
   expect(putNewKeys(9).at(-1).why).toContain("node c has not said so");
   start("c");
-  runFor(1_000);
+  run(1_000);
   putNewKeys(3);
-  stop("c");
+  crash("c");
   start("a", "b");
-  runFor(3_000);
+  run(3_000);
   expect(putNewKeys(20).filter(({ type }) => type !== "value")).toEqual([]);
 });
 
@@ -150,20 +151,20 @@ test("a lowered maxSessions refuses nothing while evictions must wait", () => {
 });
 
 test("the lowest maxSessions of all nodes applies", () => {
-  const { start, putNewKeys, statusOf, options, runFor } = createStore("raft", {});
+  const { start, putNewKeys, statusOf, options, run } = createStore("raft", {});
   options.c = { maxSessions: 4 };
   start(...IDS);
   putNewKeys(10);
-  runFor(1_000);
+  run(1_000);
   for (const id of IDS) expect(statusOf(id).sessions).toMatchObject({ count: 4, max: 4 });
 });
 
 test("one node with evictSessions off keeps the whole cluster from forgetting keys", () => {
-  const { start, putNewKeys, putOnce, options, runFor } = createStore("raft", { maxSessions: 4 });
+  const { start, putNewKeys, putOnce, options, run } = createStore("raft", { maxSessions: 4 });
   options.c = { maxSessions: 4, evictSessions: false };
   start(...IDS);
   putNewKeys(10);
-  runFor(1_000);
+  run(1_000);
   expect(putOnce(0).version).toBe(1);
   expect(putNewKeys(1, "c")[0].why).toContain("It has eviction turned off");
 });
@@ -182,7 +183,7 @@ test("a restarted node applies its log before it checks the limit or reports its
 const tick = { type: "directory", of: 0, command: { type: "tick" } };
 
 test("each group of the database evicts its own sessions", () => {
-  const { start, request, statusOf, options } = linkCores(database, ["a"], { shards: 1 });
+  const { start, request, statusOf, options } = serverCluster(database, ["a"], { shards: 1 });
   options.a = { maxSessions: 8 };
   start("a");
   for (let birth = 1; birth <= 20; birth++)
@@ -228,7 +229,7 @@ test.for([
 });
 
 test("a protocol without a state machine rejects maxSessions", () => {
-  const { start, options } = linkCores(casPaxos, ["a"]);
+  const { start, options } = serverCluster(casPaxos, ["a"]);
   options.a = { maxSessions: 5 };
   expect(() => start("a")).toThrow("maxSessions: cas-paxos does not run a state machine");
 });
@@ -289,7 +290,7 @@ test("SessionOrder lists sessions as an array does that moves each used one to i
   const anyStep = fc.tuple(fc.boolean(), fc.constantFrom("a", "b", "c", "d", "~$supervisor"));
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 30, size: "max" }), (steps) => {
-      const order = new SessionOrder(["b", "a"], []);
+      const order = new SessionOrder(["b", "a"], [], systemEnvironment.clock);
       let expected = ["b", "a"];
       for (const [isUsed, session] of steps) {
         expected = [...expected.filter((other) => other !== session), ...(isUsed ? [session] : [])];

@@ -1,5 +1,5 @@
 // Tests that a restore keeps a state exactly, and chooses well among several backups. It takes the
-// same checkpoint as a running node. `linkCores` runs nodes in virtual time, with arrays as disks.
+// same checkpoint as a running node. `serverCluster` runs nodes in virtual time, with arrays as disks.
 import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
 import { describe, expect, test } from "vitest";
@@ -9,8 +9,8 @@ import { restoreLog } from "../../../../impl/kit/restore-log.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { serverCluster } from "../timed-cluster.ts";
 import { logs, type Untyped } from "./clusters.ts";
-import { linkCores } from "./linked-cores.ts";
 
 const { raft, multiPaxos, primaryBackup } = logs;
 const target = { self: "x", nodes: ["x"], cluster: "new", members: [] };
@@ -22,7 +22,7 @@ const toBackup = ([node, records]: [string, Untyped[]]): Untyped => ({
 });
 
 const startOnLog = (protocol: Untyped, records: Iterable<unknown>) => {
-  const cluster = linkCores(protocol, ["x"]);
+  const cluster = serverCluster(protocol, ["x"]);
   cluster.disks.x = [...records].flatMap((record) => decodeRecords(encodeRecord(record)));
   cluster.start("x");
   return { ...cluster, state: cluster.stateOf("x").machine };
@@ -51,7 +51,7 @@ const createList = (createItems: () => unknown[], options: object = {}) =>
   });
 
 const addAndRestore = (protocol: Untyped) => {
-  const { start, request, disks } = linkCores(protocol, ["a"]);
+  const { start, request, disks } = serverCluster(protocol, ["a"]);
   start("a");
   request("a", { type: "add" });
   return restoreFrom(protocol, disks);
@@ -96,7 +96,7 @@ describe.each(Object.entries<Untyped>(logs))("%s", (_, replicate) => {
 
   test("restores the later of two copies of a log", () => {
     const protocol = replicate(keyValue);
-    const { start, request, disks } = linkCores(protocol, ["a"]);
+    const { start, request, disks } = serverCluster(protocol, ["a"]);
     start("a");
     const [earlier, later] = ["1", "2"].map((value) => {
       request("a", { type: "put", key: "k", value });

@@ -1,5 +1,5 @@
 // Tests what nodes retain and resend: snapshots on slow links, and the limits on kept commands and
-// results. `linkCores` runs nodes in virtual time.
+// results. `serverCluster` runs nodes in virtual time.
 import { describe, expect, onTestFinished, test } from "vitest";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
 import { withoutRings } from "../../../../impl/kit/log/sessions.ts";
@@ -7,8 +7,8 @@ import { MAX_SMALL_RESULT_SIZE, retentionLimits } from "../../../../impl/kit/ret
 import { estimateSize } from "../../../../impl/kit/values.ts";
 import { database } from "../../../../impl/services/database/database.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { serverCluster } from "../timed-cluster.ts";
 import { type LogName, logs, type Untyped } from "./clusters.ts";
-import { linkCores } from "./linked-cores.ts";
 
 const VALUE_BYTES = 100_000;
 const value = "x".repeat(VALUE_BYTES);
@@ -27,14 +27,14 @@ const countResults = ({ answered }: Untyped): number =>
 
 /** The nodes a and b write `bytes` of values. Then c starts behind `link`, and needs a snapshot. */
 const startLaggingNode = (log: LogName, bytes: number, link: object) => {
-  const cluster = linkCores((logs[log] as Untyped)(keyValue), ["a", "b", "c"], { keep: 2 });
+  const cluster = serverCluster((logs[log] as Untyped)(keyValue), ["a", "b", "c"], { keep: 2 });
   cluster.start("a", "b");
   for (let i = 0; i < bytes / VALUE_BYTES; i++) cluster.request("a", set(`k${i}`));
-  cluster.runFor(100);
+  cluster.run(100);
   Object.assign(cluster.links.c, link);
   cluster.start("c");
   // A spare gets the state only when the backup fails.
-  if (log === "primaryBackup") cluster.stop("b");
+  if (log === "primaryBackup") cluster.crash("b");
   const { version } = cluster.stateOf("a").machine;
   const catchUp = () => cluster.runUntil(() => cluster.stateOf("c").machine.version >= version);
   return { ...cluster, catchUp };
@@ -55,8 +55,8 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
   );
 
   test("completes a transfer that the only majority waits for, across elections", () => {
-    const { stop, catchUp, request } = startLaggingNode(log, 3e6, { bytesPerMs: 250 });
-    stop("b");
+    const { crash, catchUp, request } = startLaggingNode(log, 3e6, { bytesPerMs: 250 });
+    crash("b");
     expect(catchUp()).toBeLessThan(24_000);
     expect(request("a", set("next")).type).toBe("replies");
   });
@@ -69,7 +69,7 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
 
   test("drops old large results, and does not run their retries", () => {
     lowerLimits({ results: 5 * VALUE_BYTES });
-    const { start, request, stateOf } = linkCores((logs[log] as Untyped)(keyValue), ["a"]);
+    const { start, request, stateOf } = serverCluster((logs[log] as Untyped)(keyValue), ["a"]);
     const put = { type: "put", key: "k", value };
     start("a");
     for (let i = 0; i < 20; i++) request("a", put);
@@ -81,7 +81,7 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
 
   test("limits the small results of all clients together, and does not run their retries", () => {
     lowerLimits({ results: 40 * MAX_SMALL_RESULT_SIZE });
-    const { start, request, stateOf, runFor } = linkCores((logs[log] as Untyped)(keyValue), [
+    const { start, request, stateOf, run } = serverCluster((logs[log] as Untyped)(keyValue), [
       "a",
       "b",
     ]);
@@ -91,7 +91,7 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
     start("a", "b");
     for (let seq = 1; seq <= 30; seq++)
       for (const session of sessions) request("a", put, seq, session);
-    runFor(1_000);
+    run(1_000);
     expect(countResults(stateOf("a"))).toBeLessThanOrEqual(40);
     expect(stateOf("b").answered).toEqual(stateOf("a").answered);
     for (const session of sessions) {
@@ -104,13 +104,13 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
   test("without eviction, serves the reads of new clients at the limit, and remembers none", () => {
     lowerLimits({ sessions: 1 });
     const ids = ["a", "b", "c"];
-    const cluster = linkCores((logs[log] as Untyped)(keyValue), ids);
-    const { start, request, stateOf, runFor, options } = cluster;
+    const cluster = serverCluster((logs[log] as Untyped)(keyValue), ids);
+    const { start, request, stateOf, run, options } = cluster;
     for (const id of ids) options[id] = { evictSessions: false };
     const put = { type: "put", key: "k", value: "v" };
     start(...ids);
     request("a", put);
-    runFor(1_000);
+    run(1_000);
     for (const id of ids) {
       // A spare cannot tell that it should use a shared session, so its primary refuses the read.
       const type = log === "primaryBackup" && id === "c" ? "refused" : "value";
@@ -125,10 +125,10 @@ test.for(["raft", "multiPaxos", "zab", "leaderFollower"] as const)(
   "%s keeps only a limited size of commands for a slow peer, which still catches up",
   (log) => {
     lowerLimits({ commands: 10 * VALUE_BYTES });
-    const { runFor, runUntil, request, stateOf } = startLaggingNode(log, 3e6, {
+    const { run, runUntil, request, stateOf } = startLaggingNode(log, 3e6, {
       bytesPerMs: 1_000,
     });
-    runFor(1_000);
+    run(1_000);
     for (let i = 0; i < 30; i++) request("a", set("k0"));
     const { log: entries, history, votes, machine } = stateOf("a");
     expect(estimateSize(entries ?? history ?? votes)).toBeLessThan(retentionLimits.commands);
@@ -139,9 +139,9 @@ test.for(["raft", "multiPaxos", "zab", "leaderFollower"] as const)(
 test.for(["raft", "multiPaxos", "zab"] as const)(
   "%s lets a new leader replace the transfer of a dead one at once",
   (log) => {
-    const { runFor, stop, links, catchUp } = startLaggingNode(log, 3e6, { bytesPerMs: 1_000 });
-    runFor(1_000);
-    stop("a");
+    const { run, crash, links, catchUp } = startLaggingNode(log, 3e6, { bytesPerMs: 1_000 });
+    run(1_000);
+    crash("a");
     links.c.bytesPerMs = 1e9;
     expect(catchUp()).toBeLessThan(3_000);
   },
@@ -157,15 +157,15 @@ test("primaryBackup keeps a new backup whose heartbeats wait behind the transfer
 
 test("primaryBackup replaces a new backup that fails during the transfer", () => {
   const cluster = startLaggingNode("primaryBackup", 3e6, { bytesPerMs: 250 });
-  cluster.runFor(3_000);
-  cluster.stop("c");
+  cluster.run(3_000);
+  cluster.crash("c");
   cluster.start("b");
   expect(cluster.runUntil(() => cluster.stateOf("a").view.backup === "b")).toBeLessThan(2_000);
 });
 
 test("results of 200 characters count toward the limit", () => {
   lowerLimits({ results: 1_000 });
-  const { start, request } = linkCores(logs.raft(keyValue), ["a"]);
+  const { start, request } = serverCluster(logs.raft(keyValue), ["a"]);
   const put = { type: "put", key: "k", value: "x".repeat(170) };
   start("a");
   for (let i = 0; i < 10; i++) request("a", put);
@@ -174,7 +174,7 @@ test("results of 200 characters count toward the limit", () => {
 
 test("a full node that must not evict sessions refuses only the writes of new ones", () => {
   lowerLimits({ sessions: 3 });
-  const { start, request, options } = linkCores(logs.raft(keyValue), ["a"]);
+  const { start, request, options } = serverCluster(logs.raft(keyValue), ["a"]);
   options.a = { evictSessions: false };
   const put = { type: "put", key: "k", value: "" };
   const putOnce = (key: string) => request("a", { ...put, $idempotencyKey: key });
@@ -191,7 +191,7 @@ const toDirectory = (type: string) => ({ type: "directory", of: 0, command: { ty
 test("a full group of the database that must not evict refuses only the writes of new ones", () => {
   // The directory and the shard get half each, and the node uses one session itself.
   lowerLimits({ sessions: 4 });
-  const { start, request, options } = linkCores(database, ["a"], { shards: 1 });
+  const { start, request, options } = serverCluster(database, ["a"], { shards: 1 });
   options.a = { evictSessions: false };
   start("a");
   request("a", toDirectory("tick"));
@@ -206,31 +206,31 @@ test("a full group of the database that must not evict refuses only the writes o
 
 test("a group of the database limits its small results", () => {
   lowerLimits({ results: 40 * MAX_SMALL_RESULT_SIZE });
-  const { start, request, stateOf, runFor } = linkCores(database, ["a"], { shards: 1 });
+  const { start, request, stateOf, run } = serverCluster(database, ["a"], { shards: 1 });
   start("a");
   for (let i = 0; i < 50; i++) request("a", toDirectory("tick"));
-  runFor(1_000);
+  run(1_000);
   expect(countResults(stateOf("a").directory[0])).toBeLessThanOrEqual(20);
 });
 
 test("a leader does not trim results while a peer's release would reject that", () => {
   lowerLimits({ results: 40 * MAX_SMALL_RESULT_SIZE });
-  const { start, request, stateOf, runFor, links } = linkCores(logs.raft(keyValue), ["a", "b"]);
+  const { start, request, stateOf, run, links } = serverCluster(logs.raft(keyValue), ["a", "b"]);
   links.a.loses = (message) => {
     delete message.knowsTrims;
     return false;
   };
   start("a", "b");
   for (let i = 0; i < 50; i++) request("a", { type: "put", key: "k", value: "" });
-  runFor(2_000);
+  run(2_000);
   expect(countResults(stateOf("a"))).toBe(50);
   links.a.loses = () => false;
-  runFor(2_000);
+  run(2_000);
   expect(countResults(stateOf("a"))).toBeLessThanOrEqual(40);
 });
 
 test("a client cannot make a node drop results", () => {
-  const { start, request } = linkCores(logs.raft(keyValue), ["a"]);
+  const { start, request } = serverCluster(logs.raft(keyValue), ["a"]);
   start("a");
   expect(request("a", { type: "$trimResults", sessions: [], keep: 1, replica: 0 }).type).toBe(
     "refused",
@@ -239,7 +239,7 @@ test("a client cannot make a node drop results", () => {
 
 test("a protocol without a log also drops old large results", () => {
   lowerLimits({ results: 5_000 });
-  const { start, request } = linkCores(casPaxos, ["a"]);
+  const { start, request } = serverCluster(casPaxos, ["a"]);
   const put = { type: "put", key: "k", value: "x".repeat(1_000) };
   start("a");
   const results = Array.from({ length: 10 }, () => request("a", put));

@@ -9,6 +9,7 @@ import { dictionary, z } from "../../../../impl/kit/fields.ts";
 import { applyOnce } from "../../../../impl/kit/log/sessions.ts";
 import { getActiveVersion, toLoggedCommand } from "../../../../impl/kit/machine/versions.ts";
 import { type AnyStateMachine, replicated } from "../../../../impl/kit/state-machine.ts";
+import { serverCluster } from "../timed-cluster.ts";
 import { results, v1, v2 } from "./bank.ts";
 import {
   createCluster,
@@ -19,7 +20,6 @@ import {
   testedLogs,
   type Untyped,
 } from "./clusters.ts";
-import { linkCores } from "./linked-cores.ts";
 
 // Version 2 without the code to replay or migrate version 1.
 const { previous: _, migrate: __, ...rest } = v2;
@@ -136,19 +136,22 @@ test.for(Object.keys(logs) as LogName[])(
   "%s refuses an old node's command that arrives after the upgrade, instead of transforming it twice",
   (log) => {
     const ids = ["a", "b", "c"];
-    const { start, install, send, request, runFor } = linkCores((logs[log] as Untyped)(till1), ids);
+    const { start, install, send, request, run } = serverCluster(
+      (logs[log] as Untyped)(till1),
+      ids,
+    );
     start(...ids);
     request("a", { type: "pay", amount: 1 });
     install((logs[log] as Untyped)(till2));
     start(...ids);
-    runFor(5_000);
+    run(5_000);
 
     // Node c validated this command with its old code, and the network delayed it.
     const session = "~late client";
     const command = { type: "pay", amount: 200 };
     for (const to of ["a", "b"])
       send("c", to, { type: "Ask", request: { session, seq: 0 }, command });
-    runFor(1_000);
+    run(1_000);
     expect(request("c", { type: "pay", amount: 2 }, 0, session).why).toContain("Send it again");
     expect(request("c", { type: "pay", amount: 2 }, 2, session).total).toBe(300);
   },

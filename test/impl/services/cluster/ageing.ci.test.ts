@@ -8,8 +8,8 @@ import * as database from "../../../../impl/entries/database.ts";
 import * as kit from "../../../../impl/entries/kit.ts";
 import * as locks from "../../../../impl/entries/lock-service.ts";
 import * as raft from "../../../../impl/entries/raft.ts";
-import { SLACK_BYTES } from "../../../../impl/kit/log/limits.ts";
 import { retentionLimits } from "../../../../impl/kit/retention.ts";
+import { sizeLimits } from "../../../../impl/kit/size-limits.ts";
 import { estimateSize } from "../../../../impl/kit/values.ts";
 import { isLarge } from "../../../large.ts";
 import type { Untyped } from "../../kit/machine/clusters.ts";
@@ -100,7 +100,7 @@ const computeLimits = (young: Usage): Usage => {
     commandBytes: retentionLimits.commands,
     otherStateBytes,
     // A log grows to twice its checkpoint and the slack, and then holds the next checkpoint too.
-    segmentBytes: 3 * checkpointBytes + SLACK_BYTES + 2 * SEGMENT_BYTES,
+    segmentBytes: 3 * checkpointBytes + sizeLimits.slackBytes + 2 * SEGMENT_BYTES,
     // These files list the latest 64 starts, and the first 16 nodes.
     cappedFileBytes: 64 * 30 + 16 * 40,
     otherFileBytes: young.otherFileBytes + 150,

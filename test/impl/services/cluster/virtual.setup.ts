@@ -1,6 +1,7 @@
 // Puts the nodes of this folder's tests on a virtual clock, network and disk.
 import { vi } from "vitest";
 import { retentionLimits } from "../../../../impl/kit/retention.ts";
+import { sizeLimits } from "../../../../impl/kit/size-limits.ts";
 
 vi.mock("node:fs", async () => (await import("./virtual-disk.ts")).callbacks);
 vi.mock("node:fs/promises", async () => (await import("./virtual-disk.ts")).promises);
@@ -20,13 +21,12 @@ vi.mock("../../../../impl/runtime/wal/lock.ts", async (original) => ({
 }));
 
 // With these limits, kilobytes cause the checkpoints, streams and evictions that need megabytes.
-vi.mock("../../../../impl/kit/log/limits.ts", async (original) => ({
-  ...(await original<object>()),
-  SLACK_BYTES: 2 ** 14,
-  MAX_UNSTREAMED_SIZE: 2 ** 13,
-  PART_SIZE: 2 ** 12,
-  MAX_RESENT_SIZE: 2 ** 11,
-}));
+Object.assign(sizeLimits, {
+  slackBytes: 2 ** 14,
+  maxUnstreamedSize: 2 ** 13,
+  partSize: 2 ** 12,
+  maxResentSize: 2 ** 11,
+});
 Object.assign(retentionLimits, { commands: 2 ** 15, results: 2 ** 15 });
 
 // Compiling the same schemas at each start of a node would take a quarter of the time.

@@ -5,6 +5,7 @@
 // Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PeerClocks } from "../../../../impl/kit/supervisor/peer-clocks.ts";
+import { systemEnvironment } from "../../../../impl/kit/system-environment.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { createCluster, eventually, testedLogs } from "../../kit/machine/clusters.ts";
 
@@ -62,7 +63,7 @@ test.for([
   "PeerClocks follows the majority, and warns if needed, for the skews %j",
   ([skews, used, isConfirmed, warning]) => {
     const warnings: string[] = [];
-    const clocks = new PeerClocks((text) => warnings.push(text));
+    const clocks = new PeerClocks((text) => warnings.push(text), systemEnvironment.clock);
     for (const [peer, skew] of Object.entries(skews))
       clocks.record(peer, Date.now() + skew, performance.now());
     for (const _ of [1, 2]) clocks.update(Object.keys(skews));
