@@ -95,11 +95,12 @@ export const acceptRequest = (
       return sendResult(node, via, request, { type: "refused", why } as Tagged);
   }
   const at = state.numbers[key] ?? state.next++;
-  const isNew = state.forwarded[at] === undefined;
-  state.forwarded[at] = { request, command, via };
+  const earlier = state.forwarded[at];
+  // A retry has a later time in its `clock` fields, but the backup may have run the first form.
+  state.forwarded[at] = { request, command: earlier?.command ?? command, via };
   state.numbers[key] = at;
   if (state.view.backup === null) executeUpTo(node, at);
-  else if (isNew) forwardToBackup(node, at);
+  else if (earlier === undefined) forwardToBackup(node, at);
 };
 
 const forwardToBackup = (node: ServerNode, at: number): void => {
