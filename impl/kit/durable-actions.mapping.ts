@@ -3,8 +3,15 @@
 // durable, and drops it if a crash loses the record.
 import { actionsByNode, type Cluster, type ClusterEvent } from "../runtime/cluster.ts";
 import type { Effect, Lsn, NodeId, Protocol } from "../runtime/core.ts";
-import { lastLsn, type OutgoingEffect } from "../runtime/host.ts";
+import { type Disk, lastLsn, type OutgoingEffect } from "../runtime/host.ts";
 import { isNoAnswer } from "../runtime/no-answer.ts";
+import {
+  endsStreamedCheckpoint,
+  findCheckpointStart,
+  listAppended,
+  listReplayed,
+} from "./checkpoints.mapping.ts";
+import { isWrapper } from "./streamed-checkpoint.ts";
 
 /** One step of a running node. */
 export interface NodeStep<P extends Protocol, Action> {
@@ -13,7 +20,10 @@ export interface NodeStep<P extends Protocol, Action> {
   /** The node's memory before the step. For a restart it is the same as `after`. */
   readonly before: P["state"];
   readonly after: P["state"];
-  /** The records that the step appended. Those of a checkpoint only repeat the state. */
+  /**
+   * The records that the step appended. Those of a checkpoint only repeat the state. A streamed one
+   * appears when it ends, as all that a restart would replay.
+   */
   readonly records: readonly { record: P["record"]; lsn: Lsn; isCheckpoint: boolean }[];
   /** Names an action that happens now. */
   readonly take: (action: Action) => void;
@@ -21,16 +31,14 @@ export interface NodeStep<P extends Protocol, Action> {
   readonly takeWhenDurable: (action: Action, lsn?: Lsn) => void;
 }
 
-const listRecords = <P extends Protocol>({ effects }: ClusterEvent<P>) => {
-  const checkpointAfter = effects.find((effect) => effect.kind === "discard")?.upTo ?? Infinity;
-  return effects.flatMap((effect) =>
-    effect.kind === "append"
-      ? effect.records.map((record, i) => {
-          const lsn = effect.lsn + i;
-          return { record, lsn, isCheckpoint: lsn > checkpointAfter };
-        })
-      : [],
-  );
+const listRecords = <P extends Protocol>(event: ClusterEvent<P>, disk: Disk<P>) => {
+  const checkpointAfter = findCheckpointStart(event);
+  return listAppended(event).flatMap(({ record, lsn }) => {
+    if (!isWrapper(record)) return [{ record, lsn, isCheckpoint: lsn > checkpointAfter }];
+    if (!endsStreamedCheckpoint(record)) return [];
+    const replayed = listReplayed([...disk.records, ...disk.pending]);
+    return replayed.map((one) => ({ record: one, lsn, isCheckpoint: true }));
+  });
 };
 
 /** Builds the `actions` of a mapping for one run. */
@@ -57,7 +65,7 @@ export const mapDurableActions = <P extends Protocol, Action>(
         event,
         before: before.nodes[node].core ?? host.core,
         after: host.core,
-        records: listRecords(event),
+        records: listRecords(event, host.disk),
         take: (action) => inOrder.push(action),
         takeWhenDurable: (action, lsn = lastLsn(host.disk)) => queue.push({ action, lsn }),
       });

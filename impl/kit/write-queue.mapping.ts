@@ -2,11 +2,13 @@
 import type { Mismatch } from "../../specs/language/index.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import type { Lsn, NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
+import { endsStreamedCheckpoint, listReplayed } from "./checkpoints.mapping.ts";
 import { resolveConfig } from "./config.ts";
 import type { RuntimeTypes } from "./create-core.ts";
 import { joinRecords } from "./fragments.ts";
 import type { Protocol } from "./protocol.ts";
 import type { Schema, Tagged } from "./schema.ts";
+import { isWrapper } from "./streamed-checkpoint.ts";
 import { deepCopy } from "./values.ts";
 
 /** Relates the writes that are pending in the spec to the log records that make them durable. */
@@ -35,7 +37,7 @@ export class WriteQueue {
   }
 }
 
-/** Keeps the state that each node would have if it restarted now. It reads each record once. */
+/** Keeps the state that each node would have if it restarted now. */
 export class DiskReplay<W extends Schema, S> {
   private readonly protocol: Protocol<W, S>;
   private readonly settings: object;
@@ -50,25 +52,31 @@ export class DiskReplay<W extends Schema, S> {
   /** Returns the node's durable state. Call it after every step of that node. */
   read({ nodes }: Cluster<RuntimeTypes<W, S>>, node: NodeId): S {
     const { protocol } = this;
-    let replayed = this.disks.get(node);
-    if (replayed === undefined) {
+    const createState = (): S => {
       const config = resolveConfig(protocol, { nodes: Object.keys(nodes), ...this.settings });
-      replayed = { state: protocol.initial(config, node), lsn: 0, unfinished: [] };
-      this.disks.set(node, replayed);
-    }
+      return protocol.initial(config, node);
+    };
+    const replayed = this.disks.get(node) ?? { state: createState(), lsn: 0, unfinished: [] };
+    this.disks.set(node, replayed);
     const { lsn, records } = nodes[node].disk;
     const count = lsn - replayed.lsn;
     if (count > records.length)
       throw new RangeError(
         `Node ${node} discarded records before they were read. Call read after each of its steps.`,
       );
-    for (const added of records.slice(records.length - count)) {
+    const apply = (added: (typeof records)[number]): void => {
       // The fragments of a large record wait here until the last one is durable.
       replayed.unfinished.push(added);
       for (const record of joinRecords(replayed.unfinished as (typeof added)[])) {
         protocol.apply[record.type](replayed.state, deepCopy(record));
         replayed.unfinished = [];
       }
+    };
+    for (let i = records.length - count; i < records.length; i++) {
+      if (!isWrapper(records[i])) apply(records[i]);
+      if (!endsStreamedCheckpoint(records[i])) continue;
+      replayed.state = createState();
+      listReplayed(records.slice(0, i + 1)).forEach(apply);
     }
     replayed.lsn = lsn;
     return replayed.state;

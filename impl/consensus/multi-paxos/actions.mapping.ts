@@ -18,19 +18,24 @@ type Names = Translator<Id<"node">>;
 const mapRecords = (names: Names, step: Step): void => {
   const { node, after, records, take, takeWhenDurable } = step;
   const n = names.idOf(node);
+  // Progress that is logged during a streamed checkpoint supersedes the checkpoint's own.
+  const lastProgress = records.findLast(
+    ({ record }) => record.type === "Learned" || record.type === "Executed",
+  )?.record;
   for (const { record, lsn, isCheckpoint } of records) {
+    if (isCheckpoint && record !== lastProgress) continue;
     if (record.type === "Learned") {
       takeWhenDurable({ action: "saveProgress", args: { n, upTo: record.upTo } }, lsn);
     } else if (record.type === "Executed") {
       const args = { n, upTo: record.snapshot.executed };
       if (!isCheckpoint) take({ action: "installSnapshot", args });
       takeWhenDurable({ action: isCheckpoint ? "saveProgress" : "saveSnapshot", args }, lsn);
-    } else if (record.type === "Promised" && !isCheckpoint) {
+    } else if (record.type === "Promised") {
       const b = names.ballotOf(record.ballot);
       if (record.ballot.leader !== node)
         takeWhenDurable({ action: "promise", args: { n, b } }, lsn);
       else takeWhenDurable({ action: "prepare", args: { n, b, after: after.state.executed } }, lsn);
-    } else if (record.type === "Accepted" && !isCheckpoint) {
+    } else if (record.type === "Accepted") {
       const args = { n, b: names.ballotOf(record.ballot), slot: record.slot };
       takeWhenDurable({ action: "accept", args }, lsn);
     }

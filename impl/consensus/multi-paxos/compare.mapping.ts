@@ -2,6 +2,7 @@
 // memory, and the messages and replies that leave it.
 import type { Id, IncrementalMapping, Mismatch, Read } from "../../../specs/language/index.ts";
 import { listOutgoing } from "../../kit/durable-actions.mapping.ts";
+import { isStreamed, unwrapTransfer } from "../../kit/log/snapshot-transfer.mapping.ts";
 import { getActingNode, listMismatches } from "../../kit/write-queue.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -184,9 +185,9 @@ export const createComparison = (
         yield* reference.compareResult(`reply of ${node}`, effect, effect.result);
         continue;
       }
-      const { to, message } = effect;
-      const field = `message ${node} -> ${to}`;
-      if (message.type === "CatchUp") {
+      const message = unwrapTransfer(effect.message);
+      const field = `message ${node} -> ${effect.to}`;
+      if (message.type === "CatchUp" && !isStreamed(message.snapshot)) {
         const { snapshot } = message;
         yield* sharedLog.compareReplica(`${field}: snapshot`, snapshot, snapshot.executed);
       } else if ("ballot" in message && !isAllowed(s, node, message)) {

@@ -3,6 +3,7 @@
 import type { Id, IncrementalMapping, Mismatch, Read } from "../../../specs/language/index.ts";
 import { listOutgoing } from "../../kit/durable-actions.mapping.ts";
 import { compareAsJson, type ReferenceMachine } from "../../kit/log/reference-machine.mapping.ts";
+import { isStreamed, unwrapTransfer } from "../../kit/log/snapshot-transfer.mapping.ts";
 import { getActingNode, listMismatches } from "../../kit/write-queue.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -129,12 +130,12 @@ export const createComparison = (
         yield* answered.compareResult(`reply of ${node}`, effect, effect.result);
         continue;
       }
-      const { to, message } = effect;
-      const field = `message ${node} -> ${to}`;
+      const message = unwrapTransfer(effect.message);
+      const field = `message ${node} -> ${effect.to}`;
       if (!isAllowed(s, node, message)) yield { field, implementation: message, spec: "not sent" };
       if (message.type === "Answer")
         yield* answered.compareResult(`${field}: result`, message.request, message.result);
-      if (message.type === "State") {
+      if (message.type === "State" && !isStreamed(message.snapshot)) {
         const { view, snapshot } = message;
         transferred.replace(s.view[view.number].log);
         yield* transferred.compareReplica(`${field}: snapshot`, snapshot, snapshot.done);

@@ -95,10 +95,11 @@ export class RaftClients {
     }
     if (!this.model.reads.includes(command.type)) return undefined;
     if (isStale(command)) return [reference.read(command, oldCommitIndex)];
+    const forms = view.numbers.listCommands(request);
     // One step can commit several times, and answer after any commit of the leader's own term.
     return listIndexes(oldCommitIndex, server.commitIndex)
       .filter((index) => server.log[index - 1].term === server.currentTerm)
-      .map((index) => reference.read(command, index));
+      .flatMap((index) => forms.map((form) => reference.read(form, index)));
   }
 
   /** A leader reports the committed members, or those of a change that is still in progress. */

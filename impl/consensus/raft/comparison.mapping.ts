@@ -5,6 +5,7 @@ import type { Mismatch } from "../../../specs/language/index.ts";
 import { latestConfiguration, listVoters } from "../../kit/log/configuration.ts";
 import { type Entry, lastIndex } from "../../kit/log/log.ts";
 import { compareAsJson } from "../../kit/log/reference-machine.mapping.ts";
+import { unwrapTransfer } from "../../kit/log/snapshot-transfer.mapping.ts";
 import { listMismatches } from "../../kit/write-queue.mapping.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Host, SendEffect, UpHost } from "../../runtime/host.ts";
@@ -73,7 +74,10 @@ function* compareEntries(
 ): Iterable<Mismatch> {
   const at = entries.findIndex((entry, k) => {
     const expected = log[prevLogIndex + k];
-    return expected?.term !== entry.term || expected.value !== view.toValue(entry);
+    // A log that was replayed without some of its records may have a hole.
+    return (
+      entry === undefined || expected?.term !== entry.term || expected.value !== view.toValue(entry)
+    );
   });
   if (at < 0) return;
   const expected = log[prevLogIndex + at];
@@ -129,8 +133,9 @@ function* compareMessage(
   view: RaftView,
   spec: SpecState,
   from: NodeId,
-  { to, message }: SendEffect<RaftTypes>,
+  { to, message: sent }: SendEffect<RaftTypes>,
 ): Iterable<Mismatch> {
+  const message = unwrapTransfer(sent);
   const i = view.toServer(from);
   const owner = `${message.type}(${from} -> ${to})`;
   switch (message.type) {

@@ -4,6 +4,7 @@
 import type { raftDisk } from "../../../specs/consensus/raft-disk.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint, IncrementalMapping } from "../../../specs/language/mapping.ts";
+import { findCheckpointStart, listOwnRecords } from "../../kit/checkpoints.mapping.ts";
 import { nameIds } from "../../kit/conformance-plan.mapping.ts";
 import { latestConfiguration, listVoters } from "../../kit/log/configuration.ts";
 import type { MachineModel } from "../../kit/log/reference-machine.mapping.ts";
@@ -225,16 +226,3 @@ const findMajorityIndex = ({ peers }: RaftState, voters: readonly NodeId[]): num
 };
 
 const isActive = ({ role }: RaftState): boolean => role === "candidate" || role === "leader";
-
-/** Returns the last record before a checkpoint that the step begins, or Infinity. */
-const findCheckpointStart = ({ effects }: RaftStep): Lsn =>
-  effects.find((effect) => effect.kind === "discard")?.upTo ?? Number.POSITIVE_INFINITY;
-
-/** Lists the records that a step appends, except for a checkpoint, which only repeats the state. */
-const listOwnRecords = (step: RaftStep) => {
-  const end = findCheckpointStart(step);
-  return step.effects
-    .filter((effect) => effect.kind === "append")
-    .flatMap(({ records, lsn }) => records.map((record, k) => ({ record, lsn: lsn + k })))
-    .filter(({ lsn }) => lsn <= end);
-};

@@ -30,8 +30,11 @@ const mapRecords = (names: Names, step: Step): void => {
       ? { action: "ack", args: { p, upTo } }
       : { action: "writeHistory", args: { p, after: kept, upTo } };
 
+  // A snapshot that arrives during a streamed checkpoint supersedes the checkpoint's own.
+  const lastSnapshot = records.findLast(({ record }) => record.type === "Delivered")?.record;
+
   for (const { record, lsn, isCheckpoint } of records) {
-    if (record.type === "Delivered") {
+    if (record.type === "Delivered" && (!isCheckpoint || record === lastSnapshot)) {
       const upTo = record.snapshot.last.at;
       // A snapshot stands for all transactions up to its end, as if they had come in one message.
       if (!isCheckpoint) takeWhenDurable(mapWrite(before.state.delivered, upTo), lsn);

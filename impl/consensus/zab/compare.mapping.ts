@@ -2,6 +2,7 @@
 // what it has delivered, and the messages and replies that leave it.
 import type { Id, IncrementalMapping, Mismatch, Read } from "../../../specs/language/index.ts";
 import { listOutgoing } from "../../kit/durable-actions.mapping.ts";
+import { isStreamed, unwrapTransfer } from "../../kit/log/snapshot-transfer.mapping.ts";
 import { getActingNode, listMismatches } from "../../kit/write-queue.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -165,11 +166,11 @@ export const createComparison = (
         yield* reference.compareResult(`reply of ${node}`, effect, effect.result);
         continue;
       }
-      const { to, message } = effect;
-      const field = `message ${node} -> ${to}`;
+      const message = unwrapTransfer(effect.message);
+      const field = `message ${node} -> ${effect.to}`;
       if ("epoch" in message && !isAllowed(s, node, message))
         yield { field, implementation: message, spec: describeEpoch(s, node, message) };
-      if (message.type === "Snapshot") {
+      if (message.type === "Snapshot" && !isStreamed(message.snapshot)) {
         const { snapshot } = message;
         yield* reference.compareReplica(`${field}: snapshot`, snapshot, snapshot.last.at);
       }

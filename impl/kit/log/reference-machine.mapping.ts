@@ -5,11 +5,12 @@ import type { Mismatch } from "../../../specs/language/index.ts";
 import { isNoAnswer } from "../../runtime/no-answer.ts";
 import { getBirth } from "../../runtime/session-birth.ts";
 import type { EvictCommand } from "../machine/evictions.ts";
+import type { TrimCommand } from "../machine/trim-results.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
 import { deepCopy, freezeDeeply } from "../values.ts";
 import type { Member } from "./configuration.ts";
-import { findResult, requestKey, type SessionTable } from "./sessions.ts";
+import { findResult, isForgotten, requestKey, type SessionTable } from "./sessions.ts";
 
 /**
  * Says what the commands of a state machine must do. The machine itself has this form too, but as
@@ -38,15 +39,24 @@ export class EntryNumbers {
   readonly entries: Entry[] = [];
   readonly #byText = new Map<string, number>();
   readonly #byIdentity = new WeakMap<Entry, number>();
-  readonly #commands = new Map<string, Tagged>();
+  readonly #commands = new Map<string, Tagged[]>();
 
   /** Notes what a client asked for, so that a command that was changed on its way is noticed. */
   recordRequest(request: RequestId & { readonly command: Tagged }): void {
-    this.#commands.set(requestKey(request), request.command);
+    const others = this.listCommands(request).filter((one) => findDifference(one, request.command));
+    this.#commands.set(requestKey(request), [...others, request.command]);
   }
 
-  findCommand(request: RequestId): Tagged | undefined {
-    return this.#commands.get(requestKey(request));
+  /** A retried command has several forms if each node adds its own time. The latest is last. */
+  listCommands(request: RequestId): readonly Tagged[] {
+    return this.#commands.get(requestKey(request)) ?? [];
+  }
+
+  /** Returns the form of a request's command that `logged` stands for, or else the latest. */
+  findCommand(request: RequestId, logged: object = {}): Tagged | undefined {
+    const forms = this.listCommands(request);
+    if (forms.length <= 1) return forms[0];
+    return forms.findLast((one) => !findDifference({ ...one, ...logged }, one)) ?? forms.at(-1);
   }
 
   /** Replaces the number in an entry of the spec with what it stands for, for a report. */
@@ -76,6 +86,8 @@ interface Execution {
   readonly result: Tagged;
   /** The index of the entry that evicted its session, or infinity. */
   evictedAt: number;
+  /** The index of the entry that dropped its result, or infinity. */
+  trimmedAt: number;
   /** For each session table, by its number: the stored result that was last found to be equal. */
   readonly matched: (Tagged | undefined)[];
 }
@@ -97,6 +109,8 @@ export class ReferenceMachine {
   readonly #byRequest = new Map<string, Execution[]>();
   /** Each eviction that took effect, with the latest birth of a client that it removed. */
   #evictions: { readonly index: number; readonly birth: number }[] = [];
+  /** Saves a search in the runs that never trim. */
+  #hasTrimmed = false;
   /** By name, the last session table that matched and was frozen, with the length of its log. */
   readonly #matchingTables = new Map<string, { sessions: SessionTable; length: number }>();
   /** Numbers the session tables by the names under which they are compared. */
@@ -127,6 +141,7 @@ export class ReferenceMachine {
       for (const execution of executions) {
         if (execution.index >= length) this.#byRequest.get(requestKey(execution.request))?.pop();
         if (execution.evictedAt >= length) execution.evictedAt = Infinity;
+        if (execution.trimmedAt >= length) execution.trimmedAt = Infinity;
       }
       const remaining = executions.filter(({ index }) => index < length);
       this.#bySession.set(session, remaining);
@@ -159,7 +174,7 @@ export class ReferenceMachine {
     ];
   }
 
-  /** No run is long enough for a result to expire, so the table has all that are not evicted. */
+  /** No run is long enough for a result to expire, so only commands in the log remove any. */
   #compareSessions(field: string, sessions: SessionTable, length: number): Mismatch[] {
     const earlier = this.#matchingTables.get(field);
     if (earlier?.sessions === sessions && earlier.length === length) return [];
@@ -177,9 +192,14 @@ export class ReferenceMachine {
         continue;
       const results = sessions[session] ?? NO_RESULTS;
       let count = 0;
-      for (const { request, index, result, evictedAt, matched } of executions) {
+      for (const { request, index, result, evictedAt, trimmedAt, matched } of executions) {
         if (index >= length) break;
         if (evictedAt < length) continue;
+        if (trimmedAt < length) {
+          // Without a result, only this keeps a late copy of the request from running again.
+          if (isForgotten({ answered: sessions }, request)) continue;
+          return compareAsJson(`${field}[${session}][${request.seq}].isForgotten`, false, true);
+        }
         const stored = results[request.seq];
         if (stored !== undefined) count++;
         if (stored !== undefined && stored === matched[table]) continue;
@@ -189,7 +209,7 @@ export class ReferenceMachine {
       }
       const extra =
         countFieldsBesideBookkeeping(results) > count &&
-        listStoredRequests(session, results).find((one) => !this.#isRemembered(one, length));
+        listStoredRequests(session, results).find((one) => !this.#isStored(one, length));
       if (extra) return compare(extra, undefined);
     }
     for (const session in sessions) {
@@ -221,18 +241,32 @@ export class ReferenceMachine {
     return compareAsJson(field, state, this.#states[length]);
   }
 
-  /** Compares the result of a request, which must have been executed unless its client is evicted. */
+  /** Compares the result of a request, which must have been executed unless it is forgotten. */
   compareResult(field: string, request: RequestId, result: Tagged): Mismatch[] {
-    if (isNoAnswer(result) && this.#isEvicted(request.session)) return [];
+    if (isNoAnswer(result) && (this.#isEvicted(request.session) || this.#isTrimmed(request)))
+      return [];
     const executions = this.#byRequest.get(requestKey(request)) ?? [];
     if (executions.some((execution) => !findDifference(result, execution.result))) return [];
     return compareAsJson(field, result, executions.at(-1)?.result);
   }
 
-  /** Whether a request has run in the first `length` entries, and they have not evicted it. */
-  #isRemembered(request: RequestId, length: number): boolean {
+  /** Whether a request has run in the first `length` entries, and they have kept its result. */
+  #isStored(request: RequestId, length: number): boolean {
     const executions = this.#byRequest.get(requestKey(request)) ?? [];
-    return executions.some(({ index, evictedAt }) => index < length && evictedAt >= length);
+    return executions.some(
+      ({ index, evictedAt, trimmedAt }) =>
+        index < length && Math.min(evictedAt, trimmedAt) >= length,
+    );
+  }
+
+  /** Whether the result of this request, or of a later one of its session, was dropped. */
+  #isTrimmed({ session, seq }: RequestId): boolean {
+    return (
+      this.#hasTrimmed &&
+      this.#listRemembered(session).some(
+        (one) => one.trimmedAt < Infinity && one.request.seq >= seq,
+      )
+    );
   }
 
   #listRemembered(session: string): Execution[] {
@@ -250,11 +284,18 @@ export class ReferenceMachine {
   }
 
   #shouldRun(request: RequestId): boolean {
-    return !this.#isRemembered(request, this.#executed.length) && !this.#isEvicted(request.session);
+    return !this.#isStored(request, this.#executed.length) && !this.#isEvicted(request.session);
   }
 
   #record(request: RequestId, index: number, result: Tagged): void {
-    const execution = { request, index, result, evictedAt: Infinity, matched: [] };
+    const execution = {
+      request,
+      index,
+      result,
+      evictedAt: Infinity,
+      trimmedAt: Infinity,
+      matched: [],
+    };
     const key = requestKey(request);
     if (!this.#bySession.has(request.session)) this.#bySession.set(request.session, []);
     this.#bySession.get(request.session)?.push(execution);
@@ -277,18 +318,32 @@ export class ReferenceMachine {
     return { type: "$evicted" };
   }
 
+  #trim({ sessions, keep }: TrimCommand, index: number): Tagged {
+    this.#hasTrimmed = true;
+    for (const session of sessions) {
+      const latestFirst = this.#listRemembered(session)
+        .filter(({ result, trimmedAt }) => trimmedAt === Infinity && result.type !== "begun")
+        .sort((a, b) => b.request.seq - a.request.seq);
+      for (const execution of latestFirst.slice(keep)) execution.trimmedAt = index;
+    }
+    return { type: "$trimmed" };
+  }
+
+  #run(state: unknown, request: RequestId, command: Tagged, index: number): Tagged {
+    if (command.type === "$trimResults") return this.#trim(command as TrimCommand, index);
+    if (command.type === "$evictSessions")
+      return this.#evict(command as EvictCommand, request.session, index);
+    return this.#apply(state, command);
+  }
+
   #execute(number: number): void {
     const entry = this.#numbers.entries[number];
     const index = this.#executed.push(number) - 1;
     const state = deepCopy(this.#states[index]);
     for (const [request, logged] of listRequests(entry)) {
-      if (!this.#shouldRun(request)) continue;
-      const command = this.#numbers.findCommand(request) ?? logged;
-      const result =
-        command.type === "$evictSessions"
-          ? this.#evict(command as EvictCommand, request.session, index)
-          : this.#apply(state, command);
-      this.#record(request, index, result);
+      if (!this.#shouldRun(request) || this.#isTrimmed(request)) continue;
+      const command = this.#numbers.findCommand(request, logged) ?? logged;
+      this.#record(request, index, this.#run(state, request, command, index));
     }
     // A session also remembers that a membership change has begun, so that a retry starts no other.
     const { request, members } = entry;

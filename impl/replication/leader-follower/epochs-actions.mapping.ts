@@ -7,6 +7,7 @@ import type { Id } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../specs/language/mapping.ts";
 import type { leaderFollowerEpochs } from "../../../specs/replication/leader-follower-epochs.ts";
+import { findCheckpointStart, listOwnRecords } from "../../kit/checkpoints.mapping.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
 import type { EntryNumbers } from "../../kit/log/reference-machine.mapping.ts";
 import type { Lsn } from "../../runtime/core.ts";
@@ -91,15 +92,8 @@ export class ActionQueue {
       this.add(lastLsn(before.nodes[node].disk), { action: "commit", args });
     }
 
-    // The records after this one are a checkpoint, which only repeats the state.
-    const end =
-      step.effects.find((effect) => effect.kind === "discard")?.upTo ?? lastLsn(host.disk);
-    const records = step.effects.flatMap((effect) =>
-      effect.kind === "append"
-        ? effect.records.map((record, index) => ({ record, lsn: effect.lsn + index }))
-        : [],
-    );
-    for (const { record, lsn } of records.filter(({ lsn }) => lsn <= end)) {
+    const end = Math.min(findCheckpointStart(step), lastLsn(host.disk));
+    for (const { record, lsn } of listOwnRecords(step)) {
       if (record.type === "Epoch") this.addEpoch(record, lsn);
       else if (record.type === "Installed") {
         committed = record.at.index;

@@ -16,6 +16,7 @@ import {
   ReferenceMachine,
 } from "../../kit/log/reference-machine.mapping.ts";
 import { requestKey } from "../../kit/log/sessions.ts";
+import { unwrapTransfer } from "../../kit/log/snapshot-transfer.mapping.ts";
 import type { Protocol } from "../../kit/protocol.ts";
 import type { Tagged, Union } from "../../kit/schema.ts";
 import { DiskReplay, getActingNode, listMismatches } from "../../kit/write-queue.mapping.ts";
@@ -209,8 +210,11 @@ export const createEpochsMapping = (
     const log = index === 0 ? [] : s.epoch[epoch].log;
     if (index > log.length) return [{ field, implementation: result, spec: "not stored yet" }];
     const reference = getReference(s, epoch);
-    if (concern === "local" || concern === "majority")
-      return compareAsJson(field, result, reference.read(command, index));
+    if (concern === "local" || concern === "majority") {
+      const compare = (form: Tagged) => compareAsJson(field, result, reference.read(form, index));
+      const isAllowed = numbers.listCommands(reply).some((form) => compare(form).length === 0);
+      return isAllowed ? [] : compare(command);
+    }
     const isCommitted = log.slice(0, index).some(({ value }) => {
       const { request } = numbers.entries[value];
       return request !== undefined && requestKey(request) === requestKey(reply);
@@ -249,7 +253,7 @@ export const createEpochsMapping = (
         yield* compareDurable(s, `disk[${node}]`, node, disks.read(after, node));
       for (const effect of listOutgoing({ node, before, after, step })) {
         if (effect.kind === "reply") yield* compareReply(s, node, effect);
-        else if (!isSent(s, node, effect.message))
+        else if (!isSent(s, node, unwrapTransfer(effect.message)))
           yield {
             field: `message ${node} -> ${effect.to}`,
             implementation: effect.message,

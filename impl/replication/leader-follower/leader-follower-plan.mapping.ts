@@ -16,8 +16,10 @@ import { keyValue } from "../../services/key-value/key-value.ts";
 import {
   INVARIANT_INTERVAL,
   NEVER_CHECKED,
+  SUPERVISED,
   simulateScenario,
 } from "../../services/key-value/plan-scenarios.mapping.ts";
+import { drawLimits, superviseSetup } from "../../services/key-value/supervised-runs.mapping.ts";
 import { drawCommand } from "../../services/key-value/workload.mapping.ts";
 import { createEpochsMapping, type LeaderFollowerProtocol } from "./epochs.mapping.ts";
 import { leaderFollower } from "./leader-follower.ts";
@@ -37,7 +39,7 @@ const drawRequest = (draw: Chooser, count: number) => {
 };
 
 const createSetup =
-  (protocol: LeaderFollowerProtocol, mode: Mode, keep: number) =>
+  (protocol: LeaderFollowerProtocol, mode: Mode, keep: number, isSupervised = false) =>
   (count: number): ConformanceSetup => {
     const nodes = nameNodes(count);
     const target = instance(leaderFollowerEpochs, {
@@ -47,7 +49,7 @@ const createSetup =
       entries: 10_000,
       values: 10_000,
     });
-    return defineSetup({
+    const setup = defineSetup({
       instance: target,
       invariants: { every: INVARIANT_INTERVAL },
       simulation: (draw?: Chooser) => {
@@ -59,14 +61,19 @@ const createSetup =
         };
         // Clients retry at any node, so one request can be in a log twice.
         const retries = mode === "majority";
+        const supervision = isSupervised && {
+          ...SUPERVISED,
+          ...(draw && { limits: drawLimits(draw) }),
+        };
         return simulateScenario(
           protocol,
-          { config, next: drawRequest, retries, seconds: 6 },
+          { config, next: drawRequest, retries, seconds: 6, ...supervision },
           nodes,
         );
       },
       mapping: () => createEpochsMapping(target, protocol, nodes, getQuorums(mode, count)),
     });
+    return isSupervised ? superviseSetup(setup) : setup;
   };
 
 /** Returns the plan for leader-follower replication of the key-value store, in all four modes. */
@@ -80,11 +87,12 @@ export const createLeaderFollowerPlan = (
     "majority, with retries and snapshots": createSetup(protocol, "majority", 2),
     sync: createSetup(protocol, "sync", 20),
     "async, with snapshots": createSetup(protocol, "async", 2),
+    supervised: createSetup(protocol, "majority", 0, true),
   },
   notChecked: [
     "state machines other than the key-value store",
     "retries in modes other than majority",
-    "the contents of a snapshot that is never installed, and snapshots large enough to be sent in parts",
+    "the contents of a snapshot that is never installed",
     "whether a request had to time out",
     "invalid requests",
     "lost disks",

@@ -22,6 +22,7 @@ import {
   type Scenario,
   SHORT_TIMEOUTS,
   STORMY,
+  SUPERVISED,
   simulateScenario,
   varyScenario,
 } from "./plan-scenarios.mapping.ts";
@@ -31,6 +32,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   plain: { config: { keep: 20 }, retries: true },
   "frequent elections": { config: { ...SHORT_TIMEOUTS, keep: 10 }, faults: STORMY },
   "snapshots and batches": { config: { keep: 2, batch: 3 }, gathers: true, retries: true },
+  supervised: { config: { keep: 0, batch: 3 }, ...SUPERVISED },
 };
 
 /** Creates the plan for Multi-Paxos with the key-value store, or for a mutant of it. */
@@ -83,5 +85,5 @@ export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): Conformanc
       },
     });
   }),
-  notChecked: `${NEVER_CHECKED}; snapshots large enough to be sent in parts; rejoining after a lost disk; the rules of pre-vote; promises and votes in memory while their writes are pending`,
+  notChecked: `${NEVER_CHECKED}; rejoining after a lost disk; the rules of pre-vote; promises and votes in memory while their writes are pending`,
 });

@@ -9,10 +9,18 @@ import {
 } from "../../kit/conformance-plan.mapping.ts";
 import type { Protocol } from "../../kit/protocol.ts";
 import type { Schema, Tagged } from "../../kit/schema.ts";
+import type { SimulatedLimits } from "../../kit/supervisor/simulated-core.mapping.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { SESSION_PREFIX } from "../../runtime/session.ts";
 import type { Faults } from "../../runtime/simulator/faults.ts";
 import { type Chooser, drawOneOf } from "../../runtime/simulator/tape.ts";
+import {
+  drawLimits,
+  superviseSetup,
+  superviseSimulation,
+  TINY_LIMITS,
+  UNCHECKED_SUPERVISION,
+} from "./supervised-runs.mapping.ts";
 import { drawCommand } from "./workload.mapping.ts";
 
 /** One kind of run. */
@@ -36,6 +44,8 @@ export interface Scenario {
   readonly slack?: number;
   /** Virtual seconds with faults (default: 10). */
   readonly seconds?: number;
+  /** If set, each node runs under a supervisor with these limits, as a real one does. */
+  readonly limits?: SimulatedLimits;
   /** Draws the next command (default: any command of the store). */
   readonly next?: (draw: Chooser, count: number) => Tagged;
 }
@@ -47,6 +57,9 @@ export const MAX_ROUNDS = 200;
 
 export const STORMY: Partial<Faults> = { latency: 40, crashes: 5, partitions: 5 };
 export const SHORT_TIMEOUTS = { election: [60, 90], heartbeat: [30, 30] } as const;
+
+/** The settings of the setup "supervised". Impatient clients keep a lagging node behind. */
+export const SUPERVISED = { limits: TINY_LIMITS, retries: true, timeoutMs: 200, seconds: 6 };
 
 const STEADY_LOAD = { clients: 4 };
 /** With a quiet cluster between the bursts, a deposed leader's log is longer than its successor's. */
@@ -69,6 +82,7 @@ export const varyScenario = (scenario: Scenario, draw: Chooser | undefined): Sce
     timeoutMs: drawOneOf(draw, [150, 600]),
     slack: drawOneOf(draw, [5, 20, 200]),
     seconds: 4,
+    ...(scenario.limits && { limits: drawLimits(draw) }),
   };
 };
 
@@ -86,6 +100,7 @@ export const simulateScenario = <W extends Schema, S>(
     thinkMs = 100,
     rushes = false,
     next = drawCommand,
+    limits,
     ...options
   } = scenario;
   const drawNode = (draw: Chooser) => drawOneOf(draw, nodes);
@@ -95,7 +110,7 @@ export const simulateScenario = <W extends Schema, S>(
     next: next as never,
     core: { gathers, slack },
   });
-  return {
+  const run: typeof simulation = {
     ...simulation,
     workload: {
       ...simulation.workload,
@@ -106,13 +121,14 @@ export const simulateScenario = <W extends Schema, S>(
       ...(retries && { impatient: "asks again", elsewhere: drawNode }),
     },
   };
+  return limits === undefined ? run : superviseSimulation(run, protocol, limits);
 };
 
 /** The invariants of these specs read the whole history, so they are not checked in every step. */
 export const INVARIANT_INTERVAL = 250;
 
 /** What no plan of a replicated log checks. */
-export const NEVER_CHECKED = `liveness; the expiry of sessions; a watch from an earlier cursor; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`;
+export const NEVER_CHECKED = `liveness; the expiry of sessions; a watch from an earlier cursor; ${UNCHECKED_SUPERVISION}; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`;
 
 /** Builds each instance only once. */
 export const cacheInstances = <D extends AnySpec>(
@@ -138,6 +154,9 @@ export const createSetups = (
   Object.fromEntries(
     Object.entries(scenarios).map(([name, scenario]) => [
       name,
-      (count: number) => createSetup(scenario, nameNodes(count)),
+      (count: number) => {
+        const setup = createSetup(scenario, nameNodes(count));
+        return scenario.limits === undefined ? setup : superviseSetup(setup);
+      },
     ]),
   );

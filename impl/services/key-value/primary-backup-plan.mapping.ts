@@ -19,10 +19,12 @@ import {
   type Scenario,
   SHORT_TIMEOUTS,
   STORMY,
+  SUPERVISED,
   simulateScenario,
   varyScenario,
 } from "./plan-scenarios.mapping.ts";
 import { storeModel } from "./store-model.mapping.ts";
+import { UNCHECKED_SUPERVISION } from "./supervised-runs.mapping.ts";
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   plain: { config: { keep: 20 }, retries: true },
@@ -31,6 +33,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     faults: STORMY,
     gathers: true,
   },
+  supervised: { config: { keep: 2, batch: 3 }, ...SUPERVISED },
 };
 
 /** Creates the plan for primary-backup with the key-value store, or for a mutant of it. */
@@ -69,7 +72,7 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
   }),
   notChecked: [
     "state machines other than the key-value store",
-    "snapshots large enough to be sent in parts",
+    UNCHECKED_SUPERVISION,
     "the Raft group inside the view server, of which only the applied state is compared",
     "a server's view and state in memory while their writes are pending",
     "the expiry of sessions",

@@ -22,6 +22,7 @@ import {
   type Scenario,
   SHORT_TIMEOUTS,
   STORMY,
+  SUPERVISED,
   simulateScenario,
   varyScenario,
 } from "./plan-scenarios.mapping.ts";
@@ -46,6 +47,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     clients: 8,
     seconds: 5,
   },
+  supervised: { config: { keep: 0, batch: 3, synchronisation: [600, 600] }, ...SUPERVISED },
 };
 
 /** Creates the plan for Zab with the key-value store, or for a mutant of it. */
@@ -94,5 +96,5 @@ export const createZabPlan = (subject = zab(keyValue)): ConformancePlan => ({
       },
     });
   }),
-  notChecked: `${NEVER_CHECKED}; snapshots large enough to be sent in parts; the rules of the election that precedes discovery; epochs and a follower's history in memory while their writes are pending`,
+  notChecked: `${NEVER_CHECKED}; the rules of the election that precedes discovery; epochs and a follower's history in memory while their writes are pending`,
 });

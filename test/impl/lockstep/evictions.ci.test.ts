@@ -1,5 +1,5 @@
-// Compares the replicated logs with their specs in runs that evict sessions. A supervisor submits
-// that command on a running node. Here clients do, with any round and any sessions.
+// Compares the replicated logs with their specs in runs that evict sessions. In the setup
+// "supervised", the leader submits that command. Here clients do, with any round and any sessions.
 import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
 import type { ConformanceSetup } from "../../../impl/kit/conformance-plan.mapping.ts";
@@ -59,11 +59,15 @@ test.for(Object.keys(logs) as LogName[])(
     const protocol = (logs[log] as Untyped)(keyValue);
     const commands = { ...protocol.schema.commands, ...evictCommands };
     const plan = createPlan[log]({ ...protocol, schema: { ...protocol.schema, commands } });
+    const { supervised: _, ...setups } = plan.setups;
     let hasEvictedClient = false;
     const onState = (state: Untyped) => {
       hasEvictedClient ||= getEvictions(state).minBirth > 0;
     };
-    for (const { setup, source, label } of listMixedRuns(plan, isLarge ? seedCount(40) : 3)) {
+    for (const { setup, source, label } of listMixedRuns(
+      { ...plan, setups },
+      isLarge ? seedCount(40) : 3,
+    )) {
       const maxSteps = isLarge ? 3_000 : 600;
       expectConformingRun(runSetup(addEvictions(setup, onState), source, { maxSteps }), label);
     }

@@ -8,6 +8,7 @@ import type { LeaderFollowerState } from "../../../../impl/replication/leader-fo
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import type { Store } from "../../../../impl/services/key-value/store.ts";
 import type { LockstepCase } from "../runs.ts";
+import { seedSupervisedBugs } from "./supervised-bugs.ts";
 
 const protocol = leaderFollower(keyValue) as unknown as LeaderFollowerProtocol;
 const { initial, apply, receive } = protocol;
@@ -82,5 +83,9 @@ export const leaderFollowerCase: LockstepCase = {
         },
       },
     }),
+    ...seedSupervisedBugs(createLeaderFollowerPlan, protocol, [
+      "the supervisor drops a field of a command",
+      "a snapshot in chunks loses the expiry of keys",
+    ]),
   },
 };

@@ -6,6 +6,7 @@ import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { createMultiPaxosPlan } from "../../../../impl/services/key-value/multi-paxos-plan.mapping.ts";
 import type { Store } from "../../../../impl/services/key-value/store.ts";
 import type { LockstepCase } from "../runs.ts";
+import { seedSupervisedBugs } from "./supervised-bugs.ts";
 
 const protocol = multiPaxos(keyValue);
 const { receive } = protocol;
@@ -85,5 +86,9 @@ export const multiPaxosCase: LockstepCase = {
     "a snapshot lacks the results for retries": withBug({
       checkpoint: (state) => protocol.checkpoint({ ...state, answered: {} }),
     }),
+    ...seedSupervisedBugs(createMultiPaxosPlan, protocol, [
+      "a streamed checkpoint loses the records between its own",
+      "a streamed snapshot forgets which clients were evicted",
+    ]),
   },
 };

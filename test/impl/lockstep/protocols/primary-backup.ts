@@ -1,10 +1,13 @@
 import { executeUpTo } from "../../../../impl/consensus/primary-backup/operations.ts";
 import { primaryBackup } from "../../../../impl/consensus/primary-backup/primary-backup.ts";
 import type { ServerNode, ServerState } from "../../../../impl/consensus/primary-backup/schema.ts";
-import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import { requestKey } from "../../../../impl/kit/log/sessions.ts";
+import { mutate, type ProtocolMutation, type RequestId } from "../../../../impl/kit/protocol.ts";
+import type { Tagged } from "../../../../impl/kit/schema.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/primary-backup-plan.mapping.ts";
 import type { LockstepCase } from "../runs.ts";
+import { keepSupervisedSetup, seedSupervisedBugs } from "./supervised-bugs.ts";
 
 const protocol = primaryBackup(keyValue);
 const { receive } = protocol;
@@ -76,5 +79,21 @@ export const primaryBackupCase: LockstepCase = {
           ),
       },
     }),
+    "a retry with a later time replaces a command that was forwarded": keepSupervisedSetup(
+      withBug({
+        receive: {
+          Ask: (node, message, from) => {
+            receive.Ask(node, message, from);
+            const { forwarded, numbers } = node.state;
+            const at = numbers[requestKey(message.request as RequestId)];
+            if (at in forwarded)
+              forwarded[at] = { ...forwarded[at], command: message.command as Tagged };
+          },
+        },
+      }),
+    ),
+    ...seedSupervisedBugs(createPrimaryBackupPlan, protocol, [
+      "a part of a snapshot loses its last result",
+    ]),
   },
 };

@@ -3,6 +3,7 @@ import { createRaftPlan } from "../../../../impl/services/key-value/raft-plan.ma
 import { bugs, correctRaft } from "../../consensus/raft.mutants.ts";
 import type { LockstepCase } from "../runs.ts";
 import { classicBugs } from "./raft.mutants.ts";
+import { seedSupervisedBugs } from "./supervised-bugs.ts";
 
 /** The spec never requires a server to do anything, so it allows this bug. A script finds it. */
 const LIVENESS_BUG = "a member that removes itself cannot finish the change";
@@ -17,9 +18,15 @@ export const raftCase: LockstepCase = {
   spec: "raft-disk",
   // The first counts the requests of clients. The second is used only with `changesOnApply`.
   specOnlyFields: ["readsBegun", "server[].appliedIndex"],
-  bugs: Object.fromEntries(
-    mistakes.map(([name, mistake]) => [name, createRaftPlan(mutate(correctRaft, mistake))]),
-  ),
+  bugs: {
+    ...Object.fromEntries(
+      mistakes.map(([name, mistake]) => [name, createRaftPlan(mutate(correctRaft, mistake))]),
+    ),
+    ...seedSupervisedBugs(createRaftPlan, correctRaft, [
+      "a checkpoint begins between the parts of a snapshot",
+      "a streamed snapshot forgets which results were trimmed",
+    ]),
+  },
 };
 
 /** A follower corrupts the value that it passes on to a client. No action of the spec changes. */

@@ -8,6 +8,7 @@ import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import type { Store } from "../../../../impl/services/key-value/store.ts";
 import { createZabPlan } from "../../../../impl/services/key-value/zab-plan.mapping.ts";
 import type { LockstepCase } from "../runs.ts";
+import { seedSupervisedBugs } from "./supervised-bugs.ts";
 
 const protocol = zab(keyValue);
 const { receive } = protocol;
@@ -107,5 +108,9 @@ export const zabCase: LockstepCase = {
         },
       },
     }),
+    ...seedSupervisedBugs(createZabPlan, protocol, [
+      "a checkpoint begins between the parts of a snapshot",
+      "the digest of a new snapshot counts for an earlier index",
+    ]),
   },
 };

@@ -1,0 +1,13 @@
+// Helpers for mappings of protocols whose snapshots may be sent in parts.
+import type { PartMessage } from "../machine/outgoing-transfer.ts";
+import type { Tagged } from "../schema.ts";
+import { type SavedReplica, STREAMED } from "./snapshots.ts";
+
+/** Returns the protocol's own message if this is the last part of a transfer, or else `message`. */
+export const unwrapTransfer = <M extends Tagged>(message: M): M =>
+  message.type === "SnapshotPart"
+    ? ((message as Tagged as PartMessage<M>).message ?? message)
+    : message;
+
+/** Whether a message only stands for earlier parts. Those are compared once they are installed. */
+export const isStreamed = ({ answered }: SavedReplica): boolean => answered === STREAMED.answered;
