@@ -1,6 +1,7 @@
 // Sorts the timers of an application: which are background jobs, and which a schedule waits for.
 
 import type { Actor } from "../run/actor.ts";
+import { PROMPT_WORK_MS } from "../run/background-work.ts";
 import type { Simulation } from "../run/simulation.ts";
 import type { BackgroundJob, VirtualTimer } from "../sandbox/host.ts";
 
@@ -9,10 +10,19 @@ const POOL_PACKAGES = /node_modules[\\/](pg-pool|postgres|tarn|sequelize-pool|ge
 const CRON_PACKAGES = /node_modules[\\/](cron|croner|node-cron|node-schedule|long-timeout)[\\/]/;
 /** A pool's shorter timers are part of connecting. */
 const MIN_IDLE_TIMEOUT_MS = 1000;
+/** A job that sleeps more often than this is taken for a loop with changing delays. */
+const MAX_JOB_SLEEPS = 3;
+
+/** A job that uses `setTimeout`, and so may set its timer again. */
+interface Loop {
+  readonly job: BackgroundJob;
+  readonly delayMs: number;
+  readonly callerFile: string;
+}
 
 export class TimerSorter {
-  /** The jobs that use `setTimeout`, and so may set their timer again, with their delays. */
-  private readonly loops = new Map<BackgroundJob, number>();
+  private readonly loops: Loop[] = [];
+  private sleeps = 0;
   private hasServed = false;
 
   constructor(
@@ -30,7 +40,7 @@ export class TimerSorter {
     // Drivers connect after `setTimeout(0)`. Other requests must not always finish before that.
     if (timer.delayMs === 1 && !timer.repeats) timer.isDueAtOnce = true;
     else if (POOL_PACKAGES.test(callerFile)) this.adoptPoolTimer(timer);
-    else this.adoptOwnTimer(timer, CRON_PACKAGES.test(callerFile));
+    else this.adoptOwnTimer(timer, callerFile);
   }
 
   private adoptPoolTimer(timer: VirtualTimer): void {
@@ -41,29 +51,39 @@ export class TimerSorter {
     );
   }
 
-  private adoptOwnTimer(timer: VirtualTimer, isCron: boolean): void {
+  private adoptOwnTimer(timer: VirtualTimer, callerFile: string): void {
     const { hasFiredEarly, jobFirings } = this.simulation.background;
+    const isCron = CRON_PACKAGES.test(callerFile);
     const startsJob = timer.repeats || !(this.hasServed || hasFiredEarly);
-    if (!isCron) timer.job = this.findLoop(timer) ?? (startsJob ? this.addJob(timer) : undefined);
     timer.continuesJob =
       this.actor.serving.size === 0 && jobFirings.some(({ app }) => app === this.actor.name);
+    if (!isCron)
+      timer.job =
+        this.findLoop(timer, callerFile) ??
+        (startsJob ? this.addJob(timer, callerFile) : undefined);
     // A job would never end, so a schedule does not wait for its next round.
-    if (!this.isRacing && (startsJob || (timer.job !== undefined && hasFiredEarly))) timer.unref();
+    const isNextRound =
+      hasFiredEarly &&
+      (isCron || timer.job !== undefined || (timer.continuesJob && ++this.sleeps > MAX_JOB_SLEEPS));
+    if (!this.isRacing && (startsJob || isNextRound)) timer.unref();
   }
 
-  /** A polling loop sleeps for the same time after each round. */
-  private findLoop({ delayMs, repeats }: VirtualTimer): BackgroundJob | undefined {
-    if (repeats) return undefined;
-    for (const [job, periodMs] of this.loops) {
-      if (periodMs !== delayMs || !job.hasFired) continue;
-      if (!this.actor.timers.some(({ timer }) => timer.job === job)) return job;
-    }
-    return undefined;
+  /** A polling loop sleeps for the same time after each round, or else for a long time. */
+  private findLoop(timer: VirtualTimer, callerFile: string): BackgroundJob | undefined {
+    if (timer.repeats) return undefined;
+    const isLong = timer.delayMs > PROMPT_WORK_MS && this.simulation.background.hasFiredEarly;
+    return this.loops.find(
+      (loop) =>
+        loop.job.hasFired &&
+        (loop.delayMs === timer.delayMs ||
+          (isLong && (timer.continuesJob || loop.callerFile === callerFile))) &&
+        !this.actor.timers.some((pending) => pending.timer.job === loop.job),
+    )?.job;
   }
 
-  private addJob({ delayMs, repeats }: VirtualTimer): BackgroundJob {
+  private addJob({ delayMs, repeats }: VirtualTimer, callerFile: string): BackgroundJob {
     const job = { kind: `${this.entry} ${delayMs}`, hasFired: false };
-    if (!repeats) this.loops.set(job, delayMs);
+    if (!repeats) this.loops.push({ job, delayMs, callerFile });
     return job;
   }
 }

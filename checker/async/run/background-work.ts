@@ -9,7 +9,8 @@
 //   arrive just as it is due, so the clock can move to it while they are under way.
 //
 // A timer can fire early only after its process has been idle with that timer set. A timeout never
-// gets that far, because the call that it guards is in flight until it is cleared.
+// gets that far, because the call that it guards is in flight until it is cleared. The exception is
+// a short timer from a step that started no call, which is a sleep.
 
 import type { BackgroundJob } from "../sandbox/host.ts";
 import type { Actor, PendingTimer } from "./actor.ts";
@@ -24,6 +25,9 @@ import type { Simulation } from "./simulation.ts";
  * which would erase the effects of a race before anything has looked at them.
  */
 export const PROMPT_WORK_MS = 1000;
+
+/** Any call may outlast a timer that is shorter than this. */
+const MAX_SHORT_SLEEP_MS = 100;
 
 /** A job that a schedule has fired early. */
 export interface JobFiring {
@@ -78,7 +82,7 @@ export class BackgroundWork {
     const { job } = pending.timer;
     if (job !== undefined) {
       job.hasFired = true;
-      this.simulation.coverage.warnUnlessEver(true, nameJob(actor, pending), "");
+      this.simulation.coverage.warnUnlessEver(true, nameTimer(actor, pending), "");
       this.probe?.noteFiring(job);
     }
     if (pending === this.#delayed) this.#activityBeforeDelayed = this.describeActivity(actor);
@@ -138,16 +142,30 @@ export class BackgroundWork {
     return `${this.simulation.messages.length} ${actor.serving.size} ${lastTimer?.timer.id}`;
   }
 
-  /** If the actor is idle, the timers that would fire next without a new request are no timeouts. */
+  /** Marks the timers that have turned out to be no timeouts. */
   private releaseTimers(actor: Actor): void {
-    const timers = actor.timers.filter(({ timer }) => !timer.isExpiry);
-    if (timers.every(({ canFireEarly }) => canFireEarly) || !this.isIdle(actor)) return;
+    const timers = actor.timers.filter(({ timer }) => !timer.isExpiry && !timer.isImmediate);
+    if (timers.every(({ canFireEarly }) => canFireEarly)) return;
+    const isIdle = this.isIdle(actor);
+    // Without a new request, this one would fire next.
     const next = findEarliest(timers.filter(({ timer }) => timer.job === undefined));
     for (const pending of timers) {
-      if (pending.canFireEarly || (pending.timer.job === undefined && pending !== next)) continue;
+      const isReleased = pending.timer.job
+        ? isIdle
+        : (isIdle && pending === next) || this.isShortSleep(pending);
+      if (pending.canFireEarly || !isReleased) continue;
       pending.canFireEarly = true;
-      actor.observe(`idle with timer ${pending.timer.id}`);
+      actor.observe(`released timer ${pending.timer.id}`);
     }
+  }
+
+  private isShortSleep({ timer, step }: PendingTimer): boolean {
+    const { simulation } = this;
+    return (
+      timer.delayMs < MAX_SHORT_SLEEP_MS &&
+      step === simulation.step &&
+      step !== simulation.lastSendStep
+    );
   }
 
   private isIdle(actor: Actor): boolean {
@@ -284,5 +302,5 @@ export class BackgroundWork {
 const identifyFiring = ({ history }: Actor, { timer }: PendingTimer): string | undefined =>
   history && `${history.id} ${timer.id}`;
 
-export const nameJob = ({ name }: Actor, { timer }: PendingTimer): string =>
+export const nameTimer = ({ name }: Actor, { timer }: PendingTimer): string =>
   `${timer.repeats ? "an interval" : "a timer"} of ${timer.delayMs} ms in ${name}`;

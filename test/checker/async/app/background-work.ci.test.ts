@@ -102,6 +102,36 @@ describe("a job that was started with the server", () => {
     expect(seen).toEqual(new Set(["job", "done"]));
   });
 
+  test.each([
+    ["2000 + 1000 * Math.random()", undefined],
+    ["(delay *= 2)", undefined],
+    ["100 + 100 * Math.random()", expect.any(Array)],
+  ])("does not run forever if it polls after %s ms", async (delay, warnings) => {
+    const main = `let delay = 1000; const answer = () => store.add("job");
+      (async () => { for (;;) { await sleep(${delay}); await store.take("job") } })()`;
+    const result = await search(main);
+    expect([result.verdict, result.warnings]).toEqual(["verified", warnings]);
+  });
+
+  test("of a cron package is named, and races once the clock is near its time", async () => {
+    const entry = writeApp({
+      "main.cjs": `${PRELUDE} ${FINISH} require("cron")(finish); const answer = finish`,
+      "node_modules/cron/index.js": `const wait = (module.exports = (job) =>
+        setTimeout(() => { if (Date.now() % 60_000 === 0) job(); wait(job) }, 60_000 - (Date.now() % 60_000)))`,
+    });
+    const sendAfter = (waitMs: number) =>
+      explore(async (world) => {
+        let count = 0;
+        const store = world.remote("store", { count: () => count, add: () => ++count });
+        const app = world.app("a", entry, { replace: { store } });
+        if (waitMs > 0) await world.settled(waitMs);
+        await world.together([app.request("POST /")]);
+        assert(count === 1, "done twice");
+      }, EXHAUSTIVE);
+    expect((await sendAfter(0)).warnings?.join()).toContain("a timer of 60000 ms in a");
+    expect(await sendAfter(59_500)).toMatchObject({ verdict: "violated", cut: 0 });
+  });
+
   test.each([0, 1, 2])("fires at most as often as firings: %i allows", async (firings) => {
     const counts = new Set<number>();
     const { warnings } = await search(
@@ -183,6 +213,17 @@ describe("a timer that a request sets", () => {
     expect(await outcomes(1)).toContain("done,done");
   });
 
+  test("can end a short sleep although its process is never idle", async () => {
+    const main = `let requests = 0; const answer = async () => {
+      if (++requests === 1) return store.add("slow");
+      await sleep(5);
+      await store.add("after the sleep");
+    }`;
+    const seen = new Set<string>();
+    await search(main, { targets: ["a", "a"], check: (items) => seen.add(items.join()) });
+    expect(seen).toContain("after the sleep,slow");
+  });
+
   test("does not fire as a timeout while its call is in flight", async () => {
     const main = `const answer = async (_, response) => {
       const timeout = setTimeout(() => { response.statusCode = 503; store.add("timeout") }, 50);
@@ -240,7 +281,7 @@ test("a timer for metrics fires at each point of its process, in one schedule ea
 test.each([
   [
     "a job",
-    `let n = 0; setInterval(() => store.add("job " + n), 100); const answer = async () => { n++; await store.add("x"); n++ }`,
+    `let n = 0; setInterval(() => store.add("job " + n), 100); const answer = () => { n++; return store.add("x") }`,
   ],
   [
     "a sleep",
