@@ -12,6 +12,8 @@ export const DISTINCT_TIMESTAMPS = "no two transactions get the same timestamp f
 export const BEGIN_ORDER =
   "transactions get their timestamps in the order of their first statements, not of their BEGINs";
 export const COLLATION_C = "text sorts and changes case as in the collation C";
+export const ROW_SECURITY =
+  "row security applies only if the URL or SET ROLE names a role of the schema";
 export const ONE_SEED = "PostgreSQL's random values are those of one seed";
 
 export const ASSUMPTIONS: readonly string[] = [
@@ -37,6 +39,7 @@ export interface SchemaFacts {
   readonly volatileFunctions: readonly string[];
   readonly randomFunctions: readonly string[];
   readonly tablesWithTriggers: readonly string[];
+  readonly tablesWithPolicies: readonly string[];
   readonly tablesWithRandomDefaults: readonly string[];
   /** The columns that have the database's default collation. */
   readonly textColumns: readonly string[];
@@ -58,6 +61,7 @@ export const SCHEMA_FACTS_SQL: string = `
     array(select lower(proname) from functions where prosrc ~* '${RANDOM_CALL}') as "randomFunctions",
     array(select name from tables join pg_trigger on tgrelid = tables.oid where not tgisinternal)
       as "tablesWithTriggers",
+    array(select name from tables join pg_policy on polrelid = tables.oid) as "tablesWithPolicies",
     array(select name from tables join pg_attrdef on adrelid = tables.oid
       where pg_get_expr(adbin, adrelid) ~* '${RANDOM_CALL}') as "tablesWithRandomDefaults",
     array(select distinct lower(attname) from tables join pg_attribute on attrelid = tables.oid
@@ -99,6 +103,7 @@ export const listTouchedAssumptions = (shape: string, schema: SchemaFacts): stri
     ...(hasSeveralParts ? [RUNS_ALONE] : []),
     ...(overlap(ordered, schema.textColumns) ? [COLLATION_C] : []),
     ...(isRandom ? [ONE_SEED] : []),
+    ...(overlap(sql.match(WORD) ?? [], schema.tablesWithPolicies) ? [ROW_SECURITY] : []),
   ];
 };
 

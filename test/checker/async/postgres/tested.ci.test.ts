@@ -19,6 +19,7 @@ import {
   NO_TIMEOUTS,
   ONE_SEED,
   ORDERED_STARTUP,
+  ROW_SECURITY,
   RUNS_ALONE,
 } from "../../../../checker/async/postgres/assumptions.ts";
 import { writeApp } from "../app/write-app.ts";
@@ -30,6 +31,8 @@ const postgres = realPostgres(`
   create table bookings (room int unique references rooms on delete cascade);
   insert into bookings values (2);
   create table "Guests" (id uuid default gen_random_uuid());
+  create table notes (author name);
+  create policy own on notes using (author = current_user);
   create table stays (nights int);
   create table audit (nights int);
   create function record_stay() returns trigger language plpgsql
@@ -240,6 +243,7 @@ test.each([
   ["select id from rooms order by rooms.name desc", [COLLATION_C]],
   ["select lower('É')", [COLLATION_C]],
   ['insert into "Guests" default values', [ONE_SEED]],
+  ["table notes", [ROW_SECURITY]],
   ["select random() < 2", [ONE_SEED]],
 ])("{%s} touches the assumptions %j", async (statement, texts) => {
   const { touchedAssumptions } = await checkProgram([statement]);
