@@ -8,7 +8,7 @@
 import { type Domain, type Fields, type Id, listOf, mapOf, optional, range, type Spec, spec } from "../language/index.ts";
 
 /** The action that this form adds. */
-interface ApplyEntry {
+export interface ApplyEntry {
   applyEntry: { r: Id<"replica">; index: number; command: number };
 }
 
