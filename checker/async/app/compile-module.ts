@@ -11,6 +11,7 @@ import type * as Esbuild from "esbuild";
 import { sourceFinders } from "../sandbox/call-site.ts";
 import { findPackageName, findPackageType, findTsconfig, isTypeScript } from "./project-files.ts";
 import {
+  createFunctionConstructor,
   IMPORT_FUNCTION,
   type ModuleInterface,
   parseSource,
@@ -51,6 +52,8 @@ export type CompiledModule = CompiledCommonJs | CompiledEsModule;
 
 const COMMENT_LINE = /^[ \t]*(\/\/.*|\* .*|\/\*.*?\*\/)/gm;
 const DYNAMIC_IMPORT = /\bimport\s*\(/;
+/** Packages write `new Function("s", "return import(s)")` to hide an import from TypeScript. */
+const HIDDEN_IMPORT = /\bFunction\([^)]{0,200}\bimport\(/;
 
 /** Jest runs a test in a context of its own, and only the globals of that context are virtual. */
 const listContextExtensions = (): object[] =>
@@ -72,12 +75,22 @@ const listContextExtensions = (): object[] =>
       ];
 
 /** The code of `expression` must start on its second line, which counts as line 1. */
-const compileInScope = <T>(scope: readonly string[], expression: string, filename: string): T =>
-  compileFunction(`var {${scope}} = arguments[0]; return ${expression}`, [], {
-    filename,
-    lineOffset: -1,
-    contextExtensions: listContextExtensions(),
-  }) as T;
+const compileInScope = <T>(
+  names: readonly string[],
+  expression: string,
+  filename: string,
+): ((this: unknown, scope: Scope) => T) => {
+  const hidesImports = HIDDEN_IMPORT.test(expression);
+  const run = compileFunction(
+    `var {${names}} = arguments[0]${hidesImports ? ", Function = arguments[1]" : ""}; return ${expression}`,
+    [],
+    { filename, lineOffset: -1, contextExtensions: listContextExtensions() },
+  ) as (this: unknown, scope: Scope, functionConstructor?: unknown) => T;
+  if (!hidesImports) return run;
+  return function (scope) {
+    return run.call(this, scope, createFunctionConstructor(filename, scope[IMPORT_FUNCTION]));
+  };
+};
 
 /** Returns the format that Node gives the file, or undefined if that depends on its syntax. */
 export const findDeclaredFormat = (file: string): CompiledModule["format"] | undefined => {

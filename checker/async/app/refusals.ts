@@ -33,7 +33,11 @@ const ESCAPING_BUILTINS: readonly (readonly [RegExp, string])[] = [
   [/^fs\./, "node:fs"],
 ];
 
-/** Node throws this for an `import()` in code that `eval` or `new Function` compiled. */
+const NETWORK_OPERATION = /^(a network|a DNS|a request of|a write to a socket|fetch)/;
+const NETWORK_ADVICE =
+  "An application reaches only the url of realPostgres, other applications and the origins of fakeFetch. Set its addresses in the option env, if it is one of those.";
+
+/** Node throws this for an `import()` in code that `eval` compiled. */
 const EVALUATED_IMPORT = "A dynamic import callback was not specified";
 
 export class Refusals {
@@ -85,7 +89,8 @@ export class Refusals {
   /** Says how to do without the real I/O that the running code is starting. */
   adviseOnEscape(operation: string): string {
     const [, builtin] = ESCAPING_BUILTINS.find(([pattern]) => pattern.test(operation)) ?? [];
-    return this.suggestReplacement(listApplicationFrames(), builtin);
+    const suggestion = this.suggestReplacement(listApplicationFrames(), builtin);
+    return NETWORK_OPERATION.test(operation) ? `${NETWORK_ADVICE} ${suggestion}` : suggestion;
   }
 
   /** Returns an error in place of a failure that says nothing about the order of events. */
@@ -102,7 +107,9 @@ export class Refusals {
       message: `${message.replace(/\.$/, "")}. ${explanation}`.trimEnd(),
     });
     if (isOwnFailure && message.includes(EVALUATED_IMPORT))
-      return reject("import() is not supported in eval or new Function. Replace that module.");
+      return reject(
+        "import() is not supported in eval. Give that module a stand-in with the option replace.",
+      );
     if (latest !== undefined) {
       if (message.includes(latest.message)) return { ...failure, kind: "invalid" };
       const isRecent = !latest.wasStarting || this.isStarting;

@@ -14,6 +14,7 @@
 import { createRequire } from "node:module";
 import type * as Parser from "@babel/parser";
 import type * as Types from "@babel/types";
+import { runOutside } from "../sandbox/host.ts";
 
 /** What a module takes from one other module. */
 export interface ModuleRequest {
@@ -94,6 +95,18 @@ export const redirectDynamicImports = (file: string, code: string): string => {
   starts.sort((a, b) => a - b);
   const ends = [0, ...starts.map((start) => start + "import".length)];
   return ends.map((end, i) => code.slice(end, starts[i])).join(IMPORT_FUNCTION);
+};
+
+/** Creates a `Function` whose functions use a module's own `import()`. */
+export const createFunctionConstructor = (file: string, importModule: unknown): unknown => {
+  const compile = (args: string[]): object => {
+    const code = runOutside(() => redirectDynamicImports(file, `(${Function(...args)})`));
+    return Function(IMPORT_FUNCTION, `return ${code}`)(importModule);
+  };
+  return new Proxy(Function, {
+    apply: (_, _self, args) => compile(args),
+    construct: (_, args) => compile(args),
+  });
 };
 
 /** Returns the code of an expression whose value is the generator function. */

@@ -72,6 +72,9 @@ export const resourceHook: asyncHooks.AsyncHook = asyncHooks.createHook({
       return;
     }
     if (!REAL_RESOURCES.has(type)) return;
+    // A port with a listener would keep the process alive after the search has reported it.
+    if (type === "MESSAGEPORT" && host.application !== undefined)
+      host.onRunEnd?.(() => (resource as { close(): void }).close());
     if (type === "ZLIB") adoptZlibHandle(host, resource);
     else if (isCryptoJob(type)) adoptCryptoJob(host, resource);
     else if (isReadingBlob(type)) host.awaitRealWork(runOutside(waitForRealImmediates));

@@ -49,6 +49,13 @@ test.each<[string, Record<string, string>]>([
     },
   ],
   [
+    "an import that is hidden from compilers",
+    {
+      "main.cjs": `const load = new Function("name", "return import(name)"); const answer = async () => (await load("./b.mjs")).next()`,
+      "b.mjs": COUNTER,
+    },
+  ],
+  [
     "a computed require",
     {
       "main.cjs": `const answer = require(__dirname + "/lib/" + require("fs").readdirSync("lib")[0]).next`,
@@ -268,8 +275,14 @@ test.each([
   ["a missing module", `require("./absent")`, "a cannot be loaded: Cannot find module './absent'"],
   ["a syntax error", "let let let", "main.cjs:1:"],
   ["a native addon", `require("./addon.node")`, "the native addon"],
+  ["a missing export", `import("./a.mjs")`, "does not provide an export named 'absent'"],
+  ["an import in eval", `const answer = () => eval('import("node:os")')`, "not supported in eval"],
   ["a file that never listens", "return", "a started, but never listened"],
 ])("%s is an error", async (_, main, message) => {
-  const { verdict, seen } = await ask({ "main.cjs": main, "addon.node": "" });
+  const { verdict, seen } = await ask({
+    "main.cjs": main,
+    "addon.node": "",
+    "a.mjs": `import { absent } from "./a.mjs"`,
+  });
   expect([verdict, seen]).toEqual(["error", expect.stringContaining(message)]);
 });
