@@ -6,6 +6,7 @@ export const ORDERED_STARTUP =
   'applications start in one order, without faults (startup: "racing" lifts this)';
 export const RUNS_ALONE =
   "a SQL statement, with its functions and triggers, runs alone until it ends or waits for a lock";
+/** `lock_timeout` is about nothing else, so setting it does not touch this. */
 export const NO_TIMEOUTS = "PostgreSQL's own timeouts fire only while a statement waits for a lock";
 export const ARRIVAL_ORDER = "waiters get a lock in their order of arrival";
 export const DISTINCT_TIMESTAMPS = "no two transactions get the same timestamp from PostgreSQL";
@@ -31,7 +32,7 @@ export const ASSUMPTIONS: readonly string[] = [
 
 /** These two patterns are used both here and in SQL. */
 const RANDOM_CALL = String.raw`(random(_normal|_uuid|_bytes)?|uuid_generate_v\d|uuidv\d|gen_salt)"?\s*\(`;
-const TIMEOUT_SETTING = String.raw`(statement|lock|transaction|session)_timeout[^a-z0-9]+(to[^a-z0-9]+)?[1-9]\w*`;
+const TIMEOUT_SETTING = String.raw`(statement|transaction|session)_timeout[^a-z0-9]+(to[^a-z0-9]+)?[1-9]\w*`;
 
 /** Lists of names in lower case. */
 export interface SchemaFacts {

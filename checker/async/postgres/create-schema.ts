@@ -105,8 +105,8 @@ const runMigrations = async (
   const preload = join(folder, "virtual-date.cjs");
   writeFileSync(preload, PRELOAD);
   const { env } = process;
-  const { NODE_OPTIONS } = env;
-  env.NODE_OPTIONS = `${NODE_OPTIONS ?? ""} --require ${JSON.stringify(preload)}`;
+  const flag = ` --require ${JSON.stringify(preload)}`;
+  env.NODE_OPTIONS = (env.NODE_OPTIONS ?? "") + flag;
   try {
     // In a context of their own, these connections do not count as real ones that a scenario may use.
     await contexts.run(
@@ -115,8 +115,9 @@ const runMigrations = async (
       `postgres://${SUPERUSER}:${password}@127.0.0.1:${port}/${DATABASE}`,
     );
   } finally {
-    if (NODE_OPTIONS === undefined) delete env.NODE_OPTIONS;
-    else env.NODE_OPTIONS = NODE_OPTIONS;
+    // The migrations of another database may have added their own flag meanwhile.
+    env.NODE_OPTIONS = env.NODE_OPTIONS?.replace(flag, "") ?? "";
+    if (env.NODE_OPTIONS === "") delete env.NODE_OPTIONS;
   }
   if ((await backend.query("select relid from pg_stat_user_tables")).length === 0)
     throw new Error(

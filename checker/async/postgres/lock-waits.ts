@@ -96,6 +96,10 @@ export class LockWaits {
     const { simulation, actor, connections, definitions } = this.database;
     const waiter = connections.get(id)!.runningStatement!;
     if (this.blocked.size > 1) simulation.assume(ARRIVAL_ORDER, { statement: waiter.sql });
+    if (definitions.listReached(waiter.sql).some(({ body }) => /\block_timeout\b/i.test(body)))
+      simulation.assume("a lock_timeout does not fire within the function that sets it", {
+        statement: waiter.sql,
+      });
     const holder = [...connections.values()]
       .flatMap((other) => (other.id === id ? [] : other.transaction))
       .find((statement) => mayDeadlockInside(waiter, statement, definitions));

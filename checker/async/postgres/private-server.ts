@@ -106,6 +106,15 @@ const startSupervisor = async (found: string, folder: string, port: number, pass
   }
 };
 
+const getAdvice = (): string => {
+  if (!hasUserName())
+    return "It needs a name for this user id. Install libnss-wrapper, or add the id to /etc/passwd.";
+  const access = isRoot()
+    ? "Under root it runs as nobody, who must be able to read its files. "
+    : "";
+  return `${access}QUORATE_PG_BIN can name the folder of another installation.`;
+};
+
 export const startPrivateServer = async (attempt = 1): Promise<ServerAddress> => {
   const found = findBinaries();
   const port = await findFreePort();
@@ -121,12 +130,8 @@ export const startPrivateServer = async (attempt = 1): Promise<ServerAddress> =>
       // Another test worker may have taken the port meanwhile.
       if (log.includes("TCP/IP sockets") && attempt < MAX_START_ATTEMPTS)
         return startPrivateServer(attempt + 1);
-      const advice = hasUserName()
-        ? "QUORATE_PG_BIN can name the folder of another installation."
-        : "It needs a name for this user id. Install libnss-wrapper, or add the id to /etc/passwd.";
-      throw new Error(
-        `PostgreSQL of ${binaries} did not start in ${folder}${isRoot() ? ", as the user nobody" : ""}: ${log.trim()}\n${advice}`,
-      );
+      const reason = log.replace(/^ERROR: ld\.so.*\n/gm, "").trim();
+      throw new Error(`PostgreSQL of ${found} did not start: ${reason}\n${getAdvice()}`);
     }
     await new Promise((wake) => realTimers.setTimeout(wake, POLL_MS));
   }

@@ -6,7 +6,7 @@ import { SEAL_SQL } from "./catalog.ts";
 import { createSchema, DATABASE, type Schema } from "./create-schema.ts";
 import { Definitions } from "./definitions.ts";
 import { startPrivateServer } from "./private-server.ts";
-import { findRealClockInSchema, type RealClockUse } from "./real-clock.ts";
+import { findPassedDates, findRealClockInSchema, type RealClockUse } from "./real-clock.ts";
 import { StepFile } from "./step-file.ts";
 import { readTimestampColumns, TimestampOrder } from "./timestamp-order.ts";
 
@@ -26,6 +26,8 @@ export interface Template {
   /** The roles that the schema created without LOGIN. */
   readonly rolesWithoutLogin: readonly string[];
   readonly realClockUses: readonly RealClockUse[];
+  /** The columns with a date between the real present and the virtual one. */
+  readonly passedDates: readonly string[];
   /** Replaces the database by a new copy. */
   copy(): Promise<void>;
 }
@@ -49,6 +51,7 @@ export const createTemplate = async (schema: Schema): Promise<Template> => {
     hasRowSecurity: (await backend.query("select oid from pg_policy")).length > 0,
     rolesWithoutLogin: (await backend.query(ALLOW_LOGINS_SQL)) as string[],
     realClockUses: await findRealClockInSchema(backend, definitions, schemaSql),
+    passedDates: await findPassedDates(backend),
   };
   const [owner] = await backend.query(
     "select datdba::regrole from pg_database where datname = current_database()",

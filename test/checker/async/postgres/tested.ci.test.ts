@@ -235,7 +235,7 @@ test("a statement is named only if it fails with all values, and not for an earl
 test.each([
   ["update rooms set name = 'x' where id = 1", []],
   ["select name from rooms where name = 'order by name' order by id", []],
-  ["set lock_timeout = 0", []],
+  ["set statement_timeout = 0", []],
   ["update rooms set name = 'x'", [RUNS_ALONE]],
   ["select from rooms for update", [RUNS_ALONE]],
   ["select book(1)", [RUNS_ALONE]],
@@ -253,8 +253,8 @@ test.each([
 });
 
 test("a timeout is printed with its setting, whether a statement or the URL sets it", async () => {
-  expect(scenarioText(await checkProgram(["set lock_timeout to '20s'"]))).toMatch(
-    `${NO_TIMEOUTS}\n             {set lock_timeout to '20s'}\n`,
+  expect(scenarioText(await checkProgram(["set statement_timeout to '20s'"]))).toMatch(
+    `${NO_TIMEOUTS}\n             {set statement_timeout to '20s'}\n`,
   );
   const { touchedAssumptions } = await check(({ db }) =>
     runProgram(`${db.url}?statement_timeout=30000`, ["select 1"]),

@@ -11,6 +11,7 @@ const postgres = realPostgres(async (url) => {
     `create table docs (n int, updated timestamptz(3) default now());
     insert into docs values (0);
     create table ledger (id serial, at timestamptz default now());
+    create table coupons as select date '2029-12-31' as expires;
     create table seeds (at timestamptz default current_timestamp);
     insert into seeds values (default), ('${new Date().toISOString()}'), ('${dateInChild}')`,
   ]);
@@ -28,6 +29,17 @@ test("seeds get the virtual date from a default, from Date, and in a child proce
   expect(await listOutcomes(postgres, [["select distinct at::text from seeds"]])).toEqual([
     "2030-01-01 00:00:00+00",
   ]);
+});
+
+test.runIf(Date.now() < Date.UTC(2029, 11, 30)).each([
+  ["select from coupons where expires > now()", [expect.stringContaining("expires has not come")]],
+  ["select expires from coupons", undefined],
+])("with a seed that expires in 2029, {%s} gives the warnings %j", async (sql, expected) => {
+  const { warnings } = await explore(
+    async (world) => void (await runProgram(postgres.attach(world).url, [sql])),
+    OPTIONS,
+  );
+  expect(warnings).toEqual(expected);
 });
 
 /** Two clients each add 1, unless the row has changed since they read it. */
