@@ -45,4 +45,16 @@ export const conformancePlans: Readonly<Record<string, () => Promise<Conformance
     (
       await import("../../impl/partitioning/hash-partitioning/hash-partitioning-plan.mapping.ts")
     ).createHashPartitioningPlan(),
+  "lamport-mutex": async () =>
+    (await import("../../impl/clocks/lamport-mutex-plan.mapping.ts")).createLamportMutexPlan(),
+  gossip: async () =>
+    (await import("../../impl/dissemination/gossip-plan.mapping.ts")).createGossipPlan(),
+  "byzantine-broadcast": async () =>
+    (
+      await import("../../impl/consensus/byzantine-broadcast-plan.mapping.ts")
+    ).createByzantineBroadcastPlan(),
+  "deadlock-detection": async () =>
+    (
+      await import("../../impl/transactions/deadlock-detection-plan.mapping.ts")
+    ).createDeadlockDetectionPlan(),
 };

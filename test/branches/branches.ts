@@ -20,6 +20,10 @@ export const PROTOCOL_SOURCES: Readonly<Record<string, string>> = {
   paxos: "consensus/paxos.ts",
   "multi-leader": "replication/multi-leader.ts",
   "hash-partitioning": "partitioning/hash-partitioning/*.ts",
+  "lamport-mutex": "clocks/lamport-mutex.ts",
+  gossip: "dissemination/gossip.ts",
+  "byzantine-broadcast": "consensus/byzantine-broadcast.ts",
+  "deadlock-detection": "transactions/deadlock-detection.ts",
 };
 
 /** A file in Istanbul's format. `b` counts how often each arm of each branch point was taken. */

@@ -62,12 +62,6 @@ export const FOLLOWED: readonly FollowedRow[] = [
     leftOut: "crashes; a second write; timeouts; nodes that stand in",
   },
   {
-    names: ["byzantine-broadcast"],
-    record: "byzantine-broadcast",
-    moreFaults: "a sender that lies",
-    leftOut: "a correct sender; a second broadcast",
-  },
-  {
     names: ["bully-election"],
     record: "bully-election",
     leftOut: "syncs of several records at once; liveness",
@@ -76,30 +70,6 @@ export const FOLLOWED: readonly FollowedRow[] = [
     names: ["ring-election"],
     record: "ring-election",
     leftOut: "crashes; messages that are sent again",
-  },
-  {
-    names: ["gossip"],
-    record: "gossip",
-    leftOut:
-      "more than two updates of one key; deletions; when a rumour stops; modes other than `push-pull`",
-  },
-  {
-    names: ["lamport-mutex"],
-    record: "lamport-mutex",
-    leftOut: "messages that are sent again; a second request of a node",
-  },
-  {
-    names: ["deadlock-detection"],
-    part: "probes",
-    record: "deadlock-detection-probes",
-    leftOut: "more than two transactions; shared locks; clients that time out",
-  },
-  {
-    names: ["deadlock-detection"],
-    part: "central",
-    record: "deadlock-detection-central",
-    leftOut:
-      "more than two transactions; shared locks; clients that time out; `--detection timeouts` is not compared with a spec",
   },
 ];
 
@@ -343,13 +313,22 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["textServer", "textSite"],
-    test: "impl/replication/operational-transform.test.ts",
-    record: "operational-transform-server",
-    runs: ALL_RUNS,
-    size: "2 sites, one edit each",
-    faults: NONE,
-    bugs: ["the server does not transform a change"],
-    leftOut: "edits of several characters; the server's text; the contents of edits in flight",
+    test: "impl/replication/operational-transform-conformance.test.ts",
+    spec: "operational-transform-server",
+    runs: "random",
+    size: "3 to 5 sites, 6 edits each",
+    faults: "lost, duplicated, reordered and late messages",
+    observed: "every text and revision; the server's changes; each site's sent and pending change",
+    actions: "all 3",
+    bugs: [
+      "the server does not transform a change",
+      "the server applies a late duplicate",
+      "a site does not transform its pending change",
+      "a site does not transform its buffered change",
+      "a site applies an update that leaves a gap",
+    ],
+    leftOut:
+      "edits of several characters, and buffered edits other than one insertion, which are tested only for convergence",
   },
   ...(["lamport", "vector", "hybrid"] as const).map((kind) => ({
     names: [`${kind}Clock`],

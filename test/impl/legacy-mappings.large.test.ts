@@ -11,9 +11,11 @@
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../checker/conform/conforms.ts";
 import { conformance } from "../../checker/testing/protocol/conformance.ts";
+import { lamportMutex } from "../../impl/clocks/lamport-mutex.ts";
 import { paxosCommit } from "../../impl/commit/paxos-commit.ts";
 import { threePhaseCommit } from "../../impl/commit/three-phase-commit/three-phase-commit.ts";
 import type { Ballot } from "../../impl/consensus/ballot.ts";
+import { byzantineBroadcast } from "../../impl/consensus/byzantine-broadcast.ts";
 import { multiPaxos } from "../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../impl/consensus/multi-paxos/schema.ts";
 import { paxos } from "../../impl/consensus/paxos.ts";
@@ -21,12 +23,17 @@ import { primaryBackup } from "../../impl/consensus/primary-backup/primary-backu
 import { advanceCommitIndex } from "../../impl/consensus/raft/replication.ts";
 import type { RaftNode } from "../../impl/consensus/raft/state.ts";
 import { zab } from "../../impl/consensus/zab/zab.ts";
+import { gossip } from "../../impl/dissemination/gossip.ts";
 import { resolveConfig } from "../../impl/kit/config.ts";
 import { createPureCore } from "../../impl/kit/create-core.ts";
 import { lastIndex } from "../../impl/kit/log/log.ts";
 import { mutate, type Protocol } from "../../impl/kit/protocol.ts";
 import type { Schema } from "../../impl/kit/schema.ts";
+import { byzantineBroadcastMapping } from "../../impl/legacy/byzantine-broadcast.mapping.ts";
+import { deadlockDetectionMapping } from "../../impl/legacy/deadlock-detection.mapping.ts";
+import { gossipMapping } from "../../impl/legacy/gossip.mapping.ts";
 import { hashPartitioningMapping } from "../../impl/legacy/hash-partitioning.mapping.ts";
+import { lamportMutexMapping } from "../../impl/legacy/lamport-mutex.mapping.ts";
 import { leaderFollowerMapping } from "../../impl/legacy/leader-follower.mapping.ts";
 import { multiLeaderMapping } from "../../impl/legacy/multi-leader.mapping.ts";
 import { multiPaxosMapping } from "../../impl/legacy/multi-paxos.mapping.ts";
@@ -44,18 +51,23 @@ import { multiLeader } from "../../impl/replication/multi-leader.ts";
 import { sloppyQuorum } from "../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import { createSystem } from "../../impl/runtime/system/system.ts";
 import { keyValue } from "../../impl/services/key-value/key-value.ts";
+import { deadlockDetection } from "../../impl/transactions/deadlock-detection.ts";
+import { lamportMutex as lamportMutexSpec } from "../../specs/clocks/lamport-mutex.ts";
 import { paxosCommit as paxosCommitSpec } from "../../specs/commit/paxos-commit-faults.ts";
 import { threePhaseCommit as threePhaseCommitSpec } from "../../specs/commit/three-phase-commit/non-blocking.ts";
+import { byzantineBroadcast as byzantineBroadcastSpec } from "../../specs/consensus/byzantine-broadcast.ts";
 import { multiPaxos as multiPaxosSpec } from "../../specs/consensus/multi-paxos.ts";
 import { paxos as paxosSpec } from "../../specs/consensus/paxos.ts";
 import { primaryBackup as primaryBackupSpec } from "../../specs/consensus/primary-backup-faults.ts";
 import { raft as raftSpec } from "../../specs/consensus/raft/raft.ts";
 import { zab as zabSpec } from "../../specs/consensus/zab-recovery.ts";
+import { gossip as gossipSpec } from "../../specs/dissemination/gossip.ts";
 import { instance } from "../../specs/language/index.ts";
 import { hashPartitioning as hashPartitioningSpec } from "../../specs/partitioning/hash-partitioning.ts";
 import { leaderFollower as leaderFollowerSpec } from "../../specs/replication/high-water-mark.ts";
 import { multiLeader as multiLeaderSpec } from "../../specs/replication/multi-leader.ts";
 import { sloppyQuorum as sloppyQuorumSpec } from "../../specs/replication/sloppy-quorum.ts";
+import { deadlockDetection as deadlockDetectionSpec } from "../../specs/transactions/deadlock-detection.ts";
 import { correctRaft as raft } from "./consensus/raft.mutants.ts";
 import { recordByRecord } from "./kit/record-by-record.ts";
 
@@ -432,6 +444,162 @@ describe("hashPartitioningMapping", () => {
     mutants: {
       "a key is confirmed before it is on disk": {
         mistake: { early: ["Imported"] },
+        foundBy: "followed",
+      },
+    },
+  });
+});
+
+describe("lamportMutexMapping", () => {
+  const acquire = { type: "acquire", owner: "x" } as const;
+  const release = { type: "release", owner: "x" } as const;
+  conformance({
+    protocol: lamportMutex,
+    config: { patience: [300, 300] },
+    spec: lamportMutexSpec,
+    mapping: (target, { nodes }) => lamportMutexMapping(target, nodes),
+    followed: {
+      "two nodes ask, and one leaves": {
+        constants: { processes: 2, maxClock: 8 },
+        nodes: 2,
+        clients: [
+          [
+            ["a", acquire],
+            ["a", release],
+          ],
+          [["b", acquire]],
+        ],
+        takes: ["ask", "acknowledge", "receiveAcknowledgement", "enter", "leave", "forget"],
+      },
+    },
+    mutants: {
+      "a node forgets the requests of others": {
+        mistake: {
+          apply: {
+            Received: (state, record) => {
+              lamportMutex.apply.Received(state, record);
+              state.process.peers[record.from].request = 0;
+            },
+          },
+        },
+        foundBy: "followed",
+      },
+    },
+  });
+});
+
+describe("gossipMapping", () => {
+  const putAt = (now: number) => ({ type: "put", key: "x", value: `v${now}`, now }) as const;
+  conformance({
+    protocol: gossip,
+    spec: gossipSpec,
+    mapping: (target, { nodes }) => gossipMapping("x")(target, nodes),
+    followed: {
+      "two updates, one crash": {
+        constants: { nodes: 2, updates: 2, antiEntropy: "push-pull" },
+        nodes: 2,
+        clients: [
+          [
+            ["a", putAt(1)],
+            ["b", putAt(2)],
+          ],
+        ],
+        timers: 2,
+        crashes: 1,
+        takes: ["update", "compare"],
+      },
+    },
+    mutants: {
+      "an old rumour is believed": {
+        mistake: { receive: { Rumour: (node, { item }) => node.append({ type: "Stored", item }) } },
+        foundBy: "followed",
+      },
+    },
+  });
+});
+
+describe.each(["probes", "central"] as const)("deadlockDetectionMapping with %s", (detection) => {
+  const lock = (transaction: string, key: string) =>
+    ({ type: "lock", transaction, key, mode: "exclusive" }) as const;
+  const release = (transaction: string) => ({ type: "release", transaction }) as const;
+  conformance({
+    protocol: deadlockDetection,
+    spec: deadlockDetectionSpec,
+    mapping: (target, { nodes }) => deadlockDetectionMapping(detection)(target, nodes),
+    followed: {
+      [`two transactions lock crosswise, ${detection}`]: {
+        constants: { programs: ["w(x) w(y)", "w(y) w(x)"], sites: ["x", "y"], detection },
+        nodes: 2,
+        config: { detection },
+        clients: [
+          [
+            ["a", lock("t1", "x")],
+            ["b", lock("t1", "y")],
+            ["a", release("t1")],
+            ["b", release("t1")],
+          ],
+          [
+            ["b", lock("t2", "y")],
+            ["a", lock("t2", "x")],
+            ["a", release("t2")],
+            ["b", release("t2")],
+          ],
+        ],
+        timers: 2,
+        // Disable lock timeouts, because these scripted clients would continue without their lock.
+        allows: ({ action, args }) => action !== "timer" || !args.timer.includes("patience"),
+        takes: ["lock", "commit", detection === "probes" ? "abortSelf" : "abortVictim"],
+      },
+    },
+    mutants: {
+      "whoever waits is a victim": {
+        mistake: {
+          expire: { search: (node) => node.send(node.self, { type: "Victim", transaction: "t2" }) },
+        },
+        foundBy: "followed",
+      },
+    },
+  });
+});
+
+describe("byzantineBroadcastMapping", () => {
+  const withLiar = mutate(byzantineBroadcast, {
+    start: (node) => {
+      if (node.self !== "d") return byzantineBroadcast.start?.(node);
+      // Which of the two values a node believes is up to the network.
+      for (const value of ["0", "1"]) {
+        node.sendAll(["a", "b", "c"], { type: "Send", name: "n", value });
+        for (const type of ["Echo", "Ready"] as const)
+          node.sendAll(["a", "b", "c"], { type, sender: "d", name: "n", value });
+      }
+    },
+  });
+
+  conformance({
+    protocol: withLiar,
+    spec: byzantineBroadcastSpec,
+    mapping: (target, { nodes }) => byzantineBroadcastMapping(target, nodes),
+    followed: {
+      "four nodes, and the sender lies": {
+        constants: { nodes: 4, faulty: 1, lyingSender: true },
+        nodes: 4,
+        clients: [],
+        timers: 2,
+        crashes: 1,
+        walks: 40,
+        takes: ["echo", "getReady", "deceivedGetReady", "deliver", "deceivedDeliver"],
+      },
+    },
+    mutants: {
+      "a node that is ready counts twice": {
+        mistake: {
+          receive: {
+            Ready: (node, message, from) => {
+              for (const name of [from, `${from} again`])
+                byzantineBroadcast.receive.Ready(node, message, name);
+            },
+          },
+        },
         foundBy: "followed",
       },
     },

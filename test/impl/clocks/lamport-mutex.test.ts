@@ -1,5 +1,6 @@
-// Checks Lamport's mutex for mutual exclusion and progress, and against its spec. Its "letters" are
-// numbered messages that are resent until confirmed, and `line` is a node's queue of clients.
+// Checks Lamport's mutex for mutual exclusion and progress. Its "letters" are numbered messages
+// that are resent until confirmed, and `line` is a node's queue of clients. The tests in
+// test/impl/lockstep/ compare it with its spec.
 //
 // Each entry of a conformance table becomes a test:
 // - `explored` tries every interleaving, and expects that number of `states`.
@@ -7,23 +8,20 @@
 //   `unsettled` must eventually report nothing.
 // - `scripted` takes fixed steps. `ask(i)` sends request i. `settle` delivers all messages among
 //   the given nodes.
-// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
 //   messages without waiting for the disk.
 // A request is [node, command]. The model `noObject` accepts any replies. Entries marked `large`
 // run only in the long suite.
 
-import { lamportMutexMapping } from "../../../impl/clocks/lamport-mutex.mapping.ts";
 import { type LamportMutexState, lamportMutex } from "../../../impl/clocks/lamport-mutex.ts";
-import { lamportMutex as spec } from "../../../specs/clocks/lamport-mutex.ts";
+import { testTable } from "../kit/conformance.ts";
 import { noObject } from "../kit/no-object.ts";
-import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 const acquire = { type: "acquire", owner: "x" } as const;
 const release = { type: "release", owner: "x" } as const;
 const countHolders = (states: readonly LamportMutexState[]) =>
   states.filter(({ process }) => process.critical).length;
-const { receive, apply } = lamportMutex;
+const { receive } = lamportMutex;
 
 /** A faulty handler that skips all letters of a message but the last. */
 const deliverOnlyLast: typeof receive.Letters = (node, { letters }, from) =>
@@ -33,7 +31,7 @@ const deliverOnlyLast: typeof receive.Letters = (node, { letters }, from) =>
     from,
   );
 
-recordedConformance("lamport-mutex", {
+testTable({
   protocol: lamportMutex,
   config: { patience: [300, 300] },
   model: noObject,
@@ -94,35 +92,7 @@ recordedConformance("lamport-mutex", {
       },
     },
   },
-  spec,
-  mapping: (target, { nodes }) => lamportMutexMapping(target, nodes),
-  followed: {
-    "two nodes ask, and one leaves": {
-      constants: { processes: 2, maxClock: 8 },
-      nodes: 2,
-      clients: [
-        [
-          ["a", acquire],
-          ["a", release],
-        ],
-        [["b", acquire]],
-      ],
-      takes: ["ask", "acknowledge", "receiveAcknowledgement", "enter", "leave", "forget"],
-      large: true,
-    },
-  },
   mutants: {
-    "a node forgets the requests of others": {
-      mistake: {
-        apply: {
-          Received: (state, record) => {
-            apply.Received(state, record);
-            state.process.peers[record.from].request = 0;
-          },
-        },
-      },
-      foundBy: "followed",
-    },
     "an acknowledgement overtakes a request": {
       mistake: { receive: { Letters: deliverOnlyLast } },
       foundBy: "2 nodes ask",

@@ -1,28 +1,26 @@
-// Rumours and anti-entropy must make all nodes converge.
+// Rumours and anti-entropy must make all nodes converge. The tests in test/impl/lockstep/ compare
+// the store with its spec.
 //
 // Each entry of a conformance table becomes a test:
 // - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
 //   `unsettled` must eventually report nothing.
 // - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
 //   delivers all messages among the given nodes.
-// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
-// A request is [node, command]. `timers` limits the timeouts in a run. The model `noObject` accepts
-// any replies. Entries marked `large` run only in the long suite.
+// A request is [node, command]. The model `noObject` accepts any replies. Entries marked `large`
+// run only in the long suite.
 
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripted.ts";
-import { gossipMapping } from "../../../impl/dissemination/gossip.mapping.ts";
 import { type GossipState, getItem, gossip } from "../../../impl/dissemination/gossip.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
-import { gossip as spec } from "../../../specs/dissemination/gossip.ts";
+import { testTable } from "../kit/conformance.ts";
 import { noObject } from "../kit/no-object.ts";
-import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 type GossipSchema = typeof gossip.schema;
 
 // "constructor" would break a store that confused its keys with inherited properties.
 const KEYS = ["x", "y", "constructor"];
-const put = (key: string, now = 1) => ({ type: "put", key, value: `v${now}`, now }) as const;
+const put = (key: string) => ({ type: "put", key, value: "v", now: 1 }) as const;
 const next = (draw: Chooser, count: number) => {
   const key = KEYS[draw.choose(KEYS.length)];
   return draw.chance(0.2)
@@ -55,7 +53,7 @@ const antiEntropyScript = (
   },
 });
 
-recordedConformance("gossip", {
+testTable({
   protocol: gossip,
   model: noObject,
   unsettled: (states) => {
@@ -96,29 +94,7 @@ recordedConformance("gossip", {
       },
     },
   },
-  spec,
-  mapping: (target, { nodes }) => gossipMapping("x")(target, nodes),
-  followed: {
-    "two updates, one crash": {
-      constants: { nodes: 2, updates: 2, antiEntropy: "push-pull" },
-      nodes: 2,
-      clients: [
-        [
-          ["a", put("x", 1)],
-          ["b", put("x", 2)],
-        ],
-      ],
-      timers: 2,
-      crashes: 1,
-      takes: ["update", "compare"],
-      large: true,
-    },
-  },
   mutants: {
-    "an old rumour is believed": {
-      mistake: { receive: { Rumour: (node, { item }) => node.append({ type: "Stored", item }) } },
-      foundBy: "followed",
-    },
     "anti-entropy never runs": {
       mistake: { expire: { compare: () => {} } },
       foundBy: "simulated",

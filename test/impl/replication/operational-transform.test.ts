@@ -2,19 +2,9 @@
 // removes `count` characters at a position, and inserts a text. The last argument of `transform`
 // breaks the tie between insertions at the same position.
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
-import { conforms } from "../../../checker/conform/conforms.ts";
-import {
-  type TextServer,
-  type TextSite,
-  textServer,
-  textSite,
-} from "../../../impl/replication/operational-transform.ts";
+import { expect, test } from "vitest";
+import { textServer, textSite } from "../../../impl/replication/operational-transform.ts";
 import { apply, compose, splice, transform } from "../../../impl/replication/text-change.ts";
-import { instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { Letter } from "../../../specs/replication/operational-transform/edit.ts";
-import { operationalTransformServer } from "../../../specs/replication/operational-transform/operational-transform-server.ts";
-import { expectCoverage } from "../../spec-coverage.ts";
 
 const edits = fc.record({
   at: fc.nat(9),
@@ -112,108 +102,6 @@ test("all sites converge on the server's text despite lost, late and repeated me
       );
     }),
   );
-});
-
-describe("textServer and textSite", () => {
-  interface State {
-    readonly server: TextServer;
-    readonly sites: readonly TextSite[];
-    /** The number of edits so far. */
-    readonly made: number;
-  }
-  type Step = {
-    readonly action: "edit" | "submit" | "receive";
-    readonly args: { readonly i: number };
-  };
-  const EDITS = 2;
-  const target = instance(operationalTransformServer, { sites: 2, length: 1, edits: EDITS });
-  const { values: ids } = target.spec.state.site.keys;
-
-  /** Two sites that insert their letters, or delete one, anywhere. */
-  const createSystem = (submit: typeof textServer.submit) => ({
-    initial: (): State[] => {
-      const server = textServer.start("a");
-      return [{ server, sites: ["a", "b"].map((name) => textSite.join(server, name)), made: 0 }];
-    },
-    *successors({ server, sites, made }: State): Generator<Step & { state: State }> {
-      for (const [i, site] of sites.entries()) {
-        const args = { i };
-        const { sent, text, revision } = site;
-
-        // The site submits its change, unless the server has it already.
-        if (sent !== null && !server.changes.some(({ by }) => by === site.name))
-          yield { action: "submit", args, state: { server: submit(server, sent), sites, made } };
-
-        // Or it receives the server's next change.
-        const [next] = server.changes.slice(revision);
-        if (next !== undefined) {
-          const received = textSite.receive(site, { revision, changes: [next] });
-          yield {
-            action: "receive",
-            args,
-            state: { server, sites: sites.with(i, received), made },
-          };
-        }
-
-        // Or it makes its only edit.
-        if (site.count > 0 || made === EDITS) continue;
-        for (let at = 0; at <= text.length; at++) {
-          const ownLetter = "xy"[i];
-          const edited = [textSite.edit(site, at, 0, ownLetter)];
-          if (at < text.length) edited.push(textSite.edit(site, at, 1));
-          for (const site of edited)
-            yield {
-              action: "edit",
-              args,
-              state: { server, sites: sites.with(i, site), made: made + 1 },
-            };
-        }
-      }
-    },
-    key: (state: State) => JSON.stringify(state),
-  });
-
-  // Translates states and steps into the spec's. `unobserved` parts are not compared.
-  const mapping: Mapping<typeof target.spec, State, Step> = {
-    view: ({ server, sites, made }) => ({
-      server: { edits: { length: server.changes.length } },
-      site: (id) => {
-        const { text, revision, pending } = sites[ids.indexOf(id)];
-        return {
-          text: [...text] as Letter[],
-          revision,
-          pending: { length: pending === null ? 0 : 1 },
-          sent: unobserved,
-        };
-      },
-      made,
-    }),
-    actions: {
-      edit: ({ i }) => ({
-        action: "siteEdits",
-        args: { site: ids[i], does: unobserved, at: unobserved },
-      }),
-      submit: ({ i }) => ({ action: "serverReceives", args: { site: ids[i] } }),
-      receive: ({ i }) => ({ action: "siteReceives", args: { site: ids[i] } }),
-    },
-  };
-
-  test("conform to the spec with two sites", async () => {
-    const result = await conforms(target, createSystem(textServer.submit), mapping);
-    expect(result.verdict).toBe("conforms");
-    expectCoverage("operational-transform-server", target, [result]);
-  });
-
-  test("diverge from the spec if the server does not transform a change", async () => {
-    const untransformed: typeof textServer.submit = (
-      { text, changes },
-      { by, number, change },
-    ) => ({
-      text,
-      changes: [...changes, { by, number, change }],
-    });
-    expect((await conforms(target, createSystem(untransformed), mapping)).verdict).toBe("diverges");
-  });
 });
 
 test.each([

@@ -1,28 +1,24 @@
-// Each detection method (probes, a central detector, timeouts) must resolve deadlocks.
+// Each detection method (probes, a central detector, timeouts) must resolve deadlocks. The tests in
+// test/impl/lockstep/ compare them with their spec.
 //
 // Each entry of a conformance table becomes a test:
 // - `simulated` makes random runs with faults, with commands from `next`. Once the faults stop,
 //   `unsettled` must eventually report nothing.
 // - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
 //   delivers all messages among the given nodes.
-// - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
-//   `allows` filters the steps.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
-// A request is [node, command]. `timers` limits the timeouts in a run. The model `noObject` accepts
-// any replies. Entries marked `large` run only in the long suite.
+// A request is [node, command]. The model `noObject` accepts any replies. Entries marked `large`
+// run only in the long suite.
 
 import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
-import { deadlockDetectionMapping } from "../../../impl/transactions/deadlock-detection.mapping.ts";
 import {
   type DeadlockDetectionState,
   deadlockDetection,
 } from "../../../impl/transactions/deadlock-detection.ts";
 import { lockManager } from "../../../impl/transactions/lock-manager.ts";
-import { deadlockDetection as spec } from "../../../specs/transactions/deadlock-detection.ts";
 import { testTable } from "../kit/conformance.ts";
 import { noObject } from "../kit/no-object.ts";
-import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 type DetectionSchema = typeof deadlockDetection.schema;
 const lock = (transaction: string, key: string) =>
@@ -105,7 +101,6 @@ testTable({
       ? "a deadlock stays"
       : undefined;
   },
-  // The table below checks every interleaving against the spec.
   explored: {},
   simulated: randomRuns("probes"),
   alsoSimulated: { central: randomRuns("central"), timeouts: randomRuns("timeouts") },
@@ -131,44 +126,3 @@ testTable({
     },
   },
 });
-
-for (const detection of ["probes", "central"] as const)
-  recordedConformance(`deadlock-detection-${detection}`, {
-    protocol: deadlockDetection,
-    spec,
-    mapping: (target, { nodes }) => deadlockDetectionMapping(detection)(target, nodes),
-    followed: {
-      [`two transactions lock crosswise, ${detection}`]: {
-        constants: { programs: ["w(x) w(y)", "w(y) w(x)"], sites: ["x", "y"], detection },
-        nodes: 2,
-        config: { detection },
-        clients: [
-          [
-            ["a", lock("t1", "x")],
-            ["b", lock("t1", "y")],
-            ["a", release("t1")],
-            ["b", release("t1")],
-          ],
-          [
-            ["b", lock("t2", "y")],
-            ["a", lock("t2", "x")],
-            ["a", release("t2")],
-            ["b", release("t2")],
-          ],
-        ],
-        timers: 2,
-        // Disable lock timeouts, because these scripted clients would continue without their lock.
-        allows: ({ action, args }) => action !== "timer" || !args.timer.includes("patience"),
-        takes: ["lock", "commit", detection === "probes" ? "abortSelf" : "abortVictim"],
-        large: true,
-      },
-    },
-    mutants: {
-      "whoever waits is a victim": {
-        mistake: {
-          expire: { search: (node) => node.send(node.self, { type: "Victim", transaction: "t2" }) },
-        },
-        foundBy: "followed",
-      },
-    },
-  });

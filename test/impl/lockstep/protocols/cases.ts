@@ -1,6 +1,11 @@
 // Every protocol that has a conformance plan, with the bugs that its plan must detect.
+
+import { byzantineBroadcastCase } from "./byzantine-broadcast.ts";
 import { casPaxosCase } from "./cas-paxos.ts";
+import { deadlockDetectionCase } from "./deadlock-detection.ts";
+import { gossipCase } from "./gossip.ts";
 import { hashPartitioningCase } from "./hash-partitioning.ts";
+import { lamportMutexCase } from "./lamport-mutex.ts";
 import { leaderFollowerCase } from "./leader-follower.ts";
 import { multiLeaderCase } from "./multi-leader.ts";
 import { multiPaxosCase } from "./multi-paxos.ts";
@@ -15,8 +20,12 @@ import { twoPhaseCommitCase } from "./two-phase-commit.ts";
 import { zabCase } from "./zab.ts";
 
 export const lockstepCases = [
+  byzantineBroadcastCase,
   casPaxosCase,
+  deadlockDetectionCase,
+  gossipCase,
   hashPartitioningCase,
+  lamportMutexCase,
   leaderFollowerCase,
   multiLeaderCase,
   multiPaxosCase,

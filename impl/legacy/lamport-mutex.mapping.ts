@@ -2,10 +2,10 @@
 // counts as in flight until its receiver has it on disk.
 import type { lamportMutex as specOf } from "../../specs/clocks/lamport-mutex.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
+import { type LamportMutexState, lamportMutex } from "../clocks/lamport-mutex.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { type LamportMutexState, lamportMutex } from "./lamport-mutex.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof lamportMutex.schema, LamportMutexState>;

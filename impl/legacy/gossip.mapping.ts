@@ -2,10 +2,10 @@
 // tests. Clients write at times 1, 2, 3 and so on, which are the spec's versions.
 import type { gossip as specOf } from "../../specs/dissemination/gossip.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
+import { type GossipState, getItem, gossip } from "../dissemination/gossip.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { type GossipState, getItem, gossip } from "./gossip.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof gossip.schema, GossipState>;

@@ -7,7 +7,10 @@ import type { Txn } from "../../specs/transactions/programs.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { type DeadlockDetectionState, deadlockDetection } from "./deadlock-detection.ts";
+import {
+  type DeadlockDetectionState,
+  deadlockDetection,
+} from "../transactions/deadlock-detection.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof deadlockDetection.schema, DeadlockDetectionState>;

@@ -2,10 +2,13 @@
 // conformance tests. Correct nodes are listed first. There is one broadcast, of "0" or "1".
 import type { byzantineBroadcast as specOf } from "../../specs/consensus/byzantine-broadcast.ts";
 import { type Instance, ids as idsOf, type Mapping } from "../../specs/language/index.ts";
+import {
+  type ByzantineBroadcastState,
+  byzantineBroadcast,
+} from "../consensus/byzantine-broadcast.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { type ByzantineBroadcastState, byzantineBroadcast } from "./byzantine-broadcast.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof byzantineBroadcast.schema, ByzantineBroadcastState>;

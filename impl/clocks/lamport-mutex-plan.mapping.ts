@@ -1,0 +1,65 @@
+// The random runs in which Lamport's mutex is compared with its spec.
+import { lamportMutex as mutexSpec } from "../../specs/clocks/lamport-mutex.ts";
+import { instance } from "../../specs/language/index.ts";
+import {
+  type ClusterOf,
+  type ConformancePlan,
+  type ConformanceSetup,
+  defineSetup,
+  kitSimulation,
+  nameIds,
+  nameNodes,
+} from "../kit/conformance-plan.mapping.ts";
+import { mapNodeSteps } from "../kit/node-steps.mapping.ts";
+import { drawOneOf } from "../runtime/simulator/tape.ts";
+import { lamportMutex } from "./lamport-mutex.ts";
+import { LamportMutexMapping, type Spec, type Types } from "./lamport-mutex-steps.mapping.ts";
+
+/** A bound that no run should reach. */
+const MAX_CLOCK = 10_000;
+
+const findIdleLock = ({ nodes }: ClusterOf<typeof lamportMutex>): string | undefined => {
+  const processes = Object.values(nodes).flatMap(({ core }) => core?.state.process ?? []);
+  const isWanted = processes.some(({ line }) => line.length > 0);
+  return isWanted && !processes.some(({ critical }) => critical)
+    ? "clients wait for a free lock"
+    : undefined;
+};
+
+/** Returns the plan for Lamport's mutex, or for a copy of it with a seeded bug. */
+export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan => {
+  const createSetup = (size: number, owners: readonly string[]): ConformanceSetup => {
+    const nodes = nameNodes(size);
+    const target = instance(mutexSpec, { processes: size, maxClock: MAX_CLOCK });
+    return defineSetup({
+      instance: target,
+      simulation: () => ({
+        ...kitSimulation(protocol, {
+          nodes,
+          config: { again: [60, 120], patience: [150, 150] },
+          seconds: 4,
+          next: (draw) => ({
+            type: draw.chance(0.6) ? ("release" as const) : ("acquire" as const),
+            owner: drawOneOf(draw, owners),
+          }),
+        }),
+        unsettled: findIdleLock,
+      }),
+      mapping: () => ({
+        ...mapNodeSteps<Types, Spec>(new LamportMutexMapping(target, nodes)),
+        names: () => nameIds("process", nodes),
+      }),
+      invariants: true,
+    });
+  };
+  return {
+    name: "lamport-mutex",
+    swarm: true,
+    setups: {
+      "one owner at each node": (size) => createSetup(size, ["x"]),
+      "owners that queue at a node": (size) => createSetup(size, ["x", "y"]),
+    },
+    notChecked:
+      "the order in which a node serves its own clients; the replies `waiting` and `released`; a node's memory while its writes are pending; lost disks",
+  };
+};

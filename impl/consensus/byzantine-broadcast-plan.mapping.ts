@@ -1,0 +1,135 @@
+// The random runs in which Byzantine broadcast is compared with its spec, one broadcast at a time.
+// As many nodes lie as the cluster tolerates: the last of four, or the last two of seven.
+import { byzantineBroadcast as broadcastSpec } from "../../specs/consensus/byzantine-broadcast.ts";
+import { instance } from "../../specs/language/index.ts";
+import {
+  type ConformancePlan,
+  type ConformanceSetup,
+  defineSetup,
+  kitSimulation,
+  nameIds,
+  nameNodes,
+} from "../kit/conformance-plan.mapping.ts";
+import { mapNodeSteps } from "../kit/node-steps.mapping.ts";
+import { mutate } from "../kit/protocol.ts";
+import type { NodeId } from "../runtime/core.ts";
+import { type Chooser, drawOneOf } from "../runtime/simulator/tape.ts";
+import { byzantineBroadcast } from "./byzantine-broadcast.ts";
+import {
+  ByzantineBroadcastMapping,
+  type Types,
+  VALUES,
+} from "./byzantine-broadcast-steps.mapping.ts";
+
+type Broadcast = typeof byzantineBroadcast;
+type Serve = Exclude<Broadcast["serve"], (...args: never) => unknown>;
+type Lie = readonly [to: NodeId, message: Extract<Types["message"], { value: string }>];
+
+const COMMANDS_PER_BROADCAST = 10;
+
+/**
+ * Makes some nodes faulty. Handlers have no randomness, so the workload chooses the lies, and passes
+ * them as the value of a `broadcast` command. Otherwise a faulty node is silent.
+ */
+const addLiars = (protocol: Broadcast, liars: readonly NodeId[]): Broadcast => {
+  const serve = protocol.serve as Serve;
+  const unlessLiar =
+    <N extends { self: NodeId }, M>(handle: (node: N, message: M, from: NodeId) => void) =>
+    (node: N, message: M, from: NodeId) => {
+      if (!liars.includes(node.self)) handle(node, message, from);
+    };
+  const { Send, Echo, Ready, Ask } = protocol.receive;
+  return mutate(protocol, {
+    // Keep this part of a seeded bug, which `mutate` would reset.
+    early: protocol.early,
+    serve: {
+      broadcast: (node, command, request) => {
+        if (!liars.includes(node.self)) return serve.broadcast(node, command, request);
+        for (const [to, message] of JSON.parse(command.value) as Lie[]) node.send(to, message);
+        node.reply(request, { type: "nothing" });
+      },
+    },
+    receive: {
+      Send: unlessLiar(Send),
+      Echo: unlessLiar(Echo),
+      Ready: unlessLiar(Ready),
+      Ask: unlessLiar(Ask),
+    },
+  });
+};
+
+/** Each node may get any message with any value. Only the real sender can send the first message. */
+const drawLies = (
+  draw: Chooser,
+  liar: NodeId,
+  correct: readonly NodeId[],
+  sender: NodeId,
+  name: string,
+): Lie[] =>
+  correct.flatMap((to) =>
+    (["Send", "Echo", "Ready"] as const).flatMap((type): Lie[] => {
+      if ((type === "Send" && liar !== sender) || !draw.chance(0.5)) return [];
+      const value = drawOneOf(draw, VALUES);
+      return [[to, type === "Send" ? { type, name, value } : { type, sender, name, value }]];
+    }),
+  );
+
+const createSetup = (protocol: Broadcast, size: number, senderLies: boolean): ConformanceSetup => {
+  const nodes = nameNodes(size);
+  const faulty = Math.floor((size - 1) / 3);
+  const [correct, liars] = [nodes.slice(0, size - faulty), nodes.slice(size - faulty)];
+  const lyingSender = senderLies && faulty > 0;
+  const senders = lyingSender ? liars : correct;
+  /** A broadcast's name is its number, and the senders take turns. */
+  const getSender = (name: string) => senders[Number(name) % senders.length];
+
+  const drawRequest = (draw: Chooser, count: number): { to: NodeId; command: Types["command"] } => {
+    const name = `${Math.floor(count / COMMANDS_PER_BROADCAST)}`;
+    const sender = getSender(name);
+    if (draw.chance(0.3))
+      return { to: drawOneOf(draw, correct), command: { type: "read", sender, name } };
+    const to = lyingSender || (faulty > 0 && draw.chance(0.6)) ? drawOneOf(draw, liars) : sender;
+    const value = liars.includes(to)
+      ? JSON.stringify(drawLies(draw, to, correct, sender, name))
+      : drawOneOf(draw, VALUES);
+    return { to, command: { type: "broadcast", name, value } };
+  };
+
+  const target = instance(broadcastSpec, { nodes: size, faulty, lyingSender });
+  const withLiars = addLiars(protocol, liars);
+  return defineSetup({
+    instance: target,
+    simulation: () => {
+      let receiver = nodes[0];
+      return kitSimulation(withLiars, {
+        nodes,
+        config: { again: [200, 400] },
+        seconds: 2,
+        next: (draw, count) => {
+          const { to, command } = drawRequest(draw, count);
+          receiver = to;
+          return command;
+        },
+        to: () => receiver,
+      });
+    },
+    mapping: (name) => ({
+      ...mapNodeSteps(new ByzantineBroadcastMapping(target, correct, getSender(name), name)),
+      names: () => nameIds("node", correct),
+    }),
+    subjects: (step) => (step.action === "request" ? [step.args.command.name] : []),
+    invariants: true,
+  });
+};
+
+/** Returns the plan for Byzantine broadcast, or for a copy of it with a seeded bug. */
+export const createByzantineBroadcastPlan = (protocol = byzantineBroadcast): ConformancePlan => ({
+  name: "byzantine-broadcast",
+  swarm: true,
+  setups: {
+    "correct senders": (size) => createSetup(protocol, size, false),
+    "lying senders": (size) => createSetup(protocol, size, true),
+  },
+  notChecked:
+    "lies in a cluster of fewer than four nodes, which tolerates none; more than two values of one broadcast; the reply `nothing`; a node's memory while its writes are pending; checkpoints that take several steps; lost disks; liveness",
+});

@@ -1,0 +1,134 @@
+// The random runs in which deadlock detection is compared with its spec. The spec has a fixed set
+// of transactions, so clients run group after group of them, each on its own keys.
+import { instance } from "../../specs/language/index.ts";
+import { deadlockDetection as detectionSpec } from "../../specs/transactions/deadlock-detection.ts";
+import {
+  type ClusterOf,
+  type ConformancePlan,
+  type ConformanceSetup,
+  defineSetup,
+  kitSimulation,
+  nameIds,
+  nameNodes,
+} from "../kit/conformance-plan.mapping.ts";
+import { mapNodeSteps } from "../kit/node-steps.mapping.ts";
+import type { NodeId } from "../runtime/core.ts";
+import type { Workload } from "../runtime/simulator/simulation.ts";
+import { deadlockDetection } from "./deadlock-detection.ts";
+import { DeadlockDetectionMapping, type Types } from "./deadlock-detection-steps.mapping.ts";
+import { lockManager } from "./lock-manager.ts";
+
+const KEYS = [..."vwxyz"];
+/** The keys that each transaction of a group locks. They can form cycles of two, three and more. */
+const PROGRAMS = ["vwy", "wx", "xvz", "yzw", "zy"];
+
+/** A client's position in one transaction. */
+interface Script {
+  readonly transaction: string;
+  /** The locks that it has yet to get. */
+  readonly locks: { readonly to: NodeId; readonly key: string }[];
+  /** The sites at which it must release in the end. */
+  readonly sites: Set<NodeId>;
+  isWaiting: boolean;
+}
+
+const getSite = (nodes: readonly NodeId[], key: string): NodeId =>
+  nodes[KEYS.indexOf(key) % nodes.length];
+const getPrefix = (transaction: string): string =>
+  transaction.slice(0, transaction.indexOf(".") + 1);
+
+/** Each client takes the next transaction, locks its keys in order, and releases them. */
+const createClients = (nodes: readonly NodeId[]): Pick<Workload<Types>, "next" | "onReply"> => {
+  const scripts: Script[] = [];
+  let started = 0;
+  const startTransaction = (): Script => {
+    const [prefix, i] = [`g${Math.floor(started / PROGRAMS.length)}.`, started++ % PROGRAMS.length];
+    const locks = [...PROGRAMS[i]].map((key) => ({ to: getSite(nodes, key), key: prefix + key }));
+    return { transaction: `${prefix}t${i + 1}`, locks, sites: new Set(), isWaiting: false };
+  };
+  return {
+    next: (draw, client) => {
+      if (!scripts[client]?.sites.size) scripts[client] = startTransaction();
+      const { transaction, locks, sites, isWaiting } = scripts[client];
+      // Now and then a client gives up waiting.
+      if (isWaiting && draw.chance(0.1)) locks.length = 0;
+      if (locks.length > 0) {
+        const [{ to, key }] = locks;
+        sites.add(to);
+        return { to, command: { type: "lock", transaction, key, mode: "exclusive" } };
+      }
+      const [to] = sites;
+      sites.delete(to);
+      return { to, command: { type: "release", transaction } };
+    },
+    onReply: ({ command, result }) => {
+      const script = scripts.find((one) => one?.transaction === command.transaction) as Script;
+      script.isWaiting = result.type === "waiting";
+      if (result.type === "granted") script.locks.shift();
+      if (result.type === "victim") script.locks.length = 0;
+    },
+  };
+};
+
+const findDeadlock = ({ nodes }: ClusterOf<typeof deadlockDetection>): string | undefined => {
+  const graph = Object.values(nodes).flatMap(({ core }) =>
+    lockManager.waits(core?.state.locks ?? []),
+  );
+  const stuck = graph.find(({ from }) => lockManager.deadlockOf(graph, from).length > 0);
+  return stuck && `${stuck.from} is deadlocked`;
+};
+
+/** Returns the plan for deadlock detection, or for a copy of it with a seeded bug. */
+export const createDeadlockDetectionPlan = (protocol = deadlockDetection): ConformancePlan => {
+  const createSetup = (
+    size: number,
+    detection: "probes" | "central" | "timeouts",
+  ): ConformanceSetup => {
+    const nodes = nameNodes(size);
+    const target = instance(detectionSpec, {
+      programs: PROGRAMS.map((keys) => [...keys].map((key) => `w(${key})`).join(" ")),
+      sites: nodes.map((node) => KEYS.filter((key) => getSite(nodes, key) === node).join("")),
+      detection,
+      aborts: true,
+    });
+    return defineSetup({
+      instance: target,
+      simulation: () => {
+        const simulation = kitSimulation(protocol, {
+          nodes,
+          config: { detection, period: [100, 200], patience: [200, 200] },
+          seconds: 4,
+          clients: PROGRAMS.length,
+          // The clients below replace this.
+          next: () => ({ type: "release", transaction: "" }),
+        });
+        const workload: Workload<Types> = {
+          ...simulation.workload,
+          ...createClients(nodes),
+          think: 30,
+          patience: 300,
+          impatient: "asks again",
+        };
+        return { ...simulation, workload, unsettled: findDeadlock };
+      },
+      mapping: (prefix) => ({
+        ...mapNodeSteps(new DeadlockDetectionMapping(target, nodes, prefix)),
+        names: () => nameIds("site", nodes),
+      }),
+      subjects: (step) =>
+        step.action === "request" ? [getPrefix(step.args.command.transaction)] : [],
+      invariants: true,
+    });
+  };
+  return {
+    name: "deadlock-detection",
+    swarm: true,
+    setups: {
+      probes: (size) => createSetup(size, "probes"),
+      central: (size) => createSetup(size, "central"),
+      timeouts: (size) => createSetup(size, "timeouts"),
+    },
+    notChecked:
+      "shared locks; that a victim is still deadlocked, since a cycle of past waits is accepted too; how long a timeout takes; a site's memory while its writes are pending; lost disks",
+  };
+};
