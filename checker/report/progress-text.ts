@@ -17,7 +17,8 @@ const formatDetails = (progress: Progress): string => {
   if (queue === 0 && unauditedStates !== undefined)
     return `${abbreviateCount(unauditedStates)} left to audit`;
   const rate = seconds > 0 ? states / seconds : 0;
-  return `${abbreviateCount(rate)}/s, queue ${abbreviateCount(queue)}, depth ${depth}${formatGrowth(growth)}`;
+  const audit = unauditedStates ? `, ${abbreviateCount(unauditedStates)} left to audit` : "";
+  return `${abbreviateCount(rate)}/s, queue ${abbreviateCount(queue)}, depth ${depth}${formatGrowth(growth)}${audit}`;
 };
 
 const formatBottleneck = ({ bottleneck }: Progress): string =>

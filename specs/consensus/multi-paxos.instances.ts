@@ -123,6 +123,7 @@ export const proposesAhead = mutant(replacement, "a leader proposes in a slot be
   actions: { phase2a: { guard: { membersKnown: () => true } } },
   breaks: "logAgreement",
   after: 12,
+  also: ["membersFollowLog"],
 });
 
 export const neverReplaced = mutant(replacement, "the acceptors are never replaced", {
@@ -149,6 +150,7 @@ export const overtakes = mutant(steady, "a replica executes what is chosen, what
   },
   breaks: "prefixAgreement",
   after: 11,
+  also: ["executedIsChosen"],
 });
 
 export const startsOver = mutant(steady, "a replica that catches up forgets what it had executed", {
@@ -161,7 +163,7 @@ export const startsOver = mutant(steady, "a replica that catches up forgets what
   },
   breaks: "executedStays",
   after: 13,
-  also: ["prefixAgreement"],
+  also: ["prefixAgreement", "executedIsChosen"],
 });
 
 export const neverExecutes = mutant(steady, "no replica executes anything", {

@@ -88,6 +88,7 @@ export const acknowledgesEarly = mutant(twoSuccessions, "a server acknowledges a
   actions: { writeEpoch: { guard: { hasHistory: () => true } } },
   breaks: "leaderHasDelivered",
   after: 15,
+  also: ["deliveredIsOnMajority", "electableHasDelivered", "followerHasHistory"],
 });
 
 export const epochFirst = mutant(twoSuccessions, "a server writes the new epoch to disk before the history", {
@@ -111,6 +112,7 @@ export const epochFirst = mutant(twoSuccessions, "a server writes the new epoch 
   },
   breaks: "leaderHasDelivered",
   after: 15,
+  also: ["deliveredIsOnMajority", "electableHasDelivered"],
 });
 
 export const anyHistory = mutant(succession, "a leader does not compare its history with those of the others", {
@@ -119,7 +121,7 @@ export const anyHistory = mutant(succession, "a leader does not compare its hist
   },
   breaks: "leaderHasDelivered",
   after: 11,
-  also: ["totalOrder"],
+  also: ["totalOrder", "deliveredIsOnMajority", "electableHasDelivered"],
 });
 
 export const newServers = mutant(succession, "a leader asks a new set of servers, of which the old leader knows nothing", {
@@ -132,14 +134,14 @@ export const newServers = mutant(succession, "a leader asks a new set of servers
   },
   breaks: "leaderHasDelivered",
   after: 11,
-  also: ["totalOrder"],
+  also: ["totalOrder", "deliveredIsOnMajority", "electableHasDelivered"],
 });
 
 export const followsBoth = mutant(succession, "a server that has promised to follow a new leader still follows the old one", {
   actions: { ack: { guard: { follows: (s, { server, m }) => s.server[server].currentEpoch === m.epoch } } },
   breaks: "totalOrder",
   after: 15,
-  also: ["leaderHasDelivered"],
+  also: ["leaderHasDelivered", "deliveredIsOnMajority", "electableHasDelivered"],
 });
 
 export const outOfOrder = mutant(succession, "a server takes proposals in whichever order they arrive", {
@@ -152,7 +154,7 @@ export const outOfOrder = mutant(succession, "a server takes proposals in whiche
   },
   breaks: "primaryOrder",
   after: 5,
-  also: ["totalOrder", "leaderHasDelivered"],
+  also: ["totalOrder", "leaderHasDelivered", "deliveredIsOnMajority", "electableHasDelivered"],
 });
 
 export const neverDelivers = mutant(succession, "nobody delivers anything", {

@@ -21,7 +21,7 @@ export interface Zab {
   readonly servers: number;
   /** How many transactions each epoch's leader can propose. All servers start in epoch 0, with a leader and no history. */
   readonly proposals: readonly number[];
-  /** Checks additional properties. They are optional because a checkpoint can only be resumed with the same properties. */
+  /** Also requires the witness `allDelivered`, which bounds may put out of reach. */
   readonly strict?: boolean;
 }
 
@@ -195,12 +195,11 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
         }),
 
       /** Every delivered transaction is on the disks of a majority. */
-      deliveredIsOnMajority: when(strict, (s) =>
+      deliveredIsOnMajority: (s) =>
         Server.every((one) => byQuorum((other) => isPrefix(s.server[one].delivered, s.server[other].history, isSame))),
-      ),
 
       /** Any server that could become the next leader has every delivered transaction. This looks one epoch past the bound. */
-      electableHasDelivered: when(strict, (s) =>
+      electableHasDelivered: (s) =>
         Server.every((candidate) => {
           const isElectable = byQuorum((other) => {
             const { currentEpoch, history } = s.server[other];
@@ -208,22 +207,18 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
           });
           return !isElectable || Server.every((one) => isPrefix(s.server[one].delivered, s.server[candidate].history, isSame));
         }),
-      ),
 
       /** A server that has acknowledged a leader has that leader's history, until it follows a later one. */
-      followerHasHistory: when(strict, (s) =>
+      followerHasHistory: (s) =>
         s.messages.where({ type: "NewLeader" }).every(({ epoch, history }) =>
           s.messages.where({ type: "AckLeader", epoch }).every(({ from }) => {
             const follower = s.server[from];
             return follower.acceptedEpoch > epoch || isPrefix(history, follower.history, isSame);
           }),
         ),
-      ),
 
       /** A leader proposes nothing until a majority has adopted its history. */
-      establishedBeforeProposing: when(strict, (s) =>
-        s.messages.where({ type: "Propose" }).every(({ epoch }) => isEstablished(s, epoch)),
-      ),
+      establishedBeforeProposing: (s) => s.messages.where({ type: "Propose" }).every(({ epoch }) => isEstablished(s, epoch)),
     },
 
     witnesses: {

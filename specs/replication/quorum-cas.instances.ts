@@ -1,6 +1,6 @@
 // Instances that mix reads, writes and compare-and-set, and their mutants.
-import { type InstanceOptions, instancesOf, mutant, when } from "../language/index.ts";
-import { type QuorumCas, quorumCas } from "./quorum-cas.ts";
+import { type InstanceOptions, instancesOf, mutant } from "../language/index.ts";
+import { quorumCas } from "./quorum-cas.ts";
 
 export { quorumCas };
 
@@ -23,13 +23,8 @@ export const noWriteBack = instance(
   { ...majorities, writeBack: false, operations: ["put", "put", "get"], versions: 2 },
   { ...options, name: "no-write-back", default: false, expect: { states: 6_793, generated: 41_862, depth: 21 } },
 );
-/** A checkpoint resumes only with the properties that it was written with. `swaps` checks the values of `casCas`. */
-const withoutValueCheck = (constants: QuorumCas): ReturnType<typeof quorumCas> => {
-  const spec = quorumCas(constants);
-  return { ...spec, steps: { ...spec.steps, valuesFollowRequests: when(false, spec.steps!.valuesFollowRequests) } };
-};
 export const casCas = instance(
-  withoutValueCheck,
+  quorumCas,
   { ...majorities, operations: ["cas", "cas"], versions: 2, values: 1 },
   { ...options, name: "cas-cas", default: false, expect: { states: 39_104, generated: 149_701, depth: 19 } },
 );

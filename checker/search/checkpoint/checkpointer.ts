@@ -1,25 +1,19 @@
 // Saves a running search to disk at intervals, and resumes a search from an earlier checkpoint.
-// This file decides when to save and whether to resume. checkpoint-folder.ts has the file format.
+// This file decides when to save, and resume-decision.ts whether to resume. checkpoint-folder.ts
+// has the file format.
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { describeChange, digestSpec, type SpecDigest } from "../../loader/digest/spec-digest.ts";
+import { digestSpec, type SpecDigest } from "../../loader/digest/spec-digest.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { CheckpointReport } from "../../result.ts";
 import type { SearchOutcome } from "../run-search.ts";
-import { ACTION_BEHAVIOR, type Search } from "../search.ts";
+import type { Search } from "../search.ts";
 import { CheckpointFolder, type StoredCheckpoint } from "./checkpoint-folder.ts";
-import {
-  isOlderProgram,
-  listGeneratedActions,
-  needsAudit,
-  SEMANTICS_VERSION,
-} from "./corrections.ts";
+import { SEMANTICS_VERSION } from "./corrections.ts";
+import { decideResume, type ResumeDecision } from "./resume-decision.ts";
 
 /** The interval is at least 1 s and at least 20 times the last save's time, to limit overhead. */
 const MIN_INTERVAL_MS = 1_000;
 const INTERVAL_PER_SAVE_TIME = 20;
-
-const CHANGED_BEHAVIOR =
-  "it was written by an earlier release of Quorate, and the spec now behaves differently";
 
 export class Checkpointer {
   readonly #search: Search;
@@ -40,58 +34,48 @@ export class Checkpointer {
   #failure: string | undefined;
 
   /**
-   * Throws a SpecError when the checkpoint is damaged, or belongs to another search. `isOutdated`
-   * says that its states have just failed their audit.
+   * Throws a SpecError when the checkpoint is damaged, or belongs to another search. If its states
+   * have just failed their audit, `auditFailure` says how.
    */
-  constructor(search: Search, model: Model, folder: string, target: string, isOutdated = false) {
+  constructor(search: Search, model: Model, folder: string, target: string, auditFailure?: string) {
     this.#search = search;
-    if (isOutdated) this.#restartReason = CHANGED_BEHAVIOR;
     this.#spec = digestSpec(model);
     this.#folder = new CheckpointFolder(folder, target);
     try {
       const checkpoint = this.#folder.read();
-      if (checkpoint !== undefined) this.#resume(checkpoint, model);
+      if (checkpoint === undefined) return;
+      const decision: ResumeDecision =
+        auditFailure === undefined
+          ? decideResume(checkpoint, search, model, this.#spec)
+          : { kind: "restart", reason: auditFailure };
+      this.#resume(checkpoint, decision);
     } catch (error) {
       this.#folder.close();
       throw error;
     }
   }
 
-  #resume(checkpoint: StoredCheckpoint, model: Model): void {
-    this.#restartReason ??= this.#findRestartReason(checkpoint, model);
-    if (this.#restartReason !== undefined) {
+  #resume(checkpoint: StoredCheckpoint, decision: ResumeDecision): void {
+    if (decision.kind === "reject")
+      throw new SpecError(
+        `the checkpoint in ${this.#folder.path} belongs to a different search: ${decision.difference} differs. Delete the folder to start again, or choose another folder.`,
+      );
+    if (decision.kind === "restart") {
+      this.#restartReason = decision.reason;
       this.#staleStates = checkpoint.states;
       return;
     }
-    const { semantics = 0, uncheckedStates } = checkpoint.origin;
-    this.#search.restoreCheckpoint!(checkpoint, needsAudit(model, semantics));
+    const audit = decision.kind === "audit" ? decision.cause : undefined;
+    this.#search.restoreCheckpoint!(checkpoint, audit);
     this.#resumedStates = checkpoint.states;
-    this.#uncheckedStates = isOlderProgram(model, semantics) ? checkpoint.states : uncheckedStates;
+    this.#uncheckedStates = decision.uncheckedStates;
     this.#folder.trim(checkpoint.width);
-  }
-
-  /** Returns undefined if the search can resume. Throws if the checkpoint is of another search. */
-  #findRestartReason(checkpoint: StoredCheckpoint, model: Model): string | undefined {
-    const { spec, semantics = 0 } = checkpoint.origin;
-    if (semantics > SEMANTICS_VERSION) return "it was written by a later release of Quorate";
-    if (isOlderProgram(model, semantics)) {
-      const part = this.#search.findDifference!(checkpoint, listGeneratedActions(model));
-      return (
-        part &&
-        `it was written before Quorate corrected the behavior of processes and parts, and ${part} differs`
-      );
-    }
-    const difference = this.#search.findDifference!(checkpoint);
-    if (difference === ACTION_BEHAVIOR && semantics < SEMANTICS_VERSION) return CHANGED_BEHAVIOR;
-    if (difference !== undefined)
-      throw new SpecError(
-        `the checkpoint in ${this.#folder.path} belongs to a different search: ${difference} differs. Delete the folder to start again, or choose another folder.`,
-      );
-    return spec && describeChange(spec, this.#spec);
   }
 
   /** Writes a checkpoint if the interval has passed. Call it between two slices. */
   saveIfDue(): void {
+    // An added property may be wrong. Until it has passed, the checkpoint still resumes without it.
+    if (this.#search.auditCause === "addedProperties") return;
     if (performance.now() >= this.#nextSaveAt) this.#write(false);
   }
 

@@ -28,7 +28,7 @@ export const olderTermCounted = mutant(figure8, "an entry of an older term is co
   actions: { advanceCommitIndex: { guard: { ownTerm: () => true } } },
   breaks: "leaderCompleteness",
   after: 11,
-  also: ["stateMachineSafety", "committedNeverChanges"],
+  also: ["stateMachineSafety", "committedIsOnMajority", "committedNeverChanges"],
 });
 
 export const leaderOverwrites = mutant(figure8, "a leader overwrites the last entry of its log", {
@@ -42,7 +42,14 @@ export const leaderOverwrites = mutant(figure8, "a leader overwrites the last en
   },
   breaks: "leaderAppendOnly",
   after: 1,
-  also: ["leaderCompleteness", "stateMachineSafety", "committedNeverChanges", "olderTermCommitted"],
+  also: [
+    "leaderCompleteness",
+    "stateMachineSafety",
+    "matchIndexIsAccurate",
+    "committedIsOnMajority",
+    "committedNeverChanges",
+    "olderTermCommitted",
+  ],
 });
 
 export const ownEntriesOnly = mutant(figure8, "a leader commits no entry of an older term, not even with one of its own", {

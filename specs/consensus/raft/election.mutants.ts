@@ -18,19 +18,28 @@ export const voteForgotten = mutant(oneElection, "a vote is forgotten on restart
   actions: { restart: restarts(oneElection.spec.state.server, { ...volatile, votedFor: null }) },
   breaks: "electionSafety",
   after: 12,
+  also: ["votesWereCast", "leaderWasElected", "termAndVoteAreKept"],
 });
 
 export const diskWiped = mutant(oneElection, "a server starts again with an empty disk, under the same name", {
   actions: { restart: restarts(oneElection.spec.state.server, { ...volatile, ...durable }) },
   breaks: "electionSafety",
   after: 13,
-  also: ["committedNeverChanges"],
+  also: [
+    "votesWereCast",
+    "leaderWasElected",
+    "matchIndexIsAccurate",
+    "committedIsOnMajority",
+    "committedNeverChanges",
+    "termAndVoteAreKept",
+  ],
 });
 
 export const votesTwice = mutant(oneElection, "a server votes for whoever asks", {
   actions: { grantVote: { guard: { freeToVote: () => true } } },
   breaks: "electionSafety",
   after: 10,
+  also: ["votesWereCast", "leaderWasElected", "termAndVoteAreKept"],
 });
 
 /** The first server leads term 1 and has an entry that no other server has. One more election follows. */
@@ -56,14 +65,14 @@ export const logForgotten = mutant(oneSuccession, "a log is forgotten on restart
   actions: { restart: restarts(oneSuccession.spec.state.server, { ...volatile, log: [] }) },
   breaks: "leaderCompleteness",
   after: 11,
-  also: ["stateMachineSafety", "leaderAppendOnly", "committedNeverChanges"],
+  also: ["stateMachineSafety", "matchIndexIsAccurate", "committedIsOnMajority", "leaderAppendOnly", "committedNeverChanges"],
 });
 
 export const anyLogWillDo = mutant(oneSuccession, "a server votes for a candidate whose log lacks what it has", {
   actions: { grantVote: { guard: { upToDate: () => true } } },
   breaks: "leaderCompleteness",
   after: 10,
-  also: ["stateMachineSafety", "committedNeverChanges"],
+  also: ["stateMachineSafety", "committedIsOnMajority", "committedNeverChanges"],
 });
 
 const { keys: Server } = oneElection.spec.state.server;
@@ -118,6 +127,6 @@ export const leaderTruncates = mutant(
     },
     breaks: "leaderCompleteness",
     after: 6,
-    also: ["stateMachineSafety", "committedNeverChanges"],
+    also: ["stateMachineSafety", "committedIsOnMajority", "committedNeverChanges"],
   },
 );

@@ -86,5 +86,12 @@ export const unionCounts = mutant(replacement, "a majority of old and new member
   },
   breaks: "leaderCompleteness",
   after: 5,
-  also: ["electionSafety", "logMatching", "stateMachineSafety", "leaderAppendOnly", "committedNeverChanges"],
+  also: [
+    "electionSafety",
+    "logMatching",
+    "stateMachineSafety",
+    "matchIndexIsAccurate",
+    "leaderAppendOnly",
+    "committedNeverChanges",
+  ],
 });

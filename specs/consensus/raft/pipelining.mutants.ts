@@ -34,5 +34,5 @@ export const acknowledgesUncommitted = mutant(pipelinedDivergence, "a follower a
   },
   breaks: "leaderCompleteness",
   after: 10,
-  also: ["stateMachineSafety", "committedNeverChanges"],
+  also: ["stateMachineSafety", "matchIndexIsAccurate", "committedIsOnMajority", "committedNeverChanges"],
 });

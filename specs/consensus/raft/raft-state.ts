@@ -50,10 +50,7 @@ export interface Constants {
   readonly ticks?: number;
   /** The number of initial members. The default is all servers. */
   readonly members?: number;
-  /**
-   * Checks additional properties. Those about majorities need fixed membership. They are optional because a checkpoint can only
-   * be resumed with the same properties.
-   */
+  /** Also requires the witnesses `leaderReplaced` and `allCommit`, which bounds may put out of reach. */
   readonly strict?: boolean;
 }
 

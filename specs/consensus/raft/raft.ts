@@ -44,7 +44,7 @@ export const raft = (constants: Constants) => {
   const model = modelOf(constants);
   const { Server, Term, network, server, state, init, volatile } = model;
   const strict = constants.strict ?? false;
-  const checksMajorities = strict && constants.membership === undefined;
+  const checksMajorities = constants.membership === undefined;
   const isMajority = (isFor: (j: ServerId) => boolean) => Server.count(isFor) * 2 > constants.servers;
   /** Whether the voter may have voted for the candidate in `term`. A server in a later term no longer records that vote. */
   const mayHaveVoted = (voter: { currentTerm: number; votedFor: ServerId | null }, candidate: ServerId, term: number) =>
@@ -110,12 +110,11 @@ export const raft = (constants: Constants) => {
       // Lemmas of the safety argument. A bug violates these with fewer servers and terms than it needs to violate Figure 3.
 
       /** A candidate counts only votes that were cast for it in its term. */
-      votesWereCast: when(strict, (s) =>
+      votesWereCast: (s) =>
         Server.every((i) => {
           const { votesGranted, currentTerm } = s.server[i];
           return Server.every((j) => !votesGranted.has(j) || mayHaveVoted(s.server[j], i, currentTerm));
         }),
-      ),
 
       /** A leader has the votes of a majority, and is in the history that `electionSafety` reads. */
       leaderWasElected: when(checksMajorities, (s) =>
@@ -129,13 +128,12 @@ export const raft = (constants: Constants) => {
       /**
        * A server stores the entries up to the leader's `matchIndex`, unless it is in a later term. Each leader starts from 0.
        */
-      matchIndexIsAccurate: when(strict, (s) =>
+      matchIndexIsAccurate: (s) =>
         Server.every((i) => {
           const { role, currentTerm, log, matchIndex } = s.server[i];
           if (role !== "leader") return Server.every((j) => matchIndex[j] === 0);
           return Server.every((j) => s.server[j].currentTerm > currentTerm || agree(log, s.server[j].log, matchIndex[j]));
         }),
-      ),
 
       /** A majority stores all committed entries. */
       committedIsOnMajority: when(checksMajorities, (s) =>
@@ -158,16 +156,15 @@ export const raft = (constants: Constants) => {
         Server.every((i) => agree(before.server[i].log, after.server[i].log, before.server[i].commitIndex)),
 
       /** A server never returns to an earlier term, and never changes its vote within a term. */
-      termAndVoteAreKept: when(strict, (before, after) =>
+      termAndVoteAreKept: (before, after) =>
         Server.every((i) => {
           const { currentTerm, votedFor } = before.server[i];
           if (after.server[i].currentTerm !== currentTerm) return after.server[i].currentTerm > currentTerm;
           return votedFor === null || after.server[i].votedFor === votedFor;
         }),
-      ),
 
       /** Section 5.1: a message from an earlier term does not change the receiver's state. */
-      staleMessagesAreIgnored: when(strict && !constants.preVote, (before, after, { args }) => {
+      staleMessagesAreIgnored: when(!constants.preVote, (before, after, { args }) => {
         if (!("m" in args) || args.m.term >= before.server[args.m.to].currentTerm) return true;
         const [was, is] = [before.server[args.m.to], after.server[args.m.to]];
         return (
@@ -180,9 +177,8 @@ export const raft = (constants: Constants) => {
       }),
 
       /** Only a restart lowers a commit index. */
-      commitIndexIsKept: when(strict, (before, after, { name }) =>
+      commitIndexIsKept: (before, after, { name }) =>
         Server.every((i) => name === "restart" || after.server[i].commitIndex >= before.server[i].commitIndex),
-      ),
 
       /** With pre-vote, a server starts a new term only if a majority would vote for it. */
       newTermCouldBeWon: when(constants.preVote ?? false, (before, after) =>

@@ -29,7 +29,7 @@ export const previousUnchecked = mutant(divergence, "an entry is accepted whatev
   actions: { acceptAppendEntriesRequest: { guard: { previousEntryMatches: () => true } } },
   breaks: "logMatching",
   after: 2,
-  also: ["leaderCompleteness", "stateMachineSafety", "committedNeverChanges"],
+  also: ["leaderCompleteness", "stateMachineSafety", "matchIndexIsAccurate", "committedIsOnMajority", "committedNeverChanges"],
 });
 
 export const acknowledgesTooMuch = mutant(divergence, "a follower acknowledges its whole log, not what it was sent", {
@@ -54,7 +54,7 @@ export const acknowledgesTooMuch = mutant(divergence, "a follower acknowledges i
   },
   breaks: "leaderCompleteness",
   after: 13,
-  also: ["stateMachineSafety", "committedNeverChanges"],
+  also: ["stateMachineSafety", "matchIndexIsAccurate", "committedIsOnMajority", "committedNeverChanges"],
 });
 
 export const commitsUnverified = mutant(divergence, "a follower commits what it has, not what it was sent", {
@@ -97,7 +97,7 @@ export const refusalCounts = mutant(
     },
     breaks: "leaderCompleteness",
     after: 10,
-    also: ["stateMachineSafety", "committedNeverChanges"],
+    also: ["stateMachineSafety", "matchIndexIsAccurate", "committedIsOnMajority", "committedNeverChanges"],
   },
 );
 
@@ -133,5 +133,5 @@ export const truncatesAlways = mutant(lateAppend, "a follower gives up what foll
   },
   breaks: "committedNeverChanges",
   after: 9,
-  also: ["stateMachineSafety"],
+  also: ["stateMachineSafety", "matchIndexIsAccurate", "committedIsOnMajority"],
 });

@@ -26,7 +26,7 @@ export const compactsTooMuch = mutant(compaction, "a snapshot is taken of what i
   },
   breaks: "stateMachineSafety",
   after: 9,
-  also: ["committedNeverChanges"],
+  also: ["matchIndexIsAccurate", "committedIsOnMajority", "committedNeverChanges"],
 });
 
 export const keepsConflict = mutant(compaction, "a server that installs a snapshot keeps its log, though it conflicts", {
@@ -44,6 +44,7 @@ export const keepsConflict = mutant(compaction, "a server that installs a snapsh
   },
   breaks: "stateMachineSafety",
   after: 22,
+  also: ["matchIndexIsAccurate"],
 });
 
 export const neverSends = mutant(compaction, "a leader never sends a snapshot", {
@@ -81,5 +82,5 @@ export const dropsLaterEntries = mutant(lateSnapshot, "a server that installs a 
   },
   breaks: "committedNeverChanges",
   after: 22,
-  also: ["stateMachineSafety"],
+  also: ["stateMachineSafety", "matchIndexIsAccurate", "committedIsOnMajority", "commitIndexIsKept"],
 });

@@ -1,4 +1,4 @@
-// Small instances that check the `strict` properties, and mutants that those properties catch.
+// Small instances, and mutants that only the lemmas of the safety argument catch at that size.
 import { mutant } from "../../language/index.ts";
 import { append } from "./log.ts";
 import { type Allowed, instance, log, s1, s2, s3, situation } from "./raft-instance.ts";

@@ -259,6 +259,7 @@ export const kernelSource = (
       return { index, isNew };
     },
     run, revisit,
+    recheck(index) { load(index); checkState(index, 0); },
     runRecorded() {
       isRecording = true; recorder = listener.record;
       try { expand(); } finally { isRecording = false; }

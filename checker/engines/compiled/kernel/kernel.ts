@@ -38,6 +38,8 @@ export interface Kernel extends StepSink {
    * cuts off is `CUT`. The steps are counted again.
    */
   forEachStep(index: number, step: (target: number, action: number, args: object) => void): void;
+  /** Checks the invariants and witnesses of a stored state again. */
+  recheck(index: number): void;
   /**
    * Checks and expands an expanded state again. Its children, which are the states that have it as
    * their parent, start at `firstChild`. Returns the index after them, or -1 if one of them is not

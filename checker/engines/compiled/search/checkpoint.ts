@@ -15,7 +15,7 @@ import { computeFingerprint } from "../state/fingerprint.ts";
 import { hashText } from "../symmetry/hash.ts";
 import type { Findings, SavedFindings } from "./findings.ts";
 import type { Stepper } from "./stepper.ts";
-import type { StateRange } from "./stored-state-audit.ts";
+import type { PendingAudit } from "./stored-state-audit.ts";
 
 const SAVED_COUNTERS = [
   "taken",
@@ -79,6 +79,10 @@ const PART_NAMES: Readonly<Record<string, string>> = {
 
 const describeAction = (name: string): string => `the action ${name}`;
 
+type PredicateKind = "invariant" | "property of steps" | "witness" | "bound" | "liveness property";
+
+const describePredicate = (kind: PredicateKind, name: string): string => `the ${kind} ${name}`;
+
 type NamedPredicates = readonly { readonly name: string; readonly holds?: unknown }[];
 
 /** Hashes the model part by part, so that an error can name the part that has changed. */
@@ -93,7 +97,7 @@ export const hashModelParts = (model: Model, layout: Layout): Readonly<Record<st
     witness: witnesses,
     bound: [...within, ...allow],
     "liveness property": liveness,
-  } as Readonly<Record<string, NamedPredicates>>);
+  } satisfies Record<PredicateKind, NamedPredicates>) as [PredicateKind, NamedPredicates][];
   const texts = [
     ...parts.map(([name, value]) => [
       PART_NAMES[name] ?? `the list of ${name}`,
@@ -104,13 +108,35 @@ export const hashModelParts = (model: Model, layout: Layout): Readonly<Record<st
       [...conditions.map(({ holds }) => holds), effect].map(String).join("\n"),
     ]),
     ...predicates.flatMap(([kind, all]) =>
-      all.map(({ name, holds }) => [`the ${kind} ${name}`, String(holds)]),
+      all.map(({ name, holds }) => [describePredicate(kind, name), String(holds)]),
     ),
   ];
   const hashes: Record<string, string> = {};
   for (const [name, text] of texts)
     hashes[name] = `${hashes[name] ?? ""}${hashText(text).toString(36)} `;
   return hashes;
+};
+
+/**
+ * Returns the model with only the properties that the checkpoint has a hash of, or undefined if it
+ * has them all.
+ */
+export const omitAddedProperties = (model: Model, { of }: Checkpoint): Model | undefined => {
+  let isAnyAdded = false;
+  const select = <P extends { readonly name: string }>(kind: PredicateKind, all: readonly P[]) => {
+    const stored = all.filter(({ name }) => describePredicate(kind, name) in of);
+    isAnyAdded ||= stored.length < all.length;
+    return stored;
+  };
+  const earlier: Model = {
+    ...model,
+    invariants: select("invariant", model.invariants),
+    steps: select("property of steps", model.steps),
+    refinements: select("property of steps", model.refinements),
+    witnesses: select("witness", model.witnesses),
+    liveness: select("liveness property", model.liveness),
+  };
+  return isAnyAdded ? earlier : undefined;
 };
 
 /** Returns the name of the first part whose hashes differ. */
@@ -135,8 +161,8 @@ interface SavedProgress {
   readonly findings: SavedFindings;
   readonly witnessed: readonly (readonly [name: string, state: number])[];
   readonly sampled: readonly string[];
-  /** The states of an earlier release that have yet to be audited. */
-  readonly unaudited?: StateRange | undefined;
+  /** The inherited states that have yet to be audited. */
+  readonly unaudited?: PendingAudit | undefined;
 }
 
 const ROWS_PER_READ = 1 << 16;
@@ -182,7 +208,7 @@ export const createCheckpoint = (
 /** Loads the states, counts and findings of a checkpoint. */
 export const loadCheckpoint = (
   checkpoint: Checkpoint,
-  { kernel }: Stepper,
+  { kernel, model }: Stepper,
   { findings, witnessed }: Discoveries,
 ): Pick<SavedProgress, "mark" | "sampled" | "unaudited"> => {
   const progress = checkpoint.progress as SavedProgress;
@@ -193,6 +219,12 @@ export const loadCheckpoint = (
       "internal error: the checkpoint contains the same state twice. Please report this bug.",
     );
   restoreCounters(kernel, savepoint);
+  // These flags are stored by position, and an added invariant moves those that follow it.
+  const storedFlags = [...kernel.premisesHeld];
+  model.invariants.forEach(({ name }, i) => {
+    const isStored = describePredicate("invariant", name) in checkpoint.of;
+    kernel.premisesHeld[i] = isStored ? storedFlags.shift()! : 0;
+  });
   findings.restore(progress.findings);
   for (const [name, state] of progress.witnessed) witnessed.set(name, state);
   return progress;

@@ -61,6 +61,8 @@ export class Findings {
   /** The number of violated properties at the last call of `acknowledge`. */
   #acknowledged = 0;
   readonly #buildTrace: TraceBuilder;
+  /** Receives the violations instead, while `collectViolated` runs. */
+  #collected: Set<string> | undefined;
 
   constructor(run: TraceBuilder) {
     this.#buildTrace = run;
@@ -91,12 +93,25 @@ export class Findings {
     this.#acknowledged = Math.min(told, this.#first.size);
   }
 
-  /** Lists the last stored state of each violation's trace, or -1 if it has none. */
-  listLastStates(): number[] {
-    return [...this.#first.values()].map(({ state }) => state);
+  /** The first violation of each property. */
+  get byProperty(): ReadonlyMap<string, RecordedViolation> {
+    return this.#first;
+  }
+
+  /** Returns the properties that are violated while `run` runs, and records none of them. */
+  collectViolated(run: () => void): ReadonlySet<string> {
+    const collected = new Set<string>();
+    this.#collected = collected;
+    try {
+      run();
+    } finally {
+      this.#collected = undefined;
+    }
+    return collected;
   }
 
   add(found: RecordedViolation): void {
+    if (this.#collected !== undefined) return void this.#collected.add(found.property);
     const known = this.#first.get(found.property);
     if (!known || precedes(found, known)) this.#first.set(found.property, found);
   }

@@ -78,9 +78,9 @@ export class InitialStates {
       this.#checkOutsideBounds(stepper, refined, this.processed);
       return true;
     }
-    const { index, isNew } = kernel.addInitial(this.processed);
+    const { index } = kernel.addInitial(this.processed);
     if (kernel.isFull) return false;
-    if (isNew && refined.length > 0) {
+    if (refined.length > 0) {
       kernel.load(index);
       this.#checkRefinements(stepper, refined, index, this.processed);
     }

@@ -112,8 +112,8 @@ test("a released checkpoint is rejected after an effect was edited", async () =>
   expect((await check("./shop.mjs#door")).message).toContain("the action leave differs");
 });
 
-// A changed line means that the instance's checkpoints are rejected. Undo the edit, or handle it in
-// corrections.ts.
+// Unless a property was only added, a changed line means that the instance's checkpoints are
+// rejected. Undo the edit, or handle it in corrections.ts.
 test("the catalogue keeps the hashes that its checkpoints store", async () => {
   const { catalogue } = await import(built("specs/index.ts"));
   const { buildModel } = await import(built("checker/model/definition/build-model.ts"));

@@ -114,6 +114,25 @@ test.for([
   });
 });
 
+test.for([false, true])(
+  "the search restarts if a stored violation was fixed, with keepGoing %s",
+  async (keepGoing) => {
+    const broken = createGrid({ isSafe: (s) => !isRare(s) });
+    const checkpoint = await writeOldCheckpoint(broken, { keepGoing });
+    expect(await check(createGrid({}), { checkpoint, keepGoing })).toMatchObject({
+      verdict: "verified",
+      checkpoint: { restarted: "its violation of safe no longer occurs" },
+    });
+  },
+);
+
+test("a stored violation that still occurs is reported without a restart", async () => {
+  const broken = createGrid({ isSafe: (s) => !isRare(s) });
+  const result = await check(broken, { checkpoint: await writeOldCheckpoint(broken) });
+  expect(result.verdict).toBe("violated");
+  expect(result.checkpoint!.restarted).toBeUndefined();
+});
+
 test("a violation beyond the checkpoint does not wait for the audit", async () => {
   const grid = createGrid({ isSafe: (s) => !isRare(s) });
   const checkpoint = await writeOldCheckpoint(grid, { states: 2_000 });

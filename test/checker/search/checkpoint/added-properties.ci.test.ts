@@ -1,0 +1,114 @@
+// A checkpoint resumes after properties were added, with the result of a fresh search.
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import type { Result } from "../../../../checker/result.ts";
+import { implies, instance, range, refinement, spec } from "../../../../specs/language/index.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+
+type Point = { readonly x: number; readonly y: number };
+
+const createGrid = (added: Record<string, object> = {}, size = 60) =>
+  instance(
+    () =>
+      spec({
+        name: "grid",
+        state: { x: range(0, size - 1), y: range(0, size - 1) },
+        init: { x: 0, y: 0 },
+        actions: {
+          right: { guard: (s) => s.x < size - 1, effect: (s) => void s.x++ },
+          up: { guard: (s) => s.y < size - 1, effect: (s) => void s.y++ },
+        },
+        terminal: () => true,
+        ...added,
+        invariants: {
+          ...added.invariants,
+          atOrigin: implies(
+            (s: Point) => s.x + s.y === 0,
+            (s: Point) => s.x === 0,
+          ),
+        },
+      }),
+    {},
+  );
+
+const createLine = (start: number) =>
+  instance(
+    () =>
+      spec({
+        name: "line",
+        state: { x: range(0, 59) },
+        init: { x: start },
+        actions: { right: { guard: (s) => s.x < 59, effect: (s) => void s.x++ } },
+      }),
+    {},
+  );
+const refineLine = (start: number) => ({
+  refines: { line: refinement(createLine(start), (s: Point) => ({ x: s.x })) },
+});
+
+const saveCheckpoint = async (states: number, size?: number) => {
+  const checkpoint = temporaryFolder();
+  await check(createGrid({}, size), { checkpoint, states });
+  return checkpoint;
+};
+
+const summarize = ({ seconds, statesPerSecond, generatedPerSecond, checkpoint, ...rest }: Result) =>
+  rest;
+
+test.for([1_000, 10_000])(
+  "a checkpoint at a limit of %i states resumes with added properties that hold",
+  async (states) => {
+    const grid = createGrid({
+      invariants: {
+        vacuous: implies(
+          (s: Point) => s.x < 0,
+          () => false,
+        ),
+      },
+      steps: { grows: (before: Point, after: Point) => after.x >= before.x },
+      witnesses: { early: (s: Point) => s.x === 3, late: (s: Point) => s.x + s.y === 100 },
+      ...refineLine(0),
+    });
+    const resumed = await check(grid, { checkpoint: await saveCheckpoint(states) });
+    expect(resumed.checkpoint).toEqual({ from: expect.any(Number) });
+    expect(resumed.verdict).toBe("verified");
+    expect(summarize(resumed)).toEqual(summarize(await check(grid)));
+  },
+);
+
+// At 1,000 states, the search has expanded depth 42 and stored a part of depth 44.
+test.for([
+  ["an invariant, in an expanded state", { invariants: { safe: (s: Point) => s.x < 30 } }],
+  ["an invariant, in a state of the queue", { invariants: { safe: (s: Point) => s.x !== 43 } }],
+  ["a step property", { steps: { safe: (_: Point, s: Point) => s.x !== 30 || s.y !== 1 } }],
+  ["a refinement, in the initial state", refineLine(1)],
+] as const)("a stored violation of %s gets its shortest trace", async ([, added]) => {
+  const resumed = await check(createGrid(added), { checkpoint: await saveCheckpoint(1_000) });
+  expect(resumed.verdict).toBe("violated");
+  expect(resumed.checkpoint!.restarted).toContain("violates a property that was added");
+  expect(summarize(resumed)).toEqual(summarize(await check(createGrid(added))));
+});
+
+test("a checkpoint survives a wrong property that is removed again", async () => {
+  const checkpoint = await saveCheckpoint(1_000);
+  await check(createGrid({ invariants: { wrong: (s: Point) => s.x < 5 } }), {
+    checkpoint,
+  });
+  const resumed = await check(createGrid(), { checkpoint });
+  expect(resumed.checkpoint).toEqual({ from: expect.any(Number) });
+});
+
+test("the check of added properties continues after an interruption", async () => {
+  const checkpoint = await saveCheckpoint(300_000, 600);
+  const grid = createGrid({ invariants: { safe: (s: Point) => s.x !== 500 || s.y !== 9 } }, 600);
+  const stopped = await check(grid, { checkpoint, signal: AbortSignal.abort() });
+  expect(stopped.checkpoint!.unauditedStates).toBeGreaterThan(0);
+  expect(summarize(await check(grid, { checkpoint }))).toEqual(summarize(await check(grid)));
+});
+
+test("a checkpoint is rejected after a property was removed", async () => {
+  const checkpoint = temporaryFolder();
+  await check(createGrid({ invariants: { safe: () => true } }), { checkpoint });
+  const { message } = await check(createGrid(), { checkpoint });
+  expect(message).toContain("the list of properties and bounds differs");
+});
