@@ -11,7 +11,7 @@ interface RejectedWrite {
   error: Error | undefined;
   /** While this is set, it may name other fields to read and write in place of those of an immutable record. */
   redirect: ((record: object) => RecordFields | undefined) | undefined;
-  /** Whether immer may copy immutable records. A spec's own calls of it may, but those of the checker should not. */
+  /** Whether immer may copy immutable records. It may while an effect runs on a working copy. */
   areRecordsDraftable: boolean;
 }
 

@@ -7,8 +7,12 @@ import { redirectWrite, rejectWrite } from "./rejected-write.ts";
 const PROBED_NAMES = new Set(["then", "toJSON", "inspect", "asymmetricMatch", "nodeType", "tagName"]);
 export const isProbedName = (name: string): boolean => PROBED_NAMES.has(name) || /^(\$\$|@@|__)/.test(name);
 
+/** Immer reads these to find out whether an object is its own draft, and whether it can copy it. */
+export const IMMER_STATE: unique symbol = Symbol.for("immer-state");
+export const IMMER_DRAFTABLE: unique symbol = Symbol.for("immer-draftable");
+
 /** Immer reads these from every object repeatedly. They are defined in front of the proxy, which is slower. */
-const IMMER_SYMBOLS = ["immer-state", "immer-draftable"].map(Symbol.for);
+const IMMER_SYMBOLS = [IMMER_STATE, IMMER_DRAFTABLE];
 
 /**
  * Creates a prototype that calls `onUnknown` when a missing member is read. JavaScript consults the prototype only after the

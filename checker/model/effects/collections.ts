@@ -1,6 +1,7 @@
 // The sets and networks of a working copy. Their methods act on the engine's draft at once. A set
 // that the effect assigns is a new plain set, so a variable that holds the old one stays valid.
 import { createProxyTarget, INSPECT } from "../../../specs/language/inspect.ts";
+import { isProbedName } from "../../../specs/language/strict.ts";
 import type { SetSchema, Untyped } from "../schema/schema.ts";
 import { createPlainSet, PlainSet } from "../state/collections.ts";
 import type { StateLocation } from "./state-location.ts";
@@ -54,6 +55,8 @@ export class Collection implements Part {
       if (Object.hasOwn(SET_TARGET, name)) return this.#toPlainSet(source)[name];
     }
     if (name === Symbol.iterator) return () => this.toData().values();
+    if (typeof name === "string" && !(name in source) && !isProbedName(name))
+      throw this.location.createReadError(name);
     const member = source[name];
     if (typeof member !== "function" || name === INSPECT) return member;
     const prepare = (arg: Untyped) =>

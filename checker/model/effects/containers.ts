@@ -3,7 +3,7 @@
 // until the effect has ended.
 import { createProxyTarget, makePrintable } from "../../../specs/language/inspect.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { isProbedName, toText } from "../../../specs/language/strict.ts";
+import { IMMER_DRAFTABLE, isProbedName, toText } from "../../../specs/language/strict.ts";
 import type { Arguments, ModelAction } from "../definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
 import type { Untyped } from "../schema/schema.ts";
@@ -12,7 +12,7 @@ import { MAP_METHODS } from "../state/map-methods.ts";
 import { DRAFT_ARRAYS, isLiteral, isObject, noteStored, SEARCH_METHODS } from "./checked-writes.ts";
 import { Collection } from "./collections.ts";
 import type { EffectRun } from "./effect-run.ts";
-import { freezeProxyTarget, IMMER_DRAFTABLE, withCopyingLibraries } from "./libraries.ts";
+import { freezeProxyTarget, withCopyingLibraries } from "./libraries.ts";
 import type { StateLocation } from "./state-location.ts";
 import { type Origin, Value } from "./values.ts";
 import { type Part, WorkingCopy } from "./working-copy.ts";

@@ -1,12 +1,9 @@
 // Lets `structuredClone` and immer's `produce` copy parts of the state, which are not plain objects.
 import { COLLECTION_KIND } from "../../../specs/language/equal.ts";
 import { REJECTED_WRITE } from "../../../specs/language/rejected-write.ts";
+import { IMMER_DRAFTABLE, IMMER_STATE } from "../../../specs/language/strict.ts";
 import type { Untyped } from "../schema/schema.ts";
 import { isEffectRunning, isObject, requestRerun } from "./checked-writes.ts";
-
-/** Immer reads these to find out whether an object is its own draft, and whether it can copy it. */
-export const IMMER_STATE: symbol = Symbol.for("immer-state");
-export const IMMER_DRAFTABLE: symbol = Symbol.for("immer-draftable");
 
 /** Immer would edit or freeze an engine's draft itself, so its first look ends the run on it. */
 export const rerunOnImmer = <T extends object>(draft: T): T =>

@@ -3,7 +3,8 @@
 // An engine has a draft: its own representation of the state, which is fast but cannot make every
 // write. So an effect may run several times. Each run starts from the state before the step.
 //
-// 1. On the draft. For most effects, such as `s.node[n].term++`, this is the only run.
+// 1. On the draft. For most effects, such as `s.node[n].term++`, this is the only run. The
+//    reference engine skips it, so that this shortcut is tested against the working copy.
 //
 // 2. On a working copy (working-copy.ts), if the first run threw. A draft stores a record as its
 //    fields, so it rejects the second line here, which would overwrite what `old` refers to:
@@ -55,6 +56,8 @@ export interface EffectEngine<Result> {
   attempt(effect: Effect, state: Untyped, args: Arguments): Result;
   /** Restores the state from before the step. */
   undo(): void;
+  /** Whether to skip the run on the draft. */
+  readonly needsWorkingCopy?: boolean;
   /** Whether an error is the engine's own, so that another run would not help. */
   isFinal?(error: unknown): boolean;
 }
@@ -72,12 +75,12 @@ export const runEffect = <Result>(
   args: Arguments,
 ): Result => {
   try {
-    return engine.attempt(effect, state, args);
+    if (!engine.needsWorkingCopy) return engine.attempt(effect, state, args);
   } catch (error) {
-    if (error instanceof BoundError || engine.isFinal?.(error)) throw error;
     // If the effect itself is at fault, it throws the same error on the copy.
-    return runOnCopies(createRunner(engine, effect, root, state, args));
+    if (error instanceof BoundError || engine.isFinal?.(error)) throw error;
   }
+  return runOnCopies(createRunner(engine, effect, root, state, args));
 };
 
 type Outcome<Result> = { readonly run: EffectRun } & ({ result: Result } | { error: unknown });

@@ -10,7 +10,12 @@ import {
   type Schema,
 } from "../schema/schema.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
-import { describeUnknownField, describeUnknownKey, StateReadError } from "../state/read-errors.ts";
+import {
+  describeUnknownField,
+  describeUnknownKey,
+  describeUnknownMethod,
+  StateReadError,
+} from "../state/read-errors.ts";
 
 const isRecord = (schema: Schema): schema is RecordSchema =>
   schema.kind === "record" || schema.kind === "ghost";
@@ -85,8 +90,9 @@ export class StateLocation {
 
   createReadError(name: string): StateReadError {
     const { type, path, names } = this;
-    const describe =
-      type.kind === "map" ? describeUnknownKey(type.keys, name) : describeUnknownField(name, names);
+    let describe = describeUnknownField(name, names);
+    if (type.kind === "map") describe = describeUnknownKey(type.keys, name);
+    if (this.isCollection) describe = describeUnknownMethod(name, path);
     return new StateReadError(undefined, describe, path);
   }
 

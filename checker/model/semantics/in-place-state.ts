@@ -33,6 +33,7 @@ import { isValueOf, normalize } from "../schema/values.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { toPlainCollection, toTreeCollection } from "../state/tree-collections.ts";
 import { TreeContents } from "../state/tree-contents.ts";
+import { copyContainer } from "./draft.ts";
 import { validateChange } from "./next-state.ts";
 import { applyAction, formatStep, rejectEffectResult } from "./step.ts";
 import { type Place, type Write, WriteLog } from "./write-log.ts";
@@ -283,14 +284,6 @@ const isSameWrite = (a: Write, b: Write): boolean =>
   (a.value instanceof TreeContents
     ? a.value.hasSameTree(b.value as TreeContents)
     : equal(a.value, b.value));
-
-/** Returns a writable shallow copy. The prototype makes reading an unknown member an error. */
-const copyContainer = (container: Untyped): Untyped => {
-  const prototype = Object.getPrototypeOf(container);
-  return Array.isArray(container)
-    ? Object.setPrototypeOf(Array.from(container), prototype)
-    : Object.assign(Object.create(prototype), container);
-};
 
 const freezeCopy = (location: StateLocation, value: Untyped): Untyped => {
   if (location.isValue) return value;

@@ -1,11 +1,14 @@
 // Sets in a plain state, and the base class that they share with networks (networks.ts). A
 // collection keeps its members in an immutable sorted array, which each write replaces.
-import { immerable } from "immer";
 import { COLLECTION_KIND, type CollectionKind, equal } from "../../../specs/language/equal.ts";
 import { count, every, filter, some } from "../../../specs/language/quantify.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { ReadSet, WriteSet } from "../../../specs/language/state.ts";
-import { createStrictPrototype, declareFields } from "../../../specs/language/strict.ts";
+import {
+  createStrictPrototype,
+  declareFields,
+  IMMER_DRAFTABLE,
+} from "../../../specs/language/strict.ts";
 import {
   admitOverflow,
   admitValue,
@@ -104,7 +107,7 @@ export class CollectionContents {
 
 /** The read methods of sets and networks. Members are in declared order. */
 export abstract class PlainCollection implements ReadSet<Untyped> {
-  static readonly [immerable] = true;
+  static readonly [IMMER_DRAFTABLE] = true;
   readonly collectionType: CollectionType;
   protected contents: CollectionContents;
 

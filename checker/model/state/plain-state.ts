@@ -5,8 +5,11 @@
 // Reading a member that does not exist throws an error (read-errors.ts). build-state.ts builds a
 // state from `init`, state-key.ts identifies states, and leaves.ts lists their parts.
 
-import { immerable } from "immer";
-import { createStrictPrototype, declareFields } from "../../../specs/language/strict.ts";
+import {
+  createStrictPrototype,
+  declareFields,
+  IMMER_DRAFTABLE,
+} from "../../../specs/language/strict.ts";
 import { formatScalar, formatSchema } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import { isDense, type ScalarSchema } from "../schema/schema.ts";
@@ -29,7 +32,7 @@ export type PlainState = Readonly<Record<string, unknown>>;
  * instead.
  */
 class PlainRecord {
-  static readonly [immerable] = true;
+  static readonly [IMMER_DRAFTABLE] = true;
 }
 
 const rejectUnknownField = (name: string, record: object): never => {
@@ -63,8 +66,8 @@ export const createPlainRecord = (
 ): Readonly<Record<string, unknown>> =>
   Object.freeze(Object.assign(Object.create(getRecordPrototype(Object.keys(fields))), fields));
 
-/** Immer drafts an object with a custom prototype only if it has this mark. */
-const DRAFTABLE = { [immerable]: true };
+/** A spec's own call of immer drafts an object with a custom prototype only if it has this mark. */
+const DRAFTABLE = { [IMMER_DRAFTABLE]: true };
 
 const mapPrototypes = new Map<string, object>();
 

@@ -100,8 +100,7 @@ describe("an invalid effect throws an error that names the step and the problem"
     },
     "a method that sets do not have": {
       effect: (s) => void s.node[0].votes.delete(1),
-      message:
-        "the effect threw TypeError: s.node[0].votes.delete is not a function. Sets have add, remove, clear and assign.",
+      message: "node[p1].votes has no delete. Sets have add, remove, clear and assign.",
     },
     "a message without a field": {
       effect: (s) => void s.network.send({ type: "Vote", from: 0, to: 1 }),

@@ -7,17 +7,13 @@ import {
   requestRerun,
 } from "../../../../model/effects/checked-writes.ts";
 import { rerunOnImmer } from "../../../../model/effects/libraries.ts";
-import {
-  hasObjectValues,
-  unwrapElements,
-  withInternedElements,
-} from "../../../../model/semantics/draft.ts";
 import { isNarrow } from "../encoding/codec.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
 import { tracingBeforeStore, tracingStore } from "../tracer.ts";
 import { ArrayCodec, type ArrayValue, TracedArrayCodec, TracedArrayView } from "./array-codec.ts";
 import { withFieldReads } from "./field-reads.ts";
+import { hasObjectValues, unwrapElements, withInternedElements } from "./interned-elements.ts";
 import { compileRank } from "./rank-source.ts";
 import { getId, specialize } from "./specialize.ts";
 

@@ -5,13 +5,13 @@
 
 import { makePrintable } from "../../../../../specs/language/inspect.ts";
 import { isDense, isScalar, type Schema } from "../../../../model/schema/schema.ts";
-import { createElementsProxy } from "../../../../model/semantics/draft.ts";
 import { addMapMethods } from "../../../../model/state/map-methods.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { type Codec, isNarrow } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
+import { createElementsProxy } from "./interned-elements.ts";
 import { makeStrictMap } from "./strict-objects.ts";
 
 export type ArrayValue = unknown[] & Record<PropertyKey, unknown>;

@@ -3,12 +3,12 @@
 
 import { noteStored } from "../../../../model/effects/checked-writes.ts";
 import { isDense, isScalar, type Schema } from "../../../../model/schema/schema.ts";
-import { hasObjectValues } from "../../../../model/semantics/draft.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import type { Codec } from "../encoding/codec.ts";
 import { SpecRuleError, throwUncatchable } from "../encoding/errors.ts";
 import type { ValueLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
+import { hasObjectValues } from "./interned-elements.ts";
 import { RankSource } from "./rank-source.ts";
 import { getId } from "./specialize.ts";
 

@@ -1,0 +1,78 @@
+// Wraps the decoded lists and maps that an effect edits, so that `===` compares their elements by
+// content.
+import { createPrintableProxy } from "../../../../../specs/language/inspect.ts";
+import {
+  copyOnStore,
+  DRAFT_ARRAYS,
+  SEARCH_METHODS,
+} from "../../../../model/effects/checked-writes.ts";
+import {
+  extendsType,
+  isScalar,
+  type Schema,
+  type Untyped,
+} from "../../../../model/schema/schema.ts";
+import { normalize } from "../../../../model/schema/values.ts";
+
+// These map each wrapper of `withInternedElements` to its container, and back.
+const targets = new WeakMap<object, object>();
+const proxies = new WeakMap<object, object>();
+
+/** Whether some values of this type are objects. */
+export const hasObjectValues = (schema: Schema): boolean =>
+  !isScalar(schema) ||
+  schema.kind === "subsets" ||
+  (extendsType(schema) && hasObjectValues(schema.of));
+
+/**
+ * Wraps a list or a map of values, so that reading an element gives the interned value even if the
+ * effect has just written a literal there.
+ */
+export const withInternedElements = <T extends object>(container: T, element: Schema): T => {
+  // A proxy must return a frozen target's own values. Nothing can be written to it, so a copy will
+  // do.
+  if (Object.isFrozen(container)) return copyWithInternedElements(container, element);
+  const cached = proxies.get(container);
+  if (cached) return cached as T;
+  const traps: ProxyHandler<T> = {
+    get: (target: Untyped, name) => {
+      const value = target[name];
+      if (typeof value === "object" && value !== null && typeof name === "string") {
+        const interned = normalize(element, value);
+        return interned === value || Object.isFrozen(target) ? value : interned;
+      }
+      if (typeof value !== "function" || !SEARCH_METHODS.has(name)) return value;
+      return (sought: unknown, ...rest: unknown[]) =>
+        value.call(proxy, normalize(element, sought), ...rest);
+    },
+    set: (target, name, value) => Reflect.set(target, name, copyOnStore(element, value)),
+  };
+  const proxy: T = createElementsProxy(container, element, traps);
+  DRAFT_ARRAYS.add(proxy);
+  targets.set(proxy, container);
+  proxies.set(container, proxy);
+  return proxy;
+};
+
+/** Creates a proxy of a list or a map. Only one that Node would misprint gets the slower kind. */
+export const createElementsProxy = <T extends object>(
+  container: T,
+  element: Schema,
+  traps: ProxyHandler<T>,
+): T =>
+  Array.isArray(container) && !extendsType(element)
+    ? new Proxy(container, traps)
+    : createPrintableProxy(container, traps);
+
+const copyWithInternedElements = <T extends object>(container: T, element: Schema): T => {
+  const entries = Object.entries(container).map(([key, value]) => [key, normalize(element, value)]);
+  const copy = Object.freeze(
+    Object.assign(Array.isArray(container) ? [] : {}, Object.fromEntries(entries)),
+  );
+  targets.set(copy, container);
+  return copy;
+};
+
+/** Returns the container behind a wrapper of `withInternedElements`. Other values are unchanged. */
+export const unwrapElements = <T>(value: T): T =>
+  (targets.get(value as object) as T | undefined) ?? value;
