@@ -7,6 +7,7 @@ import { createReportContext, EMPTY_CONFORMANCE_CONTEXT } from "../report/contex
 import { formatFailedRun, formatPlanResult } from "../report/plan-text.ts";
 import { formatCount } from "../report/text-layout.ts";
 import { buildSetup, DEFAULT_RUNS, runPlan } from "../testing/protocol/run-plan.ts";
+import { buildChain, CHAINS } from "./conformance-chains.ts";
 import { conformancePlans } from "./conformance-plans.ts";
 import type { PlanFlags } from "./flags.ts";
 import { listenForInterrupt } from "./interrupt.ts";
@@ -29,7 +30,7 @@ export const simulateConformance = async (
     process.stderr.write(`${line}\n`);
   });
   const total = options.replay === undefined ? (options.runs ?? DEFAULT_RUNS) : 1;
-  const result = await runPlan(plan, {
+  const planResult = await runPlan(plan, {
     ...options,
     signal,
     onProgress: ({ runs, steps, failed }) => {
@@ -47,9 +48,14 @@ export const simulateConformance = async (
     status.clear();
   });
 
-  const { failed } = result;
+  const { failed, nodes } = planResult;
+  const onlySetup = failed?.setup ?? options.setup;
+  const setups = onlySetup === undefined ? Object.keys(plan.setups) : [onlySetup];
+  const entry = parseTarget(target, cwd).kind === "file" ? undefined : CHAINS[target];
+  const followed = setups.map((setup) => buildSetup(plan, setup, nodes).instance);
+  const result = { ...planResult, chain: await buildChain(followed, entry) };
   const colors = chooseColors(process.stdout, process.env);
-  const instance = failed && buildSetup(plan, failed.setup, result.nodes).instance;
+  const instance = failed && followed[0];
   const findOriginal = instance && createReportContext(instance, cwd, colors).findOriginal;
   const context = {
     ...EMPTY_CONFORMANCE_CONTEXT,

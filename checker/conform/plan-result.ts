@@ -30,10 +30,33 @@ export interface PlanResult {
   readonly neverTaken: readonly string[];
   /** What the plan says that it does not check. */
   readonly notChecked?: string;
+  /** What the spec is known to guarantee. Only `quorate conform --simulate` sets it. */
+  readonly chain?: ConformanceChain;
   /** The run that ended the check. */
   readonly failed?: FailedRun;
   /** The time that the check took. */
   readonly seconds: number;
+}
+
+/** The links from an implementation to what its clients are promised. */
+export interface ConformanceChain {
+  /** The names of the specs that the runs followed. */
+  readonly specs: readonly string[];
+  /** The names of the specs that those refine, directly or in turn. */
+  readonly refines: readonly string[];
+  /** The modes to which the refinement does not apply. */
+  readonly except?: string;
+  /** The instances of the catalogue that check this. Empty for a plan of your own. */
+  readonly verified: readonly {
+    /** The full name of the instance, as `quorate check` takes it. */
+    readonly target: string;
+    /** Its size and mode. */
+    readonly constants: Readonly<Record<string, unknown>>;
+    /** The number of its states. */
+    readonly states: number;
+    /** Whether it starts from a prepared state, or allows only some steps. */
+    readonly isRestricted: boolean;
+  }[];
 }
 
 /** A run that diverged or was inconclusive. One that diverged is shrunk. */

@@ -1,6 +1,6 @@
 // Formats the result of comparing an implementation with its spec in simulated runs.
 import type { Divergence } from "../conform/divergence.ts";
-import type { FailedRun, PlanResult, RunSize } from "../conform/plan-result.ts";
+import type { ConformanceChain, FailedRun, PlanResult, RunSize } from "../conform/plan-result.ts";
 import { colorVerdict } from "./conformance-text.ts";
 import { type ConformanceContext, EMPTY_CONFORMANCE_CONTEXT } from "./context.ts";
 import { explainDivergence, formatDivergence } from "./divergence-text.ts";
@@ -24,6 +24,7 @@ export const formatPlanResult = (
   const rows: Row[] = [
     ["reason", because && escapeControlCharacters(because)],
     ["failed run", failed && formatFailedRun(failed)],
+    ...(result.chain ? buildChainRows(result.chain) : []),
     ["followed", `${formatCount(steps, "step")} in ${formatCount(runs, "run")}`],
     ["answered", formatCount(answered, "request")],
     ["faults", formatCounts(result.faults) || "none"],
@@ -39,6 +40,24 @@ export const formatPlanResult = (
     ...formatRows(rows, context.colors),
     ...(replay === undefined ? [] : [`  replay: ${replay}`]),
     `${colorVerdict(verdict, context.colors)} ${target} ${counts} seconds=${seconds.toFixed(1)}${kind}`,
+  ];
+};
+
+const buildChainRows = ({ specs, refines, except, verified }: ConformanceChain): Row[] => {
+  const sizes = verified.map(({ constants, states, isRestricted }) => {
+    const size = Object.entries(constants)
+      .filter(([name]) => name !== "refines")
+      .map(([name, value]) => `${name}=${Array.isArray(value) ? value.map(String) : value}`);
+    const restriction = isRestricted ? ", restricted runs" : "";
+    return `${size.join(" ")} (${states.toLocaleString("en")} states${restriction})`;
+  });
+  const targets = verified.map(({ target }) => target).join(" ");
+  const promise = refines.join(", ") || (targets && "nothing; its own properties are the promise");
+  return [
+    ["spec", escapeControlCharacters(specs.join(", "))],
+    ["refines", escapeControlCharacters(except ? `${promise}, except with ${except}` : promise)],
+    ["verified at", sizes.join("\n")],
+    ["to check", targets && `quorate check ${targets}`],
   ];
 };
 

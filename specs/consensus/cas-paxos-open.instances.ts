@@ -1,6 +1,6 @@
 // Instances of CAS Paxos with open clients, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
-import { casPaxosOpen } from "./cas-paxos-open.ts";
+import { casPaxosOpen, casPaxosWithValues } from "./cas-paxos-open.ts";
 
 export { casPaxosOpen };
 
@@ -43,6 +43,12 @@ export const retries = instance(
   casPaxosOpen,
   { nodes: 1, operations: ["put", "cas"], ballots: 3, refines: true },
   { name: "retries", deadlockAllowed, expect: { states: 2_091, generated: 3_139, depth: 15 } },
+);
+/** The variant that the implementation follows, in which an operation can delete the value. */
+export const deletes = instance(
+  casPaxosWithValues,
+  { nodes: 3, operations: ["put", "cas"], writes: [0, null], ballots: 2, refines: true },
+  { name: "deletes", default: false, symmetry: true, deadlockAllowed, expect: { states: 6_521, generated: 16_376, depth: 19 } },
 );
 
 export const reusesBallot = mutant(twoNodes, "a ballot is used for two operations", {

@@ -36,6 +36,12 @@ export const refined = instance(
   { servers: 2, views: 2, operations: 1, values: 2, refines: true },
   { name: "refined", symmetry: true, expect: { states: 2_134, generated: 9_150, depth: 16 } },
 );
+/** A spare takes the place of a server that has failed. */
+export const refinedSpare = instance(
+  primaryBackupOnDisk,
+  { servers: 3, views: 2, operations: 1, values: 2, refines: true },
+  { name: "refined-spare", default: false, symmetry: true, expect: { states: 7_889, generated: 47_922, depth: 17 } },
+);
 /** Three views and two operations. To stay small, nobody restarts, and the two servers take turns as the primary. */
 export const failback = instance(
   primaryBackupOnDisk,

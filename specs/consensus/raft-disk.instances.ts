@@ -430,6 +430,26 @@ export const twoReads = instance(
   },
 );
 
+/** Every run of three servers and two terms. */
+export const refinedElections = instance(
+  "refined-elections",
+  { servers: 3, terms: 2, entries: 1, lag: 0, refines: true },
+  { default: false, symmetry: true, expect: { states: 20_825, generated: 246_616, depth: 22 } },
+);
+
+/** A change of the members takes effect when it is appended, as in the implementation. */
+export const refinedChange = instance(
+  "refined-change",
+  { servers: 3, terms: 2, entries: 2, lag: 0, voters: 3, refines: true },
+  {
+    default: false,
+    init: oneCommitted,
+    allow: { candidate: onlyCandidate(s2) },
+    outOfReach: ["twoChangesCommitted"],
+    expect: { states: 23_382, generated: 591_495, depth: 17 },
+  },
+);
+
 // Mutants.
 
 const always = () => true;

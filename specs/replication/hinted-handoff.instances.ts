@@ -50,6 +50,12 @@ export const refined = instance(
   { ...quorums, centres: [3], fallbacks: 0, sloppy: false, operations: 2, versions: 1, refines: true },
   { ...options, name: "refined", expect: { states: 4_619, generated: 15_587, depth: 19 } },
 );
+/** As in the implementation, replicas keep hints for each other. */
+export const refinedHints = instance(
+  hintedHandoff,
+  { centres: [3], fallbacks: 0, sloppy: false, levels: ["quorum"], operations: 2, versions: 1, refines: true },
+  { ...options, name: "refined-hints", default: false, expect: { states: 253_028, generated: 2_183_477, depth: 25 } },
+);
 /** Two writes overlap a read. */
 export const competingWrites = instance(
   hintedHandoff,

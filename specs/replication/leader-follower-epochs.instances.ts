@@ -47,6 +47,21 @@ export const refined = instance(
   { mode: "majority", replicas: 3, epochs: 2, entries: 1, refines: true },
   { name: "refined", symmetry: true, expect: { states: 1_237, generated: 11_962, depth: 18 } },
 );
+export const refinedSemiSync = instance(
+  leaderFollowerEpochs,
+  { mode: "semi-sync", replicas: 3, epochs: 2, entries: 1, values: 2, refines: true },
+  { name: "refined-semi-sync", default: false, symmetry: true, expect: { states: 2_499, generated: 24_450, depth: 18 } },
+);
+export const refinedSync = instance(
+  leaderFollowerEpochs,
+  { mode: "sync", replicas: 3, epochs: 2, entries: 1, values: 2, refines: true },
+  { name: "refined-sync", default: false, symmetry: true, expect: { states: 1_966, generated: 18_503, depth: 19 } },
+);
+export const refinedMajority = instance(
+  leaderFollowerEpochs,
+  { mode: "majority", replicas: 3, epochs: 2, entries: 1, values: 2, refines: true },
+  { name: "refined-majority", default: false, symmetry: true, expect: { states: 2_499, generated: 24_450, depth: 18 } },
+);
 export const asyncReplies = instance(
   leaderFollowerEpochs,
   { mode: "async", replicas: 2, epochs: 2, entries: 2, refines: true },

@@ -21,6 +21,11 @@ export const threeReplicas = instance(
   { conflicts: "siblings", replicas: 3, writes: 3, maxClock: 0 },
   { name: "three-replicas", expect: { states: 24_205, generated: 686_629, depth: 10 }, default: false },
 );
+export const lastWriterWinsThree = instance(
+  multiLeaderAsync,
+  { conflicts: "last-writer-wins", replicas: 3, writes: 2, maxClock: 1 },
+  { name: "last-writer-wins-three", default: false, expect: { states: 769, generated: 17_236, depth: 7 } },
+);
 
 const { write, merge } = lastWriterWins.spec.actions;
 

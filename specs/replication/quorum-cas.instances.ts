@@ -109,6 +109,29 @@ export const claimingRead = instance(
     expect: { states: 2_922, generated: 13_436, depth: 17 },
   },
 );
+/** The modes that the implementation runs: reads may claim a version, and quorums are majorities, or one and all. */
+export const refinedMajorities = instance(
+  quorumCas,
+  { ...observed, readsClaim: true, operations: ["put", "get"], versions: 2 },
+  {
+    ...options,
+    name: "refined-majorities",
+    default: false,
+    allow: { distinctValues },
+    expect: { states: 187_166, generated: 1_254_782, depth: 23 },
+  },
+);
+export const refinedReadOne = instance(
+  quorumCas,
+  { ...observed, read: 1, write: 3, readsClaim: true, operations: ["put", "get"], versions: 2 },
+  {
+    ...options,
+    name: "refined-read-one",
+    default: false,
+    allow: { distinctValues },
+    expect: { states: 21_947, generated: 134_072, depth: 23 },
+  },
+);
 
 /** Any two operations on one replica, with a version to spare for a second claim. */
 export const spareVersion = instance(

@@ -11,7 +11,12 @@ import type { AnySpec } from "../../../specs/language/index.ts";
 import type { ConformanceTable } from "./table.ts";
 import { buildTableTests } from "./table-tests.ts";
 
-export type { FailedRun, PlanResult, RunSize } from "../../conform/plan-result.ts";
+export type {
+  ConformanceChain,
+  FailedRun,
+  PlanResult,
+  RunSize,
+} from "../../conform/plan-result.ts";
 export { planText } from "../../report/plan-text.ts";
 export type { Model } from "./histories.ts";
 export { alone, modelOfMachine } from "./histories.ts";
