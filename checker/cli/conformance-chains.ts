@@ -80,6 +80,17 @@ export const CHAINS: Readonly<Record<string, ChainEntry>> = {
     instances: inSpec("multi-leader-async", "three-replicas", "last-writer-wins-three"),
   },
   "hash-partitioning": { instances: inSpec("slot-migration", "three-nodes", "two-keys") },
+  "lamport-mutex": { instances: inSpec("lamport-mutex", "3-short") },
+  gossip: { instances: inSpec("gossip", "push") },
+  "byzantine-broadcast": { instances: inSpec("byzantine-broadcast", "4-1", "4-1-lyingSender") },
+  "deadlock-detection": {
+    instances: inSpec("deadlock-detection", "probes", "central"),
+    weakerMode: {
+      constant: "aborts",
+      value: true,
+      description: "timeouts or other aborts, after which a victim may not be deadlocked",
+    },
+  },
 };
 
 /** Loads instances of the catalogue by their full names, such as `raft-disk/refined`. */

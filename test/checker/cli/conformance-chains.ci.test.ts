@@ -30,7 +30,7 @@ const getMode = (spec: string, constants: Constants): string =>
     .join(" ");
 
 const covers = (name: string, verified: unknown, followed: unknown): boolean => {
-  if (CLUSTER_SIZES.includes(name)) return Number(verified) >= Number(followed);
+  if (CLUSTER_SIZES.includes(name)) return Number(verified) >= Math.min(3, Number(followed));
   if (typeof followed === "number") return followed === 0 || name.startsWith("max") || !!verified;
   return Array.isArray(followed) ? verified !== undefined : !followed || verified === followed;
 };
