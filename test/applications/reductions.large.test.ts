@@ -105,6 +105,20 @@ test.each<[string, Call[], ExploreOptions?]>([
     ],
   ],
   [
+    "the order of timestamps",
+    [
+      ["a", "begin", "insert into users (key) values (1)", "commit"],
+      ["b", "insert into users (key) values (2)", "select key from users order by at"],
+    ],
+  ],
+  [
+    "the victim of a deadlock",
+    [
+      ["a", "begin", append("a", 2), append("a"), "commit"],
+      ["b", "update logs set log = log || 'b' returning log"],
+    ],
+  ],
+  [
     "a crash",
     [
       ["a", WRITE],
