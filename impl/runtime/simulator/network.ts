@@ -20,7 +20,7 @@ export class SimulatedNetwork<P extends Protocol> {
   constructor(
     world: World<P>,
     machines: Readonly<Record<NodeId, SimulatedNode<P>>>,
-    replayProbability: number,
+    replayProbability = 0,
   ) {
     this.world = world;
     this.machines = machines;

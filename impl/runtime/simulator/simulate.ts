@@ -104,7 +104,7 @@ class Run<P extends Protocol> {
     this.machines = Object.fromEntries(
       driver.nodes.map((node) => [node, new SimulatedNode(world, node)]),
     );
-    this.network = new SimulatedNetwork(world, this.machines, simulation.replayProbability ?? 0);
+    this.network = new SimulatedNetwork(world, this.machines, simulation.replayProbability);
   }
 
   get now(): number {
