@@ -107,3 +107,8 @@ export const sharesReadIndex = mutant(twoReads, "a read is only as fresh as the 
   breaks: "readsAreFresh",
   after: 4,
 });
+
+export const neverAcknowledges = mutant(requests, "nothing is acknowledged", {
+  actions: { acknowledge: { when: false } },
+  breaks: "acknowledged",
+});

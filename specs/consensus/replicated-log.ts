@@ -108,7 +108,10 @@ export const replicatedLog = (constants: ReplicatedLog) => {
       }),
     },
     steps: { appendOnly: (before, after) => isPrefix(before.log, after.log) },
-    witnesses: { everyoneApplies: (s) => Replica.every((r) => s.applied[r].length === entries) },
+    witnesses: {
+      everyoneApplies: (s) => Replica.every((r) => s.applied[r].length === entries),
+      acknowledged: when(requests, (s) => clientsOf(s).requests.some(({ acknowledgedAt }) => acknowledgedAt !== null)),
+    },
   });
   const longForm = makeIncremental(plain, { Replica, entries, commands });
   const shortForm = withFollowGuards(plain, { apply: { committed: (s, { length }) => length <= s.log.length } });
