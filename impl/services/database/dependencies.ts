@@ -13,6 +13,7 @@ import {
   logPosition,
   positionField,
 } from "../../consensus/raft/position.ts";
+import { isTrustedRead, trustRead } from "../../kit/built-in-machines.ts";
 import type { Tagged, Variants } from "../../kit/schema.ts";
 import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { MAX_SHARDS } from "./schema.ts";
@@ -54,6 +55,8 @@ export const withDependencies = (machine: AnyStateMachine): AnyStateMachine => {
       state.after = mergeDependencies(state.after ?? [], after);
     return { ...result, $position: null };
   };
+  // An untrusted read gets a view of the state, for which a shard would index all its rows again.
+  if (machine.reads.every((type) => isTrustedRead(machine.apply[type]))) trustRead(apply);
   return {
     ...machine,
     commands: addFields(machine.commands, dependenciesField),
