@@ -57,4 +57,12 @@ export const conformancePlans: Readonly<Record<string, () => Promise<Conformance
     (
       await import("../../impl/transactions/deadlock-detection-plan.mapping.ts")
     ).createDeadlockDetectionPlan(),
+  "lock-service": async () =>
+    (
+      await import("../../impl/services/lock-service/lock-service-plan.mapping.ts")
+    ).createLockServicePlan(),
+  database: async () =>
+    (
+      await import("../../impl/services/database/conformance/database-plan.mapping.ts")
+    ).createDatabasePlan(),
 };

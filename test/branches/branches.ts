@@ -24,6 +24,8 @@ export const PROTOCOL_SOURCES: Readonly<Record<string, string>> = {
   gossip: "dissemination/gossip.ts",
   "byzantine-broadcast": "consensus/byzantine-broadcast.ts",
   "deadlock-detection": "transactions/deadlock-detection.ts",
+  "lock-service": "transactions/lock-service.ts",
+  database: "services/database/*.ts",
 };
 
 /** A file in Istanbul's format. `b` counts how often each arm of each branch point was taken. */

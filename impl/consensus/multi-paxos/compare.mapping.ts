@@ -169,7 +169,7 @@ export const createComparison = (
       // A node must know that it has no votes up to a received snapshot. Compaction can go further.
       if (disk.base < received)
         yield { field: `${owner}.base`, implementation: disk.base, spec: `at least ${received}` };
-      yield* reference.compareReplica(owner, disk, saved);
+      yield* reference.compareReplayedReplica(owner, disk, saved);
     }
     if (!host.up) return;
 

@@ -41,15 +41,6 @@ export const createRaftDiskMapping = (
   const disks = new DiskReplay(protocol, settings);
   const writes = new WriteQueue();
 
-  const replicasOnDisk = new Map<NodeId, readonly unknown[]>();
-
-  /** Replaying a log applies no entry. Only a snapshot changes the replica, and it replaces it. */
-  const hasNewReplica = (node: NodeId, { commitIndex, machine, answered }: RaftState): boolean => {
-    const [earlier, parts] = [replicasOnDisk.get(node), [commitIndex, machine, answered]];
-    replicasOnDisk.set(node, parts);
-    return parts.some((part, i) => part !== earlier?.[i]);
-  };
-
   const withWrite = (node: NodeId, lsn: Lsn, action: Action): Action => {
     writes.add(node, lsn);
     return action;
@@ -184,8 +175,12 @@ export const createRaftDiskMapping = (
       const disk = disks.read(after, node);
       clients.recordStep(spec, node, step, before.nodes[node].core?.state.commitIndex ?? 0);
       yield* compareNode(view, spec, node, host, disk);
-      if (hasNewReplica(node, disk))
-        yield* clients.reference.compareReplica(`server[${node}].disk`, disk, disk.commitIndex);
+      if (host.disk.lsn !== before.nodes[node].disk.lsn)
+        yield* clients.reference.compareReplayedReplica(
+          `server[${node}].disk`,
+          disk,
+          disk.commitIndex,
+        );
       if (!host.up) return;
       const { state } = host.core;
       yield* clients.reference.compareReplica(`server[${node}]`, state, state.commitIndex);

@@ -146,7 +146,7 @@ export const createComparison = (
       const [owner, disk] = [`disk[${node}]`, readDisk(after, node)];
       yield* compareDurable(owner, s, node, disk);
       yield* listMismatches(owner, { delivered: [disk.delivered, saved] });
-      yield* reference.compareReplica(owner, disk, saved);
+      yield* reference.compareReplayedReplica(owner, disk, saved);
     }
     if (!host.up) return;
 

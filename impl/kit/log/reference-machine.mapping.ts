@@ -79,6 +79,11 @@ export class EntryNumbers {
   }
 }
 
+interface Replica {
+  readonly machine?: unknown;
+  readonly answered?: unknown;
+}
+
 /** A request that ran in the entry at `index`. */
 interface Execution {
   readonly request: RequestId;
@@ -111,7 +116,7 @@ export class ReferenceMachine {
   #evictions: { readonly index: number; readonly birth: number }[] = [];
   /** Saves a search in the runs that never trim. */
   #hasTrimmed = false;
-  /** By name, the last session table that matched and was frozen, with the length of its log. */
+  /** By name, the last stable session table that matched, with the length of its log. */
   readonly #matchingTables = new Map<string, { sessions: SessionTable; length: number }>();
   /** Numbers the session tables by the names under which they are compared. */
   readonly #tableNumbers = new Map<string, number>();
@@ -163,15 +168,26 @@ export class ReferenceMachine {
   }
 
   /** Compares the state machine and the client sessions of a node or a snapshot. */
-  compareReplica(
-    owner: string,
-    { machine, answered }: { readonly machine?: unknown; readonly answered?: unknown },
-    length: number,
-  ): Mismatch[] {
-    return [
-      ...this.compareState(`${owner}.machine`, machine, length),
-      ...this.#compareSessions(`${owner}.sessions`, (answered ?? {}) as SessionTable, length),
-    ];
+  compareReplica(owner: string, replica: Replica, length: number): Mismatch[] {
+    return this.#compareReplica(owner, replica, length, Object.isFrozen(replica.answered));
+  }
+
+  /**
+   * Like `compareReplica`, for a state that is replayed from a disk and edited in place. A session
+   * is compared again only once the log has changed it, or a snapshot has replaced it. A record that
+   * damages another session does so in the node's memory too, where `compareReplica` finds it.
+   */
+  compareReplayedReplica(owner: string, replica: Replica, length: number): Mismatch[] {
+    return this.#compareReplica(owner, replica, length, true);
+  }
+
+  /** `isStable` says that the session table changes only with the log, or by being replaced. */
+  #compareReplica(owner: string, replica: Replica, length: number, isStable: boolean): Mismatch[] {
+    const field = `${owner}.sessions`;
+    const sessions = (replica.answered ?? {}) as SessionTable;
+    const mismatches = this.#compareSessions(field, sessions, length);
+    if (isStable && mismatches.length === 0) this.#matchingTables.set(field, { sessions, length });
+    return [...this.compareState(`${owner}.machine`, replica.machine, length), ...mismatches];
   }
 
   /** No run is long enough for a result to expire, so only commands in the log remove any. */
@@ -217,7 +233,6 @@ export class ReferenceMachine {
       const [extra] = listStoredRequests(session, sessions[session]);
       if (extra) return compare(extra, undefined);
     }
-    if (Object.isFrozen(sessions)) this.#matchingTables.set(field, { sessions, length });
     return [];
   }
 

@@ -54,7 +54,7 @@ const anyStep = fc.record({
   lag: fc.constantFrom(0, 0, 0, 1),
 });
 
-// A node's memory is immutable, and the state that is replayed from its disk is edited in place.
+// A node's memory is immutable with a pure core, and is edited in place with a live one.
 test.each(["immutable", "mutable"])(
   "a session table that is %s and compared after each change differs exactly if a scan says so",
   (kind) => {
@@ -98,6 +98,34 @@ test.each(["immutable", "mutable"])(
     expect(verdicts.size).toBe(2);
   },
 );
+
+test("a table that is replayed in place is compared in each session that the log has changed", () => {
+  const anyRequest = fc.record({ session: fc.constantFrom("a", "b", "c"), seq: fc.nat(3) });
+  const anyBatch = fc.array(fc.tuple(anyRequest, fc.nat(5)), { maxLength: 3 });
+  const property = fc.property(fc.array(anyBatch), (batches) => {
+    const numbers = new EntryNumbers();
+    const reference = new ReferenceMachine(counter, numbers);
+    const log: Logged[] = [];
+    const answered: Table = {};
+    for (const batch of batches) {
+      for (const [request, luck] of batch) {
+        log.push({ request, command: { type: "add" } });
+        const result = execute(log).table[request.session][request.seq];
+        (answered[request.session] ??= {})[request.seq] = luck ? result : { ...result, count: 0 };
+      }
+      reference.replace(log.map((entry) => numbers.numberOf(entry)));
+      const { machine, table } = execute(log);
+      const mismatches = reference.compareReplayedReplica(
+        "disk",
+        { machine, answered },
+        log.length,
+      );
+      const isEqual = listResults(answered).join() === listResults(table).join();
+      expect(mismatches.length === 0).toBe(isEqual);
+    }
+  });
+  fc.assert(property);
+});
 
 test("RaftView.getMembers finds the members that a scan of the whole log finds", () => {
   const { getMembers } = RaftView.prototype;

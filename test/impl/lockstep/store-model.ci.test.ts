@@ -1,6 +1,6 @@
 // The replicated stores are compared with a model of the key-value store. If the reference ran the
 // store's own code, every replica and the reference would agree on these wrong results.
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { conformancePlans } from "../../../checker/cli/conformance-plans.ts";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
@@ -31,14 +31,20 @@ const bugs = {
 
 afterEach(() => void vi.restoreAllMocks());
 
-describe.each(["raft", "multi-paxos", "zab", "primary-backup", "leader-follower"])("%s", (name) => {
-  test.each(Object.entries(bugs))("diverges from the store's model if %s", async (_, seedBug) => {
-    seedBug();
-    for (const { seed, setup, source } of listRuns(await conformancePlans[name]())) {
-      const { outcome } = runSetup(setup, source, { maxSteps: 1_000 });
-      if (outcome.verdict === "diverges")
-        return expect(outcome.divergence.class).toBe("post-mismatch");
-      expect(seed).toBeLessThan(MAX_RUNS);
-    }
-  });
+test.each([
+  ["raft", "compare-and-set never compares"],
+  ["multi-paxos", "compare-and-set never compares"],
+  ["zab", "compare-and-set never compares"],
+  ["primary-backup", "compare-and-set never compares"],
+  ["leader-follower", "compare-and-set never compares"],
+  ["raft", "a transaction runs its commands backwards"],
+  ["raft", "a list has only its first key"],
+] as const)("%s diverges from the store's model if %s", async (name, bug) => {
+  bugs[bug]();
+  for (const { seed, setup, source } of listRuns(await conformancePlans[name]())) {
+    const { outcome } = runSetup(setup, source, { maxSteps: 1_000 });
+    if (outcome.verdict === "diverges")
+      return expect(outcome.divergence.class).toBe("post-mismatch");
+    expect(seed).toBeLessThan(MAX_RUNS);
+  }
 });

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import { conformanceText } from "../../../checker/report/conformance-text.ts";
+import { lockModel } from "../../../impl/services/lock-service/lock-model.mapping.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
 import { type Mapping, unobserved } from "../../../specs/language/index.ts";
 import { three, two } from "../../../specs/transactions/lock-service.instances.ts";
@@ -134,6 +135,15 @@ test("the lock service conforms to the spec and takes every action", async () =>
     neverMatched: [],
   });
   if (!isLarge) expectCoverage("lock-service", target, [result]);
+});
+
+// The service's conformance plan compares every reply with this model.
+test("the model of the lock service conforms to the spec", async () => {
+  const result = await checkConformance(lockModel.apply as unknown as Apply);
+  expect(result, conformanceText(target, result)).toMatchObject({
+    verdict: "conforms",
+    neverMatched: [],
+  });
 });
 
 const mutations: Record<string, Partial<Apply>> = {

@@ -4,9 +4,11 @@ import { byzantineBroadcastCase } from "./byzantine-broadcast.ts";
 import { casPaxosCase } from "./cas-paxos.ts";
 import { deadlockDetectionCase } from "./deadlock-detection.ts";
 import { gossipCase } from "./gossip.ts";
+import { databaseCase } from "./database.ts";
 import { hashPartitioningCase } from "./hash-partitioning.ts";
 import { lamportMutexCase } from "./lamport-mutex.ts";
 import { leaderFollowerCase } from "./leader-follower.ts";
+import { lockServiceCase } from "./lock-service.ts";
 import { multiLeaderCase } from "./multi-leader.ts";
 import { multiPaxosCase } from "./multi-paxos.ts";
 import { paxosCase } from "./paxos.ts";
@@ -24,9 +26,11 @@ export const lockstepCases = [
   casPaxosCase,
   deadlockDetectionCase,
   gossipCase,
+  databaseCase,
   hashPartitioningCase,
   lamportMutexCase,
   leaderFollowerCase,
+  lockServiceCase,
   multiLeaderCase,
   multiPaxosCase,
   paxosCase,

@@ -13,7 +13,7 @@ import {
 import { Nemesis } from "../../../../impl/runtime/simulator/nemesis.ts";
 import { SimulatedNetwork } from "../../../../impl/runtime/simulator/network.ts";
 import { SimulatedNode } from "../../../../impl/runtime/simulator/simulated-node.ts";
-import { createStatistics } from "../../../../impl/runtime/simulator/simulation.ts";
+import { createStatistics, type Observer } from "../../../../impl/runtime/simulator/simulation.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { World } from "../../../../impl/runtime/simulator/world.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
@@ -37,6 +37,8 @@ export interface VirtualOptions {
   /** Lets a test watch or change what the client with this session sends to the groups. */
   readonly intercept?: (groups: GroupClient, session: string) => GroupClient;
   readonly faults?: Partial<Faults>;
+  /** Sees every step of the nodes. */
+  readonly observer?: Observer<P>;
   /** The commands that each group keeps for nodes that lag. */
   readonly keep?: number;
   /** The records by which a node's log may outgrow its checkpoint. */
@@ -66,6 +68,7 @@ export const virtualCluster = ({
   size = 3,
   intercept = (groups) => groups,
   faults,
+  observer,
   keep = 50,
   slack = 300,
 }: VirtualOptions): VirtualCluster => {
@@ -77,7 +80,7 @@ export const virtualCluster = ({
     Object.fromEntries(nodes.map((node) => [node, config])),
   );
   const rates = faults === undefined ? noFaults : drawRates(tape, resolveFaults(faults));
-  const world = new World<P>(driver, tape, rates, createStatistics(), 50_000_000, undefined);
+  const world = new World<P>(driver, tape, rates, createStatistics(), 50_000_000, observer);
   const { agenda } = world;
   const machines = Object.fromEntries(nodes.map((node) => [node, new SimulatedNode(world, node)]));
   const network = new SimulatedNetwork(world, machines);

@@ -1,0 +1,14 @@
+// The keys of a conformance run. Every range begins at one of them, so the models can treat each key
+// on its own, and need none of the database's code for ranges.
+import type { Span } from "../../../transactions/lock-manager.ts";
+
+/** The keys that transactions read and write. With 2 or 3 shards, some begin an initial range. */
+export const KEYS: readonly string[] = ["b", "i", "n", "r", "w"];
+
+/** The first range begins at the empty key, which is never written. */
+export const RANGE_STARTS: readonly string[] = ["", ...KEYS];
+
+export const isInSpan = (key: string, { from, until }: Span): boolean =>
+  from <= key && (until === null || key < until);
+
+export const listKeysIn = (span: Span): string[] => KEYS.filter((key) => isInSpan(key, span));

@@ -1,0 +1,285 @@
+// What a shard of the database must answer, for the keys of a conformance run. It shares no code
+// with ../shard.ts. Its locks are in a `lockManager` table, which is compared with
+// specs/transactions/two-phase-locking.ts, while a real shard has indexed locks.
+import type { MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
+import { type Lock, lockManager, type Span } from "../../../transactions/lock-manager.ts";
+import type { Row, Version } from "../../../transactions/versioned-store.ts";
+import type { KeyValue } from "../schema.ts";
+import type { Shard } from "../shard-tables.ts";
+import { isInSpan, listKeysIn, RANGE_STARTS } from "./keys.mapping.ts";
+
+/** The keys from one of `RANGE_STARTS` up to the next. */
+interface Cell {
+  state: "away" | "coming" | "served" | "closing";
+  epoch: number;
+  /** The committed values of its first key, oldest first. */
+  versions: readonly Version[];
+}
+
+interface Commit {
+  readonly at: number;
+  readonly shards: readonly number[];
+}
+
+export interface ShardModelState {
+  readonly cells: Record<string, Cell>;
+  locks: Lock[];
+  /** The writes of each prepared transaction, by key. */
+  readonly prepared: Record<string, Record<string, string | null>>;
+  readonly begun: Record<string, { beat: number; committed: Commit | null }>;
+}
+type State = ShardModelState;
+
+/** The fields of all commands. Each has only some. */
+export interface ShardCommand extends Span, Commit {
+  readonly type: string;
+  readonly transaction: string;
+  readonly transactions: readonly string[];
+  readonly begins: boolean;
+  readonly most: number;
+  readonly snapshot: number | null;
+  readonly forUpdate?: { readonly snapshot: number | null };
+  readonly writes: readonly KeyValue[];
+  readonly commits: Commit | null;
+  readonly epoch: number;
+  readonly rows: readonly Row[];
+}
+
+const DONE = { type: "done" };
+const CONFLICT = { type: "conflict" };
+const ELSEWHERE = { type: "elsewhere" };
+
+const toSpan = (key: string): Span => ({ from: key, until: `${key}\0` });
+
+const listCells = (s: State, span: Span): Cell[] => {
+  const first = RANGE_STARTS.findLast((key) => key <= span.from);
+  const starts = RANGE_STARTS.filter((key) => key === first || isInSpan(key, span));
+  return starts.map((key) => s.cells[key]);
+};
+
+const isAway = (s: State, span: Span): boolean =>
+  listCells(s, span).some(({ state }) => state === "away" || state === "coming");
+
+const isClosing = (s: State, span: Span): boolean =>
+  listCells(s, span).some(({ state }) => state === "closing");
+
+const isNewEpoch = (s: State, command: ShardCommand): boolean =>
+  listCells(s, command).every(({ epoch }) => epoch < command.epoch);
+
+const hasLeft = (s: State, command: ShardCommand): boolean =>
+  listCells(s, command).every(({ state, epoch }) => state === "away" && epoch === command.epoch);
+
+/** A range that is closing admits only transactions that already hold a lock in such a range. */
+const rejectMisrouted = (s: State, name: string, span: Span) => {
+  if (isAway(s, span)) return ELSEWHERE;
+  const isAdmitted = s.locks.some(
+    (lock) => lock.transaction === name && lock.isGranted && isClosing(s, lock),
+  );
+  return isClosing(s, span) && !isAdmitted ? { type: "moving" } : undefined;
+};
+
+const isWrittenSince = (s: State, key: string, snapshot: number | null): boolean =>
+  snapshot !== null && s.cells[key].versions.some(({ at }) => at > snapshot);
+
+const readRows = (s: State, command: ShardCommand, snapshot: number | null) => {
+  const rows = listKeysIn(command).flatMap((key) => {
+    const visible = s.cells[key].versions.filter(({ at }) => at <= (snapshot ?? at));
+    const value = visible.at(-1)?.value ?? null;
+    return value === null ? [] : [{ key, value }];
+  });
+  const until = rows[command.most]?.key ?? command.until;
+  return { type: "found", rows: rows.slice(0, command.most), until };
+};
+
+/** The order of the names is not part of the model. */
+const waitFor = (names: readonly string[]) => ({ type: "waits", for: [...new Set(names)].sort() });
+
+const waitForBlockers = (s: State, name: string) =>
+  waitFor(lockManager.waits(s.locks).flatMap(({ from, to }) => (from === name ? [to] : [])));
+
+/** Puts the granted locks first, in a fixed order. The order of the queue matters, and is kept. */
+const sortLocks = (locks: readonly Lock[]): Lock[] => [
+  ...locks
+    .filter(({ isGranted }) => isGranted)
+    .sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)),
+  ...locks.filter(({ isGranted }) => !isGranted),
+];
+
+const acquire = (s: State, name: string, span: Span, isExclusive: boolean): boolean => {
+  const isGranted = lockManager.acquire(s.locks, name, span, isExclusive);
+  s.locks = sortLocks(s.locks);
+  return isGranted;
+};
+
+const release = (s: State, name: string): void => {
+  lockManager.release(s.locks, name);
+  s.locks = sortLocks(s.locks);
+};
+
+const begin = (s: State, name: string): void => {
+  s.begun[name] ??= { beat: 0, committed: null };
+};
+
+const finish = (s: State, name: string, at: number | null) => {
+  for (const [key, value] of at === null ? [] : Object.entries(s.prepared[name] ?? {})) {
+    const cell = s.cells[key];
+    // Serializable transactions commit at 0, and leave no history.
+    if (at === 0) cell.versions = value === null ? [] : [{ at, value }];
+    else cell.versions = [...cell.versions, { at: at as number, value }];
+  }
+  delete s.prepared[name];
+  release(s, name);
+  return DONE;
+};
+
+/** A transaction that its home does not know is presumed to have aborted. */
+const describeFate = (s: State, name: string) => {
+  if (!(name in s.begun)) return { type: "aborted" };
+  const { beat, committed } = s.begun[name];
+  return committed === null ? { type: "open", beat } : { type: "committed", ...committed };
+};
+
+const decide = (s: State, name: string, { at, shards }: Commit) => {
+  if (describeFate(s, name).type === "open") {
+    s.begun[name].committed = { at, shards };
+    finish(s, name, at);
+  }
+  const fate = describeFate(s, name);
+  if (shards.length === 0) delete s.begun[name];
+  return fate;
+};
+
+const prepare = (s: State, { transaction: name, begins, writes, snapshot }: ShardCommand) => {
+  for (const { key } of writes) {
+    const rejection = rejectMisrouted(s, name, toSpan(key));
+    if (rejection) return rejection;
+  }
+  const isBlocked = writes.map(({ key }) => acquire(s, name, toSpan(key), true)).includes(false);
+  const waits = waitForBlockers(s, name);
+  const hasConflict = writes.some(({ key }) => isWrittenSince(s, key, snapshot));
+  // A snapshot transaction never queues.
+  if (hasConflict || (isBlocked && snapshot !== null)) {
+    release(s, name);
+    return hasConflict ? CONFLICT : waits;
+  }
+  if (begins) begin(s, name);
+  if (isBlocked) return waits;
+  s.prepared[name] ??= {};
+  for (const { key, value } of writes) s.prepared[name][key] = value;
+  return { type: "prepared" };
+};
+
+const listLocksIn = (s: State, span: Span): Lock[] =>
+  s.locks.filter((lock) => isInSpan(lock.from, span) || isInSpan(span.from, lock));
+
+export const shardModel: MachineModel<State, ShardCommand> = {
+  reads: ["read", "fate", "wait", "waits", "leaving"],
+  initial: (): State => ({
+    cells: Object.fromEntries(
+      RANGE_STARTS.map((key) => [key, { state: "away", epoch: 0, versions: [] }]),
+    ),
+    locks: [],
+    prepared: {},
+    begun: {},
+  }),
+  apply: {
+    read: (s, command) => {
+      if (isAway(s, command)) return ELSEWHERE;
+      const committing = listLocksIn(s, command)
+        .filter((lock) => lock.isExclusive && lock.isGranted && lock.transaction in s.prepared)
+        .map(({ transaction }) => transaction);
+      return committing.length > 0 ? waitFor(committing) : readRows(s, command, command.snapshot);
+    },
+    lock: (s, command) => {
+      const { transaction: name, forUpdate } = command;
+      const rejection = rejectMisrouted(s, name, command);
+      if (rejection) return rejection;
+      if (command.begins) begin(s, name);
+      if (forUpdate && isWrittenSince(s, command.from, forUpdate.snapshot)) return CONFLICT;
+      const isGranted = acquire(s, name, command, forUpdate !== undefined);
+      return isGranted ? readRows(s, command, null) : waitForBlockers(s, name);
+    },
+    prepare: (s, command) => {
+      const { transaction: name, commits, begins } = command;
+      if (commits && !begins && !(name in s.begun)) return describeFate(s, name);
+      const answer = prepare(s, command);
+      return commits && answer.type === "prepared" ? decide(s, name, commits) : answer;
+    },
+    finish: (s, { transaction, at }) => finish(s, transaction, at),
+    decide: (s, command) => decide(s, command.transaction, command),
+    abort: (s, { transaction: name }) => {
+      if (describeFate(s, name).type !== "committed") {
+        delete s.begun[name];
+        finish(s, name, null);
+      }
+      return describeFate(s, name);
+    },
+    renew: (s, { transaction: name }) => {
+      if (name in s.begun) s.begun[name].beat++;
+      return describeFate(s, name);
+    },
+    fate: (s, { transaction }) => describeFate(s, transaction),
+    forget: (s, { transactions }) => {
+      for (const name of transactions) delete s.begun[name];
+      return DONE;
+    },
+    wait: (s, { transaction: name, until }) => {
+      if (until === "finished") return name in s.prepared ? waitFor([name]) : DONE;
+      const waits = waitForBlockers(s, name);
+      return waits.for.length > 0 ? waits : DONE;
+    },
+    waits: (s) => ({ type: "graph", waits: lockManager.waits(s.locks) }),
+
+    close: (s, command) => {
+      const older = listCells(s, command).filter(({ epoch }) => epoch < command.epoch);
+      for (const cell of older) if (cell.state === "served") cell.state = "closing";
+      const users = listLocksIn(s, command).map(({ transaction }) => transaction);
+      if (users.length > 0 && !hasLeft(s, command)) return waitFor(users);
+      for (const cell of older)
+        if (cell.state === "closing") Object.assign(cell, { state: "away", epoch: command.epoch });
+      return DONE;
+    },
+    leaving: (s, command) => {
+      const rows = listKeysIn(command)
+        .map((key) => ({ key, versions: s.cells[key].versions }))
+        .filter(({ versions }) => versions.length > 0);
+      return { type: "page", rows, until: command.until, oldest: 0 };
+    },
+    receive: (s, command) => {
+      if (!isNewEpoch(s, command)) return DONE;
+      for (const cell of listCells(s, command)) {
+        if (cell.state === "away") cell.state = "coming";
+        cell.versions = [];
+      }
+      for (const { key, versions } of command.rows) s.cells[key].versions = versions;
+      return DONE;
+    },
+    take: (s, command) => {
+      for (const cell of isNewEpoch(s, command) ? listCells(s, command) : [])
+        Object.assign(cell, { state: "served", epoch: command.epoch });
+      return DONE;
+    },
+    drop: (s, command) => {
+      for (const cell of hasLeft(s, command) ? listCells(s, command) : []) cell.versions = [];
+      return DONE;
+    },
+  },
+};
+
+/** Translates a real shard to the model's form. */
+export const viewShard = ({ ranges, rows, locks, prepared, begun }: Shard): State => ({
+  cells: Object.fromEntries(
+    RANGE_STARTS.map((key) => {
+      const { state, epoch } = ranges.findLast(({ from }) => from <= key) ?? ranges[0];
+      return [key, { state, epoch, versions: rows.find((row) => row.key === key)?.versions ?? [] }];
+    }),
+  ),
+  locks: sortLocks(locks),
+  prepared: Object.fromEntries(
+    Object.entries(prepared).map(([name, writes]) => [
+      name,
+      Object.fromEntries(writes.map(({ key, value }) => [key, value])),
+    ]),
+  ),
+  begun,
+});

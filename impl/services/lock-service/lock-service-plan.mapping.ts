@@ -1,0 +1,99 @@
+// The random runs in which the lock service is checked. Its Raft nodes are compared with
+// specs/consensus/raft-disk.ts, and every reply and replica with lock-model.mapping.ts.
+import { raft } from "../../consensus/raft/raft.ts";
+import { createRaftDiskMapping } from "../../consensus/raft/raft-disk.mapping.ts";
+import type { RaftSchema } from "../../consensus/raft/raft-view.mapping.ts";
+import type { RaftState } from "../../consensus/raft/state.ts";
+import {
+  type ConformancePlan,
+  type ConformanceSetup,
+  defineSetup,
+} from "../../kit/conformance-plan.mapping.ts";
+import type { Protocol } from "../../kit/protocol.ts";
+import type { Tagged } from "../../kit/schema.ts";
+import type { NodeId } from "../../runtime/core.ts";
+import { type Chooser, drawOneOf } from "../../runtime/simulator/tape.ts";
+import { lockService } from "../../transactions/lock-service.ts";
+import {
+  createSetups,
+  INVARIANT_INTERVAL,
+  type Scenario,
+  SHORT_TIMEOUTS,
+  STORMY,
+  simulateScenario,
+  varyScenario,
+} from "../key-value/plan-scenarios.mapping.ts";
+import { followRaftDisk } from "../key-value/raft-plan.mapping.ts";
+import { lockModel } from "./lock-model.mapping.ts";
+
+const NAMES = ["x", "y"];
+const SECONDS = 5;
+
+const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  plain: { config: { keep: 20 }, retries: true },
+  "elections and snapshots": {
+    config: { ...SHORT_TIMEOUTS, keep: 0, batch: 2 },
+    faults: STORMY,
+    clients: 8,
+    gathers: true,
+  },
+};
+
+/** Creates the plan for the lock service, or for a mutant of its state machine. */
+export const createLockServicePlan = (machine = lockService): ConformancePlan => {
+  const protocol = raft(machine) as unknown as Protocol<RaftSchema, RaftState>;
+  return {
+    name: "lock-service",
+    swarm: true,
+    setups: createSetups(SCENARIOS, (scenario, nodes) => createSetup(protocol, scenario, nodes)),
+    notChecked: `liveness; the clocks by which clients wait out a lease; membership changes and the supervisor, which the plan of raft covers; the expiry of sessions; lost disks; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`,
+  };
+};
+
+const createSetup = (
+  protocol: Protocol<RaftSchema, RaftState>,
+  scenario: Scenario,
+  nodes: readonly NodeId[],
+): ConformanceSetup =>
+  defineSetup({
+    ...followRaftDisk(nodes.length, nodes.length),
+    simulation: (swarm?: Chooser) => {
+      const { next, onReply } = createWorkload();
+      const varied = varyScenario({ ...scenario, next, seconds: SECONDS }, swarm);
+      const simulation = simulateScenario(protocol, varied, nodes);
+      return { ...simulation, workload: { ...simulation.workload, onReply } };
+    },
+    mapping: () => createRaftDiskMapping(protocol, lockModel, nodes, scenario.config),
+  });
+
+/**
+ * The clients use the tokens and lease numbers of recent replies, and not only their own. So some
+ * are current, some are outdated, and some belong to the other lock.
+ */
+const createWorkload = () => {
+  const tokens = [0];
+  const leases = [0];
+  const drawRecent = (draw: Chooser, numbers: readonly number[]): number =>
+    drawOneOf(draw, numbers.slice(-3));
+  return {
+    onReply: ({ result }: { readonly result: Tagged }): void => {
+      if ("token" in result) tokens.push(result.token as number);
+      if ("lease" in result) leases.push(result.lease as number);
+    },
+    next: (draw: Chooser): Tagged => {
+      const [name, token] = [drawOneOf(draw, NAMES), drawRecent(draw, tokens)];
+      const acquire = { type: "acquire", name, milliseconds: drawOneOf(draw, [100, 200]) };
+      const takeOver = { ...acquire, waited: drawRecent(draw, leases) };
+      const renew = { type: "renew", name, token };
+      return drawOneOf(draw, [
+        acquire,
+        takeOver,
+        takeOver,
+        renew,
+        renew,
+        { type: "release", name, token },
+        { type: "holder", name, stale: draw.chance(0.2) },
+      ]);
+    },
+  };
+};
