@@ -11,6 +11,7 @@ import {
   type DrivenRow,
   FOLLOWED,
   type FollowedRow,
+  MODELS,
   NOT_COMPARED,
 } from "./conformance-rows.ts";
 import { findTopicOf } from "./protocols/entries.ts";
@@ -33,7 +34,7 @@ export interface Row {
   readonly names: readonly string[];
   readonly part?: string | undefined;
   readonly spec?: string | undefined;
-  /** For a row without a spec: the topic on whose page it appears. */
+  /** The topic on whose page the row appears (default: that of its spec). */
   readonly topic?: string;
   readonly runs?: string;
   /** The path of the test, from `test/`. */
@@ -42,6 +43,8 @@ export interface Row {
   readonly faults?: string;
   /** The recorded variables, or a description. */
   readonly observed?: readonly string[] | string | undefined;
+  /** What is compared with a model of the state machine. */
+  readonly modelled?: string | undefined;
   readonly actions?: string | undefined;
   readonly branches?: string;
   readonly bugs?: readonly string[];
@@ -95,10 +98,13 @@ const buildLockstepRow = (name: string): Row => {
   return {
     names: [name],
     spec: record.spec,
+    // The lock service follows Raft's spec, but has a page of its own.
+    ...(name === "lock-service" && { topic: name }),
     runs: "lockstep",
     size: record.nodes.join(", "),
     faults: formatFaults(record.faults),
     observed: record.compared,
+    modelled: MODELS[name],
     actions: formatActions(record),
     branches: formatBranchCount(readRecordedCoverage()[name]),
     bugs: record.bugs,

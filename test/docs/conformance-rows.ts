@@ -47,6 +47,22 @@ export const PROMISES: Readonly<Record<string, string>> = {
   "transaction-commit": "it is itself the promise to clients",
 };
 
+const STORE_MODEL =
+  "every reply and replica, with [a model of the key-value store](../../impl/services/key-value/store-model.mapping.ts)";
+
+/** What a plan compares with a model of its state machine, in addition to the spec's variables. */
+export const MODELS: Readonly<Record<string, string>> = {
+  raft: STORE_MODEL,
+  "multi-paxos": STORE_MODEL,
+  zab: STORE_MODEL,
+  "primary-backup": STORE_MODEL,
+  "leader-follower": STORE_MODEL,
+  "lock-service":
+    "every reply and replica, with [a model of the locks](../../impl/services/lock-service/lock-model.mapping.ts)",
+  database:
+    "every reply and replica, with [models of the shards and the directory](../../impl/services/database/conformance/database.mapping.ts); snapshot reads, locking reads and commits, with a list of all commits",
+};
+
 export const FOLLOWED: readonly FollowedRow[] = [
   {
     names: ["leader-follower"],
@@ -166,17 +182,18 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["lock-service"],
+    part: "fencing",
     test: "impl/transactions/lock-service-conformance.test.ts",
     record: "lock-service",
     runs: ALL_RUNS,
-    size: "the state machine, with up to 3 clients",
+    size: "the state machine and its model, with up to 3 clients",
     faults: "leases that end at any time",
     bugs: [
       "a renewal does not start a new lease",
       "a former holder releases the lock",
       "tokens begin anew after a release",
     ],
-    leftOut: "replication, which `raft` covers; the clients and their disk are the test's own",
+    leftOut: "replication and the replies to renewals, which the plan of `lock-service` covers; the clients and their disk are the test's own",
   },
   {
     names: ["commit-coordinator"],
@@ -190,24 +207,21 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["database"],
-    part: "cross-shard commit",
-    test: "impl/services/database/commit-conformance.ci.test.ts",
+    part: "the real client",
+    test: "impl/services/database/client-conformance.ci.test.ts",
     spec: "transaction-commit",
-    runs: "random, with the real client at both isolation levels",
+    runs: "random, at both isolation levels",
     size: "1 to 5, with 3 shards",
     faults: "all; clients that die or stall; moving ranges",
-    observed:
-      "the state of each write and of the home's decision; the outcome that the client reports; each replica's rows, locks and results; the rows that shards return",
-    actions: "all 3",
+    observed: "everything that the plan of `database` compares; the outcome that the client reports",
     bugs: [
-      "an abort applies the prepared writes",
-      "the home forgets a commit before the other shards know it",
-      "the home commits a transaction that it has aborted",
-      "a shard confirms a prepare without storing the deletions",
-      "an abort keeps its locks",
+      "the client takes its commit number before it prepares",
+      "the client commits although a shard has not prepared",
+      "the client releases a read lock before it commits",
+      "the client does not send its deletions",
     ],
     leftOut:
-      "Raft's own steps, which `raft` covers; the directory's state; the answers to `wait`, `fate` and `leaving`, except through their effects; writes that need several requests; membership changes; lost disks",
+      "the values that the client passes to a transaction's function, whose histories other tests check; writes that need several requests; membership changes; lost disks",
   },
   {
     names: ["database"],
@@ -487,7 +501,7 @@ export const NOT_COMPARED: readonly (Described & { readonly topic: string })[] =
     part: "isolation of transactions",
     topic: "snapshot-isolation",
     leftOut:
-      "Histories of random runs with faults are checked for their isolation level, and the tables of locks and rows are compared with `lockManager` and `versionedStore`",
+      "Instead, `quorate conform database --simulate` checks reads and commits against a list of all commits. Histories of random runs with faults are also checked for their isolation level, and the tables of locks and rows are compared with `lockManager` and `versionedStore`",
   },
   {
     names: ["ownedRanges"],

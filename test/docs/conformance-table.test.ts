@@ -60,6 +60,8 @@ This page is generated from [the tests](../testing-implementations.md). It lists
 
 Random runs are [followed in lockstep](../../reference/conformance.md#random-runs-with-faults) for at least 50,000 steps by \`npm run conformance -- lockstep -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. No run or step is left out. Every variable that a safety property reads is compared, or is a ghost. A variable counts as compared if a run diverges when its changes are hidden from the comparison.
 
+The spec of a replicated log says nothing about what its commands do. So the plans that run the key-value store, the lock service or the database also execute the committed commands on a short model, and compare every reply and replica with it. A model shares no code with its state machine, but is not verified by the checker as a spec is.
+
 "Branches taken" is V8's coverage of the protocol's own files in ${COVERAGE_RUNS} runs of its plan. It includes code that only a server calls, such as backups and status reports, and excludes the shared kit. \`npm run conformance:coverage\` lists the missed lines.
 
 ${markdownTable(

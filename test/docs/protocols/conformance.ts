@@ -35,6 +35,7 @@ const describeRow = async (row: Row): Promise<string> => {
     "Nodes or size": row.size,
     Faults: row.faults,
     Compared: typeof observed === "string" ? observed : formatNames(observed ?? []),
+    "Also compared": row.modelled,
     "Actions taken": row.actions,
     "Left out": await describeLeftOut(row),
   };

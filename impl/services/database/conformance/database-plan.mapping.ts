@@ -46,6 +46,7 @@ export const createDatabasePlan = (protocol = database): ConformancePlan => ({
     "snapshots that are too old",
     "rows and writes too large for one request",
     "the order of the transactions in a `waits` reply",
+    "the `waits` command, which only clients of earlier releases send",
     "the log positions that backups use",
     "lost disks",
   ].join("; "),

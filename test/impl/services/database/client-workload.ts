@@ -139,7 +139,7 @@ export const runRealClients = async (
       const report = (outcome: Attempt["outcome"] & string) => {
         if (own.length > 0) own[own.length - 1].outcome ??= outcome;
       };
-      client
+      void client
         .transaction(attempt, { onRetry: () => report("aborted") })
         .then(
           () => report("committed"),
