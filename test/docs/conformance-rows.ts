@@ -193,7 +193,8 @@ export const DRIVEN: readonly DrivenRow[] = [
       "a former holder releases the lock",
       "tokens begin anew after a release",
     ],
-    leftOut: "replication and the replies to renewals, which the plan of `lock-service` covers; the clients and their disk are the test's own",
+    leftOut:
+      "replication and the replies to renewals, which the plan of `lock-service` covers; the clients and their disk are the test's own",
   },
   {
     names: ["commit-coordinator"],
@@ -213,7 +214,8 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: "random, at both isolation levels",
     size: "1 to 5, with 3 shards",
     faults: "all; clients that die or stall; moving ranges",
-    observed: "everything that the plan of `database` compares; the outcome that the client reports",
+    observed:
+      "everything that the plan of `database` compares; the outcome that the client reports",
     bugs: [
       "the client takes its commit number before it prepares",
       "the client commits although a shard has not prepared",
