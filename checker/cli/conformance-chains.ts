@@ -8,6 +8,8 @@ import type { ConformanceChain } from "../conform/plan-result.ts";
 export interface ChainEntry {
   /** Together they cover every mode and feature that the plan's setups use. A test checks that. */
   readonly instances: readonly string[];
+  /** The state machine whose model the plan compares every reply and replica with. */
+  readonly model?: string;
   /** A mode that the plan runs, but which promises less, so that the refinement does not apply. */
   readonly weakerMode?: {
     readonly constant: string;
@@ -19,23 +21,29 @@ export interface ChainEntry {
 const inSpec = (spec: string, ...names: string[]): string[] =>
   names.map((name) => `${spec}/${name}`);
 
+const STORE = "the key-value store";
+const RAFT = inSpec(
+  "raft-disk",
+  "requests",
+  "refined",
+  "refined-elections",
+  "refined-change",
+  "stale-leader",
+);
+
 export const CHAINS: Readonly<Record<string, ChainEntry>> = {
-  raft: {
-    instances: inSpec(
-      "raft-disk",
-      "requests",
-      "refined",
-      "refined-elections",
-      "refined-change",
-      "stale-leader",
-    ),
-  },
+  raft: { model: STORE, instances: RAFT },
   "multi-paxos": {
+    model: STORE,
     instances: inSpec("multi-paxos-on-disk", "requests", "refined", "three-ballots", "compaction"),
   },
-  zab: { instances: inSpec("zab-on-disk", "requests", "refined", "four-epochs") },
-  "primary-backup": { instances: inSpec("primary-backup-on-disk", "requests", "refined-spare") },
+  zab: { model: STORE, instances: inSpec("zab-on-disk", "requests", "refined", "four-epochs") },
+  "primary-backup": {
+    model: STORE,
+    instances: inSpec("primary-backup-on-disk", "requests", "refined-spare"),
+  },
   "leader-follower": {
+    model: STORE,
     instances: inSpec(
       "leader-follower-epochs",
       "refined-semi-sync",
@@ -80,6 +88,11 @@ export const CHAINS: Readonly<Record<string, ChainEntry>> = {
     instances: inSpec("multi-leader-async", "three-replicas", "last-writer-wins-three"),
   },
   "hash-partitioning": { instances: inSpec("slot-migration", "three-nodes", "two-keys") },
+  "lock-service": { model: "the locks", instances: RAFT },
+  database: {
+    model: "the shards and the directory",
+    instances: inSpec("transaction-commit", "6"),
+  },
   "lamport-mutex": { instances: inSpec("lamport-mutex", "3-short") },
   gossip: { instances: inSpec("gossip", "push") },
   "byzantine-broadcast": { instances: inSpec("byzantine-broadcast", "4-1", "4-1-lyingSender") },
@@ -117,6 +130,7 @@ export const buildChain = async (
   return {
     specs: [...new Set(followed.map(({ spec }) => spec.name))],
     refines: [...new Set((entry ? verified : followed).flatMap(listRefinedSpecs))],
+    ...(entry?.model && { model: entry.model }),
     ...(entry?.weakerMode && { except: entry.weakerMode.description }),
     verified: verified.map(({ target, constants, options }) => ({
       target,

@@ -44,6 +44,8 @@ export interface ConformanceChain {
   readonly specs: readonly string[];
   /** The names of the specs that those refine, directly or in turn. */
   readonly refines: readonly string[];
+  /** The state machine whose replies and replicas were also compared with a model of it. */
+  readonly model?: string;
   /** The modes to which the refinement does not apply. */
   readonly except?: string;
   /** The instances of the catalogue that check this. Empty for a plan of your own. */

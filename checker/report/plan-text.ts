@@ -43,7 +43,7 @@ export const formatPlanResult = (
   ];
 };
 
-const buildChainRows = ({ specs, refines, except, verified }: ConformanceChain): Row[] => {
+const buildChainRows = ({ specs, refines, model, except, verified }: ConformanceChain): Row[] => {
   const sizes = verified.map(({ constants, states, isRestricted }) => {
     const size = Object.entries(constants)
       .filter(([name]) => name !== "refines")
@@ -58,6 +58,7 @@ const buildChainRows = ({ specs, refines, except, verified }: ConformanceChain):
     ["refines", escapeControlCharacters(except ? `${promise}, except with ${except}` : promise)],
     ["verified at", sizes.join("\n")],
     ["to check", targets && `quorate check ${targets}`],
+    ["replies", model && `compared with an independent model of ${model}`],
   ];
 };
 

@@ -83,7 +83,7 @@ export const virtualCluster = ({
   const world = new World<P>(driver, tape, rates, createStatistics(), 50_000_000, observer);
   const { agenda } = world;
   const machines = Object.fromEntries(nodes.map((node) => [node, new SimulatedNode(world, node)]));
-  const network = new SimulatedNetwork(world, machines);
+  const network = new SimulatedNetwork(world, machines, 0);
   const booted = Object.values(machines).map((machine) => machine.boot());
   world.begin();
   for (const finishBoot of booted) finishBoot();
