@@ -2,9 +2,9 @@
 
 import { byzantineBroadcastCase } from "./byzantine-broadcast.ts";
 import { casPaxosCase } from "./cas-paxos.ts";
+import { databaseCase } from "./database.ts";
 import { deadlockDetectionCase } from "./deadlock-detection.ts";
 import { gossipCase } from "./gossip.ts";
-import { databaseCase } from "./database.ts";
 import { hashPartitioningCase } from "./hash-partitioning.ts";
 import { lamportMutexCase } from "./lamport-mutex.ts";
 import { leaderFollowerCase } from "./leader-follower.ts";
