@@ -76,18 +76,25 @@ export const createCommonJs = (host: CommonJsHost): CommonJs => {
     static globalPaths = [...host.globalFolders];
     static Module = Module;
 
-    filename = "";
-    path: string;
-    paths: string[] = [];
-    exports: unknown = {};
-    loaded = false;
-    children: CommonJsModule[] = [];
+    // Each loader has a new class, for which V8 runs initializers of fields slowly.
+    declare id: string;
+    declare filename: string;
+    declare path: string;
+    declare paths: string[];
+    declare exports: unknown;
+    declare loaded: boolean;
+    declare parent: CommonJsModule | null | undefined;
+    declare children: CommonJsModule[];
 
-    constructor(
-      public id = "",
-      public parent: CommonJsModule | null | undefined = undefined,
-    ) {
-      this.path = dirname(id);
+    constructor(id = "", parent?: CommonJsModule | null, folder = dirname(id)) {
+      this.id = id;
+      this.filename = "";
+      this.path = folder;
+      this.paths = [];
+      this.exports = {};
+      this.loaded = false;
+      this.parent = parent;
+      this.children = [];
       parent?.children?.push(this);
     }
 
@@ -161,12 +168,13 @@ export const createCommonJs = (host: CommonJsHost): CommonJs => {
   }
 
   const createModule = (path: string, parent?: CommonJsModule | null): Module => {
-    const module = new Module(path, parent);
+    const { folder, packageFolders } = getSourceFile(path);
+    const module = new Module(path, parent, folder);
     module.filename = path;
     module.paths =
       Module._nodeModulePaths === listUsualFolders
-        ? [...getSourceFile(path).packageFolders]
-        : Module._nodeModulePaths(module.path);
+        ? packageFolders.slice()
+        : Module._nodeModulePaths(folder);
     return module;
   };
   const listUsualFolders = Module._nodeModulePaths;
@@ -188,14 +196,15 @@ export const createCommonJs = (host: CommonJsHost): CommonJs => {
   };
 
   const createRequire = (module: CommonJsModule): ((name: string) => unknown) => {
+    const require = (name: string) => module.require(name);
     const resolveName = (name: string, options?: { paths?: string[] }) =>
       Module._resolveFilename(name, module, false, options);
-    return Object.assign((name: string) => module.require(name), {
-      resolve: Object.assign(resolveName, { paths: () => module.paths }),
-      main,
-      cache: Module._cache,
-      extensions: Module._extensions,
-    });
+    resolveName.paths = () => module.paths;
+    require.resolve = resolveName;
+    require.main = main;
+    require.cache = Module._cache;
+    require.extensions = Module._extensions;
+    return require;
   };
 
   for (const name of INERT_MEMBERS)

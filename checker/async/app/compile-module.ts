@@ -101,11 +101,7 @@ export const findDeclaredFormat = (file: string): CompiledModule["format"] | und
 
 export const compileModule = (file: string, format = findDeclaredFormat(file)): CompiledModule => {
   const source = readFileSync(file, "utf8").replace(/^\uFEFF?(#!.*)?/, "");
-  if (file.endsWith(".json"))
-    return {
-      format: "commonjs",
-      run: ({ module }) => void Reflect.set(Object(module), "exports", JSON.parse(source)),
-    };
+  if (file.endsWith(".json")) return compileJson(source);
   if (isTypeScript(file)) return compileTypeScript(file, source, format);
   if (format === "module") return compileEsModule(file, source);
   try {
@@ -116,6 +112,19 @@ export const compileModule = (file: string, format = findDeclaredFormat(file)): 
     parseSource(file, source, "commonjs");
     throw error;
   }
+};
+
+/** V8 copies a literal about four times as fast as it parses JSON, and Express has a large file. */
+const compileJson = (source: string): CompiledCommonJs => {
+  // In a literal, this key would set the prototype.
+  const isLiteral = !JSON.stringify(JSON.parse(source)).includes('"__proto__"');
+  const create = isLiteral
+    ? (compileFunction(`return (${source})`) as () => unknown)
+    : () => JSON.parse(source);
+  return {
+    format: "commonjs",
+    run: ({ module }) => void Reflect.set(Object(module), "exports", create()),
+  };
 };
 
 /** The inner function lets the code declare a variable such as `__dirname` itself. */

@@ -20,7 +20,6 @@ import {
 } from "./compile-module.ts";
 import { EsModule, ForeignModule, type ImportedModule } from "./es-module.ts";
 import { getSourceFile, readOutside, type SourceFile } from "./source-file.ts";
-import { IMPORT_FUNCTION } from "./transform-imports.ts";
 
 /** What a loader's modules see instead of the real process. */
 export interface ModuleEnvironment {
@@ -179,7 +178,7 @@ export abstract class ModuleLoader implements CommonJsHost {
       __filename: file.path,
       __dirname: file.folder,
       __loader: file.isTypeScript ? { meta: this.createMeta(file, "") } : undefined,
-      [IMPORT_FUNCTION]: (name: unknown) => this.importDynamically(name, file),
+      __impt: (name: unknown) => this.importDynamically(name, file),
       global,
       globalThis: global,
       process: global.process,
@@ -232,16 +231,21 @@ const readSuffix = (name: string): string => URL_SUFFIX.exec(name)?.[1] ?? "";
 const wrapCommonJs = (load: () => unknown): ForeignModule =>
   new ForeignModule((namespace) => {
     const exports = load();
-    const members = Object(exports) === exports ? Object.getOwnPropertyDescriptors(exports) : {};
-    const descriptors: PropertyDescriptorMap = {
-      ...members,
-      default: { value: exports, enumerable: true },
-    };
-    for (const name of Object.keys(descriptors).sort()) {
-      const { get, value, enumerable = false } = descriptors[name];
+    const names = Object(exports) === exports ? Object.getOwnPropertyNames(exports) : [];
+    for (const name of [...new Set(["default", ...names])].sort()) {
+      const {
+        get,
+        value,
+        enumerable = true,
+      }: PropertyDescriptor = name === "default"
+        ? { value: exports }
+        : Object.getOwnPropertyDescriptor(exports, name)!;
       // A getter may load more modules or print a warning, so it runs only if the name is used.
-      const read = get === undefined ? { value } : { get: () => get.call(exports) };
-      Object.defineProperty(namespace, name, { ...read, enumerable });
+      Object.defineProperty(
+        namespace,
+        name,
+        get === undefined ? { value, enumerable } : { get: () => get.call(exports), enumerable },
+      );
     }
   });
 

@@ -39,11 +39,13 @@ const forgetOwnFiles = (): void => {
 };
 
 export const getSourceFile = (path: string): SourceFile => {
-  if (!files.has(path)) {
-    files.set(path, new SourceFile(path));
+  let file = files.get(path);
+  if (file === undefined) {
+    file = new SourceFile(path);
+    files.set(path, file);
     onSearchEnd(forgetOwnFiles);
   }
-  return files.get(path)!;
+  return file;
 };
 
 export class SourceFile {

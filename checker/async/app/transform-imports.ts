@@ -12,8 +12,8 @@
 // `_exports` is only a place for Babel's assignments to go.
 
 import { createRequire } from "node:module";
-import type * as Parser from "@babel/parser";
 import type * as Types from "@babel/types";
+import { loadParser } from "../../platform/files.ts";
 import { runOutside } from "../sandbox/host.ts";
 
 /** What a module takes from one other module. */
@@ -68,7 +68,7 @@ export const parseSource = (
   sourceType: "module" | "commonjs",
 ): Types.File => {
   try {
-    return (load("@babel/parser") as typeof Parser).parse(code, {
+    return loadParser()!(code, {
       sourceType,
       attachComment: false,
       createImportExpressions: true,

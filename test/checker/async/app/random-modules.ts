@@ -26,7 +26,8 @@ const LEAVES = {
   "folder/package.json": "{}",
   "folder/index.js": `log("folder", typeof module); module.exports = class Folder {};`,
   "reloaded.cjs": `log("reloaded", module.parent.loaded);`,
-  "data.json": `{ "n": 1 }`,
+  "data.json": `{ "n": 1, "list": [-0, 1e999, "\\u2028"], "1": { "a": 1, "a": 2 } }`,
+  "prototype.json": `{ "__pr\\u006fto__": { "n": 1 } }`,
 };
 
 const DEFAULT_EXPORTS = [
@@ -115,7 +116,7 @@ export const createModuleGraph = (seed: number): Record<string, string> => {
         `listKeys(require("./${nameOf(pick(commonJsIds))}"))`,
         `require("${pick(["fields", "conditions", "wrapper"])}").kind`,
         `require("./folder")`,
-        `require("./data").n++`,
+        `[require("./data").n++, require("./data"), require("./prototype")]`,
         `(delete require.cache[require.resolve("./reloaded.cjs")], require("./reloaded.cjs"))`,
         `require("./absent")`,
         CAN_REQUIRE_ES_MODULES ? `listKeys(require("#leaf"))` : "module.loaded",
