@@ -37,12 +37,11 @@ export const compactDeclarations = (file) => {
   writeFileSync(file, shortenImports(toTabs(text)));
 };
 
-/** Removes those of the declaration files that no entry point of the package leads to. */
-export const removeUnreachableDeclarations = (files) => {
+/** Removes those of the declaration files that no entry point of the package, and no public path, leads to. */
+export const removeUnreachableDeclarations = (files, publicPaths) => {
   const { exports } = JSON.parse(readFileSync("package.json", "utf8"));
-  const reached = new Set(
-    Object.values(exports).flatMap(({ types }) => (types ? resolve(types) : [])),
-  );
+  const entryPoints = Object.values(exports).flatMap(({ types }) => types ?? []);
+  const reached = new Set([...entryPoints, ...publicPaths].map((file) => resolve(file)));
   for (const file of reached) {
     if (!existsSync(file)) continue;
     for (const [, path] of readFileSync(file, "utf8").matchAll(/"(\.[^"]+)\.[jt]s"/g))
