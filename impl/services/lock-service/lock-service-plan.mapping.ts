@@ -40,7 +40,9 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 };
 
 /** Creates the plan for the lock service, or for a mutant of its state machine. */
-export const createLockServicePlan = (machine = lockService): ConformancePlan => {
+export const createLockServicePlan = (
+  machine: typeof lockService = lockService,
+): ConformancePlan => {
   const protocol = raft(machine) as unknown as Protocol<RaftSchema, RaftState>;
   return {
     name: "lock-service",

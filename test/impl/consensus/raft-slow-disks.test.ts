@@ -31,11 +31,12 @@ test.each(["a", "b"])("the leader stays while the disk of %s is busy for 2 s", (
 });
 
 test("the leader stays if every response takes longer than a heartbeat", () => {
-  const { network, deliver, run, leadership } = startCluster();
+  const { deliver, run, leadership } = startCluster();
+  type Envelopes = Parameters<typeof deliver>[0][];
   // Hold back each message from b for two heartbeats of 40 ms.
-  const delayed: (typeof network)[] = [[], []];
+  const delayed: Envelopes[] = [[], []];
   for (let i = 0; i < 50; i++) {
-    const held: typeof network = [];
+    const held: Envelopes = [];
     run(40, (envelope) => {
       if (envelope.from === "b") held.push(envelope);
       return envelope.from !== "b";
