@@ -173,9 +173,9 @@ export class ReferenceMachine {
   }
 
   /**
-   * Like `compareReplica`, for a state that is replayed from a disk and edited in place. A session
-   * is compared again only once the log has changed it, or a snapshot has replaced it. A record that
-   * damages another session does so in the node's memory too, where `compareReplica` finds it.
+   * Like `compareReplica`, for a state that is replayed from a disk and edited in place. A result
+   * is compared when the log adds it, and again when a snapshot replaces it. A record that
+   * damages an earlier result does so in the node's memory too, where `compareReplica` finds it.
    */
   compareReplayedReplica(owner: string, replica: Replica, length: number): Mismatch[] {
     return this.#compareReplica(owner, replica, length, true);
@@ -185,13 +185,18 @@ export class ReferenceMachine {
   #compareReplica(owner: string, replica: Replica, length: number, isStable: boolean): Mismatch[] {
     const field = `${owner}.sessions`;
     const sessions = (replica.answered ?? {}) as SessionTable;
-    const mismatches = this.#compareSessions(field, sessions, length);
+    const mismatches = this.#compareSessions(field, sessions, length, isStable);
     if (isStable && mismatches.length === 0) this.#matchingTables.set(field, { sessions, length });
     return [...this.compareState(`${owner}.machine`, replica.machine, length), ...mismatches];
   }
 
   /** No run is long enough for a result to expire, so only commands in the log remove any. */
-  #compareSessions(field: string, sessions: SessionTable, length: number): Mismatch[] {
+  #compareSessions(
+    field: string,
+    sessions: SessionTable,
+    length: number,
+    isStable: boolean,
+  ): Mismatch[] {
     const earlier = this.#matchingTables.get(field);
     if (earlier?.sessions === sessions && earlier.length === length) return [];
     const changed = earlier && this.#listChangedSessions(earlier.length, length);
@@ -220,8 +225,8 @@ export class ReferenceMachine {
         if (stored !== undefined) count++;
         if (stored !== undefined && stored === matched[table]) continue;
         if (findDifference(findResult(sessions, request), result)) return compare(request, result);
-        // A frozen result cannot change, so it needs no second look while it stays in its place.
-        matched[table] = freezeDeeply(stored);
+        // A result that cannot change needs no second look while it stays in its place.
+        matched[table] = isStable ? stored : freezeDeeply(stored);
       }
       const extra =
         countFieldsBesideBookkeeping(results) > count &&
