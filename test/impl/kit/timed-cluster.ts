@@ -39,8 +39,8 @@ const createCluster = <W extends Schema, S>(
   /** The links into each node. Tests edit them. */
   const links = byNode(() => ({ ...link, loses: (_message: Untyped): boolean => false }));
   const busyUntil = new Map<string, number>();
-  /** The messages in flight, in the order of their arrival. */
-  const network: (Envelope<Types> & { readonly arrivesAt: number })[] = [];
+  /** The messages in flight, in the order of their arrival. One without a time is due now. */
+  const network: (Envelope<Types> & { readonly arrivesAt?: number })[] = [];
   const replies = new Map<string, Types["result"][]>();
   /** For each node whose disk is stalled, the effects that wait for it. */
   const stalled = new Map<string, Step<Types>["effects"][number][]>();
@@ -56,7 +56,7 @@ const createCluster = <W extends Schema, S>(
     const sentAt = freeAt + estimateSize(message) / bytesPerMs;
     busyUntil.set(`${from} ${to}`, sentAt);
     const arrivesAt = sentAt + delayMs;
-    const position = network.findLastIndex((other) => other.arrivesAt <= arrivesAt) + 1;
+    const position = network.findLastIndex((other) => (other.arrivesAt ?? now) <= arrivesAt) + 1;
     network.splice(position, 0, { from, to, message, arrivesAt });
   };
   const perform = (node: string, core: Core<Types>, { state, effects }: Step<Types>): void => {
@@ -93,7 +93,7 @@ const createCluster = <W extends Schema, S>(
     for (const node of nodes)
       for (const [timer, due] of deadlines[node])
         if (due < (next?.due ?? end)) next = { node, timer, due };
-    const arrivesAt = Math.max(now, network[0]?.arrivesAt ?? end);
+    const arrivesAt = network.length === 0 ? end : Math.max(now, network[0].arrivesAt ?? now);
     if (next === undefined && arrivesAt >= end) return false;
     now = Math.max(now, Math.min(arrivesAt, next?.due ?? end));
     if (next !== undefined && next.due <= now) expire(next.node, next.timer);
