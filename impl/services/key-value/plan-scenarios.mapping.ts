@@ -8,7 +8,7 @@ import {
   nameNodes,
 } from "../../kit/conformance-plan.mapping.ts";
 import type { Protocol } from "../../kit/protocol.ts";
-import type { Schema, Tagged } from "../../kit/schema.ts";
+import type { Schema, Tagged, Variants } from "../../kit/schema.ts";
 import type { SimulatedLimits } from "../../kit/supervisor/simulated-core.mapping.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { SESSION_PREFIX } from "../../runtime/session.ts";
@@ -146,17 +146,18 @@ export const cacheInstances = <D extends AnySpec>(
 export const roundBound = (needed: number, max: number): number =>
   Math.min(max, 2 ** Math.ceil(Math.log2(Math.max(4, needed))));
 
-/** Builds the `setups` of a plan. */
+/** Builds the `setups` of a plan. Pass `commands` for another machine than the store. */
 export const createSetups = (
   scenarios: Readonly<Record<string, Scenario>>,
   createSetup: (scenario: Scenario, nodes: readonly NodeId[]) => ConformanceSetup,
+  commands?: Variants,
 ): ConformancePlan["setups"] =>
   Object.fromEntries(
     Object.entries(scenarios).map(([name, scenario]) => [
       name,
       (count: number) => {
         const setup = createSetup(scenario, nameNodes(count));
-        return scenario.limits === undefined ? setup : superviseSetup(setup);
+        return scenario.limits === undefined ? setup : superviseSetup(setup, commands);
       },
     ]),
   );

@@ -3,7 +3,7 @@
 import type { ConformanceSetup } from "../../kit/conformance-plan.mapping.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
 import type { Protocol } from "../../kit/protocol.ts";
-import type { Schema } from "../../kit/schema.ts";
+import type { Schema, Variants } from "../../kit/schema.ts";
 import {
   createSimulatedSupervisedCore,
   type SimulatedLimits,
@@ -70,8 +70,11 @@ export const superviseSimulation = <W extends Schema, S>(
   };
 };
 
-/** Adapts the mapping of a setup whose simulation is supervised. */
-export const superviseSetup = (setup: ConformanceSetup): ConformanceSetup => ({
+/** Adapts the mapping of a setup whose simulation is supervised. `commands` are its machine's. */
+export const superviseSetup = (
+  setup: ConformanceSetup,
+  commands: Variants = keyValue.commands,
+): ConformanceSetup => ({
   ...setup,
-  mapping: (subject) => mapSupervisedSteps(setup.mapping(subject) as never, keyValue.commands),
+  mapping: (subject) => mapSupervisedSteps(setup.mapping(subject) as never, commands),
 });

@@ -20,10 +20,12 @@ import {
   type Scenario,
   SHORT_TIMEOUTS,
   STORMY,
+  SUPERVISED,
   simulateScenario,
   varyScenario,
 } from "../key-value/plan-scenarios.mapping.ts";
 import { followRaftDisk } from "../key-value/raft-plan.mapping.ts";
+import { UNCHECKED_SUPERVISION } from "../key-value/supervised-runs.mapping.ts";
 import { lockModel } from "./lock-model.mapping.ts";
 
 const NAMES = ["x", "y"];
@@ -37,6 +39,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     clients: 8,
     gathers: true,
   },
+  supervised: { config: { keep: 0, batch: 3 }, ...SUPERVISED },
 };
 
 /** Creates the plan for the lock service, or for a mutant of its state machine. */
@@ -47,8 +50,12 @@ export const createLockServicePlan = (
   return {
     name: "lock-service",
     swarm: true,
-    setups: createSetups(SCENARIOS, (scenario, nodes) => createSetup(protocol, scenario, nodes)),
-    notChecked: `liveness; the clocks by which clients wait out a lease; membership changes and the supervisor, which the plan of raft covers; the expiry of sessions; lost disks; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`,
+    setups: createSetups(
+      SCENARIOS,
+      (scenario, nodes) => createSetup(protocol, scenario, nodes),
+      machine.commands,
+    ),
+    notChecked: `liveness; the clocks by which clients wait out a lease; membership changes, which the plan of raft covers; ${UNCHECKED_SUPERVISION}; the expiry of sessions; lost disks; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`,
   };
 };
 

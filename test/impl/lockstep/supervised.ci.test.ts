@@ -53,17 +53,19 @@ const EVENTS: Record<string, (step: Untyped) => boolean> = {
     step.action !== "request" && findSupervisedStep(step.effects)?.input?.kind === "request",
 };
 
-test("every replicated log has a supervised setup", () => {
-  expect(supervisedCases).toHaveLength(Object.keys(logs).length);
+test("every replicated log and the lock service have a supervised setup", () => {
+  expect(supervisedCases).toHaveLength(Object.keys(logs).length + 1);
 });
 
 test.each(supervisedCases)(
   "%s streams snapshots and checkpoints, trims and evicts while it conforms",
-  (_, { plan }) => {
+  (name, { plan }) => {
     const setup = plan.setups.supervised(3);
     const missing = new Set(Object.keys(EVENTS));
+    // Only the key-value store has chunks.
+    if (name === "lock-service") missing.delete("a state is streamed in chunks");
     const onStep = (step: Untyped): void => {
-      for (const name of missing) if (EVENTS[name](step)) missing.delete(name);
+      for (const event of missing) if (EVENTS[event](step)) missing.delete(event);
     };
     for (let seed = 0; seed < MAX_RUNS && missing.size > 0; seed++)
       expectConformingRun(
