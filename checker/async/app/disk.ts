@@ -74,6 +74,11 @@ export class Disk {
     );
   }
 
+  /** Whether the layer in memory holds a file at this absolute path. */
+  hasWritten(path: string): boolean {
+    return this.memory !== undefined && findEntry(this.memory, path)?.isFile() === true;
+  }
+
   isLog(fd: unknown): boolean {
     return this.descriptors.get(fd as number)?.isLog === true;
   }

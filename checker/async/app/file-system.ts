@@ -3,7 +3,7 @@
 
 import { AsyncResource } from "node:async_hooks";
 import fs from "node:fs";
-import { resolve, sep } from "node:path";
+import { relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import type { Simulation } from "../run/simulation.ts";
@@ -59,10 +59,21 @@ const runSynchronously = (name: string, [target, ...rest]: unknown[]): unknown =
   if (TWO_PATH_WRITES.includes(name)) args[1] = normalize(args[1], cwd);
   if (name === "glob")
     args[1] = { ...Object(rest[0]), cwd: normalize(Object(rest[0]).cwd ?? ".", cwd) };
+  if (instance?.simulation.trace && name !== "appendFile") noteOtherCopies(instance, args[0]);
   const frozenDateMs = START_TIME_MS + (instance?.simulation.clock.nowMs ?? 0);
   const result = contexts.run({ frozenDateMs }, () => disk.call(name, args));
   if (instance !== undefined && disk.hasChanges) noteUse(instance, disk, result);
   return result;
+};
+
+/** A violation is printed without assumptions, and separate disks can be its cause. */
+const noteOtherCopies = ({ actor, simulation, cwd }: Instance, path: unknown): void => {
+  if (typeof path !== "string") return;
+  for (const [name, disk] of disks.get(simulation)!)
+    if (name !== actor.name && disk.hasWritten(path))
+      simulation.addNote(
+        `(${actor.name} does not see what ${name} wrote to ${relative(cwd, path)}: each has its own disk)`,
+      );
 };
 
 const noteUse = ({ actor, simulation }: Instance, disk: Disk, result: unknown): void => {

@@ -1,7 +1,7 @@
 // Finds the outcomes that a group of requests has if they run one after another. While the run that
 // asks is paused, the scenario runs again up to that group, once for each order.
 
-import type { JobFiring } from "../run/background-work.ts";
+import type { JobFiring } from "../run/background.ts";
 import type { Picker } from "../run/choice.ts";
 import { Run } from "../run/run.ts";
 import type { Simulation } from "../run/simulation.ts";

@@ -3,6 +3,7 @@
 import type { Actor } from "../run/actor.ts";
 import { PROMPT_WORK_MS } from "../run/background-work.ts";
 import type { Simulation } from "../run/simulation.ts";
+import { findUserCallSite } from "../sandbox/call-site.ts";
 import type { BackgroundJob, VirtualTimer } from "../sandbox/host.ts";
 
 const POOL_PACKAGES = /node_modules[\\/](pg-pool|postgres|tarn|sequelize-pool|generic-pool)[\\/]/;
@@ -16,7 +17,6 @@ const MAX_JOB_SLEEPS = 3;
 /** A job that uses `setTimeout`, and so may set its timer again. */
 interface Loop {
   readonly job: BackgroundJob;
-  readonly delayMs: number;
   readonly callerFile: string;
 }
 
@@ -75,15 +75,18 @@ export class TimerSorter {
     return this.loops.find(
       (loop) =>
         loop.job.hasFired &&
-        (loop.delayMs === timer.delayMs ||
+        (loop.job.periodMs === timer.delayMs ||
           (isLong && (timer.continuesJob || loop.callerFile === callerFile))) &&
         !this.actor.timers.some((pending) => pending.timer.job === loop.job),
     )?.job;
   }
 
   private addJob({ delayMs, repeats }: VirtualTimer, callerFile: string): BackgroundJob {
-    const job = { kind: `${this.entry} ${delayMs}`, hasFired: false };
-    if (!repeats) this.loops.push({ job, delayMs, callerFile });
+    const kind = `${this.entry} ${delayMs}`;
+    const { jobSites } = this.simulation.coverage;
+    if (this.simulation.isReported && !jobSites.has(kind)) jobSites.set(kind, findUserCallSite());
+    const job = { kind, periodMs: delayMs, at: jobSites.get(kind), hasFired: false };
+    if (!repeats) this.loops.push({ job, callerFile });
     return job;
   }
 }

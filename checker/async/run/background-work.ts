@@ -14,6 +14,7 @@
 
 import type { BackgroundJob } from "../sandbox/host.ts";
 import type { Actor, PendingTimer } from "./actor.ts";
+import type { Background, JobFiring } from "./background.ts";
 import type { Choice } from "./choice.ts";
 import { createFiring, findEarliest } from "./event-loop.ts";
 import { formatTime } from "./pauses.ts";
@@ -29,13 +30,7 @@ export const PROMPT_WORK_MS = 1000;
 /** Any call may outlast a timer that is shorter than this. */
 const MAX_SHORT_SLEEP_MS = 100;
 
-/** A job that a schedule has fired early. */
-export interface JobFiring {
-  readonly app: string;
-  readonly periodMs: number;
-}
-
-export class BackgroundWork {
+export class BackgroundWork implements Background {
   /** How far the clock may move to reach delayed work. */
   #windowMs = PROMPT_WORK_MS;
   /** Set once the exhaustive search has fired a job that it only probes. */
@@ -57,17 +52,14 @@ export class BackgroundWork {
     return this.#jobFirings;
   }
 
-  /** Its part of the state's key. */
   describe(): string {
     return `${this.#firings} ${this.#hasRequests} ${this.#delayed?.timer.id}`;
   }
 
-  /** Timers race from the first request after the setup, until everything has settled. */
   noteRequest(): void {
     this.#hasRequests = true;
   }
 
-  /** The window lasts until everything has settled. */
   setWindow(durationMs: number): void {
     this.#windowMs = durationMs;
   }
@@ -77,7 +69,6 @@ export class BackgroundWork {
     this.#hasRequests = false;
   }
 
-  /** Call it just before any timer fires. */
   noteFiring(actor: Actor, pending: PendingTimer): void {
     const { job } = pending.timer;
     if (job !== undefined) {
@@ -101,7 +92,6 @@ export class BackgroundWork {
     return this.simulation.options.allowsAnyOrder || before !== this.describeActivity(actor);
   }
 
-  /** `isIdle` says whether nothing else can happen until the clock moves. */
   addChoices(choices: Choice[], isIdle: boolean): void {
     const { simulation } = this;
     if (!this.#hasRequests || simulation.isInSetup) return;
@@ -128,7 +118,6 @@ export class BackgroundWork {
     for (const jobs of copies.values()) if (jobs.length > 1) choices.push(this.createRound(jobs));
   }
 
-  /** Makes a job due, if it is set. A serial order runs a job between requests this way. */
   startJob({ app, periodMs }: JobFiring): void {
     const actor = this.simulation.getActor(app);
     const pending = actor.timers.find(({ timer }) => timer.job && timer.delayMs === periodMs);
@@ -240,7 +229,8 @@ export class BackgroundWork {
       take: () => {
         this.#firings++;
         this.#jobFirings.push({ app: actor.name, periodMs: timer.delayMs });
-        if (this.isProbed(timer.job!)) this.startProbe(actor, pending);
+        if (this.isProbed(timer.job!)) this.probe = new Probe(this.simulation, actor, timer.job!);
+        else if (timer.repeats) this.assumeNoOverlap(timer.job!);
         this.makeDue(actor, pending);
         this.fireNext(actor);
       },
@@ -251,12 +241,12 @@ export class BackgroundWork {
     return this.simulation.options.activeJobs?.includes(kind) === false;
   }
 
-  private startProbe(actor: Actor, { timer }: PendingTimer): void {
-    this.probe = new Probe(this.simulation, actor, timer.job!);
-    this.simulation.assume(
-      "one run at each point is enough for a background job that writes nothing",
-      {},
-    );
+  /** Random schedules do not know whether a job writes, so only the exhaustive search says this. */
+  private assumeNoOverlap({ at }: BackgroundJob): void {
+    const { maxFirings, activeJobs, faults } = this.simulation.options;
+    if (maxFirings > 1 || activeJobs === undefined || faults.late) return;
+    const assumption = "a round of an interval ends before the next (firings: 2 lifts this)";
+    this.simulation.assume(assumption, { ...(at && { at }) });
   }
 
   /** The copies of a job race with each other for the work that the requests have left. */

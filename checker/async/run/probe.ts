@@ -58,6 +58,18 @@ export class Probe {
     if (!this.simulation.options.activeJobs!.includes(this.#job.kind)) this.activeJob = this.#job;
   }
 
+  private finishQuietJob(): void {
+    const { simulation } = this;
+    const { kind, periodMs, at } = this.#job;
+    if (!this.#dependsOnOthers) simulation.options.picker.skipFiring?.();
+    if (simulation.options.activeJobs!.includes(kind)) return;
+    // A job that looks at the tables and never writes may just have found nothing to do.
+    const assumption = this.#dependsOnOthers
+      ? `the job of ${periodMs} ms has nothing to write here. If it should, seed rows for it`
+      : "one run at each point is enough for a background job that writes nothing";
+    simulation.assume(assumption, { ...(at && { at }) });
+  }
+
   private pickJobStep(choices: readonly Choice[]): Choice | undefined {
     const { actor, simulation } = this;
     const step = choices.find(
@@ -68,7 +80,7 @@ export class Probe {
         (pending) => !pending.timer.job && pending.timer.hasRef() && !this.#earlier.has(pending),
       );
       if (isSleeping) this.markActive();
-      else if (!this.#dependsOnOthers) simulation.options.picker.skipFiring?.();
+      else this.finishQuietJob();
       return undefined;
     }
     const message = simulation.messages.find((each) => each === step.subject);

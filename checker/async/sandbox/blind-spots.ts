@@ -11,6 +11,8 @@ const MAX_RECONNECT_SECONDS = 120;
 /** The addons of compilers and test runners. */
 const TOOLING =
   /node_modules[\\/](@rollup|@rolldown|@oxc-[\w-]+|@swc|@unrs|lightningcss[\w-]*|fsevents)[\\/]/;
+/** These only hash passwords. */
+const HASHING = /node_modules[\\/](@node-rs[\\/])?(bcrypt|argon2)[\w-]*[\\/]/;
 
 let lastConnectSeconds = -Infinity;
 
@@ -34,5 +36,5 @@ export const hasRealConnections = (): boolean =>
 /** Lists the file names of the loaded native addons. */
 export const listNativeAddons = (): string[] =>
   Object.keys(createRequire(process.execPath).cache)
-    .filter((path) => path.endsWith(".node") && !TOOLING.test(path))
+    .filter((path) => path.endsWith(".node") && !TOOLING.test(path) && !HASHING.test(path))
     .map((path) => basename(path));

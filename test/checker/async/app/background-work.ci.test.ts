@@ -147,6 +147,18 @@ describe("a job that was started with the server", () => {
     );
   });
 
+  test("overlaps its own last round with firings: 2, and says so otherwise", async () => {
+    const main = `${FINISH} setInterval(finish, 5000); const answer = () => 1`;
+    const { touchedAssumptions } = await search(main, { check: isDoneOnce });
+    expect(touchedAssumptions).toContainEqual({
+      text: "a round of an interval ends before the next (firings: 2 lifts this)",
+      at: { file: expect.stringContaining("main.cjs"), line: 2 },
+    });
+    expect((await search(main, { check: isDoneOnce }, { firings: 2 })).message).toBe(
+      "test threw: done twice",
+    );
+  });
+
   test("does not overtake an earlier timer of the startup", async () => {
     const main = `let config; setTimeout(() => (config = {}), 100);
       setInterval(() => config.level, 1000); const answer = () => store.add("x")`;

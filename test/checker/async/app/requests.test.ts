@@ -116,6 +116,30 @@ test("a response that stays open as an event stream is refused, with or without 
   }
 });
 
+test.each([
+  [
+    "/login?next=/",
+    [1, 2].map((n) => expect.stringContaining(`request ${n} always got a redirect to /login.`)),
+  ],
+  ["/orders/1", undefined],
+])("a redirect to %s gives the warnings %j", async (location, warnings) => {
+  const main = `const answer = (_, response) => void response.writeHead(302, { location: "${location}" })`;
+  expect((await explore(sendTwice(main), FEW)).warnings).toEqual(warnings);
+});
+
+test("a trace notes that two applications wrote the same path on their own disks", async () => {
+  const entry = writeApp({
+    "main.cjs": `const answer = () => require("fs").promises.writeFile("claim", "", { flag: "wx" })`,
+  });
+  const { counterexample } = await explore(async (world) => {
+    await world.together(["a", "b"].map((name) => world.app(name, entry).request("POST /")));
+    world.fail("both got the claim");
+  }, FEW);
+  expect(counterexample!.steps.flatMap(({ notes }) => notes)).toContain(
+    "(b does not see what a wrote to claim: each has its own disk)",
+  );
+});
+
 test("a request from another application can overtake one of together", async () => {
   const entry = writeApp({
     "main.cjs": `let n = 0; const answer = ({ url }) => url === "/relay" ? fetch("http://a.invalid") : ++n`,

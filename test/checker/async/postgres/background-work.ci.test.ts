@@ -59,6 +59,15 @@ test("a job that only reads can put a stale value into a cache", async () => {
   expect((await search(main, ["a"])).answers).toEqual(["paid", "refunded"]);
 });
 
+test("a job that never finds a row is named, with advice to seed one", async () => {
+  const main = `setInterval(() => pool.query("delete from jobs"), 60_000);
+    const answer = () => pool.query("update orders set status = 'refunded'")`;
+  expect((await search(main, ["a"])).touchedAssumptions).toContainEqual({
+    text: "the job of 60000 ms has nothing to write here. If it should, seed rows for it",
+    at: { file: expect.stringContaining("main.cjs"), line: expect.any(Number) },
+  });
+});
+
 test("a keep-alive query and a request timeout pass quietly, in few schedules", async () => {
   const main = (keepAlive: string) => `${keepAlive};
     const answer = async () => {
