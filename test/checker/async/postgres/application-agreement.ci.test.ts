@@ -64,9 +64,10 @@ const listExploredOutcomes = async (program: Program): Promise<string[]> => {
         report: (thread: string, values: unknown) => void seen.set(thread, values),
       };
       const env = { DATABASE_URL: db.url, PROGRAM: JSON.stringify(program) };
+      const replace = { "./program-harness.cjs": harness };
       const apps = ["a", "b"]
         .slice(0, program.copies)
-        .map((name) => world.app(name, SERVER, { env, replace: { harness }, shared: true }));
+        .map((name) => world.app(name, SERVER, { env, replace, shared: true }));
       const requests = program.requests.map((_, i) => apps[i % apps.length].request(`POST /${i}`));
       await world.together(requests, { readOnly: true });
       outcomes.add(describeOutcome(seen, await db.query(CONTENTS)));

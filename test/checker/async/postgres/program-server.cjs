@@ -1,7 +1,7 @@
-// The entry file of a generated application in a search. The scenario provides "harness".
+// The entry file of a generated application in a search.
 const { createServer } = require("node:http");
 const { Pool } = require("pg");
-const { mailer, report } = require("harness");
+const { mailer, report } = require("./program-harness.cjs");
 const { start } = require("./program-runner.cjs");
 
 const handle = start({
