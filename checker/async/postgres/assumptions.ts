@@ -44,8 +44,8 @@ export interface SchemaFacts {
   readonly tablesWithRandomDefaults: readonly string[];
   /** The columns that have the database's default collation. */
   readonly textColumns: readonly string[];
-  /** The timeouts that a role, the database or a function sets. */
-  readonly timeouts: readonly string[];
+  /** The timeouts that the database, a function or a role sets. Only the last kind has a `role`. */
+  readonly timeouts: readonly { readonly setting: string; readonly role: string | null }[];
 }
 
 export const SCHEMA_FACTS_SQL: string = `
@@ -67,9 +67,11 @@ export const SCHEMA_FACTS_SQL: string = `
       where pg_get_expr(adbin, adrelid) ~* '${RANDOM_CALL}') as "tablesWithRandomDefaults",
     array(select distinct lower(attname) from tables join pg_attribute on attrelid = tables.oid
       where attcollation = 'default'::regcollation) as "textColumns",
-    array(select (regexp_match(setting, '(${TIMEOUT_SETTING})', 'i'))[1] from (
-        select unnest(setconfig) from pg_db_role_setting
-        union select unnest(proconfig || prosrc) from functions) settings (setting)
+    array(select json_build_object(
+        'setting', (regexp_match(setting, '(${TIMEOUT_SETTING})', 'i'))[1], 'role', rolname)
+      from (
+        select unnest(setconfig), rolname from pg_db_role_setting left join pg_roles on oid = setrole
+        union select unnest(proconfig || prosrc), null from functions) settings (setting)
       where setting ~* '${TIMEOUT_SETTING}') as timeouts`;
 
 const WORD = /[\p{L}\w$]+/gu;

@@ -3,7 +3,7 @@
 
 import { START_TIME_MS } from "../sandbox/host.ts";
 import { CLOCK_KEYWORDS } from "./sql-text.ts";
-import { IGNORE_STEP_FILE_SQL, readStepField, type StepField } from "./step-file.ts";
+import { createSeedStepSql, readStepField, type StepField } from "./step-file.ts";
 
 /** A built-in function is called by its OID, so it must be renamed rather than replaced. */
 const replace = (signature: string, definition: string): string => `
@@ -169,4 +169,5 @@ const TRANSACTION_ID_SQL = `
     return quorate_virtual_id($1::text::bigint)::text::xid;
   create function pg_catalog.xmin(anyelement) returns anyelement immutable language sql as 'select $1';`;
 
-export const PREPARE_SQL: string = `${IGNORE_STEP_FILE_SQL} ${CLOCK_SQL} ${RANDOM_SQL} ${TRANSACTION_ID_SQL}`;
+export const createPrepareSql = (seedTimeMs: number): string =>
+  `${createSeedStepSql(seedTimeMs)} ${CLOCK_SQL} ${RANDOM_SQL} ${TRANSACTION_ID_SQL}`;

@@ -18,6 +18,8 @@ import { READS_CLOCK } from "./timestamp-order.ts";
 const STEP_MS = 2;
 /** Real timestamps have microseconds, which a `Date` drops. */
 const OFFSET_IN_STEP_MS = 1.25;
+/** The time of the first rows. It has microseconds too, and rounds to the `Date` of the migrations. */
+export const SEED_TIME_MS = 0.25;
 
 /** A virtual time of day, as a date or as a number since 1970. */
 const TIMESTAMP = /\b20[3-9]\d-\d\d-\d\d[ T]\d\d:\d\d|\b189[34]\d{6}/;
@@ -28,7 +30,12 @@ export class DatabaseClock {
   constructor(
     private readonly simulation: Simulation,
     private readonly actor: Actor,
-  ) {}
+  ) {
+    if (!simulation.details.has("clock")) return;
+    // Creating the schema was the first step, so the first rows are in everybody's past.
+    actor.leadMs = Math.max(actor.leadMs, STEP_MS);
+    simulation.synchronizeClocks();
+  }
 
   /** The time that queries of the scenario see. */
   get nowMs(): number {

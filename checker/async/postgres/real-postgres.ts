@@ -10,14 +10,11 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type FakeOptions, requireKnownOptions, reserveName } from "../fakes/options.ts";
 import { getSimulation } from "../run/create-world.ts";
 import { contexts } from "../sandbox/host.ts";
-import { onSearchEnd } from "../sandbox/sandbox.ts";
 import type { World } from "../world.ts";
-import { AnswerCache } from "./answer-cache.ts";
 import { SUPERUSER } from "./backend.ts";
 import { DATABASE } from "./create-schema.ts";
 import { DatabaseActor } from "./database-actor.ts";
-import { ScratchDatabase } from "./scratch-database.ts";
-import { createTemplate } from "./template.ts";
+import { Servers } from "./servers.ts";
 
 /** A private PostgreSQL server with a schema. */
 export interface RealPostgres {
@@ -50,17 +47,7 @@ export const listDatabases = (world: WorldWithDatabases): DatabaseActor[] => [
  */
 export const realPostgres = (schema: string | ((url: string) => unknown)): RealPostgres => {
   validateSchema(schema);
-  let started: Promise<ScratchDatabase> | undefined;
-  let cache: AnswerCache | undefined;
-  const release = async () => {
-    await cache?.database.endSessions();
-    cache = undefined;
-  };
-  const openCache = async () => {
-    started ??= createTemplate(schema).then((template) => new ScratchDatabase(template));
-    onSearchEnd(release);
-    return (cache ??= new AnswerCache(await started));
-  };
+  const servers = new Servers(schema);
   const postgres: RealPostgres = {
     attach(world: WorldWithDatabases, options = {}) {
       const simulation = getSimulation(world);
@@ -78,7 +65,9 @@ export const realPostgres = (schema: string | ((url: string) => unknown)): RealP
         world.unsupported(
           "attach: this database is attached already. Call realPostgres for each database.",
         );
-      const database = new DatabaseActor(simulation, name, faults, openCache);
+      const database = new DatabaseActor(simulation, name, faults, () =>
+        servers.openCache(simulation.details),
+      );
       databases.set(postgres, database);
       return expose(database);
     },

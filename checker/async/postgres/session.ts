@@ -48,7 +48,7 @@ const POLL_MS = 200;
 /** ParseComplete, BindComplete and NoData, which a simple query does not get. */
 const EXTENDED_ONLY = "12n";
 const BLOCK_STARTS = ["begin", "start"];
-const DEADLOCK_DETECTED = "40P01";
+export const DEADLOCK_DETECTED = "40P01";
 /** Unlike a query, these take no snapshot, so the client can still set the isolation level. */
 const SHOW_TIMEOUTS_SQL = "show lock_timeout; show statement_timeout";
 const UNITS_MS: Record<string, number> = { ms: 1, s: 1e3, min: 6e4, h: 36e5, d: 864e5 };

@@ -23,7 +23,7 @@ import {
 import type { Statement } from "./framer.ts";
 import type { Answer, Input } from "./scratch-database.ts";
 import { removeValues } from "./sql-text.ts";
-import { findError, getType, readField, readStrings, SERVER } from "./wire.ts";
+import { findError, getType, readField, readLoginParameter, readStrings, SERVER } from "./wire.ts";
 
 /** It only says that an earlier statement failed. */
 const IN_FAILED_TRANSACTION = "25P02";
@@ -120,7 +120,7 @@ export class StatementObserver {
 
   private async noteReply(
     cursor: Cursor,
-    { sql, text }: Statement,
+    { sql, text, parameters }: Statement,
     frames: readonly Buffer[],
   ): Promise<void> {
     const { simulation } = this;
@@ -138,12 +138,15 @@ export class StatementObserver {
     const assume = (assumption: string) => simulation.assume(assumption, { statement: sql });
     if (listTags(frames).some((tag) => locksSeveralRows(sql, tag))) assume(RUNS_ALONE);
     if (changesCaseBeyondAscii(text)) assume(COLLATION_C);
-    if (this.inspected.has(subject)) return;
+    const user = readLoginParameter(parameters, "user");
+    const key = `${user} ${subject}`;
+    if (this.inspected.has(key)) return;
     const schema = await readRow<SchemaFacts>(cursor, SCHEMA_FACTS_SQL);
     if (schema === undefined) return;
-    this.inspected.add(subject);
+    this.inspected.add(key);
     for (const assumption of listTouchedAssumptions(shape, schema)) assume(assumption);
-    for (const statement of schema.timeouts) simulation.assume(NO_TIMEOUTS, { statement });
+    for (const { setting, role } of schema.timeouts)
+      if (role === null || role === user) simulation.assume(NO_TIMEOUTS, { statement: setting });
   }
 
   private async noteWrites(cursor: Cursor): Promise<void> {

@@ -19,9 +19,10 @@ export type StepTimes = Record<Exclude<StepField, "firstTransactionId">, number>
 export const readStepField = (field: StepField): string =>
   `pg_catalog.quorate_step(${FIELDS.indexOf(field) + 1})`;
 
-/** While the schema is created, every field is 0. */
-export const IGNORE_STEP_FILE_SQL =
-  "create function pg_catalog.quorate_step(field int) returns float8 stable return 0;";
+/** While the schema is created, the time stands still, and transaction ids stay as they are. */
+export const createSeedStepSql = (seedTimeMs: number): string => `
+  create function pg_catalog.quorate_step(field int) returns float8 stable
+    return case field when ${FIELDS.indexOf("firstTransactionId") + 1} then 0 else ${seedTimeMs} end;`;
 
 export const READ_STEP_FILE_SQL: string = `
   create or replace function pg_catalog.quorate_step(field int) returns float8 stable security definer

@@ -1,7 +1,7 @@
 // Builds the database that every schedule starts from, and makes copies of it.
 
 import { Backend, type ServerAddress, SqlError } from "./backend.ts";
-import { PREPARE_SQL } from "./builtins.ts";
+import { createPrepareSql } from "./builtins.ts";
 import { SEAL_SQL } from "./catalog.ts";
 import { createSchema, DATABASE, type Schema } from "./create-schema.ts";
 import { Definitions } from "./definitions.ts";
@@ -32,13 +32,14 @@ export interface Template {
   copy(): Promise<void>;
 }
 
-export const createTemplate = async (schema: Schema): Promise<Template> => {
+/** `seedTimeMs` is what `now()` gives the schema, counted from the start of the virtual time. */
+export const createTemplate = async (schema: Schema, seedTimeMs: number): Promise<Template> => {
   const address = await startPrivateServer();
   const stepFile = new StepFile(address.folder);
   const admin = await Backend.open(address, "postgres");
   await admin.query(`create database ${DATABASE}`);
   const backend = await Backend.open(address, DATABASE);
-  await backend.query(PREPARE_SQL);
+  await backend.query(createPrepareSql(seedTimeMs));
   await createSchema(backend, address, schema).catch((cause) => {
     throw new Error(`the schema could not be created: ${Object(cause).message ?? cause}`);
   });
@@ -51,7 +52,7 @@ export const createTemplate = async (schema: Schema): Promise<Template> => {
     hasRowSecurity: (await backend.query("select oid from pg_policy")).length > 0,
     rolesWithoutLogin: (await backend.query(ALLOW_LOGINS_SQL)) as string[],
     realClockUses: await findRealClockInSchema(backend, definitions, schemaSql),
-    passedDates: await findPassedDates(backend),
+    passedDates: await findPassedDates(backend, schemaSql),
   };
   const [owner] = await backend.query(
     "select datdba::regrole from pg_database where datname = current_database()",

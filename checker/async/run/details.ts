@@ -5,7 +5,7 @@
 // names none, as all from earlier releases do, runs exactly as it did when it was printed.
 
 export const DETAILS = [
-  // The database's clock advances with each of its steps.
+  // The database's clock advances with each of its steps, and its first rows have microseconds.
   "clock",
   // BEGIN is a step of the database, because it fixes the timestamp of the transaction.
   "begin",
@@ -26,7 +26,7 @@ export class Details {
   /** A replay keeps to the details of its schedule, whatever its run may need. */
   constructor(
     readonly enabled: readonly Detail[] = [],
-    private readonly canGrow = false,
+    readonly canGrow = false,
   ) {}
 
   /** Whether the run must stop, so that the scenario never sees an outcome that cannot happen. */

@@ -10,6 +10,7 @@ import {
   type World,
 } from "../../../../checker/async/index.ts";
 import { writeApp } from "../app/write-app.ts";
+import { sleep } from "../outcomes.ts";
 import { append, inTransaction, listOutcomes, type Program, runProgram } from "./programs.ts";
 
 const postgres = realPostgres(`
@@ -131,6 +132,51 @@ test("the first to wait can be the victim of a deadlock, as well as the last", a
   ];
   expect(await listOutcomes(postgres, programs)).toEqual(["a,40P01 | b,b", "a,a | b,40P01"]);
 });
+
+/** Locks two rows with the same statement. After an error it tries again, or just gives up. */
+const lockBoth = async (url: string, ids: readonly number[], attempts: number) => {
+  const client = new pg.Client(url);
+  await client.connect();
+  for (let attempt = 0; attempt < attempts; attempt++) {
+    try {
+      await client.query("begin");
+      for (const id of ids) {
+        await client.query("select from logs where id = $1 for update", [id]);
+        await sleep(2);
+      }
+      return void (await client.query("commit"));
+    } catch {
+      await client.query("rollback");
+      await sleep(10);
+    }
+  }
+};
+
+test.each([
+  [
+    1,
+    [
+      expect.stringMatching(
+        /^db: PostgreSQL reported a deadlock \(40P01\) in \{select from logs .*\} at \S*sessions\.ci\.test\.ts:\d+, and the process "a" did not/,
+      ),
+    ],
+  ],
+  [2, []],
+])(
+  "with %i attempts, a deadlock that is caught gives the warnings %j",
+  async (attempts, expected) => {
+    // Both run in one process, so the winner's later statement could be mistaken for a retry.
+    const { verdict, warnings = [] } = await check((url, world) =>
+      world.process("a", () =>
+        Promise.all([
+          lockBoth(url, [1, 2, 1], attempts),
+          sleep(1).then(() => lockBoth(url, [2, 1, 2], attempts)),
+        ]),
+      ),
+    );
+    expect([verdict, warnings]).toEqual(["verified", expected]);
+  },
+);
 
 const HOLD_FOR_2_S = inTransaction(append("a"), 2000);
 

@@ -60,7 +60,7 @@ const CASES: Record<string, { programs: Program[]; outcomes: string[] }> = {
   },
   "the clock is virtual": {
     programs: [[pauseMs(5000), `${INSERT} returning at::text, current_date::text, today()`]],
-    outcomes: ["2030-01-01 00:00:05.00125+00,2030-01-01,2030-01-01"],
+    outcomes: ["2030-01-01 00:00:05.00325+00,2030-01-01,2030-01-01"],
   },
   "UUIDs repeat": {
     programs: [["select gen_random_uuid(), uuid_generate_v4()"]],

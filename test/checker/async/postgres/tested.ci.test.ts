@@ -38,6 +38,8 @@ const postgres = realPostgres(`
   create function record_stay() returns trigger language plpgsql
     as $$ begin insert into audit values (new.nights); return new; end $$;
   create trigger record_stay after insert on stays for each row execute function record_stay();
+  create role reporter login;
+  alter role reporter set statement_timeout = '50s';
   create function book(int) returns void language sql as 'insert into bookings values ($1)'`);
 
 const SERVER = `
@@ -263,6 +265,18 @@ test("a timeout is printed with its setting, whether a statement or the URL sets
     text: NO_TIMEOUTS,
     statement: "statement_timeout=30000",
   });
+});
+
+test.each([
+  ["postgres", []],
+  ["reporter", ["statement_timeout=50s"]],
+])("a login as %s prints the timeouts %j", async (role, settings) => {
+  const { touchedAssumptions } = await check(({ db }) =>
+    runProgram(db.url.replace("//postgres:", `//${role}:`), ["select 1"]),
+  );
+  expect(touchedAssumptions!.filter(({ text }) => text === NO_TIMEOUTS)).toEqual(
+    settings.map((statement) => ({ text: NO_TIMEOUTS, statement })),
+  );
 });
 
 test("the order of startup is printed if the startup runs SQL, and a stand-in with its line", async () => {

@@ -11,7 +11,9 @@ const postgres = realPostgres(async (url) => {
     `create table docs (n int, updated timestamptz(3) default now());
     insert into docs values (0);
     create table ledger (id serial, at timestamptz default now());
-    create table coupons as select date '2029-12-31' as expires;
+    create table pages as select now() as updated;
+    create table coupons as select date '2029-06-30' as expires, now() - interval '1 year' as issued,
+      now()::date - 1 as printed, timestamptz '${new Date(Date.now() - 3_600_000).toISOString()}' as mailed;
     create table seeds (at timestamptz default current_timestamp);
     insert into seeds values (default), ('${new Date().toISOString()}'), ('${dateInChild}')`,
   ]);
@@ -26,21 +28,25 @@ const connect = async (url: string) => {
 };
 
 test("seeds get the virtual date from a default, from Date, and in a child process", async () => {
-  expect(await listOutcomes(postgres, [["select distinct at::text from seeds"]])).toEqual([
-    "2030-01-01 00:00:00+00",
-  ]);
+  expect(
+    await listOutcomes(postgres, [["select distinct at::timestamptz(3)::text from seeds"]]),
+  ).toEqual(["2030-01-01 00:00:00+00"]);
 });
 
-test.runIf(Date.now() < Date.UTC(2029, 11, 30)).each([
+test.runIf(Date.now() < Date.UTC(2029, 5, 29)).each([
   ["select from coupons where expires > now()", [expect.stringContaining("expires has not come")]],
   ["select expires from coupons", undefined],
-])("with a seed that expires in 2029, {%s} gives the warnings %j", async (sql, expected) => {
-  const { warnings } = await explore(
-    async (world) => void (await runProgram(postgres.attach(world).url, [sql])),
-    OPTIONS,
-  );
-  expect(warnings).toEqual(expected);
-});
+  ["select from coupons where now() > all(array[issued, printed, mailed])", undefined],
+])(
+  "with one fixed date in 2029 and some relative ones, {%s} gives the warnings %j",
+  async (sql, expected) => {
+    const { warnings } = await explore(
+      async (world) => void (await runProgram(postgres.attach(world).url, [sql])),
+      OPTIONS,
+    );
+    expect(warnings).toEqual(expected);
+  },
+);
 
 /** Two clients each add 1, unless the row has changed since they read it. */
 const editTwice = (stamp: "now()" | "Date") => async (world: World) => {
@@ -71,6 +77,39 @@ test("a schedule that names no clock replays with equal timestamps, as release 0
     failure: { kind: "violated" },
     exact: true,
   });
+});
+
+/** Reads the timestamp of a first row, and looks for the row by it. */
+const findPage = (column: string) => async (world: World) => {
+  const client = await connect(postgres.attach(world).url);
+  const [{ updated }] = (await client.query(`select ${column} from pages`)).rows;
+  expect((await client.query("select from pages where updated = $1", [updated])).rowCount).toBe(1);
+};
+
+test("the timestamp of a first row has microseconds, which a Date drops and a text keeps", async () => {
+  const { verdict, counterexample } = await explore(findPage("updated"), OPTIONS);
+  expect(verdict).toBe("violated");
+  expect(await replay(findPage("updated"), counterexample!.schedule)).toMatchObject({
+    failure: { kind: "violated" },
+  });
+  expect((await explore(findPage("updated::text"), OPTIONS)).verdict).toBe("verified");
+});
+
+test("in a schedule that names no clock, first rows have no microseconds, as in release 0.2.0", async () => {
+  expect((await replay(findPage("updated"), "1")).failure).toBeUndefined();
+});
+
+test("first rows are in the past for an invariant and for the first Date of a process", async () => {
+  const { message } = await explore((world) => {
+    const db = postgres.attach(world);
+    db.invariant("isPast", "select updated <= now() from pages");
+    world.process("a", async () => {
+      const now = new Date();
+      const client = await connect(db.url);
+      expect((await client.query("select from pages where updated <= $1", [now])).rowCount).toBe(1);
+    });
+  }, OPTIONS);
+  expect(message).toBeUndefined();
 });
 
 test("of two rows that are inserted in turn, the second is the latest", async () => {

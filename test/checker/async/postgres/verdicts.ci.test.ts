@@ -113,15 +113,20 @@ test("each use of the real clock in migrations and queries gives a warning", asy
   expect(assumptions.join()).toContain("no result depends on the real clock");
 });
 
-test("a schema in SQL gets a warning for 'yesterday', and none for its keywords", async () => {
+test("a schema in SQL gets a warning for 'yesterday', and none for its keywords, constants or relative dates", async () => {
   const fromText = realPostgres(`
+    create function stamp() returns timestamptz language sql as 'select current_timestamp';
+    create table dumped as select timestamptz '${new Date().toISOString()}' as at;
+    create table orders as select now() - interval '1 hour' as placed, current_date - 365 as due,
+      now() - random() * interval '30 days' as paid;
     create table trials as select date 'yesterday' - 7 as started, current_date as ends;
     create materialized view open_trials as select current_date as day`);
-  const { warnings } = await explore((world) => void fromText.attach(world), {
-    randomSchedules: 0,
-    seconds: 600,
-  });
-  expect(listRealClockUses(warnings)).toEqual(["'yesterday' in the schema"]);
+  const program = ["select from orders where now() > all(array[placed, due, paid])"];
+  const { warnings } = await explore(
+    async (world) => void (await runProgram(fromText.attach(world).url, program)),
+    { randomSchedules: 0, seconds: 600 },
+  );
+  expect(warnings).toEqual([expect.stringContaining("'yesterday' in the schema may come from")]);
 });
 
 test.each([
