@@ -20,6 +20,14 @@ type Event = ClusterEvent<Protocol>;
 type Mapping = IncrementalMapping<AnySpec, Cluster<Protocol>, Event>;
 type MapStep = (args: unknown, before: unknown, after: unknown, event: Event) => unknown;
 
+/** Returns a mismatch for each alarm that a node has raised in the step with these effects. */
+export const listAlarms = (node: NodeId | undefined, effects: Event["effects"]): Mismatch[] =>
+  (findSupervisedStep(effects)?.alarms ?? []).map((text) => ({
+    field: `alarm[${node}]`,
+    implementation: text,
+    spec: null,
+  }));
+
 /** Adapts the mapping of one run. `commands` are those of the state machine. */
 export const mapSupervisedSteps = (mapping: Mapping, commands: Variants): Mapping => {
   const parse = createCommandParser(commands);
@@ -69,12 +77,7 @@ export const mapSupervisedSteps = (mapping: Mapping, commands: Variants): Mappin
   const mapStep: MapStep = (_, before, after, event) => {
     const node = getActingNode(event);
     translated = node === undefined ? event : translate(node, event);
-    const alarms = findSupervisedStep(event.effects)?.alarms ?? [];
-    mismatches = alarms.map((text) => ({
-      field: `alarm[${node}]`,
-      implementation: text,
-      spec: null,
-    }));
+    mismatches = listAlarms(node, event.effects);
     const { action, args } = translated;
     return (
       catchUnreadableLog(node, () => actions[action](args, before, after, translated)) ?? "stutter"

@@ -17,11 +17,21 @@ const MAX_STEPS = 2_000;
 
 const supervisedCases = lockstepCases.filter(([, { plan }]) => "supervised" in plan.setups);
 
-const getMessage = ({ action, args }: Untyped) => (action === "deliver" ? args.message : {});
+/** The database runs several Raft groups, and wraps what belongs to one of them. */
+const isEnvelope = (value: Untyped): boolean => value?.of !== undefined;
+const unwrapMessage = (message: Untyped) => (isEnvelope(message) ? message.message : message);
+
+const getMessage = ({ action, args }: Untyped) =>
+  action === "deliver" ? unwrapMessage(args.message) : {};
 const listRecords = (step: Untyped): Untyped[] => listAppended(step).map(({ record }) => record);
-const getState = ({ nodes }: Untyped, { args }: Untyped) => nodes[args.node ?? args.to].core?.state;
+const getState = ({ nodes }: Untyped, { args }: Untyped) => {
+  const state = nodes[args.node ?? args.to].core?.state;
+  return isEnvelope(args.message) ? state?.[args.message.type][args.message.of] : state;
+};
+const unwrapRecord = (record: Untyped): Untyped =>
+  record.record === undefined ? record : unwrapRecord(record.record);
 const hasLogged = (step: Untyped, text: string): boolean =>
-  listRecords(step).some((record) => (record.record ?? record).text?.includes(text));
+  listRecords(step).some((record) => unwrapRecord(record).text?.includes(text));
 
 /** Says of each event whether a step shows it. */
 const EVENTS: Record<string, (step: Untyped) => boolean> = {
@@ -34,7 +44,7 @@ const EVENTS: Record<string, (step: Untyped) => boolean> = {
   "a probe causes parts to be sent again": (step) =>
     getMessage(step).type === "SnapshotPartAck" &&
     getMessage(step).next === null &&
-    step.effects.some(({ message }: Untyped) => message?.type === "SnapshotPart"),
+    step.effects.some(({ message }: Untyped) => unwrapMessage(message)?.type === "SnapshotPart"),
   "a checkpoint ends in a later step than it began": (step) => {
     const stages = listRecords(step).map((record) => record.step);
     return stages.includes("end") && !stages.includes("begin");
@@ -47,14 +57,14 @@ const EVENTS: Record<string, (step: Untyped) => boolean> = {
       (one) => "dropped" in one,
     ),
   "a client is evicted": (step) =>
-    getEvictions(getState(step.after, step) ?? { answered: {} }).minBirth > 0,
+    getEvictions({ answered: getState(step.after, step)?.answered ?? {} } as Untyped).minBirth > 0,
   "a node gets a peer's digest": (step) => getMessage(step).replicas?.[0].digest !== undefined,
   "the supervisor passes on a request in a later step": (step) =>
     step.action !== "request" && findSupervisedStep(step.effects)?.input?.kind === "request",
 };
 
-test("every replicated log and the lock service have a supervised setup", () => {
-  expect(supervisedCases).toHaveLength(Object.keys(logs).length + 1);
+test("every replicated log, the lock service and the database have a supervised setup", () => {
+  expect(supervisedCases).toHaveLength(Object.keys(logs).length + 2);
 });
 
 test.each(supervisedCases)(
@@ -62,7 +72,7 @@ test.each(supervisedCases)(
   (name, { plan }) => {
     const setup = plan.setups.supervised(3);
     const missing = new Set(Object.keys(EVENTS));
-    // Only the key-value store has chunks.
+    // The lock service's machine has no chunks.
     if (name === "lock-service") missing.delete("a state is streamed in chunks");
     const onStep = (step: Untyped): void => {
       for (const event of missing) if (EVENTS[event](step)) missing.delete(event);

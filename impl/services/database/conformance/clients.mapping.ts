@@ -264,7 +264,8 @@ export const createClients = (options: ClientOptions) => {
   return {
     onReply: (reply: { readonly session: string; readonly result: Tagged }): void => {
       const { result = reply.result } = reply.result as { readonly result?: Tagged };
-      results.set(Number(/c(\d+)/.exec(reply.session)?.[1]), result);
+      // The first number in the name of a session is its client's.
+      results.set(Number(/\d+/.exec(reply.session)?.[0]), result);
     },
     next: (draw: Chooser, client: number): GroupCommand => {
       const result = results.get(client);

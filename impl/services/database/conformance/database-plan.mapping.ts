@@ -7,20 +7,34 @@ import {
   nameNodes,
 } from "../../../kit/conformance-plan.mapping.ts";
 import { createLiveCore } from "../../../kit/create-core.ts";
+import type { SimulatedLimits } from "../../../kit/supervisor/simulated-core.mapping.ts";
 import type { Cluster } from "../../../runtime/cluster.ts";
 import type { Core } from "../../../runtime/core.ts";
 import { SESSION_PREFIX } from "../../../runtime/session.ts";
+import type { Simulation } from "../../../runtime/simulator/simulation.ts";
 import { type Chooser, drawOneOf } from "../../../runtime/simulator/tape.ts";
+import {
+  drawLimits,
+  superviseSimulation,
+  TINY_LIMITS,
+  UNCHECKED_SUPERVISION,
+} from "../../key-value/supervised-runs.mapping.ts";
 import { database } from "../database.ts";
 import { type ClientOptions, createClients } from "./clients.mapping.ts";
 import { createDatabaseMapping, DatabaseRun, type DatabaseTypes } from "./database.mapping.ts";
 import { commitInstance } from "./transaction.mapping.ts";
 
-const SCENARIOS: Readonly<Record<string, ClientOptions>> = {
+interface Scenario extends ClientOptions {
+  /** Whether the nodes run under a supervisor with tiny limits, and so stream their snapshots. */
+  readonly isSupervised?: boolean;
+}
+
+const SCENARIOS: Readonly<Record<string, Scenario>> = {
   serializable: { isolation: "serializable", shards: 3, moveShare: 0.05 },
   snapshot: { isolation: "snapshot", shards: 3, moveShare: 0.05 },
   "serializable, moving ranges": { isolation: "serializable", shards: 2, moveShare: 0.4 },
   "snapshot, moving ranges": { isolation: "snapshot", shards: 2, moveShare: 0.4 },
+  supervised: { isolation: "snapshot", shards: 2, moveShare: 0.1, isSupervised: true },
 };
 
 /** Short logs make replicas load snapshots. */
@@ -42,7 +56,9 @@ export const createDatabasePlan = (protocol = database): ConformancePlan => ({
   notChecked: [
     "liveness",
     "the client library, for which simulated clients stand in",
-    "Raft's own steps, membership changes and the supervisor, which the plan of raft covers",
+    "Raft's own steps and membership changes, which the plan of raft covers",
+    UNCHECKED_SUPERVISION,
+    "the results that a replica keeps for retries, until a retry asks for one",
     "snapshots that are too old",
     "rows and writes too large for one request",
     "the order of the transactions in a `waits` reply",
@@ -52,14 +68,22 @@ export const createDatabasePlan = (protocol = database): ConformancePlan => ({
   ].join("; "),
 });
 
+/** A node divides these limits among its groups, and each group needs as much as a whole store. */
+const scaleLimits = (limits: SimulatedLimits, groups: number): SimulatedLimits => ({
+  ...limits,
+  maxSessions: groups * limits.maxSessions,
+  maxResults: groups * limits.maxResults,
+  maxCommandsSize: groups * limits.maxCommandsSize,
+});
+
 const createSetup = (
   protocol: typeof database,
-  scenario: ClientOptions,
+  scenario: Scenario,
   count: number,
 ): ConformanceSetup => {
   const nodes = nameNodes(count);
-  const { isolation, shards } = scenario;
-  const config = resolveConfig(protocol, { nodes, isolation, shards, ...RAFT_SETTINGS });
+  const { shards, isSupervised } = scenario;
+  const settings = { nodes, shards, ...RAFT_SETTINGS, ...(isSupervised && { keep: 0 }) };
   const drawNode = (draw: Chooser) => drawOneOf(draw, nodes);
   /** The subjects of a run share its models, which they find by the state of the cluster. */
   const runs = new WeakMap<Cluster<DatabaseTypes>, DatabaseRun>();
@@ -67,10 +91,13 @@ const createSetup = (
     instance: commitInstance,
     invariants: true,
     simulation: (swarm?: Chooser) => {
-      const clients = createClients(scenario);
+      // There is only one supervised setup, so its swarm runs take either isolation level.
+      const isolation = isSupervised && swarm?.chance(0.5) ? "serializable" : scenario.isolation;
+      const config = resolveConfig(protocol, { ...settings, isolation });
+      const clients = createClients({ ...scenario, isolation });
       // A shard keeps its indexes beside its state, so it needs the core that a server runs.
       const core = createLiveCore(protocol, { slack: 100, gathers: swarm?.chance(0.5) ?? false });
-      return {
+      const simulation: Simulation<DatabaseTypes> = {
         core: core as unknown as Core<DatabaseTypes>,
         nodes: Object.fromEntries(nodes.map((node) => [node, config])),
         workload: {
@@ -87,6 +114,9 @@ const createSetup = (
         faults: FAULTS,
         faulty: 5_000,
       };
+      if (!isSupervised) return simulation;
+      const limits = scaleLimits(swarm ? drawLimits(swarm) : TINY_LIMITS, 1 + shards);
+      return superviseSimulation(simulation, protocol as never, limits);
     },
     subjects: (step, before, after) => {
       const run = runs.get(before) ?? new DatabaseRun(shards);

@@ -15,6 +15,7 @@ import type { Groups } from "../../../kit/groups.ts";
 import { compareAsJson, type MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
 import type { RequestId } from "../../../kit/protocol.ts";
 import type { Schema, Tagged } from "../../../kit/schema.ts";
+import { listAlarms } from "../../../kit/supervisor/supervised-steps.mapping.ts";
 import { getActingNode } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
@@ -100,6 +101,7 @@ export class DatabaseRun {
     if (step.action === "request")
       this.#recordRequest(step.args, step.args.command as GroupCommand);
     const node = getActingNode(step);
+    this.#report(listAlarms(node, step.effects));
     const state = node === undefined ? undefined : after.nodes[node].core?.state;
     if (node !== undefined && state !== undefined) {
       const groups = [this.#directory, ...this.#shards];

@@ -2,12 +2,14 @@
 // shard that records its outcome.
 import { ownedRanges } from "../../../../impl/partitioning/owned-ranges.ts";
 import { createDatabasePlan } from "../../../../impl/services/database/conformance/database-plan.mapping.ts";
-import { createDatabaseProtocol } from "../../../../impl/services/database/database.ts";
+import { createDatabaseProtocol, database } from "../../../../impl/services/database/database.ts";
 import { directory } from "../../../../impl/services/database/directory.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
+import { shardChunks } from "../../../../impl/services/database/shard-chunks.ts";
 import { begin, readRows } from "../../../../impl/services/database/shard-state.ts";
 import { getTables } from "../../../../impl/services/database/shard-tables.ts";
 import type { LockstepCase } from "../runs.ts";
+import { keepSupervisedSetup, seedSupervisedBugs } from "./supervised-bugs.ts";
 
 const { apply } = shard;
 
@@ -21,6 +23,17 @@ const withBug = (bug: Partial<typeof apply>, directoryBug: Partial<typeof direct
       shard: { ...shard, apply: { ...apply, ...bug } } as typeof shard,
     }),
   );
+
+/** Only a streamed snapshot or checkpoint is loaded from chunks. */
+const withoutChunks = (type: string) => {
+  const load: typeof shardChunks.load = (state, chunk) => {
+    if (chunk.type !== type) shardChunks.load(state, chunk);
+  };
+  const mutant = { ...shard, chunks: { ...shardChunks, load } } as typeof shard;
+  return keepSupervisedSetup(
+    createDatabasePlan(createDatabaseProtocol({ directory, shard: mutant })),
+  );
+};
 
 export const databaseCase: LockstepCase = {
   plan: createDatabasePlan(),
@@ -97,5 +110,9 @@ export const databaseCase: LockstepCase = {
         return { type: "done" };
       },
     }),
+    "a streamed snapshot loses the prepared writes": withoutChunks("prepared"),
+    ...seedSupervisedBugs(createDatabasePlan, database, [
+      "the digest of a new snapshot counts for an earlier index",
+    ]),
   },
 };
