@@ -72,6 +72,7 @@ const listRoots = (model: Model): unknown[] => {
     const declared: Untyped = spec.actions[name];
     if (isPartEffect(effect)) return [];
     const functions: object[] = conditions.map(({ holds }) => holds);
+    // The effect of a fault is the language's own. So is whatever a process has without a wrapper.
     if (declared.upon === undefined) functions.push(effect);
     return [
       ...(getProcessAction(declared) ? functions.filter(isWrapper) : functions),
@@ -88,6 +89,7 @@ const listRoots = (model: Model): unknown[] => {
   return [
     ...ofActions,
     ...predicates.map(({ holds }) => holds),
+    // For `forEach`, `promised` is the author's function that builds each property.
     ...model.liveness.map(({ name, of }) => liveness?.[name]?.promised ?? of),
     ...model.refinements.map(({ name }) => refines[name].mapping),
     ...[fairness, fairTogether].flatMap(Object.values).map((fair) => fair?.where),

@@ -134,6 +134,7 @@ export const copyElements = (schema: Schema, container: Untyped): void => {
   if (assignedContainers.has(container)) requestRerun();
   if (!isInterned(container)) assignedContainers.add(container);
   const keys = Object.keys(container);
+  // Only a working copy can fill in the missing keys of a partial map.
   if (schema.kind === "map" && keys.length !== schema.keys.values.length) requestRerun();
   const element = schema.kind === "list" ? schema.of : schema.values;
   for (const key of keys) {

@@ -29,7 +29,7 @@ export const callOnWorkingCopy = (
   const state = openPart(copy, root, draft);
   try {
     const returned = withCopyingLibraries(() => copy.inSpec(() => effect(state.show(), args)));
-    if (!run.isStopped) state.writeBack({ draft }, "draft");
+    if (!run.isStopped) copy.lostEdits.check(() => state.writeBack({ draft }, "draft"));
     return returned;
   } finally {
     copy.finish();
@@ -62,14 +62,19 @@ const storePart = (
     noteStored(value);
     return new Collection(copy, location, members, true);
   }
+  // A draft would share an assigned list or map of values, so a later write to the original is refused.
   if (given instanceof Container && origin === "assigned" && location.holdsOnlyValues)
     given.copiedTo = location;
   copy.run.addOwnObject(value);
-  const source =
-    given?.toData() ??
-    copy.findRecord(value)?.toData() ??
-    (isLiteral(value) ? value : copyMembers(location, value));
-  return new Container(copy, location, source, origin);
+  const original = given ?? copy.findRecord(value);
+  if (original)
+    return new Container(copy, location, copy.lostEdits.copy(original, location), origin);
+  return new Container(
+    copy,
+    location,
+    isLiteral(value) ? value : copyMembers(location, value),
+    origin,
+  );
 };
 
 const requireShape = (location: StateLocation, value: Untyped): void => {
@@ -220,6 +225,7 @@ class Container implements Part, ProxyHandler<object> {
   }
 
   writeBack(parent: Untyped, name: string): void {
+    this.#copy.lostEdits.keep(this);
     if (this.#origin === "draft") return this.#writeChanges(this.#source);
     if (this.location.isList) parent[name] = this.toData();
     else for (const key of this.#listNames()) this.#getMember(key).writeBack(parent[name], key);

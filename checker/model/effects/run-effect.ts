@@ -35,9 +35,10 @@
 // - One to tell them from constants, since only a constant is the same object in two runs.
 // - One in which they read back as themselves, if the effect read one back and then changed it.
 //
-// The other files: checked-writes.ts notices rejected and lost writes in every run, effect-run.ts
-// holds what one run on a copy has done, state-location.ts names the parts of a state, and
-// libraries.ts admits `structuredClone` and immer.
+// The other files: checked-writes.ts notices rejected and lost writes in every run, and
+// lost-edits.ts the edits of a record that has moved. effect-run.ts holds what one run on a copy has
+// done, state-location.ts names the parts of a state, and libraries.ts admits `structuredClone` and
+// immer.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, ModelAction } from "../definition/model.ts";
 import { BoundError } from "../schema/bounds.ts";
@@ -131,6 +132,7 @@ const makeRecordEditable = <Result>(
   for (const location of candidates) {
     const next = start({ ...options, editable: [...options.editable, location], previous: failed });
     if (!next.run.hasDeparted && next.run.edits.includes(log.length)) return next;
+    // Editability changed the path before any edit, and only `===` can notice that.
     if ("result" in next || !next.run.hasSameLog(failed)) compared ??= location;
   }
   throw compared === undefined ? error : createIdentityError([compared]);

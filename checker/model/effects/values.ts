@@ -44,6 +44,7 @@ export class Value implements Part {
   }
 
   toData(): unknown {
+    this.#copy.lostEdits.keep(this.#data, true);
     return normalize(this.location.schema, this.#data);
   }
 

@@ -14,6 +14,7 @@ import type { Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { copyOnStore, isLiteral, isObject, noteStored } from "./checked-writes.ts";
 import type { EffectRun } from "./effect-run.ts";
+import { LostEditCheck } from "./lost-edits.ts";
 import type { StateLocation } from "./state-location.ts";
 
 /** A node of the tree. */
@@ -32,6 +33,7 @@ export class WorkingCopy {
   readonly run: EffectRun;
   /** The container or collection behind each proxy. */
   readonly parts: Map<unknown, Part> = new Map();
+  readonly lostEdits: LostEditCheck = new LostEditCheck();
   readonly #records: EditableRecord[] = [];
   readonly #recordsByData = new Map<unknown, EditableRecord>();
   readonly #recordsByView = new Map<unknown, EditableRecord>();
@@ -75,15 +77,18 @@ export class WorkingCopy {
     return record;
   };
 
-  /** Replaces the parts of the state in a value by their content. If it has none, returns it. */
-  toData(value: Untyped): Untyped {
+  /**
+   * Replaces the parts of the state in a value by their content. If it has none, returns it.
+   * @param storedAt The location that is to hold the result, if any.
+   */
+  toData(value: Untyped, storedAt?: StateLocation): Untyped {
     if (!isObject(value)) return value;
     const part = this.parts.get(value) ?? this.findRecord(value);
-    if (part !== undefined) return part.toData();
+    if (part !== undefined) return storedAt ? this.lostEdits.copy(part, storedAt) : part.toData();
     if (isInterned(value)) return value;
     const isList = Symbol.iterator in value;
     const members: unknown[] = isList ? Array.from(value) : Object.values(value);
-    const copies = members.map((member) => this.toData(member));
+    const copies = members.map((member) => this.toData(member, storedAt));
     const isSame = copies.every((copy, i) => Object.is(copy, members[i]));
     if (isList) return isSame && Array.isArray(value) ? value : copies;
     return isSame
@@ -94,10 +99,11 @@ export class WorkingCopy {
   /** Logs a value that the effect assigns, and returns what the location is to hold. */
   storeValue(location: StateLocation, value: Untyped): unknown {
     const record = isObject(value) ? this.findRecord(value) : undefined;
-    const data = record === undefined ? this.toData(value) : record.toData();
+    const data = record === undefined ? this.toData(value, location) : record.toData();
     this.run.addValueToLog(data);
     // The rows of a list have one location, so a row stays the same object when it moves.
     if (record?.location === location) return record.data;
+    if (record !== undefined) this.lostEdits.copy(record, location);
     if (data === value && isLiteral(value)) {
       this.run.addOwnObject(value);
       return value;
@@ -113,7 +119,8 @@ export class WorkingCopy {
   openRecord(location: StateLocation, data: object, writesThrough: boolean): EditableRecord {
     const known = this.#recordsByData.get(data);
     // A record that has moved is kept, unless it edits an own object that this location must copy.
-    if (known !== undefined && (writesThrough || !this.run.isCreatedByEffect(data))) return known;
+    const mustCopy = () => !writesThrough && this.run.isCreatedByEffect(data);
+    if (known !== undefined && !mustCopy()) return known;
     const isKept = writesThrough && this.run.isCreatedByEffect(data);
     if (!isKept) noteStored(data);
     const record = new EditableRecord(
