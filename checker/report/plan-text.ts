@@ -51,7 +51,8 @@ const buildChainRows = ({ specs, refines, model, except, verified }: Conformance
     const restriction = isRestricted ? ", restricted runs" : "";
     return `${size.join(" ")} (${states.toLocaleString("en")} states${restriction})`;
   });
-  const targets = verified.map(({ target }) => target).join(" ");
+  // Without the prefix, a project's own copy of the spec would be checked instead.
+  const targets = verified.map(({ target }) => `catalogue/${target}`).join(" ");
   const promise = refines.join(", ") || (targets && "nothing; its own properties are the promise");
   return [
     ["spec", escapeControlCharacters(specs.join(", "))],

@@ -1,8 +1,11 @@
 // Conditions that apply only when real code is compared with a spec. They are internal: a released spec of the catalogue uses
 // them where an ordinary guard would change the counts and checkpoints of its instances.
-import type { ActionsOf, Instance } from "./instance.ts";
-import type { AnySpec, Args } from "./spec.ts";
+import type { Instance } from "./instance.ts";
+import type { AnySpec, Args, Spec } from "./spec.ts";
 import type { Read } from "./type.ts";
+
+// `quorate init --from` copies this file into a project, so it imports only public names.
+type ActionsOf<D> = D extends Spec<any, infer A, any> ? A : never;
 
 const FOLLOW_GUARDS = Symbol.for("quorate.followGuards");
 

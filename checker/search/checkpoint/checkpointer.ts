@@ -29,6 +29,8 @@ export class Checkpointer {
    * as many states, so that undoing an edit to the spec loses no work.
    */
   #staleStates: number | undefined;
+  /** Whether the stored states have failed their audit, so that this search is a restart. */
+  readonly #hasFailedAudit: boolean;
   #nextSaveAt = performance.now() + MIN_INTERVAL_MS;
   /** Why the last checkpoint could not be written. */
   #failure: string | undefined;
@@ -40,6 +42,7 @@ export class Checkpointer {
   constructor(search: Search, model: Model, folder: string, target: string, auditFailure?: string) {
     this.#search = search;
     this.#spec = digestSpec(model);
+    this.#hasFailedAudit = auditFailure !== undefined;
     this.#folder = new CheckpointFolder(folder, target);
     try {
       const checkpoint = this.#folder.read();
@@ -103,7 +106,10 @@ export class Checkpointer {
 
   /** Writes the final checkpoint, unless the search threw and may be only half updated. */
   close(outcome: SearchOutcome): void {
-    if (typeof outcome !== "object") this.#write(outcome === "exhausted");
+    // The violated property may be an added one that is wrong. Once it is corrected, only the old
+    // checkpoint can resume.
+    const keepsOld = this.#hasFailedAudit && outcome === "violated";
+    if (typeof outcome !== "object" && !keepsOld) this.#write(outcome === "exhausted");
     this.#folder.close();
   }
 

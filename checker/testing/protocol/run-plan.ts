@@ -57,6 +57,9 @@ const PLAN_OPTIONS = listMembers<PlanOptions>({
 
 export const DEFAULT_RUNS = 20;
 
+const NO_CHECKPOINT =
+  "checkpoints, because no run wrote one (a lower core.slack in the plan makes them earlier)";
+
 /**
  * Compares an implementation with its spec in random runs with faults. The same options give the
  * same runs.
@@ -80,7 +83,10 @@ export const runPlan = async (
     }
     const setup = setups.get(recorded.setup) ?? buildSetup(plan, recorded.setup, nodes);
     setups.set(recorded.setup, setup);
-    const run = runSetup(setup, recorded.source, { window });
+    const run = runSetup(setup, recorded.source, {
+      window,
+      onStep: (step) => totals.addStep(step),
+    });
     totals.add(run);
     const isShrinking = isViolation(run) && options.replay === undefined;
     const failed = isShrinking ? describeFailure(run, recorded).failed : undefined;
@@ -110,6 +116,9 @@ export const runPlan = async (
       verdict: "inconclusive",
       because: "No step took an action of the spec, so nothing was checked.",
     };
+  const skipsCheckpoints =
+    ending.verdict === "conforms" && totals.hasAppended && !totals.hasCheckpoint;
+  const notChecked = [plan.notChecked ?? [], skipsCheckpoints ? NO_CHECKPOINT : []].flat();
   return {
     schema: 1,
     target: plan.name,
@@ -121,7 +130,7 @@ export const runPlan = async (
     faults,
     actions,
     neverTaken: Object.keys(actions).filter((name) => actions[name] === 0),
-    ...(plan.notChecked !== undefined && { notChecked: plan.notChecked }),
+    ...(notChecked.length > 0 && { notChecked: notChecked.join("; ") }),
     seconds: (performance.now() - startMs) / 1_000,
   };
 };
@@ -195,6 +204,14 @@ class Totals {
   answered = 0;
   readonly faults: Record<string, number> = {};
   readonly actions: Record<string, number> = {};
+  hasAppended = false;
+  hasCheckpoint = false;
+
+  /** A node discards the start of its log once it has written a checkpoint. */
+  addStep({ effects }: { readonly effects: readonly { readonly kind: string }[] }): void {
+    this.hasAppended ||= effects.some(({ kind }) => kind === "append");
+    this.hasCheckpoint ||= effects.some(({ kind }) => kind === "discard");
+  }
 
   add({ statistics, reports }: SetupRun): void {
     this.runs++;

@@ -8,6 +8,7 @@ import {
   planText,
   runPlan,
 } from "../../../checker/testing/protocol/conformance.ts";
+import { createPaxosPlan } from "../../../impl/consensus/paxos-plan.mapping.ts";
 import { checkingInvariants, hasty, right, throws, tooSmall, votesTwice } from "./vote-plan.ts";
 
 test("a correct protocol conforms, and the result counts steps, faults and actions", async () => {
@@ -16,8 +17,13 @@ test("a correct protocol conforms, and the result counts steps, faults and actio
   expect(result.actions.vote).toBeGreaterThan(50);
   expect(result.faults.reordering).toBeGreaterThan(0);
   expect(planText(result)).toMatch(
-    /not checked +who wins\nconforms vote nodes=5 runs=3 steps=\d+ /,
+    /not checked +who wins; checkpoints, because no run wrote one .*\nconforms vote nodes=5 runs=3 steps=\d+ /,
   );
+});
+
+test("checkpoints are not listed as unchecked if a run has written one", async () => {
+  const plan = createPaxosPlan();
+  expect((await runPlan(plan, { runs: 2 })).notChecked).toBe(plan.notChecked);
 });
 
 test("a divergence is shrunk, names its rule, and is replayed from its code", async () => {

@@ -98,6 +98,18 @@ test("a checkpoint survives a wrong property that is removed again", async () =>
   expect(resumed.checkpoint).toEqual({ from: expect.any(Number) });
 });
 
+test("a complete checkpoint survives a property that fails in its last state, and is corrected", async () => {
+  const checkpoint = temporaryFolder();
+  await check(createGrid(), { checkpoint });
+  const below = (limit: number) =>
+    createGrid({ invariants: { below: (s: Point) => s.x + s.y < limit } });
+  expect((await check(below(118), { checkpoint })).verdict).toBe("violated");
+  expect(await check(below(119), { checkpoint })).toMatchObject({
+    verdict: "verified",
+    checkpoint: { from: 3_600 },
+  });
+});
+
 test("the check of added properties continues after an interruption", async () => {
   const checkpoint = await saveCheckpoint(300_000, 600);
   const grid = createGrid({ invariants: { safe: (s: Point) => s.x !== 500 || s.y !== 9 } }, 600);
