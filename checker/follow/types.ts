@@ -56,14 +56,16 @@ type ActionMethod<Args, State> = keyof Args extends never
  */
 export type FollowedSpec<D extends AnySpec> = {
   readonly [K in keyof ActionsOf<D>]: ActionMethod<ActionsOf<D>[K], ObservedState<D["state"]>>;
-} & {
-  /** Compares any part of the state with the spec's, without taking an action. */
-  readonly $observe: (state: ObservedState<D["state"]>) => void;
-  /** Returns the result so far. */
-  readonly $report: () => FollowReport;
-  /** Like `$report`, but throws a `FollowError` unless the run conforms. */
-  readonly $finish: () => FollowReport;
-};
+} & (D extends { readonly optionalActions?: infer A }
+  ? { readonly [K in keyof A]: ActionMethod<A[K], ObservedState<D["state"]>> }
+  : unknown) & {
+    /** Compares any part of the state with the spec's, without taking an action. */
+    readonly $observe: (state: ObservedState<D["state"]>) => void;
+    /** Returns the result so far. */
+    readonly $report: () => FollowReport;
+    /** Like `$report`, but throws a `FollowError` unless the run conforms. */
+    readonly $finish: () => FollowReport;
+  };
 
 type OrNames<C> = {
   readonly [K in keyof C]: number extends C[K] ? C[K] | readonly string[] : C[K];
