@@ -27,9 +27,12 @@ export const callOnWorkingCopy = (
 ): unknown => {
   const copy = new WorkingCopy(run);
   const state = openPart(copy, root, draft);
+  copy.lostEdits.holds = (object) => state.holds?.(object) ?? false;
   try {
     const returned = withCopyingLibraries(() => copy.inSpec(() => effect(state.show(), args)));
-    if (!run.isStopped) copy.lostEdits.check(() => state.writeBack({ draft }, "draft"));
+    if (run.isStopped) return returned;
+    copy.lostEdits.check();
+    state.writeBack({ draft }, "draft");
     return returned;
   } finally {
     copy.finish();
@@ -224,8 +227,12 @@ class Container implements Part, ProxyHandler<object> {
     return data;
   }
 
+  holds(object: unknown): boolean {
+    const isHeldAt = (name: string) => this.#members.get(name)?.part.holds?.(object);
+    return object === this || this.#listNames().some(isHeldAt);
+  }
+
   writeBack(parent: Untyped, name: string): void {
-    this.#copy.lostEdits.keep(this);
     if (this.#origin === "draft") return this.#writeChanges(this.#source);
     if (this.location.isList) parent[name] = this.toData();
     else for (const key of this.#listNames()) this.#getMember(key).writeBack(parent[name], key);

@@ -5,7 +5,6 @@
 //     job.status = "running";    // The original is no longer in the queue.
 import { equal } from "../../../specs/language/equal.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { isObject } from "./checked-writes.ts";
 import type { StateLocation } from "./state-location.ts";
 
 /** A container or an editable record. The latter has its fields in `data`. */
@@ -16,32 +15,32 @@ interface Original {
 }
 
 export class LostEditCheck {
-  /** The latest copy of each original, and where it was stored. */
-  readonly #copies = new Map<Original, { readonly copy: unknown; readonly to: StateLocation }>();
-  /** What is written back, while that is of interest. */
-  #kept: Set<unknown> | undefined;
+  /** For each original that was stored: its content when it last reached the state, and where. */
+  readonly #copies = new Map<Original, { content: unknown; readonly to: StateLocation }>();
+  /** Whether the state now holds a container, or the data of an editable record. */
+  holds: (object: unknown) => boolean = () => true;
 
   /** Returns a copy of the original, to be stored at a location. */
   copy(original: Original, to: StateLocation): unknown {
-    const copy = original.toData();
-    this.#copies.set(original, { copy, to });
-    return copy;
+    const content = original.toData();
+    this.#copies.set(original, { content, to });
+    return content;
   }
 
-  /** Notes that a container, or the data of a value, is in the next state. */
-  keep(kept: unknown, isData = false): void {
-    if (this.#kept === undefined || !isObject(kept)) return;
-    this.#kept.add(kept);
-    if (isData) for (const field of Object.values(kept as object)) this.keep(field, true);
+  /**
+   * Call this before each write. `s.old = s.live; s.live.n++` edits only `s.live`, even if that is
+   * replaced later. But a row that is edited and then leaves its list was meant to move.
+   */
+  acceptEditsInPlace(): void {
+    for (const [original, stored] of this.#copies)
+      if (!original.location.isInList && this.holds(original.data ?? original))
+        stored.content = original.toData();
   }
 
-  /** Runs `writeBack`, which must keep every original that has changed since its latest copy. */
-  check(writeBack: () => void): void {
-    const edited = [...this.#copies].filter(([one, { copy }]) => !equal(one.toData(), copy));
-    if (edited.length > 0) this.#kept = new Set();
-    writeBack();
-    for (const [original, { to }] of edited)
-      if (!this.#kept?.has(original.data ?? original))
+  /** Call this when the effect has ended. */
+  check(): void {
+    for (const [original, { content, to }] of this.#copies)
+      if (!this.holds(original.data ?? original) && !equal(original.toData(), content))
         throw new SpecError(
           `the effect edits a record from ${original.location.path} after it has moved it to ${to.path}. The state holds a copy, so the edit would be lost. Edit the record before you store it, or edit it at its new place.`,
         );

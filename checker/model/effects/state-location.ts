@@ -69,6 +69,10 @@ export class StateLocation {
     this.holdsOnlyValues = holdsOnlyValues(schema);
   }
 
+  get isInList(): boolean {
+    return this.path.includes("[…]");
+  }
+
   /** Returns the field, map entry or element with this name, if there is one. */
   at(name: string | symbol): StateLocation | undefined {
     if (typeof name === "symbol" || (this.isList && !/^\d+$/.test(name))) return undefined;

@@ -44,8 +44,12 @@ export class Value implements Part {
   }
 
   toData(): unknown {
-    this.#copy.lostEdits.keep(this.#data, true);
     return normalize(this.location.schema, this.#data);
+  }
+
+  holds(object: unknown, data: Untyped = this.#data): boolean {
+    const isInside = (field: unknown) => isObject(field) && this.holds(object, field);
+    return data === object || (isObject(data) && Object.values(data).some(isInside));
   }
 
   writeBack(parent: Untyped, name: string): void {

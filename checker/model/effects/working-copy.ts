@@ -24,6 +24,8 @@ export interface Part {
   show(): unknown;
   /** Returns the content, as plain data that shares nothing mutable with the working copy. */
   toData(): unknown;
+  /** Whether this part is or contains a container, or the data of an editable record. */
+  holds?(object: unknown): boolean;
   /** Makes the engine's draft hold this part under `name` in `parent`. */
   writeBack(parent: Untyped, name: string): void;
 }
@@ -57,7 +59,10 @@ export class WorkingCopy {
   /** Runs a write. An error in it counts even if the effect catches it. */
   runWrite(write: () => void): true {
     try {
-      this.inChecker(write);
+      this.inChecker(() => {
+        this.lostEdits.acceptEditsInPlace();
+        write();
+      });
     } catch (error) {
       rejectWrite(error as Error);
     }

@@ -27,9 +27,6 @@ export const validateChange = (
 };
 
 const validateRecord = (record: StateLocation, before: Untyped, after: Untyped): unknown => {
-  const found = Object.keys(after);
-  if (found.length > record.names.length)
-    throw record.createWriteError(found.find((name) => !record.at(name)) as string);
   let copy: Untyped;
   for (const name of record.names) {
     const now = after[name];

@@ -55,6 +55,11 @@ const LOST: Record<string, Effect> = {
     s.queue = [];
     job.tries++;
   },
+  "a row that leaves its list afterwards": (s) => {
+    s.done.push(s.queue[0]);
+    s.queue[0].tries++;
+    s.queue.shift();
+  },
   "a row that moved to a record": (s) => {
     const job = s.queue.pop()!;
     s.live = job;
@@ -96,6 +101,12 @@ const KEPT: Record<string, Effect> = {
     s.done.push(job);
     job.tries++;
     s.queue = [job];
+  },
+  "an optional record that is replaced afterwards": (s) => {
+    s.active = s.next;
+    s.next!.tries = 1;
+    s.next = null;
+    s.queue = [];
   },
   "a record that stays in the state": (s) => {
     s.backup = s.live;
