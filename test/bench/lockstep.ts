@@ -2,13 +2,17 @@
 // run than early.
 import { conformancePlans } from "../../checker/cli/conformance-plans.ts";
 import { Matcher, watchConformance } from "../../checker/conform/watch.ts";
+import type { ConformanceSetup } from "../../impl/kit/conformance-plan.mapping.ts";
+import type { Protocol } from "../../impl/runtime/core.ts";
 import { simulate } from "../../impl/runtime/simulator/simulate.ts";
+import type { ObservedStep } from "../../impl/runtime/simulator/simulation.ts";
 import { GROWING_STEPS, growingRuns } from "./growing.specs.ts";
 import { formatTable } from "./table.ts";
 
 const NODES = 5;
 const FAULTY_MS = 120_000;
 const PARTS = 5;
+const SLICE_STEPS = 200;
 /** The target for the cost of a step in the last fifth of a run, relative to the second fifth. */
 const MAX_GROWTH = 1.3;
 
@@ -35,12 +39,61 @@ const benchGrowingStates = (): string => {
   return formatTable(lines);
 };
 
-const readCpuMicroseconds = (): number => {
-  const { user, system } = process.cpuUsage();
+const measureCpuMicroseconds = (run: () => void): number => {
+  const start = process.cpuUsage();
+  run();
+  const { user, system } = process.cpuUsage(start);
   return user + system;
 };
 
-const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
+/** Returns a function that follows the next steps of a recorded run, and returns its CPU time. */
+const startFollowing = (
+  { instance, mapping }: ConformanceSetup,
+  steps: readonly ObservedStep<Protocol>[],
+) => {
+  const watched = watchConformance(instance, mapping(""), { invariants: false });
+  watched.start(steps[0].before);
+  let next = 0;
+  return (count: number): number =>
+    measureCpuMicroseconds(() => {
+      for (const step of steps.slice(next, next + count)) {
+        const { verdict } = watched.step(step, step.after);
+        if (verdict !== "conforms") throw new Error(`${instance.spec.name}: ${verdict}`);
+      }
+      next += count;
+    });
+};
+
+const measurePlan = (setup: ConformanceSetup): string[] => {
+  const steps: ObservedStep<Protocol>[] = [];
+  const observe = () => ({ step: (step: ObservedStep<Protocol>) => void steps.push(step) });
+  const simulating = measureCpuMicroseconds(() => {
+    const simulation = { ...setup.simulation(), faulty: FAULTY_MS, observe };
+    const { failure } = simulate(simulation, { seed: 1 });
+    if (failure) throw new Error(failure.what);
+  });
+  // The speed of a shared machine drifts by more than the target allows. So two followers take
+  // turns, one in the second fifth of the run and one in the last.
+  const slices = Math.floor(steps.length / PARTS / SLICE_STEPS);
+  const size = slices * SLICE_STEPS;
+  const [followEarly, followLate] = [startFollowing(setup, steps), startFollowing(setup, steps)];
+  const beforeLast = followLate(steps.length - size);
+  followEarly(size);
+  let [second, last] = [0, 0];
+  for (let slice = 0; slice < slices; slice++) {
+    second += followEarly(SLICE_STEPS);
+    last += followLate(SLICE_STEPS);
+  }
+  const growth = last / second;
+  return [
+    String(steps.length),
+    ((1e6 * steps.length) / (beforeLast + last)).toFixed(0),
+    ((1e6 * steps.length) / (beforeLast + last + simulating)).toFixed(0),
+    (second / size).toFixed(0),
+    (last / size).toFixed(0),
+    `${growth.toFixed(2)} (at most ${MAX_GROWTH}: ${growth <= MAX_GROWTH ? "met" : "NOT met"})`,
+  ];
+};
 
 export const benchPlans = async (): Promise<string> => {
   const lines = [
@@ -49,45 +102,14 @@ export const benchPlans = async (): Promise<string> => {
       "steps",
       "steps/CPU s following",
       "with the simulator",
-      "CPU µs by fifth",
+      "µs in second fifth",
+      "in last",
       "last/second",
     ],
   ];
   for (const name of ["raft", "multi-paxos", "zab"]) {
     const [createSetup] = Object.values((await conformancePlans[name]()).setups);
-    const { instance, simulation, mapping } = createSetup(NODES);
-    const watched = watchConformance(instance, mapping(""), { invariants: false });
-    const stepMicroseconds: number[] = [];
-    const start = readCpuMicroseconds();
-    const observe = () => ({
-      begin: (cluster: never) => void watched.start(cluster),
-      step: (step: Parameters<typeof watched.step>[0] & { after: never }) => {
-        const before = readCpuMicroseconds();
-        const { verdict } = watched.step(step, step.after);
-        stepMicroseconds.push(readCpuMicroseconds() - before);
-        return verdict === "conforms" ? undefined : verdict;
-      },
-    });
-    const { failure } = simulate({ ...simulation(), faulty: FAULTY_MS, observe } as never, {
-      seed: 1,
-    });
-    const totalMicroseconds = readCpuMicroseconds() - start;
-    const steps = stepMicroseconds.length;
-    const size = Math.floor(steps / PARTS);
-    const costs = Array.from(
-      { length: PARTS },
-      (_, i) => sum(stepMicroseconds.slice(i * size, (i + 1) * size)) / size,
-    );
-    // The first fifth includes the time in which the code is compiled.
-    const growth = costs[PARTS - 1] / costs[1];
-    lines.push([
-      failure ? `${name} (ended early: ${failure.what})` : name,
-      String(steps),
-      ((1e6 * steps) / sum(stepMicroseconds)).toFixed(0),
-      ((1e6 * steps) / totalMicroseconds).toFixed(0),
-      costs.map((cost) => cost.toFixed(0)).join(", "),
-      `${growth.toFixed(2)} (at most ${MAX_GROWTH}: ${growth <= MAX_GROWTH ? "met" : "NOT met"})`,
-    ]);
+    lines.push([name, ...measurePlan(createSetup(NODES))]);
   }
   return formatTable(lines);
 };
