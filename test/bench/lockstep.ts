@@ -64,19 +64,28 @@ const startFollowing = (
     });
 };
 
-const measurePlan = (setup: ConformanceSetup): string[] => {
+const recordRun = (setup: ConformanceSetup, limit = {}): ObservedStep<Protocol>[] => {
   const steps: ObservedStep<Protocol>[] = [];
   const observe = () => ({ step: (step: ObservedStep<Protocol>) => void steps.push(step) });
+  const simulation = { ...setup.simulation(), faulty: FAULTY_MS, observe, ...limit };
+  const { failure } = simulate(simulation, { seed: 1 });
+  if (failure && failure.kind !== "endless") throw new Error(failure.what);
+  return steps;
+};
+
+const measurePlan = (createSetup: (nodes: number) => ConformanceSetup): string[] => {
+  const [setup, earlySetup] = [createSetup(NODES), createSetup(NODES)];
+  let steps: ObservedStep<Protocol>[] = [];
   const simulating = measureCpuMicroseconds(() => {
-    const simulation = { ...setup.simulation(), faulty: FAULTY_MS, observe };
-    const { failure } = simulate(simulation, { seed: 1 });
-    if (failure) throw new Error(failure.what);
+    steps = recordRun(setup);
   });
   // The speed of a shared machine drifts by more than the target allows. So two followers take
-  // turns, one in the second fifth of the run and one in the last.
+  // turns, one in the second fifth of the run and one in the last. Each has its own setup and
+  // its own copy of the run, so that neither profits from what the other has cached.
   const slices = Math.floor(steps.length / PARTS / SLICE_STEPS);
   const size = slices * SLICE_STEPS;
-  const [followEarly, followLate] = [startFollowing(setup, steps), startFollowing(setup, steps)];
+  const followEarly = startFollowing(earlySetup, recordRun(earlySetup, { events: 2 * size }));
+  const followLate = startFollowing(setup, steps);
   const beforeLast = followLate(steps.length - size);
   followEarly(size);
   let [second, last] = [0, 0];
@@ -109,7 +118,7 @@ export const benchPlans = async (): Promise<string> => {
   ];
   for (const name of ["raft", "multi-paxos", "zab"]) {
     const [createSetup] = Object.values((await conformancePlans[name]()).setups);
-    lines.push([name, ...measurePlan(createSetup(NODES))]);
+    lines.push([name, ...measurePlan(createSetup)]);
   }
   return formatTable(lines);
 };
