@@ -212,8 +212,16 @@ export class ReferenceMachine {
       if (changed?.has(session) === false && sessions[session] === earlier?.sessions[session])
         continue;
       const results = sessions[session] ?? NO_RESULTS;
-      let count = 0;
-      for (const { request, index, result, evictedAt, trimmedAt, matched } of executions) {
+      // Usually the log has only added results, and the session still has all that matched before.
+      const hasOnlyGrown = earlier && changed && earlier.length <= length && !this.#hasTrimmed;
+      const kept = hasOnlyGrown ? countKeptResults(earlier.sessions[session], results) : undefined;
+      const comparedUpTo = earlier && kept !== undefined ? earlier.length : 0;
+      const first =
+        comparedUpTo && executions.findLastIndex(({ index }) => index < comparedUpTo) + 1;
+      let count = kept ?? 0;
+      for (const { request, index, result, evictedAt, trimmedAt, matched } of executions.slice(
+        first,
+      )) {
         if (index >= length) break;
         if (evictedAt < length) continue;
         if (trimmedAt < length) {
@@ -394,6 +402,21 @@ const listStoredRequests = (session: string, results: SessionResults): RequestId
 const countFieldsBesideBookkeeping = (results: SessionResults): number =>
   Object.values(results).length - Number("latest" in results) - Number("period" in results);
 
+/** Counts the results of a frozen session, or returns undefined unless `later` has each of them. */
+const countKeptResults = (
+  earlier: (SessionResults & { readonly latest?: number }) | undefined,
+  later: SessionResults,
+): number | undefined => {
+  if (earlier?.latest === undefined || !Object.isFrozen(earlier)) return undefined;
+  let count = 0;
+  for (let seq = 0; seq <= earlier.latest; seq++) {
+    if (earlier[seq] === undefined) continue;
+    if (earlier[seq] !== later[seq]) return undefined;
+    count++;
+  }
+  return count === countFieldsBesideBookkeeping(earlier) ? count : undefined;
+};
+
 /** Reports the first part in which two JSON values differ. The order of keys does not matter. */
 export const compareAsJson = (
   field: string,
@@ -406,6 +429,7 @@ export const compareAsJson = (
 
 const findDifference = (implementation: unknown, spec: unknown): Mismatch | undefined => {
   if (implementation === spec) return undefined;
+  if (areEqualLists(implementation, spec)) return undefined;
   if (!isObject(implementation) || !isObject(spec))
     return JSON.stringify(implementation) === JSON.stringify(spec)
       ? undefined
@@ -419,6 +443,13 @@ const findDifference = (implementation: unknown, spec: unknown): Mismatch | unde
       return { field: `.${key}`, implementation: implementation[key], spec: null };
   return undefined;
 };
+
+/** Saves printing both lists as JSON, which is slow. */
+const areEqualLists = (one: unknown, other: unknown): boolean =>
+  Array.isArray(one) &&
+  Array.isArray(other) &&
+  one.length === other.length &&
+  one.every((item, i) => findDifference(item, other[i]) === undefined);
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
