@@ -32,7 +32,7 @@ process.on("beforeExit", () => {
 process.on("uncaughtExceptionMonitor", (error) => {
   isErrorPrinted = true;
   // The state that an effect gets is a proxy, which is revoked when the effect returns.
-  if (!/proxy that has been revoked/.test(error?.message)) return;
+  if (!/has been revoked/.test(error?.message)) return;
   const location = findThrowLocation(error.stack, process.cwd());
   const message =
     "an effect uses the state after it has returned, for example in an async helper. A step is atomic: split it into two steps at each await.";

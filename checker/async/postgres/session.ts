@@ -25,13 +25,13 @@ import {
 export type Pause = "waits for a lock" | "has yet to commit" | "has more statements";
 
 /** The ways in which a wait for a lock can fail, each with the error that the client gets. */
-const ABORTS = {
+const ABORTS: Readonly<Record<Abort, Buffer>> = {
   deadlock: createError("40P01", "deadlock detected"),
   "lock timeout": createError("55P03", "canceling statement due to lock timeout"),
   "statement timeout": createError("57014", "canceling statement due to statement timeout"),
 };
 
-export type Abort = keyof typeof ABORTS;
+export type Abort = "deadlock" | "lock timeout" | "statement timeout";
 export type Action = Statement | "resume" | "close" | Abort;
 
 export interface Timeout {

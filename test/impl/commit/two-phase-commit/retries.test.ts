@@ -52,6 +52,7 @@ const simulateRetries = (seed: number, core = createCommitCore()) => {
     {
       ...createCommitWorkload(seed),
       core,
+      replayProbability: 0.05,
       observe: () => ({
         step: ({ after }) => findChangedOutcome(after) ?? findViolation(listStates(after)),
       }),
