@@ -27,8 +27,8 @@ export const createDraft = (location: StateLocation, original: Untyped): Draft =
     finish: () => {
       for (const [name, part] of parts) copy[name] = part.finish();
       // The names of a list include `length`, which is all that changes if it only gains holes.
-      const isSame = Object.getOwnPropertyNames(copy).every(
-        (name) => Object.hasOwn(original, name) && Object.is(copy[name], original[name]),
+      const isSame = Object.getOwnPropertyNames(original).every((name) =>
+        Object.is(copy[name], original[name]),
       );
       return isSame ? original : Object.freeze(copy);
     },
