@@ -128,7 +128,9 @@ export class Backend {
       if (type === CLIENT.sync) this.isSkipping = false;
       if (type !== CLIENT.flush && !this.isSkipping) this.unanswered.push(type);
     }
-    if (frames.length > 0) this.isSynced = getType(frames.at(-1)!) !== CLIENT.flush;
+    // After a refused login, even an empty write can fail before the server's reason is read.
+    if (frames.length === 0) return;
+    this.isSynced = getType(frames.at(-1)!) !== CLIENT.flush;
     this.socket.write(Buffer.concat(frames));
   }
 
