@@ -28,11 +28,12 @@ export const withView =
 
 /**
  * Calls `run` with views that show rivals, and with views that show copies of them.
+ * @param run Returns undefined if the spec's function threw. That equals only another such result.
  * @throws SpecError if two such results differ.
  */
 export const checkIdentity = <T>(
   rivals: RivalObjects,
-  run: (view: View) => T,
+  run: (view: View) => T | undefined,
   areSame: (a: T, b: T) => boolean = Object.is,
 ): void => {
   const seen = new Set<object>();
@@ -48,7 +49,9 @@ export const checkIdentity = <T>(
     const [withRivals, withCopies] = [chosen, copies].map((objects) =>
       run(createView(rivals, (value) => objects.get(value))),
     );
-    if (areSame(withRivals, withCopies)) continue;
+    if (withRivals === withCopies) continue;
+    if (withRivals !== undefined && withCopies !== undefined && areSame(withRivals, withCopies))
+      continue;
     const values = [...chosen.keys()].map(formatUnknown).join(" or ");
     throw new SpecError(
       `${values} is compared by identity with another object of the same content, so === would be false. Both are listed in params, or one is listed there and the other is a value of a domain. Compare with equal(a, b).`,

@@ -2,10 +2,11 @@
 // Effects never see it. They run on a working copy, which writes its changes here.
 import type { StateLocation } from "../effects/state-location.ts";
 import type { Untyped } from "../schema/schema.ts";
+import { validateChange } from "./next-state.ts";
 
 export interface Draft {
   readonly writable: Untyped;
-  /** Returns the frozen result, which shares all unchanged parts with the original. */
+  /** Validates the changes. Returns the frozen result, which shares all unchanged parts. */
   finish(): unknown;
 }
 
@@ -25,12 +26,18 @@ export const createDraft = (location: StateLocation, original: Untyped): Draft =
   return {
     writable: location.hasNamedParts ? new Proxy(copy, { get, set }) : copy,
     finish: () => {
-      for (const [name, part] of parts) copy[name] = part.finish();
+      for (const name of location.names) {
+        const part = parts.get(name);
+        if (part !== undefined) copy[name] = part.finish();
+        else if (copy[name] !== original[name])
+          copy[name] = validateChange(location.at(name) as StateLocation, copy[name]);
+      }
       // The names of a list include `length`, which is all that changes if it only gains holes.
       const isSame = Object.getOwnPropertyNames(original).every((name) =>
         Object.is(copy[name], original[name]),
       );
-      return isSame ? original : Object.freeze(copy);
+      if (isSame) return original;
+      return location.isList ? validateChange(location, copy) : Object.freeze(copy);
     },
   };
 };

@@ -56,9 +56,9 @@ export class InPlaceState {
   readonly #model: Model;
   /** The proxy of the whole state. */
   readonly #root: Untyped;
-  /** What effects get for each writable container, and the container of each proxy. */
+  /** The draft that effects get for each writable container. */
   readonly #drafts = new WeakMap<object, { readonly place: Place; readonly draft: Untyped }>();
-  readonly #containers = new WeakMap<object, object>();
+  readonly #proxies = new WeakSet<object>();
   /** Validates what the running effect has written. */
   #checks: [place: Place, check: () => void][] = [];
   /** What the latest effect has overwritten. */
@@ -155,7 +155,7 @@ export class InPlaceState {
       ? this.#handleList(location, place)
       : this.#handleParts(location, place);
     const proxy = new Proxy(place.container, { ...handler, preventExtensions: requestRerun });
-    this.#containers.set(proxy, place.container);
+    this.#proxies.add(proxy);
     if (!location.isRecord) DRAFT_ARRAYS.add(proxy);
     return proxy;
   }
@@ -166,13 +166,9 @@ export class InPlaceState {
       const name = String(key);
       const part = location.at(name);
       if (part === undefined) return rejectWrite(location.createWriteError(name));
-      if (!part.isValue && !part.holdsOnlyValues) requestRerun();
+      // A working copy assigns a record, a map or a set part by part, and moves a list as a copy.
+      if (!part.isValue && (!part.isList || this.#proxies.has(value))) requestRerun();
       this.#log.remember(place, name);
-      const before = container[name];
-      if (this.#containers.has(value)) {
-        if (this.#containers.get(value) === before) return true;
-        if (!part.isValue) requestRerun();
-      }
       if (part.isValue && typeof value !== "object" && isValueOf(part.schema, value)) {
         container[name] = value;
         return true;
@@ -180,7 +176,7 @@ export class InPlaceState {
       copyElements(part.schema, value);
       container[name] = part.isValue ? copyOnStore(part.schema, value) : value;
       this.#checkAfterEffect(place, () => {
-        container[name] = validateChange(part, NEVER_ASSIGNED, container[name]);
+        container[name] = validateChange(part, container[name]);
       });
       return true;
     };
@@ -190,9 +186,7 @@ export class InPlaceState {
         const value = container[name];
         if (typeof value !== "object" || value === null || typeof name !== "string") return value;
         const part = location.at(name);
-        if (part === undefined) return value;
-        // A map that the effect has assigned as a whole may still hold literals.
-        if (part.isValue) return location.isRecord ? value : normalize(part.schema, value);
+        if (part === undefined || part.isValue) return value;
         if (Object.isFrozen(value))
           container[name] = part.isCollection ? toTreeCollection(value) : copyContainer(value);
         return this.#getDraft(container[name], part, place, name);
@@ -215,7 +209,7 @@ export class InPlaceState {
       this.#checkAfterEffect(place, () => {
         const now = index - (shifts - shiftsBefore);
         const isValid = now < 0 || now >= list.length || isValueOf(schema.of, list[now]);
-        if (!isValid || list.length > schema.atMost) validateChange(location, NEVER_ASSIGNED, list);
+        if (!isValid || list.length > schema.atMost) validateChange(location, list);
       });
     };
     /** The built-in method would move each remaining element through the proxy. */
@@ -265,18 +259,12 @@ export class InPlaceState {
   }
 }
 
-/** Stands for the previous value where a value must be validated whatever it replaced. */
-const NEVER_ASSIGNED = Symbol("never assigned");
-
-/** What an effect wrote to a list or map no longer matters once it has assigned a new one. */
+/** What an effect wrote to a list no longer matters once it has assigned a new one. */
 const isReplaced = ({ container, parent, name }: Place): boolean =>
-  parent !== undefined && (parent.container[name] !== container || isReplaced(parent));
+  parent !== undefined && parent.container[name] !== container;
 
-/** A run that threw has no writes. */
-const areSameWrites = (a: readonly Write[] | undefined, b: typeof a): boolean => {
-  if (a === undefined || b === undefined) return a === b;
-  return a.length === b.length && a.every((write, i) => isSameWrite(write, b[i]));
-};
+const areSameWrites = (a: readonly Write[], b: readonly Write[]): boolean =>
+  a.length === b.length && a.every((write, i) => isSameWrite(write, b[i]));
 
 const isSameWrite = (a: Write, b: Write): boolean =>
   a.path === b.path &&

@@ -4,7 +4,7 @@
 
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model, ModelAction } from "../../../model/definition/model.ts";
-import { checkIdentity, withView } from "../../../model/definition/rival-objects.ts";
+import { checkIdentity, type View, withView } from "../../../model/definition/rival-objects.ts";
 import { runEffect } from "../../../model/effects/run-effect.ts";
 import { getRootLocation } from "../../../model/effects/state-location.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
@@ -126,11 +126,8 @@ const withIdentityCheck = (action: ModelAction, runner: EffectRunner): ModelActi
   if (rivals === undefined) return action;
   const effect: ModelAction["effect"] = (draft, args) => {
     runner.run(action.effect, draft, args);
-    checkIdentity(
-      rivals,
-      (view) => runner.rerun(withView(action.effect, view), draft, args),
-      (a, b) => (a === undefined || b === undefined ? a === b : runner.agree(a, b)),
-    );
+    const rerun = (view: View) => runner.rerun(withView(action.effect, view), draft, args);
+    checkIdentity(rivals, rerun, (a, b) => runner.agree(a, b));
   };
   return { ...action, effect };
 };

@@ -1,8 +1,8 @@
 // Runs an effect on the current path, with the checks that the other engines make: it must not
 // depend on a ghost, or on the identity of an object.
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import { checkIdentity, withView } from "../../../model/definition/rival-objects.ts";
-import { runEffect } from "../../../model/effects/run-effect.ts";
+import { checkIdentity, type View, withView } from "../../../model/definition/rival-objects.ts";
+import { type Effect, runEffect } from "../../../model/effects/run-effect.ts";
 import { getRootLocation } from "../../../model/effects/state-location.ts";
 import type { Schema } from "../../../model/schema/schema.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
@@ -32,18 +32,16 @@ export class EffectRunner {
     const state = this.#state;
     state.hasReadGhost = false;
     clearLosses();
-    this.#apply(action, this.#withReruns(action), args);
+    const root = getRootLocation(this.#model.variables, action.upon);
+    const effect: Effect = (draft, args) =>
+      runEffect(this.#engine, action.effect, root, draft, args);
+    this.#apply(action, effect, args);
     const losses = [...LOSSES];
-    if (state.hasReadGhost || action.rivals) this.#check(action, args);
+    if (state.hasReadGhost || action.rivals) this.#check(action, effect, args);
     return losses;
   }
 
-  #withReruns({ effect, upon }: ModelAction): ModelAction["effect"] {
-    const root = getRootLocation(this.#model.variables, upon);
-    return (draft, args) => runEffect(this.#engine, effect, root, draft, args);
-  }
-
-  #apply({ upon }: ModelAction, effect: ModelAction["effect"], args: Arguments): void {
+  #apply({ upon }: ModelAction, effect: Effect, args: Arguments): void {
     const { draft } = this.#state.current;
     try {
       const returned = effect(upon === undefined ? draft : draft[upon], args);
@@ -54,31 +52,27 @@ export class EffectRunner {
     }
   }
 
-  #check(action: ModelAction, args: Arguments): void {
+  #check(action: ModelAction, effect: Effect, args: Arguments): void {
     const { explorer, hasReadGhost } = this.#state;
     const writes = explorer.takeWrites();
-    if (hasReadGhost) this.#checkGhosts(action, args, writes);
-    if (action.rivals)
-      checkIdentity(
-        action.rivals,
-        (view) => this.#rerun(action, withView(this.#withReruns(action), view), args),
-        (a, b) => (a === undefined || b === undefined ? a === b : this.#agree(a, b, () => true)),
-      );
+    if (hasReadGhost) this.#checkGhosts(action, effect, args, writes);
+    const rerun = (view: View) => this.#rerun(action, withView(effect, view), args);
+    if (action.rivals) checkIdentity(action.rivals, rerun, (a, b) => this.#agree(a, b, () => true));
     for (const [bit, value] of writes) explorer.write(bit, value);
   }
 
   /** An effect that throws with the initial ghosts is left to the samples of cross-check.ts. */
-  #checkGhosts(action: ModelAction, args: Arguments, writes: Writes): void {
+  #checkGhosts(action: ModelAction, effect: Effect, args: Arguments, writes: Writes): void {
     const state = this.#state;
     state.substitutedGhosts = this.#initialBits;
-    const other = this.#rerun(action, this.#withReruns(action), args);
+    const other = this.#rerun(action, effect, args);
     state.substitutedGhosts = undefined;
     if (other !== undefined && !this.#agree(writes, other, (bit) => !state.layout.isGhost[bit]))
       throw createGhostError(`${formatStep(this.#model, action, args)}: what it does`);
   }
 
   /** Returns the writes of another run and undoes them. Returns undefined if it throws. */
-  #rerun(action: ModelAction, effect: ModelAction["effect"], args: Arguments): Writes | undefined {
+  #rerun(action: ModelAction, effect: Effect, args: Arguments): Writes | undefined {
     const { explorer } = this.#state;
     const caught = UNCATCHABLE.error;
     try {

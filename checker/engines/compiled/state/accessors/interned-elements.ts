@@ -4,6 +4,7 @@ import { createPrintableProxy } from "../../../../../specs/language/inspect.ts";
 import {
   copyOnStore,
   DRAFT_ARRAYS,
+  requestRerun,
   SEARCH_METHODS,
 } from "../../../../model/effects/checked-writes.ts";
 import {
@@ -29,9 +30,11 @@ export const hasObjectValues = (schema: Schema): boolean =>
  * effect has just written a literal there.
  */
 export const withInternedElements = <T extends object>(container: T, element: Schema): T => {
-  // A proxy must return a frozen target's own values. Nothing can be written to it, so a copy will
-  // do.
-  if (Object.isFrozen(container)) return copyWithInternedElements(container, element);
+  // A proxy must return a frozen target's own values, so only a working copy can replace those.
+  if (Object.isFrozen(container)) {
+    const hasLiteral = Object.values(container).some((one) => normalize(element, one) !== one);
+    return hasLiteral ? requestRerun() : container;
+  }
   const cached = proxies.get(container);
   if (cached) return cached as T;
   const traps: ProxyHandler<T> = {
@@ -63,15 +66,6 @@ export const createElementsProxy = <T extends object>(
   Array.isArray(container) && !extendsType(element)
     ? new Proxy(container, traps)
     : createPrintableProxy(container, traps);
-
-const copyWithInternedElements = <T extends object>(container: T, element: Schema): T => {
-  const entries = Object.entries(container).map(([key, value]) => [key, normalize(element, value)]);
-  const copy = Object.freeze(
-    Object.assign(Array.isArray(container) ? [] : {}, Object.fromEntries(entries)),
-  );
-  targets.set(copy, container);
-  return copy;
-};
 
 /** Returns the container behind a wrapper of `withInternedElements`. Other values are unchanged. */
 export const unwrapElements = <T>(value: T): T =>
