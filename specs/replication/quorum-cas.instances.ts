@@ -133,6 +133,28 @@ export const refinedReadOne = instance(
   },
 );
 
+/** A write waits for one replica, so a compare-and-set must ask all three. */
+const writeOne = { ...observed, read: 3, write: 1, operations: ["put", "cas"], versions: 2, values: 2 } as const;
+export const refinedWriteOne = instance(quorumCas, writeOne, {
+  ...options,
+  name: "refined-write-one",
+  default: false,
+  allow: { distinctValues },
+  expect: { states: 1_539, generated: 6_338, depth: 19 },
+});
+/** A compare-and-set that asks only a majority can pass over that write, although it was acknowledged. */
+export const smallWrite = instance(
+  quorumCas,
+  { ...writeOne, claim: 2 },
+  {
+    ...options,
+    name: "small-write",
+    default: false,
+    allow: { distinctValues, afterTheWrite: (before, _after, { name }) => name !== "clientSwaps" || before.history.latest > 0 },
+    expect: { verdict: "violated", breaks: "swapsAreAtomic", states: 61, generated: 296, depth: 12 },
+  },
+);
+
 /** Any two operations on one replica, with a version to spare for a second claim. */
 export const spareVersion = instance(
   quorumCas,
