@@ -35,6 +35,8 @@ export interface TrackedRequest {
   readonly answered: Map<NodeId, number>;
   /** The version that its last claim has read, if it has sent the outcome of one. */
   base?: number;
+  /** Whether a quorum had promised some claim on the key when it began. The comparison sets it. */
+  followsClaim?: boolean;
   /** Whether the spec still takes answers for it. */
   isQuerying: boolean;
   /** The last version that it has sent. */

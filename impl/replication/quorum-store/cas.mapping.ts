@@ -136,10 +136,21 @@ export const createCasMapping = (
     return isDifferent ? "different" : "written";
   };
 
-  /** The spec knows only the smallest quorums of a run. A request may have asked for larger ones. */
+  /** The smallest quorum that overlaps any other of its size, and the nodes' R and W. */
+  const minClaim =
+    replicas.length + 1 - Math.min(Math.ceil(replicas.length / 2), config.read, config.write);
+  const overlapsClaims = (quorum: number) => quorum + minClaim > replicas.length;
+
+  const getQuorums = ({ command, base }: TrackedRequest): { r: number; w: number } => {
+    const { r = config.read, w = config.write } = command;
+    const claim = Math.max(minClaim, r, w);
+    return base === undefined ? { r, w } : { r: claim, w: claim };
+  };
+
+  /** The spec knows only the smallest quorums of a run. A request may have needed larger ones. */
   function* compareQuorums(s: SpecState, owner: string, request: TrackedRequest, version: number) {
     const { command, answered, base } = request;
-    const { r = config.read, w = config.write } = command;
+    const { r, w } = getQuorums(request);
     const answers =
       base === undefined
         ? [...answered.values()].filter((answer) => answer <= version).length
@@ -148,6 +159,32 @@ export const createCasMapping = (
     if (command.type === "get" && !(command.writeBack ?? config.writeBack)) return;
     const copies = replicas.filter((id) => hasAccepted(s.replica[id], version)).length;
     if (copies < w) yield { field: `${owner}.copies`, implementation: copies, spec: w };
+  }
+
+  /**
+   * No claim may pass over an acknowledged write, unless the reply has warned of that with
+   * `minRead`. It may warn only if the write is small, and could not know of a claim.
+   */
+  function* compareMinRead(
+    s: SpecState,
+    owner: string,
+    request: TrackedRequest,
+    version: number,
+    minRead?: number,
+  ) {
+    const { r, w } = getQuorums(request);
+    const copies = replicas.filter((id) => hasAccepted(s.replica[id], version)).length;
+    const mayWarn = !overlapsClaims(w) && !(request.followsClaim && overlapsClaims(r));
+    const warns = mayWarn && (minRead !== undefined || !overlapsClaims(copies));
+    yield* compareFields(owner, {
+      minRead: [minRead, warns ? replicas.length - w + 1 : undefined],
+    });
+    if (!warns && !overlapsClaims(copies))
+      yield {
+        field: `${owner}.copies`,
+        implementation: copies,
+        spec: replicas.length - minClaim + 1,
+      };
   }
 
   function* compareReply(s: SpecState, { request, result, version }: TrackedReply) {
@@ -162,6 +199,8 @@ export const createCasMapping = (
     if (result.type === "value")
       yield* compareFields(owner, { hasVersion: [result.version !== null, result.value !== null] });
     yield* compareQuorums(s, owner, request, version);
+    if (result.type === "written")
+      yield* compareMinRead(s, owner, request, version, result.minRead);
   }
 
   /** A coordinator remembers the version of each write for retries, until its table is full. */
@@ -193,6 +232,10 @@ export const createCasMapping = (
       const node = getActingNode(step);
       if (node === undefined) return;
       const context = { node, before, after, step };
+      const request = step.action === "request" ? actions.findRequest(step.args) : undefined;
+      if (request)
+        request.followsClaim ??=
+          replicas.filter((r) => s.replica[r].promises.length > 0).length >= minClaim;
       const onDisk = replayKey(protocol, config, key, context);
       if (onDisk) yield* compareStored(s, `disk[${node}]`, node, getStored(onDisk.copies, key));
 

@@ -27,6 +27,7 @@ import {
 } from "./operations.ts";
 import { getRules, type StoreNode } from "./protocol.ts";
 import type { Delete, KeyRequest, Message, Put, Result } from "./schema.ts";
+import { findMinRead, overlapClaims, toWrittenResult } from "./small-writes.ts";
 import type { Answer, Operation } from "./state.ts";
 import { createWrite, findWrite, hashCommand, type Write, withWrite } from "./writes.ts";
 
@@ -43,8 +44,10 @@ export const resumeWrite = (
   { version, lsn }: Write,
 ): void => {
   const copy = createCopy(version, getWrittenValue(command));
-  if (findBlockingPromise(node, command.key, copy)) node.reply(request, OUTBID, EARLY);
-  else startStoring(node, createOperation(node, request), copy, [], getRules(node).storeAfter(lsn));
+  if (findBlockingPromise(node, command.key, copy)) return node.reply(request, OUTBID, EARLY);
+  // The answers to the first try are gone, and they may have shown that a `cas` uses the key.
+  const operation = overlapClaims(node.config, createOperation(node, request));
+  startStoring(node, operation, copy, [], getRules(node).storeAfter(lsn));
 };
 
 const OUTBID: Result = {
@@ -134,12 +137,17 @@ const continueWrite = (
   const lsn = node.append({ type: "Write", session, seq, version, digest: hashCommand(command) });
   startStoring(
     node,
-    operation,
+    isClaimed(node, operation) ? overlapClaims(node.config, operation) : operation,
     createCopy(version, getWrittenValue(command)),
     [],
     rules.storeAfter(lsn),
   );
 };
+
+/** Whether a `cas` is known to use the key. Replicas keep their last promise for good. */
+const isClaimed = ({ state }: StoreNode, { command, answers }: Operation): boolean =>
+  answers.some(({ promised }) => promised !== undefined) ||
+  getStored(state.copies, command.key)?.promised !== undefined;
 
 /**
  * Stores the outcome of a claim. An unchanged value is written too, because only a minority may
@@ -200,15 +208,18 @@ const onStored = (node: StoreNode, before: Operation, from: NodeId): void => {
     return finishOperation(node, operation, toValueResult(copy));
   if (operation.changes === false)
     return finishOperation(node, operation, { type: "different", value: getCopyValue(copy) });
+  const minRead = findMinRead(node.config, operation);
   const known = findWrite(node.state.writes, operation);
   if (known)
     node.state.writes = withWrite(
       node.state.writes,
-      createWrite(known, known.lsn, true),
+      minRead === undefined
+        ? createWrite(known, known.lsn, true)
+        : { ...known, isStored: true, minRead },
       node.config.limits.writes,
       setValueCopyOnWrite,
     );
-  finishOperation(node, operation, { type: "written", version: copy.version });
+  finishOperation(node, operation, toWrittenResult(copy.version, minRead));
 };
 
 /** Retries the current phase, or gives up when no tries are left. */

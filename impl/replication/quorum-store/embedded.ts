@@ -7,6 +7,7 @@ import { type Limits, limitsForText } from "../../runtime/tcp/limits.ts";
 import type { QuorumStoreConfig, QuorumStoreOptions } from "./config.ts";
 import type { QuorumStore } from "./protocol.ts";
 import type { Command, Result } from "./schema.ts";
+import { warnAfterSmallWrites } from "./small-write-warning.ts";
 import { flattenState } from "./state.ts";
 import { store } from "./store.ts";
 import { wire } from "./validation.ts";
@@ -27,7 +28,10 @@ export interface Store {
   readonly put: (request: CommandFields<"put">) => Answer<"written" | "unknown">;
   /** Deletes a key. */
   readonly delete: (request: CommandFields<"delete">) => Answer<"written" | "unknown">;
-  /** Changes the value only if it equals `expected`. Null means no value. */
+  /**
+   * Changes the value only if it equals `expected`. Null means no value. If a write of the key
+   * returned `minRead`, pass that as `r`, or the `cas` may miss that write and erase it.
+   */
   readonly cas: (request: CommandFields<"cas">) => Answer<"written" | "different" | "unknown">;
   /** Lists keys in order, up to `most` (default: 100). */
   readonly list: (request?: CommandFields<"list">) => Answer<"keys">;
@@ -68,7 +72,7 @@ export const connectStore = (options: ClientOptions): Store => {
 const createStoreClient = (
   request: (command: Command) => Promise<Result>,
   close: () => Promise<void>,
-): Store => ({ ...wire.calls(request), close }) as Store;
+): Store => ({ ...warnAfterSmallWrites(wire.calls(request)), close }) as Store;
 
 /** Returns limits that fit the largest request, which is a `cas` with two values. */
 export const getRequestLimits = ({ limits }: QuorumStoreConfig): Partial<Limits> =>

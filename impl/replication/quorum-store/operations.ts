@@ -3,11 +3,11 @@
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
-import type { QuorumStoreConfig } from "./config.ts";
 import { type Copy, getStored, type Version } from "./copies.ts";
 import { getRules, type StoreNode, type StoreTimer } from "./protocol.ts";
 import { onRepair } from "./replica.ts";
 import type { KeyRequest, Message, Result } from "./schema.ts";
+import { getMinClaimQuorum } from "./small-writes.ts";
 import type { Operation, Replica } from "./state.ts";
 
 type RequestKey = Pick<Operation, "session" | "seq">;
@@ -112,19 +112,13 @@ export const beginOperation = (node: StoreNode, request: KeyRequest): void => {
  */
 export const startPhase = (node: StoreNode, operation: Operation, counter = 0): void => {
   if (operation.command.type !== "cas" && counter === 0) return sendPhase(node, operation);
-  const quorum = getClaimQuorum(node.config, operation);
+  const quorum = Math.max(getMinClaimQuorum(node.config), operation.r, operation.w);
   sendPhase(node, {
     ...operation,
     claim: createClaim(node, operation, counter),
     r: quorum,
     w: quorum,
   });
-};
-
-/** A claim's quorum must overlap those of other claims, and all read and write quorums. */
-const getClaimQuorum = ({ nodes, read, write }: QuorumStoreConfig, { r, w }: Operation): number => {
-  const all = nodes.length;
-  return Math.max(Math.floor(all / 2) + 1, all - read + 1, all - write + 1, r, w);
 };
 
 const createClaim = (

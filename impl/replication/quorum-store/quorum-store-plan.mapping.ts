@@ -32,6 +32,8 @@ interface SetupOptions {
   readonly ownQuorums?: boolean;
   /** Returns the nodes' R and W, if they differ from `quorums`. Only a swarm run has `draw`. */
   readonly nodeQuorums?: (nodes: number, draw?: Chooser) => Quorums;
+  /** Claims may be as small as a majority, because the nodes size them by their own R and W. */
+  readonly smallClaims?: boolean;
 }
 
 const KEYS = ["k", "kl", "l"];
@@ -63,9 +65,11 @@ const majorities = (nodes: number) => {
 const readOneWriteAll = (nodes: number): Quorums => ({ read: 1, write: nodes });
 const singleReplicas = (): Quorums => ({ read: 1, write: 1 });
 
-/** A node that ignores a request's quorum does harm only if its own is smaller. */
-const drawQuorums = (nodes: number, draw?: Chooser): Quorums =>
-  draw ? { read: draw.between(1, nodes), write: draw.between(1, nodes) } : singleReplicas();
+/** Draws any R and W in a swarm run, and takes those of `plain` in other runs. */
+const drawQuorums =
+  (plain: (nodes: number) => Quorums) =>
+  (nodes: number, draw?: Chooser): Quorums =>
+    draw ? { read: draw.between(1, nodes), write: draw.between(1, nodes) } : plain(nodes);
 
 const createSetup =
   (protocol: typeof store, options: SetupOptions) =>
@@ -100,6 +104,7 @@ const createSetup =
       replicas: count,
       read,
       write,
+      ...(options.smallClaims && { claim: majorities(count).write }),
       writeBack,
       operations: 1_000,
       versions: MAX_VERSION,
@@ -152,7 +157,19 @@ export const createQuorumStorePlan = (protocol: typeof store = store): Conforman
       quorums: singleReplicas,
       writeBack: false,
     }),
-    "independent quorums": createSetup(protocol, { ownQuorums: true, nodeQuorums: drawQuorums }),
+    // A node that ignores a request's quorum does harm only if its own is smaller.
+    "independent quorums": createSetup(protocol, {
+      ownQuorums: true,
+      nodeQuorums: drawQuorums(singleReplicas),
+    }),
+    // Majorities give the smallest claims, which a write with a small `w` need not overlap.
+    "independent quorums of any size": createSetup(protocol, {
+      ownQuorums: true,
+      nodeQuorums: drawQuorums(majorities),
+      quorums: singleReplicas,
+      smallClaims: true,
+      writeBack: false,
+    }),
   },
   notChecked: [
     "the spec's invariants in the runs whose quorums need not overlap, which are not linearizable",

@@ -8,6 +8,7 @@ import { beginOperation, getOperationIndex } from "./operations.ts";
 import type { QuorumStore } from "./protocol.ts";
 import { getRules, type StoreNode } from "./protocol.ts";
 import type { KeyRequest, Result } from "./schema.ts";
+import { toWrittenResult } from "./small-writes.ts";
 import { validateCommand } from "./validation.ts";
 import { findWrite, hashCommand, type Write } from "./writes.ts";
 
@@ -49,7 +50,7 @@ const onKeyRequest = (
     return reply({ type: "refused", why });
   }
   if (inProgress) return;
-  if (write && rules.isDone(write)) return reply({ type: "written", version: write.version });
+  if (write && rules.isDone(write)) return reply(toWrittenResult(write.version, write.minRead));
 
   const { operations } = config.limits;
   if (index.size >= operations) {

@@ -145,7 +145,11 @@ export const quorumStoreSchema = {
     },
   },
   results: {
-    written: { version },
+    /**
+     * `minRead` is set if the write named so small a `w` that a `cas` may miss it and erase it. A
+     * `cas` that names this `r` sees it.
+     */
+    written: { version, minRead: natural.optional() },
     /** Both fields are null if the key was never written or was deleted. */
     value: { value: text.nullable(), version: version.nullable() },
     /** A `cas` changed nothing, because the key has this value. */

@@ -10,6 +10,7 @@
  * This file wires up the handlers. `schema.ts` and `state.ts` declare the data. `requests.ts`
  * admits requests, `operations.ts`, `coordinator.ts` and `listing.ts` coordinate them, and
  * `replica.ts` answers coordinators. `catch-up.ts` and `joining.ts` recover missed data.
+ * `small-writes.ts` covers writes whose own `w` is too small for a `cas` to see them.
  * `embedded.ts` is the API for programs.
  *
  * Spec:   specs/replication/quorum-register.ts for reads and writes of one key, and quorum-cas.ts

@@ -23,6 +23,8 @@ export interface Write {
   readonly lsn: Lsn;
   /** Whether a write quorum has stored it. This is not logged. */
   readonly isStored: boolean;
+  /** The `minRead` of its result, which a retry gets too. This is not logged. */
+  readonly minRead?: number;
 }
 
 /** Writes grouped by session and by runs of sequence numbers, which keeps each group small. */

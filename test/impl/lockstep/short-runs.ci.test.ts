@@ -16,7 +16,7 @@ test.each(lockstepCases)(
       const run = runSetup(setup, source, { maxSteps: shortRunSteps });
       expectConformingRun(run, label);
       // Quorums that need not overlap are not linearizable, so their invariants do not hold.
-      if (!label.includes("own quorums of any size")) expect(setup.invariants).toBeTruthy();
+      if (!label.includes("quorums of any size")) expect(setup.invariants).toBeTruthy();
       expect(setup.instance.spec.name).toBe(spec);
       conformingSubjects += run.reports.filter(
         ({ outcome }) => outcome.verdict === "conforms",

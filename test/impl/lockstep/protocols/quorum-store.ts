@@ -1,4 +1,5 @@
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import { finishOperation } from "../../../../impl/replication/quorum-store/operations.ts";
 import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/quorum-store-plan.mapping.ts";
 import type { Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
@@ -31,6 +32,41 @@ export const quorumStoreCase: LockstepCase = {
     "a request's w is ignored": withBug({
       serve: (...[node, command, request]: Parameters<typeof serve>) =>
         serve(node, "w" in command ? { ...command, w: node.config.write } : command, request),
+    }),
+    "a write with a small w ignores that a compare-and-set uses its key": withBug({
+      receive: {
+        Answer: (node, message, from) => {
+          receive.Answer(node, message, from);
+          const operation = node.state.operations[message.op.number];
+          if (operation?.command.type === "put" && operation.command.w !== undefined)
+            Object.assign(operation, { w: operation.command.w });
+        },
+      },
+    }),
+    "a write that a compare-and-set may miss does not say so": withBug({
+      receive: {
+        Stored: (node, message, from) => {
+          const operation = node.state.operations[message.op.number];
+          const isLast =
+            operation?.stored.length === operation?.w - 1 && !operation.stored.includes(from);
+          if (!isLast || operation.command.type !== "put" || !operation.copy)
+            return receive.Stored(node, message, from);
+          finishOperation(node as never, operation, {
+            type: "written",
+            version: operation.copy.version,
+          });
+        },
+      },
+    }),
+    "a claim asks only a majority, although the nodes' quorums are smaller": withBug({
+      serve: (...[node, command, request]: Parameters<typeof serve>) => {
+        serve(node, command, request);
+        const operation = node.state.operations[node.state.begun];
+        if (!operation?.claim || operation.command !== command) return;
+        const { r = node.config.read, w = node.config.write } = operation.command;
+        const quorum = Math.max(Math.floor(node.config.nodes.length / 2) + 1, r, w);
+        Object.assign(operation, { r: quorum, w: quorum });
+      },
     }),
     "a listing includes deleted keys": withBug({
       receive: {

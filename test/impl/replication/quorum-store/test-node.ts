@@ -31,14 +31,15 @@ export interface KitQuorumStore extends Omit<QuorumStore, "state" | "timer"> {
 export const createStoreCore = (protocol = store, createCore = createPureCore) =>
   createCore(protocol) as unknown as Core<KitQuorumStore>;
 
-/** Node a. By default, the cluster also has the nodes b and c. */
+/** By default, this is node a, and the cluster also has the nodes b and c. */
 export class TestNode extends NodeDriver<KitQuorumStore> {
   constructor(
     options: Partial<QuorumStoreOptions> = {},
     disk: Durable<KitQuorumStore> = { lsn: 0, records: [] },
+    self = "a",
   ) {
     const config = quorumStoreConfig({ nodes: ["a", "b", "c"], catchUp: false, ...options });
-    super(createStoreCore(), FORMATTERS, config, "a", disk);
+    super(createStoreCore(), FORMATTERS, config, self, disk);
   }
 
   get state() {
