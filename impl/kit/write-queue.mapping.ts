@@ -68,7 +68,8 @@ export class DiskReplay<W extends Schema, S> {
       // The fragments of a large record wait here until the last one is durable.
       replayed.unfinished.push(added);
       for (const record of joinRecords(replayed.unfinished as (typeof added)[])) {
-        protocol.apply[record.type](replayed.state, deepCopy(record));
+        const copy = protocol.replicas ? copyKeepingResults(record) : deepCopy(record);
+        protocol.apply[record.type](replayed.state, copy);
         replayed.unfinished = [];
       }
     };
@@ -82,6 +83,23 @@ export class DiskReplay<W extends Schema, S> {
     return replayed.state;
   }
 }
+
+/**
+ * Copies a record, but shares the frozen results in the session table of its snapshot. The kit never
+ * edits a stored result, and one that is still the same object need not be compared again.
+ */
+const copyKeepingResults = <R extends Tagged>(record: R): R => {
+  const { snapshot } = record as { snapshot?: { answered?: Record<string, object> | null } };
+  if (!snapshot?.answered) return deepCopy(record);
+  // The empty session holds no results, but bookkeeping that is edited in place.
+  const sessions = Object.entries(snapshot.answered).map(([session, results]) => [
+    session,
+    session !== "" && Object.isFrozen(results) ? { ...results } : deepCopy(results),
+  ]);
+  const copy = deepCopy({ ...record, snapshot: { ...snapshot, answered: {} } });
+  copy.snapshot.answered = Object.fromEntries(sessions);
+  return copy;
+};
 
 /** Returns the node that takes a step, or undefined if the network loses or duplicates a message. */
 export const getActingNode = <P extends RuntimeProtocol>(

@@ -16,6 +16,18 @@ type Mapping = IncrementalMapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
 
 const NO_VOTE = { ballot: 0, value: 0 };
 
+/** V8 lists integer keys by scanning from 0, so that takes longer as the log grows. */
+const lastSlots = new WeakMap<object, number>();
+
+/** Returns the highest slot that has a vote, or 0. */
+export const findLastSlot = (votes: MultiPaxosState["votes"]): number => {
+  const cached = lastSlots.get(votes);
+  if (cached !== undefined) return cached;
+  const last = Math.max(0, ...Object.keys(votes).map(Number));
+  if (Object.isFrozen(votes)) lastSlots.set(votes, last);
+  return last;
+};
+
 /** Creates the `compare` of the mapping for one run. `readDisk` replays a node's durable log. */
 export const createComparison = (
   names: Translator<Id<"node">>,
@@ -49,7 +61,7 @@ export const createComparison = (
     yield* listMismatches(owner, {
       promised: [names.formatBallot(state.promised), names.formatBallot(promised)],
     });
-    const last = Math.max(votes.length, ...Object.keys(state.votes).map(Number));
+    const last = Math.max(votes.length, findLastSlot(state.votes));
     for (let slot = state.base + 1; slot <= last; slot++) {
       const own = slot in state.votes ? translateVote(state.votes[slot]) : NO_VOTE;
       const expected = votes[slot - 1] ?? NO_VOTE;
@@ -138,7 +150,7 @@ export const createComparison = (
     }
   };
 
-  /** What the spec lets a node say in the ballot of a message. */
+  /** Describes what the spec lets a node say in the ballot of a message. */
   const describeBallot = (s: State, from: NodeId, { ballot }: BallotMessage) => {
     const n = names.idOf(from);
     const { promisers, reports, start, proposals, accepted, chosen } =

@@ -8,9 +8,13 @@ import type { EvictCommand } from "../machine/evictions.ts";
 import type { TrimCommand } from "../machine/trim-results.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
-import { deepCopy, freezeDeeply } from "../values.ts";
+import { deepCopy } from "../values.ts";
+import { compareAsJson, findDifference } from "./compare-json.mapping.ts";
 import type { Member } from "./configuration.ts";
-import { findResult, isForgotten, requestKey, type SessionTable } from "./sessions.ts";
+import { SessionHistory } from "./session-history.mapping.ts";
+import { requestKey, type SessionTable } from "./sessions.ts";
+
+export { compareAsJson };
 
 /**
  * Says what the commands of a state machine must do. The machine itself has this form too, but as
@@ -84,19 +88,6 @@ interface Replica {
   readonly answered?: unknown;
 }
 
-/** A request that ran in the entry at `index`. */
-interface Execution {
-  readonly request: RequestId;
-  readonly index: number;
-  readonly result: Tagged;
-  /** The index of the entry that evicted its session, or infinity. */
-  evictedAt: number;
-  /** The index of the entry that dropped its result, or infinity. */
-  trimmedAt: number;
-  /** For each session table, by its number: the stored result that was last found to be equal. */
-  readonly matched: (Tagged | undefined)[];
-}
-
 /**
  * Executes one log of the spec, and each request in it only once. It does not use the session
  * table of the implementation, so that it finds bugs in that too.
@@ -108,18 +99,11 @@ export class ReferenceMachine {
   readonly #numbers: EntryNumbers;
   /** The state after each prefix of the log, starting with the empty one. */
   readonly #states: unknown[];
-  /** The executions of each session, in their order. */
-  readonly #bySession = new Map<string, Execution[]>();
-  /** The same by request. Only an evicted idempotency key can have more than one. */
-  readonly #byRequest = new Map<string, Execution[]>();
+  readonly #sessions = new Map<string, SessionHistory>();
   /** Each eviction that took effect, with the latest birth of a client that it removed. */
   #evictions: { readonly index: number; readonly birth: number }[] = [];
-  /** Saves a search in the runs that never trim. */
-  #hasTrimmed = false;
   /** By name, the last stable session table that matched, with the length of its log. */
   readonly #matchingTables = new Map<string, { sessions: SessionTable; length: number }>();
-  /** Numbers the session tables by the names under which they are compared. */
-  readonly #tableNumbers = new Map<string, number>();
 
   constructor(model: MachineModel, numbers: EntryNumbers) {
     this.#model = model;
@@ -142,15 +126,7 @@ export class ReferenceMachine {
 
   #truncate(length: number): void {
     if (length >= this.#executed.length) return;
-    for (const [session, executions] of this.#bySession) {
-      for (const execution of executions) {
-        if (execution.index >= length) this.#byRequest.get(requestKey(execution.request))?.pop();
-        if (execution.evictedAt >= length) execution.evictedAt = Infinity;
-        if (execution.trimmedAt >= length) execution.trimmedAt = Infinity;
-      }
-      const remaining = executions.filter(({ index }) => index < length);
-      this.#bySession.set(session, remaining);
-    }
+    for (const history of this.#sessions.values()) history.truncate(length);
     this.#evictions = this.#evictions.filter(({ index }) => index < length);
     this.#executed.length = length;
     this.#states.length = length + 1;
@@ -173,9 +149,9 @@ export class ReferenceMachine {
   }
 
   /**
-   * Like `compareReplica`, for a state that is replayed from a disk and edited in place. A result
-   * is compared when the log adds it, and again when a snapshot replaces it. A record that
-   * damages an earlier result does so in the node's memory too, where `compareReplica` finds it.
+   * Like `compareReplica`, for a state that is replayed from a disk and edited in place. Its
+   * sessions are compared when the log has changed, and when a snapshot replaces them. A record that
+   * damages them at another time does so in the node's memory too, where `compareReplica` finds it.
    */
   compareReplayedReplica(owner: string, replica: Replica, length: number): Mismatch[] {
     return this.#compareReplica(owner, replica, length, true);
@@ -185,7 +161,9 @@ export class ReferenceMachine {
   #compareReplica(owner: string, replica: Replica, length: number, isStable: boolean): Mismatch[] {
     const field = `${owner}.sessions`;
     const sessions = (replica.answered ?? {}) as SessionTable;
-    const mismatches = this.#compareSessions(field, sessions, length, isStable);
+    const earlier = this.#matchingTables.get(field);
+    const isUnchanged = earlier?.sessions === sessions && earlier.length === length;
+    const mismatches = isUnchanged ? [] : this.#compareSessions(field, sessions, length, isStable);
     if (isStable && mismatches.length === 0) this.#matchingTables.set(field, { sessions, length });
     return [...this.compareState(`${owner}.machine`, replica.machine, length), ...mismatches];
   }
@@ -197,71 +175,18 @@ export class ReferenceMachine {
     length: number,
     isStable: boolean,
   ): Mismatch[] {
-    const earlier = this.#matchingTables.get(field);
-    if (earlier?.sessions === sessions && earlier.length === length) return [];
-    const changed = earlier && this.#listChangedSessions(earlier.length, length);
-    const table = this.#tableNumbers.get(field) ?? this.#tableNumbers.size;
-    this.#tableNumbers.set(field, table);
-    const compare = (request: RequestId, expected: Tagged | undefined) =>
-      compareAsJson(
-        `${field}[${request.session}][${request.seq}]`,
-        findResult(sessions, request),
-        expected,
-      );
-    for (const [session, executions] of this.#bySession) {
-      if (changed?.has(session) === false && sessions[session] === earlier?.sessions[session])
-        continue;
-      const results = sessions[session] ?? NO_RESULTS;
-      // Usually the log has only added results, and the session still has all that matched before.
-      const hasOnlyGrown = earlier && changed && earlier.length <= length && !this.#hasTrimmed;
-      const kept = hasOnlyGrown ? countKeptResults(earlier.sessions[session], results) : undefined;
-      const comparedUpTo = earlier && kept !== undefined ? earlier.length : 0;
-      const first =
-        comparedUpTo && executions.findLastIndex(({ index }) => index < comparedUpTo) + 1;
-      let count = kept ?? 0;
-      for (const { request, index, result, evictedAt, trimmedAt, matched } of executions.slice(
-        first,
-      )) {
-        if (index >= length) break;
-        if (evictedAt < length) continue;
-        if (trimmedAt < length) {
-          // Without a result, only this keeps a late copy of the request from running again.
-          if (isForgotten({ answered: sessions }, request)) continue;
-          return compareAsJson(`${field}[${session}][${request.seq}].isForgotten`, false, true);
-        }
-        const stored = results[request.seq];
-        if (stored !== undefined) count++;
-        if (stored !== undefined && stored === matched[table]) continue;
-        if (findDifference(findResult(sessions, request), result)) return compare(request, result);
-        // A result that cannot change needs no second look while it stays in its place.
-        matched[table] = isStable ? stored : freezeDeeply(stored);
-      }
-      const extra =
-        countFieldsBesideBookkeeping(results) > count &&
-        listStoredRequests(session, results).find((one) => !this.#isStored(one, length));
-      if (extra) return compare(extra, undefined);
-    }
-    for (const session in sessions) {
-      if (this.#bySession.has(session)) continue;
-      const [extra] = listStoredRequests(session, sessions[session]);
-      if (extra) return compare(extra, undefined);
+    // A session that the log does not know has an empty history, so it must have no results.
+    for (const session in sessions) this.#getHistory(session);
+    for (const history of this.#sessions.values()) {
+      const mismatches = history.compare(field, sessions, length, isStable);
+      if (mismatches.length > 0) return mismatches;
     }
     return [];
   }
 
-  /** Lists the sessions that differ between two lengths of the log, or undefined if any may. */
-  #listChangedSessions(one: number, other: number): Set<string> | undefined {
-    const sessions = new Set<string>();
-    for (const number of this.#executed.slice(Math.min(one, other), Math.max(one, other))) {
-      const entry = this.#numbers.entries[number];
-      if (entry.request) sessions.add(entry.request.session);
-      for (const [{ session }, { type }] of listRequests(entry)) {
-        // The kit's own commands remove the results of other sessions.
-        if (type.startsWith("$")) return undefined;
-        sessions.add(session);
-      }
-    }
-    return sessions;
+  #getHistory(session: string): SessionHistory {
+    if (!this.#sessions.has(session)) this.#sessions.set(session, new SessionHistory(session));
+    return this.#sessions.get(session) as SessionHistory;
   }
 
   /** Compares a state machine that claims to have executed the first `length` entries. */
@@ -271,34 +196,12 @@ export class ReferenceMachine {
 
   /** Compares the result of a request, which must have been executed unless it is forgotten. */
   compareResult(field: string, request: RequestId, result: Tagged): Mismatch[] {
-    if (isNoAnswer(result) && (this.#isEvicted(request.session) || this.#isTrimmed(request)))
+    const history = this.#getHistory(request.session);
+    if (isNoAnswer(result) && (this.#isEvicted(request.session) || history.isTrimmed(request.seq)))
       return [];
-    const executions = this.#byRequest.get(requestKey(request)) ?? [];
+    const executions = history.listExecutions(request.seq);
     if (executions.some((execution) => !findDifference(result, execution.result))) return [];
     return compareAsJson(field, result, executions.at(-1)?.result);
-  }
-
-  /** Whether a request has run in the first `length` entries, and they have kept its result. */
-  #isStored(request: RequestId, length: number): boolean {
-    const executions = this.#byRequest.get(requestKey(request)) ?? [];
-    return executions.some(
-      ({ index, evictedAt, trimmedAt }) =>
-        index < length && Math.min(evictedAt, trimmedAt) >= length,
-    );
-  }
-
-  /** Whether the result of this request, or of a later one of its session, was dropped. */
-  #isTrimmed({ session, seq }: RequestId): boolean {
-    return (
-      this.#hasTrimmed &&
-      this.#listRemembered(session).some(
-        (one) => one.trimmedAt < Infinity && one.request.seq >= seq,
-      )
-    );
-  }
-
-  #listRemembered(session: string): Execution[] {
-    return (this.#bySession.get(session) ?? []).filter(({ evictedAt }) => evictedAt === Infinity);
   }
 
   /** Whether a client is unknown, and at least as old as one that was evicted. */
@@ -307,39 +210,26 @@ export class ReferenceMachine {
     const birth = getBirth(session) ?? Infinity;
     return (
       this.#evictions.some((eviction) => eviction.birth >= birth) &&
-      this.#listRemembered(session).length === 0
+      this.#getHistory(session).listRemembered().length === 0
     );
   }
 
-  #shouldRun(request: RequestId): boolean {
-    return !this.#isStored(request, this.#executed.length) && !this.#isEvicted(request.session);
-  }
-
-  #record(request: RequestId, index: number, result: Tagged): void {
-    const execution = {
-      request,
-      index,
-      result,
-      evictedAt: Infinity,
-      trimmedAt: Infinity,
-      matched: [],
-    };
-    const key = requestKey(request);
-    if (!this.#bySession.has(request.session)) this.#bySession.set(request.session, []);
-    this.#bySession.get(request.session)?.push(execution);
-    this.#byRequest.set(key, [...(this.#byRequest.get(key) ?? []), execution]);
+  #shouldRun({ session, seq }: RequestId): boolean {
+    const isStored = this.#getHistory(session).isStored(seq, this.#executed.length);
+    return !isStored && !this.#isEvicted(session);
   }
 
   #evict({ round, sessions }: EvictCommand, own: string, index: number): Tagged {
     if (round !== this.#evictions.length) return { type: "$evicted" };
     let birth = -1;
     for (const [session, lastSeq] of sessions) {
-      const remembered = this.#listRemembered(session);
+      const history = this.#getHistory(session);
+      const remembered = history.listRemembered();
       const isUsedSince = remembered.some(
-        ({ request, result }) => request.seq > lastSeq && result.type !== "begun",
+        ({ seq, result }) => seq > lastSeq && result.type !== "begun",
       );
       if (remembered.length === 0 || isUsedSince || session === own) continue;
-      for (const execution of remembered) execution.evictedAt = index;
+      history.evict(index);
       birth = Math.max(birth, getBirth(session) ?? -1);
     }
     this.#evictions.push({ index, birth });
@@ -347,13 +237,7 @@ export class ReferenceMachine {
   }
 
   #trim({ sessions, keep }: TrimCommand, index: number): Tagged {
-    this.#hasTrimmed = true;
-    for (const session of sessions) {
-      const latestFirst = this.#listRemembered(session)
-        .filter(({ result, trimmedAt }) => trimmedAt === Infinity && result.type !== "begun")
-        .sort((a, b) => b.request.seq - a.request.seq);
-      for (const execution of latestFirst.slice(keep)) execution.trimmedAt = index;
-    }
+    for (const session of sessions) this.#getHistory(session).trim(keep, index);
     return { type: "$trimmed" };
   }
 
@@ -369,14 +253,15 @@ export class ReferenceMachine {
     const index = this.#executed.push(number) - 1;
     const state = deepCopy(this.#states[index]);
     for (const [request, logged] of listRequests(entry)) {
-      if (!this.#shouldRun(request) || this.#isTrimmed(request)) continue;
+      const history = this.#getHistory(request.session);
+      if (!this.#shouldRun(request) || history.isTrimmed(request.seq)) continue;
       const command = this.#numbers.findCommand(request, logged) ?? logged;
-      this.#record(request, index, this.#run(state, request, command, index));
+      history.add(request.seq, index, this.#run(state, request, command, index));
     }
     // A session also remembers that a membership change has begun, so that a retry starts no other.
     const { request, members } = entry;
     if (members && request && this.#shouldRun(request))
-      this.#record(request, index, { type: "begun" });
+      this.#getHistory(request.session).add(request.seq, index, { type: "begun" });
     this.#states.push(state);
   }
 }
@@ -387,69 +272,3 @@ function* listRequests({ request, command, bundle }: Entry): Iterable<[RequestId
   for (const [session, requests] of JSON.parse(bundle))
     for (const [seq, bundled] of requests) yield [{ session, seq }, bundled];
 }
-
-type SessionResults = SessionTable[string];
-
-const NO_RESULTS: SessionResults = {};
-
-/** The fields of a session whose names are not numbers are its bookkeeping. */
-const listStoredRequests = (session: string, results: SessionResults): RequestId[] =>
-  Object.keys(results)
-    .map((name) => ({ session, seq: Number(name) }))
-    .filter(({ seq }) => Number.isInteger(seq));
-
-/** Returns at least the number of stored results. It is much faster than listing them. */
-const countFieldsBesideBookkeeping = (results: SessionResults): number =>
-  Object.values(results).length - Number("latest" in results) - Number("period" in results);
-
-/** Counts the results of a frozen session, or returns undefined unless `later` has each of them. */
-const countKeptResults = (
-  earlier: (SessionResults & { readonly latest?: number }) | undefined,
-  later: SessionResults,
-): number | undefined => {
-  if (earlier?.latest === undefined || !Object.isFrozen(earlier)) return undefined;
-  let count = 0;
-  for (let seq = 0; seq <= earlier.latest; seq++) {
-    if (earlier[seq] === undefined) continue;
-    if (earlier[seq] !== later[seq]) return undefined;
-    count++;
-  }
-  return count === countFieldsBesideBookkeeping(earlier) ? count : undefined;
-};
-
-/** Reports the first part in which two JSON values differ. The order of keys does not matter. */
-export const compareAsJson = (
-  field: string,
-  implementation: unknown,
-  spec: unknown,
-): Mismatch[] => {
-  const difference = findDifference(implementation, spec);
-  return difference ? [{ ...difference, field: field + difference.field }] : [];
-};
-
-const findDifference = (implementation: unknown, spec: unknown): Mismatch | undefined => {
-  if (implementation === spec) return undefined;
-  if (areEqualLists(implementation, spec)) return undefined;
-  if (!isObject(implementation) || !isObject(spec))
-    return JSON.stringify(implementation) === JSON.stringify(spec)
-      ? undefined
-      : { field: "", implementation, spec: spec ?? null };
-  for (const key in spec) {
-    const difference = findDifference(implementation[key], spec[key]);
-    if (difference) return { ...difference, field: `.${key}${difference.field}` };
-  }
-  for (const key in implementation)
-    if (implementation[key] !== undefined && !Object.hasOwn(spec, key))
-      return { field: `.${key}`, implementation: implementation[key], spec: null };
-  return undefined;
-};
-
-/** Saves printing both lists as JSON, which is slow. */
-const areEqualLists = (one: unknown, other: unknown): boolean =>
-  Array.isArray(one) &&
-  Array.isArray(other) &&
-  one.length === other.length &&
-  one.every((item, i) => findDifference(item, other[i]) === undefined);
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);

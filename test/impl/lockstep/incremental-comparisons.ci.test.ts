@@ -4,9 +4,19 @@ import fc from "fast-check";
 import { produce } from "immer";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
+import { findLastSlot } from "../../../impl/consensus/multi-paxos/compare.mapping.ts";
+import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { RaftView } from "../../../impl/consensus/raft/raft-view.mapping.ts";
+import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { EntryNumbers, ReferenceMachine } from "../../../impl/kit/log/reference-machine.mapping.ts";
+import { DiskReplay } from "../../../impl/kit/write-queue.mapping.ts";
+import type { Protocol } from "../../../impl/runtime/core.ts";
+import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
+import type { ObservedStep } from "../../../impl/runtime/simulator/simulation.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { createMultiPaxosPlan } from "../../../impl/services/key-value/multi-paxos-plan.mapping.ts";
 import { createRaftPlan } from "../../../impl/services/key-value/raft-plan.mapping.ts";
+import { createZabPlan } from "../../../impl/services/key-value/zab-plan.mapping.ts";
 
 type Result = { type: string; count: number };
 type Table = Record<string, Record<number, Result>>;
@@ -81,6 +91,7 @@ test.each(["immutable", "mutable"])(
           if (change === "remove") delete results[seq];
           if (change === "edit" && seq in results) Reflect.set(results[seq], "count", count);
         };
+        const previous = table;
         if (change === "repair") table = execute(log).table;
         if (kind === "immutable") table = produce(table, edit);
         else edit(table);
@@ -92,6 +103,15 @@ test.each(["immutable", "mutable"])(
         const mismatches = reference.compareReplica("node", { machine, answered: table }, length);
         expect(mismatches.length === 0).toBe(isEqual);
         verdicts.add(isEqual);
+        // A snapshot shares results with the node, so it profits from the node's comparisons.
+        const inSnapshot = reference.compareReplica(
+          "snapshot",
+          { machine, answered: previous },
+          length,
+        );
+        expect(inSnapshot.length === 0).toBe(
+          listResults(previous).join() === listResults(expected).join(),
+        );
       }
     });
     fc.assert(property, { numRuns: 300 });
@@ -123,6 +143,57 @@ test("a table that is replayed in place is compared in each session that the log
       const isEqual = listResults(answered).join() === listResults(table).join();
       expect(mismatches.length === 0).toBe(isEqual);
     }
+  });
+  fc.assert(property);
+});
+
+test("a result that was edited after one table matched is reported in another", () => {
+  const numbers = new EntryNumbers();
+  const reference = new ReferenceMachine(counter, numbers);
+  const log = [{ request: { session: "a", seq: 1 }, command: { type: "add" } }];
+  reference.replace(log.map((entry) => numbers.numberOf(entry)));
+  const { machine, table: answered } = execute(log);
+  expect(reference.compareReplayedReplica("disk", { machine, answered }, 1)).toEqual([]);
+  answered.a[1].count = 7;
+  expect(reference.compareReplica("node", { machine, answered }, 1)).toEqual([
+    { field: "node.sessions[a][1].count", implementation: 7, spec: 1 },
+  ]);
+});
+
+test.each([
+  ["multi-paxos", createMultiPaxosPlan, multiPaxos(keyValue)],
+  ["zab", createZabPlan, zab(keyValue)],
+])(
+  "DiskReplay of %s gives the same states whether or not it shares results",
+  (_, plan, protocol) => {
+    const sharing = new DiskReplay(protocol as never);
+    const copying = new DiskReplay({ ...protocol, replicas: undefined } as never);
+    let hasShared = false;
+    const step = (event: ObservedStep<Protocol>): undefined => {
+      if (event.action !== "sync" && event.action !== "crash") return;
+      const [shared, copied] = [sharing, copying].map(
+        (disks) => disks.read(event.after as never, event.args.node) as { answered: Table },
+      );
+      expect(JSON.stringify(shared)).toBe(JSON.stringify(copied));
+      hasShared ||= Object.values(shared.answered).some((one) => one[1] && Object.isFrozen(one[1]));
+    };
+    const [createSetup] = Object.values(plan().setups);
+    const simulation = { ...createSetup(3).simulation(), faulty: 3_000, observe: () => ({ step }) };
+    expect(simulate(simulation, { seed: 1 }).failure).toBeFalsy();
+    expect(hasShared).toBe(true);
+  },
+);
+
+test("findLastSlot finds the highest slot of votes that are edited and then frozen", () => {
+  const property = fc.property(fc.array(fc.nat(20)), (slots) => {
+    const votes: Record<number, never> = {};
+    for (const [i, slot] of slots.entries()) {
+      votes[slot] = {} as never;
+      expect(findLastSlot(votes)).toBe(Math.max(...slots.slice(0, i + 1)));
+    }
+    Object.freeze(votes);
+    const last = Math.max(0, ...slots);
+    expect([findLastSlot(votes), findLastSlot(votes)]).toEqual([last, last]);
   });
   fc.assert(property);
 });
