@@ -42,6 +42,7 @@ export class CostMeter {
   /** The estimated size of its decision trees. */
   bytes = 0;
   #directRunCount = 0;
+  readonly #createdAtMs = performance.now();
 
   constructor(of: string) {
     this.of = of;
@@ -50,6 +51,11 @@ export class CostMeter {
   /** Includes the proofs and cross-checks of its paths. */
   get milliseconds(): number {
     return this.tracedRuns.totalMs + this.directRuns.ownMs;
+  }
+
+  /** The share of the search's time so far that its traced runs have taken. */
+  get learningShare(): number {
+    return this.tracedRuns.totalMs / (performance.now() - this.#createdAtMs);
   }
 
   /** Whether it never had to be run directly. */

@@ -44,12 +44,18 @@ export interface PredicateQuery {
 type Predicate = (state: unknown) => boolean;
 type StepPredicate = (before: unknown, after: unknown, step: StepLabel) => boolean;
 
-/** A predicate whose trees have more nodes than this is no longer memoized. */
+/** A predicate whose trees have more nodes than this is memoized only if that clearly pays. */
 const MAX_NODES = 50_000;
-/** With symmetry, each evaluation without a memo needs a proof, so a larger memo still pays. */
-const MAX_NODES_WITH_SYMMETRY = 1_000_000;
-/** Nor is a step predicate that needs separate memos for more steps than this. */
+const MAX_NODES_IF_PAYING = 1_000_000;
+/** A memo pays if learning it takes at most this share of the search's time. */
+const MAX_LEARNING_SHARE = 0.1;
+/** A step predicate that needs separate memos for more steps than this is no longer memoized. */
 const MAX_STEP_MEMOS = 4_096;
+
+/** With symmetry, each evaluation without a memo needs a proof, so a larger memo always pays. */
+const hasOutgrownMemo = (nodes: number, meter: CostMeter, hasSymmetry: boolean): boolean =>
+  nodes > MAX_NODES_IF_PAYING ||
+  (nodes > MAX_NODES && !hasSymmetry && meter.learningShare > MAX_LEARNING_SHARE);
 
 /** Returns a predicate's result, or throws if it is not a boolean. */
 export const requireBooleanResult = (result: unknown): boolean => {
@@ -104,7 +110,7 @@ export const memoizeStatePredicate = (
 ): MemoizedPredicate<Predicate> => {
   let memo: PredicateMemo | undefined = new PredicateMemo();
   const meter = new CostMeter(name);
-  const maxNodes = equivariance === undefined ? MAX_NODES : MAX_NODES_WITH_SYMMETRY;
+  const hasSymmetry = equivariance !== undefined;
   const traceView = () => runTraced(undefined, () => requireBooleanResult(holds(tracingView)));
   const trace = () => traceWithIndex(messageIndex, traceView);
   const traceSymmetric = equivariance?.ofState(name, trace);
@@ -134,7 +140,7 @@ export const memoizeStatePredicate = (
       if (known >= 0) return known === 1;
       const traced = meter.timeTracedRun(run);
       const result = addPath(meter, tree, traced);
-      if (tree.size > maxNodes) {
+      if (hasOutgrownMemo(tree.size, meter, hasSymmetry)) {
         memo = undefined;
         meter.bytes = 0;
       }
@@ -204,7 +210,7 @@ const memoizeStepPredicate = (
   let readsArguments = false;
   let throwsOnStutter = false;
   const meter = new CostMeter(name);
-  const maxNodes = equivariance === undefined ? MAX_NODES : MAX_NODES_WITH_SYMMETRY;
+  const hasSymmetry = equivariance !== undefined;
 
   const memoFor = (step: InternedStep): PredicateMemo => {
     const key = readsArguments ? step : step.name;
@@ -291,7 +297,7 @@ const memoizeStepPredicate = (
       const result = addPath(meter, memo.tree, traced);
       nodes += memo.tree.size - size;
       if (traced.readsStep) sharedMemo = undefined;
-      if (nodes > maxNodes || memosByStep.size > MAX_STEP_MEMOS) {
+      if (hasOutgrownMemo(nodes, meter, hasSymmetry) || memosByStep.size > MAX_STEP_MEMOS) {
         memosByStep = undefined;
         meter.bytes = sharedMemo?.tree.bytes ?? 0;
       }
