@@ -29,8 +29,8 @@ export class Checkpointer {
    * as many states, so that undoing an edit to the spec loses no work.
    */
   #staleStates: number | undefined;
-  /** Whether the stored states have failed their audit, so that this search is a restart. */
-  readonly #hasFailedAudit: boolean;
+  /** Whether the search may have properties that the stored checkpoint lacks. */
+  #mayHaveAddedProperties: boolean;
   #nextSaveAt = performance.now() + MIN_INTERVAL_MS;
   /** Why the last checkpoint could not be written. */
   #failure: string | undefined;
@@ -42,7 +42,7 @@ export class Checkpointer {
   constructor(search: Search, model: Model, folder: string, target: string, auditFailure?: string) {
     this.#search = search;
     this.#spec = digestSpec(model);
-    this.#hasFailedAudit = auditFailure !== undefined;
+    this.#mayHaveAddedProperties = auditFailure !== undefined;
     this.#folder = new CheckpointFolder(folder, target);
     try {
       const checkpoint = this.#folder.read();
@@ -69,6 +69,7 @@ export class Checkpointer {
       return;
     }
     const audit = decision.kind === "audit" ? decision.cause : undefined;
+    this.#mayHaveAddedProperties = audit === "addedProperties";
     this.#search.restoreCheckpoint!(checkpoint, audit);
     this.#resumedStates = checkpoint.states;
     this.#uncheckedStates = decision.uncheckedStates;
@@ -90,6 +91,7 @@ export class Checkpointer {
       if (checkpoint === undefined) return;
       if (this.#staleStates !== undefined) this.#folder.clear();
       this.#staleStates = undefined;
+      this.#mayHaveAddedProperties = false;
       this.#folder.write(checkpoint, {
         spec: this.#spec,
         uncheckedStates: this.#uncheckedStates,
@@ -108,7 +110,7 @@ export class Checkpointer {
   close(outcome: SearchOutcome): void {
     // The violated property may be an added one that is wrong. Once it is corrected, only the old
     // checkpoint can resume.
-    const keepsOld = this.#hasFailedAudit && outcome === "violated";
+    const keepsOld = this.#mayHaveAddedProperties && outcome === "violated";
     if (typeof outcome !== "object" && !keepsOld) this.#write(outcome === "exhausted");
     this.#folder.close();
   }

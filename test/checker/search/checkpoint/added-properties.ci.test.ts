@@ -98,6 +98,20 @@ test("a checkpoint survives a wrong property that is removed again", async () =>
   expect(resumed.checkpoint).toEqual({ from: expect.any(Number) });
 });
 
+test("a checkpoint survives a wrong property that fails beyond its states", async () => {
+  const checkpoint = await saveCheckpoint(1_000);
+  const below = (limit: number) =>
+    createGrid({ invariants: { below: (s: Point) => s.x + s.y < limit } });
+  expect(await check(below(46), { checkpoint })).toMatchObject({
+    verdict: "violated",
+    checkpoint: { from: expect.any(Number) },
+  });
+  expect(await check(below(119), { checkpoint })).toMatchObject({
+    verdict: "verified",
+    checkpoint: { from: expect.any(Number) },
+  });
+});
+
 test("a complete checkpoint survives a property that fails in its last state, and is corrected", async () => {
   const checkpoint = temporaryFolder();
   await check(createGrid(), { checkpoint });
