@@ -30,7 +30,7 @@ export interface PlanResult {
   readonly neverTaken: readonly string[];
   /** What the plan says that it does not check. */
   readonly notChecked?: string;
-  /** What the spec is known to guarantee. Only `quorate conform --simulate` sets it. */
+  /** The guarantees that are verified for the spec. Only `quorate conform --simulate` sets it. */
   readonly chain?: ConformanceChain;
   /** The run that ended the check. */
   readonly failed?: FailedRun;

@@ -110,7 +110,7 @@ export interface FollowReport {
   readonly neverTaken: readonly string[];
   /** The fields of the spec's state that were never compared. */
   readonly notObserved: readonly string[];
-  /** What the run has left half done so far, if anything. */
+  /** Describes the work that the run has left unfinished so far, if any. */
   readonly unfinished?: string;
   /** The report as text. */
   readonly text: string;

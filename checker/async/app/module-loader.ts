@@ -21,7 +21,7 @@ import {
 import { EsModule, ForeignModule, type ImportedModule } from "./es-module.ts";
 import { getSourceFile, readOutside, type SourceFile } from "./source-file.ts";
 
-/** What a loader's modules see instead of the real process. */
+/** The stand-ins that a loader's modules see instead of the real process. */
 export interface ModuleEnvironment {
   readonly global: Pick<typeof globalThis, "process" | "console" | "Reflect">;
   /** Creates a built-in module, from a name such as `node:fs`. */

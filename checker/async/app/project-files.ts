@@ -1,4 +1,4 @@
-// What package.json and tsconfig.json say about a file.
+// Reads the settings in package.json and tsconfig.json that apply to a file.
 
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";

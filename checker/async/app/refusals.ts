@@ -1,4 +1,4 @@
-// What the sandbox has refused to do for one life of an application, and what follows from that.
+// Records the calls that the sandbox has refused since an application started, and their effects.
 //
 // Packages try things that they can do without, such as running `uname` for telemetry, so a refusal
 // first fails as it would in a locked-down container. If the application then fails too, the cause

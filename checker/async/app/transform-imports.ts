@@ -16,7 +16,7 @@ import type * as Types from "@babel/types";
 import { loadParser } from "../../platform/files.ts";
 import { runOutside } from "../sandbox/host.ts";
 
-/** What a module takes from one other module. */
+/** The imports of a module from one other module. */
 export interface ModuleRequest {
   readonly specifier: string;
   /** The names that it imports or re-exports. */

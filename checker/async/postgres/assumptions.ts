@@ -1,4 +1,4 @@
-// What a verdict on PostgreSQL relies on, and which statements touch each assumption. The text of a
+// Lists the assumptions of a verdict on PostgreSQL, and the statements that touch each. The text of a
 // statement can only hint at that, so the full list is always in the JSON of the result.
 
 /** The start of an application is explored only with `startup: "racing"`. */

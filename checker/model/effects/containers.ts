@@ -199,7 +199,10 @@ class Container implements Part, ProxyHandler<object> {
     else if (isList) this.#length = Math.max(this.#length, Number(name) + 1);
   }
 
-  /** `s.list = own; s.list.push(x)` changes `own`, as it does on a draft. A record is a copy. */
+  /**
+   * Returns the object that takes the writes to an assigned container. After `s.list = own`,
+   * `s.list.push(x)` changes `own`, as it does on a draft. A constant or a record is copied first.
+   */
   #getWritableSource(): Untyped {
     if (this.#writesToSource) return this.#source;
     const isLinked = this.#origin === "assigned" && this.location.holdsOnlyValues;

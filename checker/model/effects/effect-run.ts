@@ -81,6 +81,7 @@ export class EffectRun implements RecordedRun {
     const storedAt = this.#ownObjects.get(object);
     if (storedAt === undefined || Object.isFrozen(object) || this.isStopped || this.hasDeparted)
       return false;
+    // The previous run can tell only if it got as far as the point at which this one stored it.
     const { previous } = this.options;
     if (previous !== undefined && storedAt <= previous.log.length)
       return !previous.#ownObjects.has(object);

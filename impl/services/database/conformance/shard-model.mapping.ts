@@ -1,4 +1,4 @@
-// What a shard of the database must answer, for the keys of a conformance run. It shares no code
+// Models the replies of a shard of the database, for the keys of a conformance run. It shares no code
 // with ../shard.ts. Its locks are in a `lockManager` table, which is compared with
 // specs/transactions/two-phase-locking.ts, while a real shard has indexed locks.
 import type { MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
