@@ -27,8 +27,10 @@ interface Snapshot {
 
 /** What the running effect has stored. */
 const snapshots: Snapshot[] = [];
-/** The lists and maps that it has assigned as a whole. */
-const assignedContainers = new Set<unknown>();
+/** The lists and maps that it has assigned to a draft, each with a copy from that time. */
+let assigned: { readonly container: Untyped; readonly copy: object }[] = [];
+/** The same for the last run that was taken back. A container that comes again is a constant. */
+let assignedBefore: typeof assigned = [];
 let isRunning = false;
 
 export const isEffectRunning = (): boolean => isRunning;
@@ -49,7 +51,7 @@ export const callEffect = (
   REJECTED_WRITE.error = undefined;
   REJECTED_WRITE.redirect = undefined;
   if (snapshots.length !== 0) snapshots.length = 0;
-  if (assignedContainers.size !== 0) assignedContainers.clear();
+  if (assigned.length !== 0) assigned = [];
   isRunning = true;
   let returned: unknown;
   try {
@@ -123,28 +125,48 @@ export const SEARCH_METHODS: ReadonlySet<PropertyKey> = new Set([
 /** The lists and maps that effects are given. They may be edited after they were copied. */
 export const DRAFT_ARRAYS: WeakSet<object> = new WeakSet();
 
+const listItems = (container: object): readonly unknown[] =>
+  Array.isArray(container) ? container : Object.values(container);
+
+const copyItems = (container: object): object =>
+  Array.isArray(container) ? [...container] : { ...container };
+
 /**
- * Copies the records of the state that a list or a map holds, before it is assigned as a whole. Its
- * other elements stay, since it may be a constant of the spec.
+ * Returns the object that a draft is to hold for an assigned list or map. That is the container
+ * itself, unless it is known to be a constant of the spec.
  */
-export const copyElements = (schema: Schema, container: Untyped): void => {
-  if (schema.kind !== "list" && schema.kind !== "map") return;
-  if (!isObject(container)) return;
+export const prepareAssigned = (element: Schema, container: Untyped): Untyped => {
+  if (!isObject(container) || isInterned(container) || DRAFT_ARRAYS.has(container))
+    return container;
+  const isSame = (other: { container: unknown }) => other.container === container;
   // One object in two locations would change together in some drafts, but not in others.
-  if (assignedContainers.has(container)) requestRerun();
-  if (!isInterned(container)) assignedContainers.add(container);
-  const keys = Object.keys(container);
-  // Only a working copy can fill in the missing keys of a partial map.
-  if (schema.kind === "map" && keys.length !== schema.keys.values.length) requestRerun();
-  const element = schema.kind === "list" ? schema.of : schema.values;
-  for (const key of keys) {
-    const value = container[key];
-    if (schema.kind === "map" && element.kind === "list") {
-      if (DRAFT_ARRAYS.has(value)) requestRerun();
-      copyElements(element, value);
-    } else if (holdsStatePart(value)) Reflect.set(container, key, copyOnStore(element, value));
-    else noteStored(value);
+  if (assigned.some(isSame)) requestRerun();
+  // Records of the state are copied now, before they change.
+  if (listItems(container).some(isObject))
+    for (const key of Object.keys(container))
+      if (!holdsStatePart(container[key])) noteStored(container[key]);
+      else Reflect.set(container, key, copyOnStore(element, container[key]));
+  assigned.push({ container, copy: copyItems(container) });
+  return assignedBefore.some(isSame) ? prepareAssigned(element, copyItems(container)) : container;
+};
+
+/**
+ * `s.votes = votes; s.votes.a = true` edits `votes`, which is wrong if that is a constant. This takes
+ * such a run back, and returns whether it did. The next run can then tell a constant.
+ */
+export const undoEditsOfAssigned = (engine: { undo(): void }): boolean => {
+  if (assigned.length === 0) return false;
+  const edited = assigned.filter(
+    (one) => !areSameItems(listItems(one.copy), listItems(one.container)),
+  );
+  if (edited.length === 0) return false;
+  engine.undo();
+  for (const { container, copy } of edited) {
+    if (Array.isArray(container)) container.length = 0;
+    Object.assign(container, copy);
   }
+  assignedBefore = assigned;
+  return true;
 };
 
 /** Whether the value is or contains something that effects edit in place. */

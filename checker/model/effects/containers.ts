@@ -70,14 +70,10 @@ const storePart = (
     given.copiedTo = location;
   copy.run.addOwnObject(value);
   const original = given ?? copy.findRecord(value);
-  if (original)
-    return new Container(copy, location, copy.lostEdits.copy(original, location), origin);
-  return new Container(
-    copy,
-    location,
-    isLiteral(value) ? value : copyMembers(location, value),
-    origin,
-  );
+  let source = value;
+  if (original) source = copy.lostEdits.copy(original, location);
+  else if (!isLiteral(value)) source = copyMembers(location, value);
+  return new Container(copy, location, source, origin);
 };
 
 const requireShape = (location: StateLocation, value: Untyped): void => {

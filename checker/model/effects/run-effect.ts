@@ -4,7 +4,8 @@
 // write. So an effect may run several times. Each run starts from the state before the step.
 //
 // 1. On the draft. For most effects, such as `s.node[n].term++`, this is the only run. The
-//    reference engine skips it, so that this shortcut is tested against the working copy.
+//    reference engine skips it, so that this shortcut is tested against the working copy. It is
+//    made twice if the effect edits a list or a map after assigning it, which may be a constant.
 //
 // 2. On a working copy (working-copy.ts), if the first run threw. A draft stores a record as its
 //    fields, so it rejects the second line here, which would overwrite what `old` refers to:
@@ -43,7 +44,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, ModelAction } from "../definition/model.ts";
 import { BoundError } from "../schema/bounds.ts";
 import type { Untyped } from "../schema/schema.ts";
-import { LostEditError } from "./checked-writes.ts";
+import { LostEditError, undoEditsOfAssigned } from "./checked-writes.ts";
 import { callOnWorkingCopy } from "./containers.ts";
 import { EffectRun, type RunOptions } from "./effect-run.ts";
 import { Replay } from "./replay.ts";
@@ -75,11 +76,14 @@ export const runEffect = <Result>(
   state: unknown,
   args: Arguments,
 ): Result => {
+  if (engine.needsWorkingCopy) return runOnCopies(createRunner(engine, effect, root, state, args));
   try {
-    if (!engine.needsWorkingCopy) return engine.attempt(effect, state, args);
+    const result = engine.attempt(effect, state, args);
+    return undoEditsOfAssigned(engine) ? engine.attempt(effect, state, args) : result;
   } catch (error) {
+    const isFinal = error instanceof BoundError || engine.isFinal?.(error);
     // If the effect itself is at fault, it throws the same error on the copy.
-    if (error instanceof BoundError || engine.isFinal?.(error)) throw error;
+    if (!undoEditsOfAssigned(engine) && isFinal) throw error;
   }
   return runOnCopies(createRunner(engine, effect, root, state, args));
 };

@@ -128,12 +128,8 @@ export class WorkingCopy {
     if (known !== undefined && !mustCopy()) return known;
     const isKept = writesThrough && this.run.isCreatedByEffect(data);
     if (!isKept) noteStored(data);
-    const record = new EditableRecord(
-      this,
-      this.#records.length,
-      location,
-      isKept ? data : { ...data },
-    );
+    const fields = isKept ? data : { ...data };
+    const record = new EditableRecord(this, this.#records.length, location, fields);
     this.#records.push(record);
     this.#recordsByData.set(record.data, record);
     return record;
@@ -143,11 +139,8 @@ export class WorkingCopy {
   createView(record: EditableRecord, value: Untyped): object {
     const { names } = record.location;
     const view = Object.create(getRecordPrototype(names));
-    defineReadOnlyFields(
-      view,
-      names,
-      names.map((name) => value[name]),
-    );
+    const values = names.map((name) => value[name]);
+    defineReadOnlyFields(view, names, values);
     this.#recordsByView.set(view, record);
     return Object.freeze(view);
   }

@@ -18,10 +18,10 @@ import {
 } from "../definition/rival-objects.ts";
 import {
   callEffect,
-  copyElements,
   copyOnStore,
   DRAFT_ARRAYS,
   isLiteral,
+  prepareAssigned,
   requestRerun,
   SEARCH_METHODS,
 } from "../effects/checked-writes.ts";
@@ -58,7 +58,6 @@ export class InPlaceState {
   readonly #root: Untyped;
   /** The draft that effects get for each writable container. */
   readonly #drafts = new WeakMap<object, { readonly place: Place; readonly draft: Untyped }>();
-  readonly #proxies = new WeakSet<object>();
   /** Validates what the running effect has written. */
   #checks: [place: Place, check: () => void][] = [];
   /** What the latest effect has overwritten. */
@@ -109,10 +108,6 @@ export class InPlaceState {
     undo: () => this.#log.undo(),
   };
 
-  #checkAfterEffect(place: Place, check: () => void): void {
-    this.#checks.push([place, check]);
-  }
-
   /** Whether the effect writes something else if it sees rivals (see rival-objects.ts). */
   #mayDependOnIdentity(action: ModelAction, rivals: RivalObjects, args: Arguments): boolean {
     const listWrites = (view: View) => {
@@ -155,7 +150,6 @@ export class InPlaceState {
       ? this.#handleList(location, place)
       : this.#handleParts(location, place);
     const proxy = new Proxy(place.container, { ...handler, preventExtensions: requestRerun });
-    this.#proxies.add(proxy);
     if (!location.isRecord) DRAFT_ARRAYS.add(proxy);
     return proxy;
   }
@@ -167,17 +161,16 @@ export class InPlaceState {
       const part = location.at(name);
       if (part === undefined) return rejectWrite(location.createWriteError(name));
       // A working copy assigns a record, a map or a set part by part, and moves a list as a copy.
-      if (!part.isValue && (!part.isList || this.#proxies.has(value))) requestRerun();
+      if (!part.isValue && (!part.isList || DRAFT_ARRAYS.has(value))) requestRerun();
       this.#log.remember(place, name);
       if (part.isValue && typeof value !== "object" && isValueOf(part.schema, value)) {
         container[name] = value;
         return true;
       }
-      copyElements(part.schema, value);
-      container[name] = part.isValue ? copyOnStore(part.schema, value) : value;
-      this.#checkAfterEffect(place, () => {
-        container[name] = validateChange(part, container[name]);
-      });
+      container[name] = part.isValue
+        ? copyOnStore(part.schema, value)
+        : prepareAssigned((part.schema as ListSchema).of, value);
+      this.#checks.push([place, () => (container[name] = validateChange(part, container[name]))]);
       return true;
     };
     return {
@@ -206,11 +199,12 @@ export class InPlaceState {
     /** A doubtful write is often undone: `pop` deletes the last element, then shortens the list. */
     const checkLater = (list: unknown[], index: number) => {
       const shiftsBefore = shifts;
-      this.#checkAfterEffect(place, () => {
+      const check = () => {
         const now = index - (shifts - shiftsBefore);
         const isValid = now < 0 || now >= list.length || isValueOf(schema.of, list[now]);
         if (!isValid || list.length > schema.atMost) validateChange(location, list);
-      });
+      };
+      this.#checks.push([place, check]);
     };
     /** The built-in method would move each remaining element through the proxy. */
     const shift = (receiver: Untyped): unknown => {

@@ -1,9 +1,8 @@
 // The view and draft of a list, or of a map of immutable values. A view is a frozen array. A draft
 // is a real array, loaded when an effect first uses it and written back when the effect ends.
-import { isInterned } from "../../../../../specs/language/intern.ts";
 import {
-  copyElements,
   DRAFT_ARRAYS,
+  prepareAssigned,
   requestRerun,
 } from "../../../../model/effects/checked-writes.ts";
 import { rerunOnImmer } from "../../../../model/effects/libraries.ts";
@@ -38,9 +37,6 @@ export const discardArrays = (): void => {
   LOADED_ARRAYS.length = 0;
 };
 
-/** The arrays that belong to a draft. Assigning one of them elsewhere would create an alias. */
-const OWNED_ARRAYS = new WeakSet<object>();
-
 /** Views of arrays with at most this many bits are cached in a flat table, others in a map. */
 const MAX_TABLE_BITS = 12;
 const MAX_CACHED_ARRAYS = 65_536;
@@ -51,11 +47,9 @@ const defineArrayClasses = (
   maxTableBits: number,
   maxCached: number,
   loaded: LoadedArray[],
-  owned: WeakSet<object>,
   drafts: WeakSet<object>,
   rerun: typeof requestRerun,
   guardFromImmer: typeof rerunOnImmer,
-  isShareable: typeof isInterned,
 ) => {
   class ArrayView {
     #codec: ArrayCodec;
@@ -103,7 +97,6 @@ const defineArrayClasses = (
       this.#codec = codec;
       this.#own = guardFromImmer(codec.empty());
       this.#array = this.#own;
-      owned.add(this.#own);
       drafts.add(this.#own);
     }
     read(): ArrayValue {
@@ -116,31 +109,21 @@ const defineArrayClasses = (
     }
     assign(value: ArrayValue): void {
       if (value === this.#array && this.#isLoaded) return;
-      if (typeof value !== "object" || value === null || owned.has(value)) rerun();
+      // An array of another draft would be in two locations.
+      if (typeof value !== "object" || value === null || drafts.has(value)) rerun();
       if (!this.#codec.hasShapeOf(value)) rerun();
       if (!this.#isLoaded) loaded.push(this);
       this.#isLoaded = true;
-      this.#release();
       this.#array = value;
-      if (isShareable(value)) return;
-      this.#codec.prepareAssigned(value);
-      owned.add(value);
-      drafts.add(value);
+      this.#codec.addMethods(value);
     }
     writeBack(): void {
-      this.#isLoaded = false;
-      try {
-        this.#codec.store(this.#array);
-      } finally {
-        this.#release();
-      }
+      const array = this.#array;
+      this.discard();
+      this.#codec.store(array);
     }
     discard(): void {
       this.#isLoaded = false;
-      this.#release();
-    }
-    #release(): void {
-      if (this.#array !== this.#own) owned.delete(this.#array);
       this.#array = this.#own;
     }
   }
@@ -168,11 +151,9 @@ export const createArrayAccessors = (
     MAX_TABLE_BITS,
     MAX_CACHED_ARRAYS,
     LOADED_ARRAYS,
-    OWNED_ARRAYS,
     DRAFT_ARRAYS,
     requestRerun,
     rerunOnImmer,
-    isInterned,
   );
   const isLazy =
     store === tracingStore || store === tracingBeforeStore || store.readsElementsLazily;
@@ -180,14 +161,10 @@ export const createArrayAccessors = (
   const view = isTraced ? new TracedArrayView(codec) : new ArrayView(codec);
   const tracedCodec = isTraced ? new TracedArrayCodec(part, store) : undefined;
   const plainDraft = new ArrayDraft(tracedCodec ?? codec);
-  if (!hasObjectValues(element)) return { view, draft: plainDraft as ArrayAccessor };
-  const draft: ArrayAccessor = {
-    read: () => withInternedElements(plainDraft.read(), element),
-    assign: (value) => {
-      copyElements(schema, value);
-      plainDraft.assign(unwrapElements(value as ArrayValue));
-    },
-  };
+  const assign = (value: unknown) =>
+    plainDraft.assign(prepareAssigned(element, unwrapElements(value)));
+  if (!hasObjectValues(element)) return { view, draft: { read: () => plainDraft.read(), assign } };
+  const draft = { read: () => withInternedElements(plainDraft.read(), element), assign };
   if (store !== tracingStore || tracedCodec === undefined) return { view, draft };
   // An effect that assigns the whole map replaces the codec's array.
   const isInDraft = (key: string) =>

@@ -58,7 +58,7 @@ export class ArrayCodec {
     return Boolean(length) || (this.keys ? Object.keys(value) : value).length === items.length;
   }
   /** Gives an assigned partial map the methods that the effect may go on to call. */
-  prepareAssigned(value: ArrayValue): void {
+  addMethods(value: ArrayValue): void {
     const { schema } = this.part;
     if (schema.kind !== "map" || schema.values.kind !== "optional") return;
     if (!("has" in value) && Object.isExtensible(value)) addMapMethods(value);

@@ -1,0 +1,102 @@
+// An effect assigns a constant to a list or a map, and then edits the state. Every engine must leave
+// the constant as it was.
+import { describe, expect, test } from "vitest";
+import { check } from "../../../../checker/index.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
+import { buildState } from "../../../../checker/model/state/build-state.ts";
+import {
+  boolean,
+  instance,
+  listOf,
+  mapOf,
+  oneOf,
+  partialMapOf,
+  range,
+  record,
+  spec,
+} from "../../../../specs/language/index.ts";
+
+const Count = range(0, 3);
+const Key = oneOf("a", "b");
+const Row = record({ n: Count });
+const Counts = listOf(Count, { atMost: 3 });
+
+const cases: Record<string, [type: Untyped, constant: object, edit: (value: Untyped) => unknown]> =
+  {
+    "an entry of a map": [mapOf(Key, Count), { a: 0, b: 0 }, (map) => map.a++],
+    "an entry of a map with numbers as keys": [
+      mapOf(range(0, 1), Count),
+      [0, 0],
+      (map) => map[1]++,
+    ],
+    "a key of a partial map": [partialMapOf(Key, Count), { a: 1, b: 1 }, (map) => (map.a = null)],
+    "a row of a partial map": [
+      partialMapOf(Key, Row),
+      { a: { n: 0 }, b: null },
+      (map) => (map.b = { n: 1 }),
+    ],
+    "a key that is deleted": [partialMapOf(range(0, 1), Count), [1, 1], (map) => delete map[0]],
+    "the end of a list": [Counts, [1], (list) => list.push(2)],
+    "the front of a list": [Counts, [1, 2, 3], (list) => list.shift()],
+    "the order of a list of rows": [
+      listOf(Row, { atMost: 2 }),
+      [{ n: 0 }, { n: 1 }],
+      (list) => list.reverse(),
+    ],
+    "a list in a map": [mapOf(Key, Counts), { a: [], b: [1] }, (map) => map.a.push(2)],
+  };
+
+describe.each(Object.entries(cases))("an edit of %s", (_, [type, original, edit]) => {
+  const edited = structuredClone(original);
+  edit(edited);
+
+  const createSubject = () => {
+    const constant = structuredClone(original);
+    const define = () =>
+      spec({
+        name: "reset",
+        state: { value: type, isDone: boolean, isConstantKept: boolean },
+        init: {
+          value: type.kind === "map" ? (key: never) => original[key] : original,
+          isDone: false,
+          isConstantKept: true,
+        },
+        actions: {
+          reset: {
+            effect: (s: Untyped) => {
+              s.value = constant;
+              edit(s.value);
+              s.isConstantKept = JSON.stringify(constant) === JSON.stringify(original);
+              s.isDone = true;
+            },
+          },
+        },
+        invariants: {
+          isEdited: (s: Untyped) => !s.isDone || JSON.stringify(s.value) === JSON.stringify(edited),
+          isConstantKept: (s: Untyped) => s.isConstantKept,
+        },
+      } as Untyped);
+    return { constant, subject: instance(define, {}) };
+  };
+
+  test.for(["compiled", "reference", "symbolic"] as const)(
+    "leaves an assigned constant unchanged in the %s engine",
+    async (engine) => {
+      const { constant, subject } = createSubject();
+      const { verdict, message } = await check(subject, { engine });
+      expect([verdict, constant], message).toEqual(["verified", original]);
+    },
+  );
+
+  test("leaves an assigned constant unchanged in lockstep", () => {
+    const { constant, subject } = createSubject();
+    const model = buildModel(subject);
+    const state = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+    for (let step = 0; step < 2; step++) state.apply(model.actions[0], {});
+    const expected = { value: edited, isDone: true, isConstantKept: true };
+    expect(JSON.stringify(state.snapshot())).toBe(JSON.stringify(expected));
+    expect(constant).toEqual(original);
+  });
+});
