@@ -56,7 +56,13 @@ export const CHAINS: Readonly<Record<string, ChainEntry>> = {
   paxos: { instances: inSpec("paxos-roles", "crashes") },
   "cas-paxos": { instances: inSpec("cas-paxos-open", "deletes") },
   "quorum-store": {
-    instances: inSpec("quorum-cas", "refined-majorities", "refined-read-one"),
+    instances: inSpec(
+      "quorum-cas",
+      "refined-majorities",
+      "refined-read-one",
+      "swaps",
+      "overtaking",
+    ),
     weakerMode: {
       constant: "writeBack",
       value: false,

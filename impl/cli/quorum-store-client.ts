@@ -41,7 +41,13 @@ export const putCommand = async (
     ...(flags.write === undefined ? {} : { w: flags.write }),
   };
   const answer = await sendRequest<QuorumStore>({ core: store, command, isResult, isBound }, flags);
-  if (answer.type === "written" && answer.minRead !== undefined && !flags.json)
+  // Most scripts that choose a small quorum never call `cas`, so only a person is told.
+  if (
+    answer.type === "written" &&
+    answer.minRead !== undefined &&
+    !flags.json &&
+    process.stderr.isTTY
+  )
     process.stderr.write(
       `quorate: so few nodes are known to have this write that a cas may miss it and erase it; give a cas on this key --r ${answer.minRead}, or leave out --write\n`,
     );

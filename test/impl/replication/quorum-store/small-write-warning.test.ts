@@ -49,6 +49,11 @@ test("clients warn of a cas that may miss a write with a small w, and of no othe
   vi.spyOn(process.stdout, "write").mockReturnValue(true);
   const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   const at = formatAddress(toAddresses([peers.a])[0]);
+  const { isTTY } = process.stderr;
+  onTestFinished(() => void Object.assign(process.stderr, { isTTY }));
+  process.stderr.isTTY = false;
+  expect(await putCommand(["k", "x"], { at, write: 1 })).toBe(0);
+  process.stderr.isTTY = true;
   expect(await putCommand(["k", "x"], { at, write: 2 })).toBe(0);
   expect(await putCommand(["k", "x"], { at, write: 1 })).toBe(0);
   expect(stderr.mock.calls).toEqual([[expect.stringContaining("give a cas on this key --r 3")]]);
