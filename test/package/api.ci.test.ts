@@ -28,7 +28,6 @@ const combinedEntry = entries
   .join("\n");
 
 beforeAll(() => {
-  // Not the cached build: below node_modules, the compiler writes other import paths for some types.
   buildCopy(folder);
   writeFileSync(join(folder, "api.d.ts"), combinedEntry);
   const compilerOptions = {
