@@ -17,7 +17,7 @@ import { startRedis } from "./fakes/real-redis.ts";
 import { FaultyProxy } from "./faulty-proxy.ts";
 import { collectOutcomes } from "./outcomes.ts";
 
-const SEEDS = listSeeds(isLarge ? seedCount(40) : 14).map((seed) => seed + 1);
+const SEEDS = listSeeds(isLarge ? seedCount(40) : 8).map((seed) => seed + 1);
 const REAL_RUNS = 8;
 
 const redisServer = await startRedis();

@@ -19,7 +19,7 @@ export interface LockstepCase {
   readonly neverTaken?: readonly string[];
   /** Fields of the spec that no node has, so that there is nothing to compare them with. */
   readonly specOnlyFields?: readonly string[];
-  /** The steps of each run in `npm test`. Lower it for a plan with many setups. */
+  /** The steps of each run in short-runs.ci.test.ts. Lower it for a plan with many setups. */
   readonly shortRunSteps?: number;
 }
 

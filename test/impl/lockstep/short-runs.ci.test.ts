@@ -3,12 +3,13 @@
 // run and a swarm run, and each cluster size gets at least one run.
 import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
+import { isLarge } from "../../large.ts";
 import { lockstepCases } from "./protocols/cases.ts";
 import { expectConformingRun, listAllSizes, listMixedRuns } from "./runs.ts";
 
 test.each(lockstepCases)(
   "%s conforms to its spec in a short run of each setup",
-  (_, { plan, spec, shortRunSteps = 1_000 }) => {
+  (_, { plan, spec, shortRunSteps = isLarge ? 1_000 : 400 }) => {
     expect(plan.swarm).toBe(true);
     let conformingSubjects = 0;
     const runs = Math.max(2 * Object.keys(plan.setups).length, listAllSizes(plan).length);

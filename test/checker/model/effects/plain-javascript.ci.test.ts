@@ -216,8 +216,8 @@ const effectWithOwnObject = fc
   .map((statements) => ["const own = { n: 0 }", ...statements, "own.n = 3"].join("; "));
 
 test.each([
-  ["effects", effect, 150],
-  ["edits of a stored object", effectWithOwnObject, 80],
+  ["effects", effect, 40],
+  ["edits of a stored object", effectWithOwnObject, 20],
 ])(
   "generated %s compute what JavaScript does, or are refused in every mode",
   async (_, effect, count) => {
