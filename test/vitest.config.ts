@@ -1,3 +1,5 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { boundImports } from "./bound-imports.ts";
 import { isLarge } from "./large.ts";
@@ -21,6 +23,7 @@ const isolated = [
   "test/checker/cli/**",
   "test/checker/engines/compiled/threads/workers/**",
   "test/checker/follow/**",
+  "test/checker/search/checkpoint/released.ci.test.ts",
   "test/impl/cli/**",
   "test/impl/processes/**",
   "test/impl/runtime/simulator-server-agreement.ci.test.ts",
@@ -30,15 +33,41 @@ const isolated = [
   "test/package/**",
 ];
 
+/**
+ * Most fast tests in these folders take less time than starting a process, and do not disturb each
+ * other. So they share one, except for those that replace modules or the platform.
+ */
+const RUNTIME_FOLDERS = ["impl/cli", "impl/runtime/server", "impl/runtime/tcp", "impl/runtime/wal"];
+const RUNTIME_EXCEPTIONS = ["large-records.test.ts", "lock.test.ts", "platforms.test.ts"];
+
+const listRuntimeTests = (folder: string): string[] =>
+  readdirSync(join(import.meta.dirname, folder))
+    .filter((name) => /(?<!\.ci|\.large)\.test\.ts$/.test(name))
+    .filter((name) => !RUNTIME_EXCEPTIONS.includes(name))
+    .map((name) => `test/${folder}/${name}`);
+
+const runtimeTests = isLarge || speed === "slow" ? [] : RUNTIME_FOLDERS.flatMap(listRuntimeTests);
+
 /** These tests run nodes on a virtual clock, network and disk. */
 const VIRTUAL_FOLDER = "test/impl/services/cluster";
+
+/** Most code here, including PGlite's, has finished before optimising it would pay off. */
+const LATE_OPTIMISATION = ["--interrupt-budget=1000000", "--wasm-tiering-budget=100000000"];
 
 const execArgv = [
   // Searches make many objects that die young.
   "--max-semi-space-size=64",
-  // Most searches here end before V8 has optimised their code. Later versions of V8 lack this flag.
-  ...(!isLarge && process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
+  // Later versions of V8 lack the first of these flags.
+  ...(!isLarge && process.versions.node.startsWith("20.") ? LATE_OPTIMISATION : []),
 ];
+
+/**
+ * Node 20 parses extra certificates whenever it starts, and the tests start hundreds of processes.
+ * Outside the long suite only npm needs them, and package/install.ts gives them back to it.
+ */
+const env = isLarge
+  ? {}
+  : { NODE_EXTRA_CA_CERTS: "", REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? "" };
 
 /** The tests of the selected tier that match an entry of `isolated`. */
 const selectTests = (pattern: string): string[] => {
@@ -53,6 +82,9 @@ export default defineConfig({
     environment: "node",
     pool: "forks",
     execArgv,
+    env,
+    // Without this cache, each project of each tier would compile the same sources again.
+    experimental: { fsModuleCache: true, fsModuleCachePath: "node_modules/.cache/vitest" },
     globalSetup: "test/build.setup.ts",
     setupFiles: ["test/seed.setup.ts", ...(process.env.TEST_COSTS ? ["test/cost.setup.ts"] : [])],
     // The timeout only ends a hang. No test should fail because the machine is busy.
@@ -76,7 +108,17 @@ export default defineConfig({
         test: {
           name: "isolated",
           include: isolated.flatMap(selectTests),
-          exclude: otherTiers,
+          exclude: [...runtimeTests, ...otherTiers],
+          maxWorkers: 2,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "runtime",
+          include: runtimeTests,
+          isolate: false,
+          restoreMocks: true,
           maxWorkers: 2,
         },
       },

@@ -14,6 +14,12 @@ const environment = Object.fromEntries(
   ),
 );
 
+// vitest.config.ts hides the extra certificates, which npm may need to reach its registry.
+const npmEnvironment = {
+  ...environment,
+  NODE_EXTRA_CA_CERTS: process.env.REGISTRY_CA_CERTS ?? process.env.NODE_EXTRA_CA_CERTS,
+};
+
 export interface CommandResult {
   readonly status: number | null;
   readonly output: string;
@@ -22,7 +28,7 @@ export interface CommandResult {
 export const run = (folder: string, command: string, ...args: readonly string[]): CommandResult => {
   const { status, stdout, stderr, error } = spawnSync(command, args, {
     cwd: folder,
-    env: environment,
+    env: command === "npm" ? npmEnvironment : environment,
     encoding: "utf8",
   });
   if (error) throw error;
@@ -68,6 +74,7 @@ export const installPackage = (): Installation => {
   return { folder, project, package: join(project, "node_modules/quorate") };
 };
 
-/** This repository's compiler and test runner stand in for the user's. */
+/** This repository's compiler and test runners stand in for the user's. */
 export const tsc = join(root, "node_modules/.bin/tsc");
+export const jest = join(root, "node_modules/jest/bin/jest.js");
 export const vitest = join(root, "node_modules/vitest/vitest.mjs");

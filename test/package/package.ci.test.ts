@@ -13,7 +13,7 @@ import { dirname, join, resolve } from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Installation, installPackage, run, tsc, vitest } from "./install.ts";
+import { type Installation, installPackage, jest, run, tsc, vitest } from "./install.ts";
 import { legacyRows } from "./legacy-table.ts";
 import { publishedSpec, userOfSpec } from "./published-spec.ts";
 import { brokenSpec, misspeltSpec, mySpec, script, testFile, tsconfig } from "./user-project.ts";
@@ -196,26 +196,12 @@ test("quorate check works in a CommonJS project", () => {
 test.each(["vmThreads", "vmForks", "jest"])("check works under %s", (runner) => {
   write("realm.test.js", testFile);
   const command =
-    runner === "jest" ? installJest() : [vitest, "run", "--globals", "--pool", runner];
+    runner === "jest"
+      ? ["--experimental-vm-modules", jest]
+      : [vitest, "run", "--globals", "--pool", runner];
   const { status, output } = run(installation.project, process.execPath, ...command);
   expect(status, output).toBe(0);
 });
-
-const installJest = (): string[] => {
-  run(
-    installation.project,
-    "npm",
-    "install",
-    "--prefer-offline",
-    "--no-audit",
-    "--no-fund",
-    "jest",
-  );
-  return [
-    "--experimental-vm-modules",
-    join(installation.project, "node_modules", "jest", "bin", "jest.js"),
-  ];
-};
 
 test("check works in a JavaScript script", () => {
   write("script.mjs", script);

@@ -10,6 +10,7 @@ import { findTargets } from "../../../checker/cli/targets/find-targets.ts";
 import { createTargetSources } from "../../../checker/cli/targets/target-sources.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCli } from "./run-cli.ts";
 import { runCliProcess } from "./spawn-cli.ts";
 
 const SPECS = `import { instance, range, spec } from "quorate";
@@ -58,7 +59,7 @@ test.for([
   ["mutants shop/small --auto", 1, /s\.stock < \(1 << 1\) - 1/],
   ["list catalogue", 0, /catalogue\/outbox/],
 ] as const)("quorate %s exits with %i", async ([command, expected, output]) => {
-  const { status, stdout, stderr } = await runCliProcess(createProject(), ...command.split(" "));
+  const { status, stdout, stderr } = await runCli(createProject(), ...command.split(" "));
   expect(stdout + stderr).toMatch(output);
   expect(status).toBe(expected);
 });
@@ -98,7 +99,7 @@ test("replay finds the project's spec after its file was renamed", async () => {
 
 test("every target in the list of the catalogue selects that instance", async () => {
   const cwd = temporaryFolder();
-  const { stdout } = await runCliProcess(cwd, "list", "catalogue", "--json");
+  const { stdout } = await runCli(cwd, "list", "catalogue", "--json");
   const listed = stdout
     .trim()
     .split("\n")

@@ -2,6 +2,7 @@
 // process gets the state and `me`, the process itself, whose connection is `me.db`. The part keeps
 // its bookkeeping in fields named `_internal`. `checkWithAllEngines` also requires that the
 // checker's engines agree.
+import assert from "node:assert";
 import { expect, test } from "vitest";
 import { check, replay, resultText, walk } from "../../../checker/index.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
@@ -114,8 +115,9 @@ test.each([
   ["optional", optional(Row)],
 ])("editing a selected %s row writes nothing", async (_, row) => {
   const effect = (_: Untyped, me: Untyped) => {
+    // Each check inspects all that an effect captures. With `expect`, that would be all of Vitest.
     for (const read of ["peek", "select", "selectForUpdate", "select"])
-      expect(me.db[read]("rows", "x").inner.n++).toBe(0);
+      assert.strictEqual(me.db[read]("rows", "x").inner.n++, 0);
   };
   const of = declareTellers(
     { edit: { guard, effect }, commit },

@@ -1,11 +1,12 @@
 // SQL that does not do what a scenario expects must not pass silently.
-import { PGlite } from "@electric-sql/pglite";
+import type { PGlite } from "@electric-sql/pglite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { explore, remotePGlite } from "../../../../checker/async/index.ts";
+import { createPGlite } from "../../../support/pglite.ts";
 
 let pglite: PGlite;
 beforeAll(async () => {
-  pglite = await PGlite.create();
+  pglite = await createPGlite();
 });
 afterAll(() => pglite.close());
 

@@ -1,7 +1,7 @@
 // Tests `remotePGlite`, which gives a scenario real SQL on an in-process PostgreSQL. PGlite has one
 // connection, so `overlap` says whether a second transaction waits or is an error. `findRefusal`
 // expects a check to end with an error, and returns its message.
-import { PGlite } from "@electric-sql/pglite";
+import type { PGlite } from "@electric-sql/pglite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type ExploreOptions,
@@ -10,11 +10,12 @@ import {
   type SqlPool,
   type SqlQueryable,
 } from "../../../../checker/async/index.ts";
+import { createPGlite } from "../../../support/pglite.ts";
 import { findRefusal } from "./run-once.ts";
 
 let pglite: PGlite;
 beforeAll(async () => {
-  pglite = await PGlite.create();
+  pglite = await createPGlite();
 });
 afterAll(() => pglite.close());
 

@@ -5,7 +5,6 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { PGlite } from "@electric-sql/pglite";
 import fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -19,6 +18,7 @@ import {
   type SqlResult,
 } from "../../../../checker/async/index.ts";
 import { isLarge, seedCount } from "../../../large.ts";
+import { createPGlite } from "../../../support/pglite.ts";
 import {
   type Action,
   ANOMALIES,
@@ -284,7 +284,7 @@ test("SQL on PGlite gives the results and errors of a pool of pg", async () => {
     await record(pool.query("SELECT * FROM orders ORDER BY id"));
     return results;
   };
-  const [pool, pglite] = [new pg.Pool(postgres!.config), await PGlite.create()];
+  const [pool, pglite] = [new pg.Pool(postgres!.config), await createPGlite()];
   onTestFinished(async () => void (await Promise.all([pool.end(), pglite.close()])));
   await pool.query(setup);
   const expected = await run(pool as unknown as SqlPool);

@@ -13,7 +13,7 @@ import { built, builtCommand } from "../../../build.setup.ts";
 import { expectGolden } from "../../../golden.ts";
 import { isInstance } from "../../../support/is-instance.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
-import { runCliProcess } from "../../cli/spawn-cli.ts";
+import { runCli } from "../../cli/run-cli.ts";
 
 const stored = join(import.meta.dirname, "stored");
 
@@ -26,7 +26,7 @@ const createProject = (release = "1d859d69") => {
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
   cpSync(join(stored, release), join(cwd, "saved"), { recursive: true });
   const check = async (target: string) => {
-    const { stdout } = await runCliProcess(
+    const { stdout } = await runCli(
       cwd,
       "check",
       target,
@@ -66,7 +66,7 @@ test.for(["outbox/fixed", "./shop.mjs#till"])(
   async (target) => {
     const { cwd } = createProject();
     const check = async (...flags: string[]) =>
-      JSON.parse((await runCliProcess(cwd, "check", target, "--json", ...flags)).stdout);
+      JSON.parse((await runCli(cwd, "check", target, "--json", ...flags)).stdout);
     const { verdict, states, generated } = await check();
     expect(await check("--checkpoint", "saved")).toMatchObject({
       verdict,
@@ -88,7 +88,7 @@ test("a released checkpoint of a corrected program restarts once, and says why",
 // This spec uses an id as a boolean. The release accepted that, but it is now an error.
 test("a released checkpoint that verified a truth test of an id resumes to an error", async () => {
   const args = ["check", "./late-owner.mjs", "--checkpoint", "saved", "--json"];
-  const { stdout } = await runCliProcess(createProject().cwd, ...args);
+  const { stdout } = await runCli(createProject().cwd, ...args);
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: "error",
     message: expect.stringContaining("is used as a truth value"),
@@ -98,7 +98,7 @@ test("a released checkpoint that verified a truth test of an id resumes to an er
 
 test("a released checkpoint that counted equal messages once leads to the violation", async () => {
   const args = ["check", "./late-payout.mjs", "--checkpoint", "saved", "--json"];
-  const { stdout } = await runCliProcess(createProject("11b5da1a").cwd, ...args);
+  const { stdout } = await runCli(createProject("11b5da1a").cwd, ...args);
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: "violated",
     checkpoint: { restarted: expect.stringContaining("now behaves differently") },

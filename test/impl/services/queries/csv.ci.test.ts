@@ -1,15 +1,15 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { PGlite } from "@electric-sql/pglite";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parseCsv } from "../../../../impl/services/queries/csv.ts";
 import { loadRows } from "../../../../impl/services/queries/load-rows.ts";
 import type { Table } from "../../../../impl/services/queries/table.ts";
+import { createPGlite } from "../../../support/pglite.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 test("loadRows warns if a CSV file lacks a declared column", async () => {
   const folder = temporaryFolder();
-  const database = new PGlite();
+  const database = await createPGlite();
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   onTestFinished(() => database.close());

@@ -1,19 +1,20 @@
 // A query over tables that are split across sites must return the same rows as in one PostgreSQL
 // database, with each strategy for moving rows between sites. Sites receive their parts of a query
 // as SQL, so parsed queries must also print back to equivalent text.
-import { PGlite } from "@electric-sql/pglite";
+import type { PGlite } from "@electric-sql/pglite";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseQuery } from "../../../../impl/services/queries/analyze-query.ts";
 import { type OpenTables, openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { createColumnRef, formatSql } from "../../../../impl/services/queries/syntax.ts";
 import { isLarge, seedCount } from "../../../large.ts";
+import { createPGlite } from "../../../support/pglite.ts";
 import { anyExpression, anyQuery } from "./any-query.ts";
 
 let database: PGlite;
 let tables: OpenTables;
 beforeAll(async () => {
-  database = await PGlite.create();
+  database = await createPGlite();
 
   // The reference tables. The nine rows of t have every pair of true, false and null in a and b,
   // and two of its columns are named after SQL keywords.
