@@ -6,6 +6,9 @@ import { getMessageSchema, isScalar, type Schema, type Untyped } from "../schema
 import { matchesSchema } from "../schema/type-check.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
 
+/** Copying a larger domain into a set costs more than the faster lookups save. */
+const MAX_COPIED_VALUES = 1_000;
+
 type Matcher = (input: Untyped) => boolean;
 
 /**
@@ -17,7 +20,7 @@ export const createInitMatcher = (variables: Variables): Matcher =>
   createRecordMatcher(getVariableSchemas(variables));
 
 const createMatcher = (schema: Schema): Matcher => {
-  if (isScalar(schema)) {
+  if (isScalar(schema) && schema.values.length <= MAX_COPIED_VALUES) {
     const values = new Set(schema.values);
     return (input) => values.has(input) || matchesSchema(schema, input);
   }
