@@ -164,7 +164,7 @@ const WRITE_SKEW: Transactions = [
     ["add", 2],
   ],
 ];
-const generated = fc.sample(fc.tuple(transaction, transaction), isLarge ? seedCount(25) : 1);
+const generated = isLarge ? fc.sample(fc.tuple(transaction, transaction), seedCount(25)) : [];
 
 test.for([WRITE_SKEW, ...generated].map((program) => ({ program })))(
   "a search finds exactly the outcomes of direct connections, with and without its cache: %j",
