@@ -180,7 +180,7 @@ test("generated effects compute what JavaScript does, and at most 2% are refused
     try {
       next = applyAction(model, model.actions[0], start, {});
     } catch (error) {
-      expect(String(error), body).toMatch(/equal\(a, b\)|after it has stored it/);
+      expect(String(error), body).toMatch(/equal\(a, b\)|after it has (stored|moved) it/);
       refused.push(body);
       continue;
     }

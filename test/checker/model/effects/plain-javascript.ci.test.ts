@@ -186,11 +186,18 @@ const statement = fc.oneof(
 );
 const effect = fc
   .tuple(place, comparable, fc.array(statement, { minLength: 1, maxLength: 5, size: "max" }))
-  .map(([held, other, statements]) =>
-    [`const held = ${held}, own = { n: 2 }, wereSame = same(s.a, ${other})`, ...statements]
-      .join("; ")
-      .replaceAll("copy(own)", "{ ...own }"),
-  );
+  .map(([held, other, statements]) => {
+    const declarations = `const held = ${held}, own = { n: 2 }, wereSame = same(s.a, ${other})`;
+    const body = [declarations, ...statements].join("; ").replaceAll("copy(own)", "{ ...own }");
+    // A record that is stored in its own list or entry stays the same object, as in JavaScript.
+    return body.replaceAll(
+      /(s\.list\.push\(|s\.list = \[|s\.cache = \[)copy\(([^)]+)\)/g,
+      (text, store, stored) => {
+        const home = store.startsWith("s.list") ? "s.list[0]" : "s.cache[0]";
+        return (stored === "held" ? held : stored) === home ? store + stored : text;
+      },
+    );
+  });
 
 /** These store an object and edit it afterwards. No copy is marked, so it is plain JavaScript. */
 const effectWithOwnObject = fc
