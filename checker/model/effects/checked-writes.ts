@@ -133,11 +133,12 @@ const copyItems = (container: object): object =>
 
 /**
  * Returns the object that a draft is to hold for an assigned list or map. That is the container
- * itself, unless it is known to be a constant of the spec.
+ * itself, unless it is frozen or known to be a constant of the spec.
  */
 export const prepareAssigned = (element: Schema, container: Untyped): Untyped => {
   if (!isObject(container) || isInterned(container) || DRAFT_ARRAYS.has(container))
     return container;
+  if (Object.isFrozen(container)) return prepareAssigned(element, copyItems(container));
   const isSame = (other: { container: unknown }) => other.container === container;
   // One object in two locations would change together in some drafts, but not in others.
   if (assigned.some(isSame)) requestRerun();

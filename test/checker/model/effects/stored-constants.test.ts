@@ -48,12 +48,18 @@ const cases: Record<string, [type: Untyped, constant: object, edit: (value: Unty
     "a list in a map": [mapOf(Key, Counts), { a: [], b: [1] }, (map) => map.a.push(2)],
   };
 
-describe.each(Object.entries(cases))("an edit of %s", (_, [type, original, edit]) => {
+const variants = Object.entries(cases).flatMap(([name, parts]) => [
+  [name, parts, false] as const,
+  [`${name} that is frozen`, parts, true] as const,
+]);
+
+describe.each(variants)("an edit of %s", (_, [type, original, edit], isFrozen) => {
   const edited = structuredClone(original);
   edit(edited);
 
   const createSubject = () => {
     const constant = structuredClone(original);
+    if (isFrozen) Object.freeze(constant);
     const define = () =>
       spec({
         name: "reset",
@@ -99,4 +105,27 @@ describe.each(Object.entries(cases))("an edit of %s", (_, [type, original, edit]
     expect(JSON.stringify(state.snapshot())).toBe(JSON.stringify(expected));
     expect(constant).toEqual(original);
   });
+});
+
+test("an effect that assigns frozen rows and reads them needs no second run", () => {
+  const rows = Object.freeze([{ n: 1 }]);
+  let runs = 0;
+  const effect = (s: Untyped) => {
+    runs++;
+    s.a = rows;
+    s.b = rows;
+    s.isSame = s.a[0] === s.b[0];
+  };
+  const Rows = listOf(Row, { atMost: 1 });
+  const define = () =>
+    spec({
+      name: "rows",
+      state: { a: Rows, b: Rows, isSame: boolean },
+      init: { a: [], b: [], isSame: false },
+      actions: { reset: { effect } },
+    });
+  const model = buildModel(instance(define, {}));
+  const state = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+  state.apply(model.actions[0], {});
+  expect([runs, state.state.isSame]).toEqual([1, true]);
 });
