@@ -15,6 +15,7 @@ import {
   ROWS,
 } from "../../../../../../checker/engines/compiled/kernel/wasm/memory-layout.ts";
 import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/wasm/step-records.ts";
+import { CostMeter } from "../../../../../../checker/engines/compiled/memo/cost-meter.ts";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
@@ -251,5 +252,23 @@ test.for(["invariants", "steps"])(
     const { summary } = runAndSummarize(model, BATCHED.batched);
     expect(summary.status).toBe("violated");
     expect(summary).toEqual(runAndSummarize(model, UNCOMPARED).summary);
+  },
+);
+
+test.for(["invariants", "steps"])(
+  "a large memo under %s is kept only while learning it is cheap, and the search is the same",
+  (kind) => {
+    const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 240_241 } }, {}, 400);
+    const share = vi.spyOn(CostMeter.prototype, "learningShare", "get");
+    onTestFinished(() => share.mockRestore());
+    const [kept, dropped] = [0, 1].map((value) => {
+      share.mockReturnValue(value);
+      const search = createCompiledSearch(model, UNCOMPARED);
+      const summary = summarizeSearch(model, search, runToEnd(search));
+      const { isRemembered } = search.costs!().find(({ of }) => of.includes("broad"))!;
+      return { summary, isRemembered };
+    });
+    expect([kept.isRemembered, dropped.isRemembered]).toEqual([true, false]);
+    expect(kept.summary).toEqual(dropped.summary);
   },
 );
