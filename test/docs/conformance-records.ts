@@ -43,7 +43,7 @@ export interface Row {
   readonly faults?: string;
   /** The recorded variables, or a description. */
   readonly observed?: readonly string[] | string | undefined;
-  /** What is compared with a model of the state machine. */
+  /** The data that is compared with a model of the state machine. */
   readonly modelled?: string | undefined;
   readonly actions?: string | undefined;
   readonly branches?: string;

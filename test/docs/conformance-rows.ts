@@ -50,7 +50,7 @@ export const PROMISES: Readonly<Record<string, string>> = {
 const STORE_MODEL =
   "every reply and replica, with [a model of the key-value store](../../impl/services/key-value/store-model.mapping.ts)";
 
-/** What a plan compares with a model of its state machine, in addition to the spec's variables. */
+/** The data that a plan compares with a model of its state machine, beside the spec's variables. */
 export const MODELS: Readonly<Record<string, string>> = {
   raft: STORE_MODEL,
   "multi-paxos": STORE_MODEL,

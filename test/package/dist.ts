@@ -16,7 +16,7 @@ const isCurrent = (dist: string): boolean => {
 
 /**
  * Copies the sources into the folder, and builds the package there. If the repository's `dist` is up
- * to date, as it is after `npm ci`, that is copied instead.
+ * to date, for example after `npm ci`, it copies that build instead.
  */
 export const buildCopy = (folder: string): void => {
   mkdirSync(folder, { recursive: true });

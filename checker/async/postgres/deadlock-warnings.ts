@@ -15,7 +15,7 @@ import { findError, getType, readField, SERVER } from "./wire.ts";
 /** Every transaction of an application may have these, so they do not identify a retry. */
 const BOILERPLATE = /^\s*(begin|start|set|savepoint|release|rollback|select\s+set_config)\b/i;
 
-/** What this file needs to know of a connection. */
+/** The members of a connection that this file uses. */
 interface Sender {
   readonly client: Actor;
   /** The statements that the server has seen in the current transaction. */

@@ -1,4 +1,4 @@
-// What the rest of a run asks of background-work.ts, which lets timers race with requests.
+// Declares the interface of background-work.ts, which lets timers race with requests.
 
 import type { Actor, PendingTimer } from "./actor.ts";
 import type { Choice } from "./choice.ts";

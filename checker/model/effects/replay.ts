@@ -14,7 +14,7 @@
 // redirected only at those points of the log at which the real run used the record.
 import { mapParts } from "../definition/rival-objects.ts";
 
-/** What a replay needs to know of the real run. Editable records are numbered as they are created. */
+/** The data of the real run that a replay uses. Editable records are numbered as they are created. */
 export interface RecordedRun {
   /** For each length of the log, the editable records that were used then, in order. */
   readonly recordUses: readonly (readonly number[] | undefined)[];

@@ -52,7 +52,7 @@ import type { StateLocation } from "./state-location.ts";
 
 export type Effect = ModelAction["effect"];
 
-/** What an engine provides to run effects on its representation of the state. */
+/** An engine implements this to run effects on its representation of the state. */
 export interface EffectEngine<Result> {
   /** Calls the effect on the draft, through `callEffect`, and validates what it wrote. */
   attempt(effect: Effect, state: Untyped, args: Arguments): Result;

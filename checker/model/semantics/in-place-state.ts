@@ -253,7 +253,7 @@ export class InPlaceState {
   }
 }
 
-/** What an effect wrote to a list no longer matters once it has assigned a new one. */
+/** Writes to a list no longer matter once the effect has assigned a new list in its place. */
 const isReplaced = ({ container, parent, name }: Place): boolean =>
   parent !== undefined && parent.container[name] !== container;
 

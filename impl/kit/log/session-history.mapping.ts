@@ -21,7 +21,7 @@ export interface Execution {
   frozenCopy: Tagged;
 }
 
-/** What earlier comparisons have found to be right in one session table. */
+/** The parts of one session table that earlier comparisons found to be correct. */
 interface Match {
   /** For each execution, the stored result. It needs no second look while it stays in its place. */
   readonly results: (Tagged | undefined)[];

@@ -25,7 +25,7 @@ export type Spec = ReturnType<typeof quorumCas>;
 export type Types = RuntimeTypes<typeof store.schema, Replica>;
 type Action = ActionHint<ActionsOf<Spec>>;
 
-/** What the spec has been told of a request. */
+/** The progress of a request, as far as it has been mapped to the spec. */
 export interface TrackedRequest {
   readonly op: number;
   readonly id: RequestId;

@@ -1,4 +1,4 @@
-// What the lock service must answer, for its conformance plan. It shares no code with
+// Models the replies of the lock service, for its conformance plan. It shares no code with
 // transactions/lock-service.ts. Its state has the form in which the service is saved.
 import type { MachineModel } from "../../kit/log/reference-machine.mapping.ts";
 

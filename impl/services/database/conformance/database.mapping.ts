@@ -61,7 +61,7 @@ interface Wake {
 /** The subject that reports the first and the third layer. All other subjects are transactions. */
 const REPLIES = "replies and replicas";
 
-/** What one step has shown. */
+/** The results of comparing one step. */
 interface Findings {
   readonly mismatches: Mismatch[];
   /** The spec's actions, by transaction. */

@@ -1,4 +1,4 @@
-// What the database's directory must answer. It shares no code with ../directory.ts.
+// Models the replies of the database's directory. It shares no code with ../directory.ts.
 import type { MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
 import type { Isolation, ShardRange } from "../directory.ts";
 

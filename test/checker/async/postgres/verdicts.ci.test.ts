@@ -32,7 +32,7 @@ const MIGRATION = `
   alter table offers enable row level security;
   create policy fresh on offers using (day = current_date) with check (day = current_date)`;
 
-/** What cannot be given the virtual clock. */
+/** These uses of the current time cannot be redirected to the virtual clock. */
 const REAL_CLOCK_MIGRATION = `
   create table guests (joined timestamptz default current_timestamp);
   insert into guests values (current_timestamp + interval '7 days');
