@@ -258,7 +258,9 @@ test.for(["invariants", "steps"])(
 test.for(["invariants", "steps"])(
   "a large memo under %s is kept only while learning it is cheap, and the search is the same",
   (kind) => {
-    const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 240_241 } }, {}, 400);
+    // A step property must read both states, or it is learned from the steps that change nothing.
+    const broad = (s: Point, t: Point = s) => s.x + s.y <= t.x + t.y;
+    const model = grid({ [kind]: { broad } }, {}, 240);
     const share = vi.spyOn(CostMeter.prototype, "learningShare", "get");
     onTestFinished(() => share.mockRestore());
     const [kept, dropped] = [0, 1].map((value) => {
