@@ -8,6 +8,8 @@ import { type Codec, createCodec } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 import type { BitsetLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
+import { tracingBeforeStore, tracingStore } from "../tracer.ts";
+import { getQueryFinder, type QueryFinder } from "./quantifier-queries.ts";
 import { compileRank, type RankFunction, RankSource } from "./rank-source.ts";
 import { getId, specialize } from "./specialize.ts";
 import { wrapCollection } from "./strict-objects.ts";
@@ -124,6 +126,8 @@ interface BitsetConfig {
   readonly codecs: readonly Codec[];
   readonly unrank: (rank: number) => unknown;
   readonly queries: QueryPlanner | undefined;
+  /** For a network in a trace, where quantifiers use `where` too. */
+  readonly findQueries: QueryFinder | undefined;
   /** For a network: whether the value has a known message type and all of its fields. */
   readonly isMessage: ((value: unknown) => boolean) | undefined;
   /** The bound on the number of members, or -1 if it cannot be exceeded. */
@@ -153,6 +157,7 @@ const defineBitsetClasses = (
     #unrank: (rank: number) => unknown;
     #decoded: unknown[];
     #queries: QueryPlanner | undefined;
+    #findQueries: QueryFinder | undefined;
     #isMessage: BitsetConfig["isMessage"];
     protected atMost: number;
     constructor({
@@ -162,6 +167,7 @@ const defineBitsetClasses = (
       codecs,
       unrank,
       queries,
+      findQueries,
       isMessage,
       atMost,
     }: BitsetConfig) {
@@ -172,6 +178,7 @@ const defineBitsetClasses = (
       this.#unrank = unrank;
       this.#decoded = new Array(size).fill(undefined);
       this.#queries = queries;
+      this.#findQueries = findQueries;
       this.#isMessage = isMessage;
       this.atMost = atMost;
     }
@@ -214,7 +221,13 @@ const defineBitsetClasses = (
       }
       return members;
     }
+    /** Lists the sent messages that can affect a quantifier, if a trace can tell them apart. */
+    #listRelevant(holds: MemberPredicate, neutral: boolean): unknown[] | undefined {
+      return this.#findQueries?.(holds, neutral)?.flatMap((query) => this.where(query));
+    }
     some(holds: MemberPredicate): boolean {
+      const relevant = this.#listRelevant(holds, false);
+      if (relevant !== undefined) return relevant.some((value) => requireBoolean(holds(value)));
       for (let word = this.#firstBit >>> 5; word << 5 < this.#firstBit + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
           if (
@@ -228,6 +241,8 @@ const defineBitsetClasses = (
       return false;
     }
     every(holds: MemberPredicate): boolean {
+      const relevant = this.#listRelevant(holds, true);
+      if (relevant !== undefined) return relevant.every((value) => requireBoolean(holds(value)));
       for (let word = this.#firstBit >>> 5; word << 5 < this.#firstBit + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
           if (
@@ -241,10 +256,11 @@ const defineBitsetClasses = (
       return true;
     }
     filter(keep: MemberPredicate): unknown[] {
-      return this.members().filter((value) => requireBoolean(keep(value)));
+      const members = this.#listRelevant(keep, false) ?? this.members();
+      return members.filter((value) => requireBoolean(keep(value)));
     }
     count(keep: MemberPredicate): number {
-      return this.members().filter((value) => requireBoolean(keep(value))).length;
+      return this.filter(keep).length;
     }
     where(query: Record<string, unknown>): readonly unknown[] {
       const queries = this.#queries!;
@@ -331,6 +347,7 @@ export const createBitsetAccessors = (
     queries?.keyOf,
     UNKNOWN_FIELD,
   );
+  const isTraced = store === tracingStore || store === tracingBeforeStore;
   const config: BitsetConfig = {
     firstBit,
     size,
@@ -338,6 +355,7 @@ export const createBitsetAccessors = (
     codecs: rank.source.codecs,
     unrank: codec.unrank,
     queries,
+    findQueries: schema.kind === "network" && isTraced ? getQueryFinder(schema) : undefined,
     isMessage:
       schema.kind === "network"
         ? (value) => findMissingField(schema.shapes, value) === undefined

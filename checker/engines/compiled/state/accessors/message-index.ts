@@ -4,6 +4,7 @@
 // therefore depend on the whole network, and could not be memoized. While tracing, these read the
 // index instead, so they depend only on the messages that they ask about. The index follows the
 // state's words in `CURRENT` and in `BEFORE`. It is not part of the state, and is never stored.
+// Quantifiers are turned into calls of `where` by quantifier-queries.ts.
 //
 // Its size depends on the messages and queries that occur, not on those that are possible. A query
 // gets a block of bits when it is first asked, and a message gets one of them when it is first
@@ -17,6 +18,7 @@ import { computeMasks, type WordMasks } from "../encoding/masks.ts";
 import { BEFORE, BOTH_STATES, CURRENT, MAX_WORDS } from "../encoding/words.ts";
 import { type BitAccess, tracingBeforeStore, tracingStore } from "../tracer.ts";
 import { isSentSlots, type MessageQuery, type SentSlots } from "./message-query.ts";
+import { QUANTIFIER_QUERIES } from "./quantifier-queries.ts";
 
 /** Most queries match few of the messages that occur. Each further block is twice as large. */
 const FIRST_BLOCK_BITS = 4;
@@ -71,14 +73,17 @@ let tracedIndex: MessageIndex | undefined;
 export const getTracedIndex = (part: SlotsLayout): MessageIndex | undefined =>
   tracedIndex?.covers(part) ? tracedIndex : undefined;
 
-/** Runs a trace in which `has` and `where` read the index, which must be up to date. */
+/** Runs a trace in which `has`, `where` and quantifiers read the index, which must be up to date. */
 export const traceWithIndex = <T>(index: MessageIndex | undefined, run: () => T): T => {
   const outer = tracedIndex;
+  const wasEnabled = QUANTIFIER_QUERIES.isEnabled;
   tracedIndex = index;
+  QUANTIFIER_QUERIES.isEnabled = true;
   try {
     return run();
   } finally {
     tracedIndex = outer;
+    QUANTIFIER_QUERIES.isEnabled = wasEnabled;
   }
 };
 

@@ -5,12 +5,15 @@ import { MAX_WORDS, type WordStore } from "../encoding/words.ts";
 import { getTracedOperations, tracingBeforeStore, tracingStore } from "../tracer.ts";
 import { getTracedIndex } from "./message-index.ts";
 import { getQueryResolver, type MessageQuery, type SentSlots } from "./message-query.ts";
+import { getQueryFinder, type QueryFinder } from "./quantifier-queries.ts";
 import type { Slots } from "./slots.ts";
 
 /** Each method returns undefined to leave the answer to the general code for slots. */
 export interface SentLookups {
   has(message: unknown): boolean | undefined;
   where(query: Readonly<Record<string, unknown>>): unknown[] | undefined;
+  /** Present in a trace, where quantifiers use `where` too. */
+  readonly findQueries?: QueryFinder;
 }
 
 const createDirectLookups = (part: SentSlots, slots: Slots): SentLookups => {
@@ -31,6 +34,7 @@ const createDirectLookups = (part: SentSlots, slots: Slots): SentLookups => {
 /** `at` is the offset of the state in `BOTH_STATES`. */
 const createTracedLookups = (part: SentSlots, at: number): SentLookups => {
   const { codec } = part;
+  const findQueries = getQueryFinder(part.schema);
   const resolve = getQueryResolver(part);
   /** Includes the messages that the traced effect has sent so far, which are not in the index. */
   const findRanks = (query: MessageQuery): number[] | undefined => {
@@ -56,6 +60,7 @@ const createTracedLookups = (part: SentSlots, at: number): SentLookups => {
       const query = resolve(pattern);
       return query === undefined ? [] : findRanks(query)?.map((rank) => codec.unrank(rank));
     },
+    findQueries: (holds, neutral) => getTracedIndex(part) && findQueries(holds, neutral),
   };
 };
 

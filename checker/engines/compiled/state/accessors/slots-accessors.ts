@@ -6,6 +6,7 @@ import { LOSSES } from "../encoding/losses.ts";
 import type { WordStore } from "../encoding/words.ts";
 import { tracingStore } from "../tracer.ts";
 import { isSentSlots } from "./message-query.ts";
+import type { QueryFinder } from "./quantifier-queries.ts";
 import { createQueryCompiler, type QueryCompiler } from "./query-compiler.ts";
 import { createSentLookups, type SentLookups } from "./sent-lookups.ts";
 import { createSlots, type Slots, TracedSlots } from "./slots.ts";
@@ -28,6 +29,7 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
     #isMessage: (value: unknown) => boolean;
     #overflow: () => void;
     #lookups: SentLookups | undefined;
+    #findQueries: QueryFinder | undefined;
     constructor(
       slots: Slots,
       compileQuery: QueryCompiler,
@@ -40,6 +42,7 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
       this.#isMessage = isMessage;
       this.#overflow = overflow;
       this.#lookups = lookups;
+      this.#findQueries = lookups?.findQueries;
     }
     get size(): number {
       return this.#slots.total;
@@ -72,23 +75,32 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
     #pushCopies(list: unknown[], slot: number, value: unknown): void {
       for (let copies = this.#slots.copiesAt(slot); copies > 0; copies--) list.push(value);
     }
+    /** Lists the sent messages that can affect a quantifier, if a trace can tell them apart. */
+    #listRelevant(holds: MemberPredicate, neutral: boolean): unknown[] | undefined {
+      return this.#findQueries?.(holds, neutral)?.flatMap((query) => this.where(query));
+    }
     some(holds: MemberPredicate): boolean {
+      const relevant = this.#listRelevant(holds, false);
+      if (relevant !== undefined) return relevant.some((value) => requireBoolean(holds(value)));
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
         for (let copies = this.#slots.copiesAt(i); copies > 0; copies--)
           if (requireBoolean(holds(this.#slots.valueAt(i)))) return true;
       return false;
     }
     every(holds: MemberPredicate): boolean {
+      const relevant = this.#listRelevant(holds, true);
+      if (relevant !== undefined) return relevant.every((value) => requireBoolean(holds(value)));
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
         for (let copies = this.#slots.copiesAt(i); copies > 0; copies--)
           if (!requireBoolean(holds(this.#slots.valueAt(i)))) return false;
       return true;
     }
     filter(keep: MemberPredicate): unknown[] {
-      return this.#listAll().filter((value) => requireBoolean(keep(value)));
+      const members = this.#listRelevant(keep, false) ?? this.#listAll();
+      return members.filter((value) => requireBoolean(keep(value)));
     }
     count(keep: MemberPredicate): number {
-      return this.#listAll().filter((value) => requireBoolean(keep(value))).length;
+      return this.filter(keep).length;
     }
     where(query: Message): unknown[] {
       const sent = this.#lookups?.where(query);
