@@ -24,9 +24,16 @@ const addAssumption = (result: Result, advice: string): Result => ({
   assumptions: [...(result.assumptions ?? []), `the spec can always still finish; ${advice}`],
 });
 
+const markInterrupted = ({ strength: _, ...result }: Result): Result => ({
+  ...result,
+  verdict: "incomplete",
+  stoppedBy: "interrupted",
+  message: "the check that the spec can always finish was interrupted",
+});
+
 /**
  * Adds `stuckRun` to the result of an exhausted search if some state cannot finish, or an assumption
- * if the bounds leave that open.
+ * if the bounds or a limit leave that open. After an interruption, the result is incomplete.
  */
 export const checkFinishing = async (
   model: Model,
@@ -54,8 +61,9 @@ export const checkFinishing = async (
     getBytes: (bytes) => bytes,
   });
   if (value !== undefined) return value;
+  if (ending === "interrupted") return markInterrupted(result);
   if (typeof ending !== "object")
-    return addAssumption(result, "the check of that was stopped by a limit or a signal");
+    return addAssumption(result, "the check of that was stopped by a limit");
   const reason = ending.thrown instanceof Error ? ending.thrown.message : String(ending.thrown);
   return addAssumption(result, `the check of that failed: ${reason}`);
 };

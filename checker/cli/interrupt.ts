@@ -1,4 +1,5 @@
 // Handles Ctrl-C for commands that work through a list of targets.
+import { yieldToEventLoop } from "../platform/runtime.ts";
 import { createStatusLine, type StatusLine } from "./status-line.ts";
 
 /** The conventional exit status for each signal. CI services send SIGTERM when a job times out. */
@@ -28,6 +29,15 @@ export const listenForInterrupt = (
   return { signal: controller.signal, release };
 };
 
+/**
+ * Lets the handler of a signal run that arrived during synchronous work. Node looks for signals once
+ * in each turn of its event loop, and the current turn may be past that point.
+ */
+export const handlePendingSignals = async (): Promise<void> => {
+  await yieldToEventLoop();
+  await yieldToEventLoop();
+};
+
 /** An instance, a mutant or a scenario. */
 interface NamedTarget {
   readonly target: string;
@@ -50,6 +60,7 @@ export const runEachTarget = <I extends NamedTarget>(
       if (context.signal.aborted) break;
       started++;
       await runTarget(target, context);
+      await handlePendingSignals();
     }
     return started;
   });

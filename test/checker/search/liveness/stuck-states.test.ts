@@ -4,6 +4,7 @@ import { check, checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import { resultText, simulate } from "../../../../checker/index.ts";
+import { SLICE_MS } from "../../../../checker/search/run-search.ts";
 import {
   alwaysReachable,
   boolean,
@@ -155,6 +156,31 @@ describe("the default check", () => {
   ])("there is no warning if %s", async (_, run) => {
     const { verdict, stuckRun, assumptions } = await run();
     expect([verdict, stuckRun, assumptions]).toEqual(["verified", undefined, undefined]);
+  });
+
+  test("an interruption of the check makes the result incomplete", async () => {
+    const controller = new AbortController();
+    // Without a deadlock, only this check asks whether the last state is terminal.
+    const terminal = ({ n }: { readonly n: number }) => {
+      if (n < 2_000 || controller.signal.aborted) return false;
+      controller.abort();
+      for (const end = performance.now() + SLICE_MS; performance.now() < end; );
+      return false;
+    };
+    const cycle = () =>
+      spec({
+        name: "cycle",
+        state: { n: range(0, 2_000) },
+        init: { n: 0 },
+        actions: { next: { effect: (s) => void (s.n = (s.n + 1) % 2_001) } },
+        terminal,
+      });
+    expect(await check(instance(cycle, {}), { signal: controller.signal })).toMatchObject({
+      verdict: "incomplete",
+      stoppedBy: "interrupted",
+      message: "the check that the spec can always finish was interrupted",
+      states: 2_001,
+    });
   });
 
   /** An optional request is sent until it succeeds. Only the number of attempts is bounded. */
