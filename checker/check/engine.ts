@@ -2,6 +2,7 @@
 // partial order reduction. Engines are imported on first use, to keep startup fast.
 
 import { DEFAULT_TUNING, type Tuning } from "../engines/compiled/kernel/tuning.ts";
+import type { WorkerSupply } from "../engines/compiled/threads/optional-workers.ts";
 import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
 import { createReferenceSearch } from "../engines/reference/reference-search.ts";
 import type { SymbolicTuning } from "../engines/symbolic/tuning.ts";
@@ -24,7 +25,10 @@ export interface Engine {
 export const TUNING_OPTION: unique symbol = Symbol("tuning");
 /** The same for the symbolic engine. */
 export const SYMBOLIC_TUNING_OPTION: unique symbol = Symbol("symbolic tuning");
+/** The command's internal option that lets a large search use workers, within these resources. */
+export const RESOURCES_OPTION: unique symbol = Symbol("resources");
 export type EngineOptions = CheckOptions & {
+  readonly [RESOURCES_OPTION]?: WorkerSupply["measureResources"];
   readonly [TUNING_OPTION]?: Partial<Tuning>;
   readonly [SYMBOLIC_TUNING_OPTION]?: Partial<SymbolicTuning>;
 };
@@ -33,13 +37,26 @@ export type EngineOptions = CheckOptions & {
 export const createSearch = async (
   engine: CheckOptions["engine"] = "compiled",
   model: Model,
-  pool?: WorkerPool,
+  pool?: WorkerPool | WorkerSupply,
   isCompressed = false,
   tuning: Partial<Tuning> = {},
 ): Promise<Search> => {
   if (engine === "reference") return createReferenceSearch(model);
   const { createCompiledSearch } = await import("../engines/compiled/compiled-search.ts");
   return createCompiledSearch(model, { ...DEFAULT_TUNING, ...tuning, isCompressed }, pool);
+};
+
+const createWorkerSupply = (model: Model, options: EngineOptions): WorkerSupply | undefined => {
+  const measureResources = options[RESOURCES_OPTION];
+  // Threads cannot share compressed states, and a profile would show only the main thread's work.
+  if (measureResources === undefined || options.compress || options.profile) return undefined;
+  return {
+    measureResources,
+    createPool: async (workers) => {
+      const pool = await createWorkerPool(model, options, workers + 1, true);
+      return "why" in pool ? undefined : pool;
+    },
+  };
 };
 
 /** Creates the search that the options ask for. It falls back to one thread if it must. */
@@ -55,7 +72,7 @@ export const createEngine = async (model: Model, options: EngineOptions): Promis
       search: await createSearch(
         engine,
         model,
-        undefined,
+        createWorkerSupply(model, options),
         options.compress,
         options[TUNING_OPTION],
       ),

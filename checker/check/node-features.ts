@@ -10,11 +10,15 @@ import type { CapturedConstants } from "./captured-constants.ts";
 
 export { isWorker } from "../engines/compiled/threads/workers/is-worker.ts";
 
-/** Returns the reason instead if other threads could not load the instance. */
+/**
+ * Returns the reason instead if other threads could not load the instance. A pool that `isOptional`
+ * also needs a digest of the spec, with which its workers prove that they have the same one.
+ */
 export const createWorkerPool = async (
   model: Model,
   { properties, symmetry }: CheckOptions,
   workers: number,
+  isOptional = false,
 ): Promise<WorkerPool | SingleThreadReason> => {
   const { isCloneable, createLocator } = await import("../loader/instance-locator.ts");
   const locator = createLocator(model.instance);
@@ -22,11 +26,16 @@ export const createWorkerPool = async (
   if (!isCloneable(locator)) return { why: "uncloneable" };
   const { ThreadPool } = await import("../engines/compiled/threads/workers/thread-pool.ts");
   const { stampSpec } = await import("../loader/digest/spec-digest.ts");
+  const stamp = stampSpec(model);
+  if (isOptional && stamp === undefined)
+    return { why: "unbuilt", message: "the spec has no digest" };
   return new ThreadPool(workers - 1, {
     where: locator,
     properties,
     symmetry,
-    stamp: stampSpec(model),
+    stamp,
+    skipsAudits: model.skipsAudits,
+    ...(isOptional && { isOptional }),
   });
 };
 

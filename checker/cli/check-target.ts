@@ -9,6 +9,7 @@ import { listInstances } from "../loader/exported-instances.ts";
 import { PACKAGE_ROOT } from "../platform/files.ts";
 import { isUnexpected } from "../report/last-line.ts";
 import type { CheckOptions, Result } from "../result.ts";
+import { withDefaultWorkers } from "./default-workers.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
 
 /** The long suite checks the catalogue's instances up to this size, with all audits. */
@@ -19,12 +20,17 @@ export interface TargetOptions extends CheckOptions {
   readonly audit?: boolean;
 }
 
-/** Like `check`, but leaves out the audits if Quorate's tests make this very search with them. */
+/**
+ * Like `check`, but uses free cores, and leaves out the audits if Quorate's tests make this very
+ * search with them. `countSearches` tells how many searches the command is running.
+ */
 export const checkTarget = async (
   instance: AnyInstance,
-  { audit = false, ...options }: TargetOptions,
+  { audit = false, ...checkOptions }: TargetOptions,
+  countSearches?: () => number,
 ): Promise<Result> => {
-  if (audit || !isDefaultSearch(options) || !(await isTestedInstance(instance)))
+  const options = withDefaultWorkers(checkOptions, countSearches);
+  if (audit || !isDefaultSearch(checkOptions) || !(await isTestedInstance(instance)))
     return check(instance, options);
   const result = await checkWithoutAudits(instance, options);
   // Another verdict or count means that this is not the tested search. An audit may tell why.

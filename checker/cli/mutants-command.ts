@@ -12,6 +12,7 @@ import {
 } from "../report/mutant-text.ts";
 import { formatProgress } from "../report/progress-text.ts";
 import type { Result } from "../result.ts";
+import { withDefaultWorkers } from "./default-workers.ts";
 import type { MutantsFlags } from "./flags.ts";
 import { toSearchOptions } from "./flags.ts";
 import { runEachTarget } from "./interrupt.ts";
@@ -58,7 +59,11 @@ export const mutantsCommand = async (
       status.show((width) =>
         formatProgress(`${mutant.target} "${mutant.mutant}"`, progress, width),
       );
-    const options: MutantOptions = { ...toSearchOptions(flags), signal, onProgress };
+    const options: MutantOptions = withDefaultWorkers({
+      ...toSearchOptions(flags),
+      signal,
+      onProgress,
+    });
     // Many mutants share a base instance, which is checked only once.
     const base = bases.get(mutant.base) ?? (await check(mutant.base, options));
     bases.set(mutant.base, base);

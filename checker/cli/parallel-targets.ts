@@ -1,19 +1,27 @@
 // Checks several targets in parallel, one per thread. The main thread starts on its own, and worker
 // threads (target-worker.ts) join it if the job takes long enough to justify starting them.
+// If there are more cores than targets left, their searches share the rest (default-workers.ts).
 
-import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
 import { createLocator, type InstanceLocator, isCloneable } from "../loader/instance-locator.ts";
 import { startWorker } from "../loader/start-worker.ts";
 import type { Progress, Result } from "../result.ts";
 import type { TargetOptions } from "./check-target.ts";
+import { handlePendingSignals } from "./interrupt.ts";
+import { countCores } from "./machine.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
 
 /** The options that can be sent to a thread. */
 export type CloneableOptions = Omit<TargetOptions, "signal" | "onProgress">;
 
 export type ToTargetWorker =
-  | { readonly kind: "check"; readonly where: InstanceLocator; readonly options: CloneableOptions }
+  | {
+      readonly kind: "check";
+      readonly where: InstanceLocator;
+      readonly options: CloneableOptions;
+      /** Shared memory that holds the number of searches that the command is running. */
+      readonly searches: Int32Array;
+    }
   | { readonly kind: "abort" };
 
 /** The output that a spec printed while a thread checked it. */
@@ -42,7 +50,11 @@ export interface ParallelCheck {
   readonly instances: readonly AnyInstance[];
   readonly options: CloneableOptions;
   readonly signal: AbortSignal;
-  checkInMainThread(instance: AnyInstance, index: number): Promise<Result>;
+  checkInMainThread(
+    instance: AnyInstance,
+    index: number,
+    countSearches: () => number,
+  ): Promise<Result>;
   onProgress(index: number, progress: Progress): void;
   /**
    * Receives the results in the order of `instances`, each as soon as its predecessors are done.
@@ -53,17 +65,21 @@ export interface ParallelCheck {
 /** Returns the number of targets that were started. None is started after an interruption. */
 export const checkInParallel = async (
   job: ParallelCheck,
-  threads = availableParallelism(),
+  threads = countCores(),
   startDelayMs = THREAD_START_DELAY_MS,
 ): Promise<number> => {
   const { instances, signal } = job;
   const checked: (CheckedTarget | undefined)[] = instances.map(() => undefined);
   const pending = new Set(instances.keys());
   let nextToReport = 0;
-  const recordResult = (index: number, one: CheckedTarget) => {
+  let unfinished = instances.length;
+  const searches = new Int32Array(new SharedArrayBuffer(4)).fill(Math.min(threads, unfinished));
+  const recordResult = async (index: number, one: CheckedTarget) => {
     checked[index] = one;
+    Atomics.store(searches, 0, Math.min(threads, --unfinished));
     for (let ready = checked[nextToReport]; ready !== undefined; ready = checked[nextToReport])
       job.onResult(ready, instances[nextToReport++]);
+    await handlePendingSignals();
   };
   const claimNext = (isEligible: (index: number) => boolean): number | undefined => {
     if (signal.aborted) return undefined;
@@ -76,7 +92,7 @@ export const checkInParallel = async (
   };
   const checkHere = async (index: number) =>
     recordResult(index, {
-      result: await job.checkInMainThread(instances[index], index),
+      result: await job.checkInMainThread(instances[index], index, () => searches[0]),
       printed: [],
     });
 
@@ -87,7 +103,7 @@ export const checkInParallel = async (
   };
   const failed: number[] = [];
   const runWorker = async () => {
-    const thread = new TargetThread(job);
+    const thread = new TargetThread(job, searches);
     try {
       for (
         let index = claimNext(canSendToThread);
@@ -95,7 +111,7 @@ export const checkInParallel = async (
         index = claimNext(canSendToThread)
       ) {
         const one = await thread.check(index);
-        if (one !== undefined) recordResult(index, one);
+        if (one !== undefined) await recordResult(index, one);
         else failed.push(index);
         if (one === undefined) break;
       }
@@ -121,12 +137,14 @@ export const checkInParallel = async (
 /** A worker thread that checks targets, identified by their index in the job. */
 class TargetThread {
   readonly #job: ParallelCheck;
+  readonly #searches: Int32Array;
   readonly #worker: Worker;
   #index = -1;
   #resolve: (checked: CheckedTarget | undefined) => void = () => {};
   readonly #abort = () => this.#send({ kind: "abort" });
 
-  constructor(job: ParallelCheck) {
+  constructor(job: ParallelCheck, searches: Int32Array) {
+    this.#searches = searches;
     this.#job = job;
     this.#worker = startWorker(new URL("./target-worker.ts", import.meta.url), {});
     this.#worker.on("message", (message: FromTargetWorker) => this.#receive(message));
@@ -157,6 +175,7 @@ class TargetThread {
         kind: "check",
         where: createLocator(this.#job.instances[index])!,
         options: this.#job.options,
+        searches: this.#searches,
       });
     });
   }

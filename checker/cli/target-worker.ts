@@ -26,13 +26,18 @@ for (const stream of ["stdout", "stderr"] as const) {
 const loadAndCheck = async (
   locator: InstanceLocator,
   options: CloneableOptions,
+  searches: Int32Array,
 ): Promise<FromTargetWorker> => {
   const instance = await loadInstance(locator).catch(() => undefined);
   if (instance === undefined) return { kind: "unfound" };
   // Discard what the module printed on import. The main thread has already shown that.
   captured = [];
   const onProgress = (progress: Progress) => send({ kind: "progress", progress });
-  const result = await checkTarget(instance, { ...options, signal: controller.signal, onProgress });
+  const result = await checkTarget(
+    instance,
+    { ...options, signal: controller.signal, onProgress },
+    () => Atomics.load(searches, 0),
+  );
   const { stack } = result as { readonly stack?: string };
   return { kind: "checked", result, stack, printed: captured satisfies CapturedOutput };
 };
@@ -43,5 +48,5 @@ parentPort!.on("message", async (message: ToTargetWorker) => {
     return;
   }
   controller = controller.signal.aborted ? controller : new AbortController();
-  send(await loadAndCheck(message.where, message.options));
+  send(await loadAndCheck(message.where, message.options, message.searches));
 });

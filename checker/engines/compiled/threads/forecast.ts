@@ -1,4 +1,4 @@
-// Estimates how fast a search runs and how many states remain. The parallel search uses both to
+// Estimates how fast a search runs and how many states remain. start-policy.ts uses both to
 // decide whether starting worker threads will pay off.
 
 /** A sample is long enough to average out random variation between slices. */

@@ -1,12 +1,13 @@
 // Adds worker threads to a running search. The search starts in one thread, starts the workers
-// once they are likely to pay off (forecast.ts), and keeps going while they load the spec.
+// once they are likely to pay off (start-policy.ts), and keeps going while they load the spec.
 //
 // When all workers are ready and agree on some probe states (probe.ts), window-scheduler.ts leads
 // the search through windows of states. Every thread does its share with a `PhaseRunner`, and they
 // coordinate through control-block.ts. search-worker.ts is a worker's side of this. worker-pool.ts
 // is the interface to the workers, which workers/ implements with Node's threads.
+// optional-workers.ts wraps all this for the command, which uses workers without being asked.
 import type { SingleThreadReason } from "../../../result.ts";
-import { withoutCounting } from "../kernel/kernel.ts";
+import { type Kernel, withoutCounting } from "../kernel/kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { computeWorkerFingerprint } from "../state/fingerprint.ts";
 import {
@@ -16,97 +17,164 @@ import {
   createControlBlock,
 } from "./control-block.ts";
 import { EventMonitor } from "./event-monitor.ts";
-import { QueueForecast, ThroughputMeter } from "./forecast.ts";
 import { probeStates } from "./probe.ts";
-import { WindowScheduler } from "./window-scheduler.ts";
+import { StartPolicy } from "./start-policy.ts";
+import { type WindowLimits, WindowScheduler } from "./window-scheduler.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 import { createModelMismatchError } from "./worker-pool.ts";
 
 /** The number of states on which all threads must agree before they search together. */
 const INITIAL_PROBES = 64;
 const MAX_CHUNKS = 2_048;
-const POLL_SLICE_MS = 10;
+/** Slices are short while workers are starting, so that they are polled often. */
+export const POLL_SLICE_MS = 10;
+/** A shared index has room for this many states, so that an uneven hash cannot fill a region. */
+const MIN_SHARED_STATES = 2 ** 15;
+
+/** The state of a search after one of its slices. */
+export interface SliceReport {
+  readonly milliseconds: number;
+  /** The memory that the search has allocated. */
+  readonly bytes: number;
+  readonly limits: { readonly states: number; readonly bytes: number };
+  readonly witnessed: readonly boolean[];
+}
+
+/** Offers the queued states before index `end` to the workers. */
+export interface WindowRequest {
+  readonly end: number;
+  readonly witnessed: readonly boolean[];
+  readonly limits: WindowLimits;
+}
+
+/** The other threads of a search, as the search sees them. */
+export interface Workers {
+  /** Starts the workers, or moves them to their next stage. Call it after each slice. */
+  update(slice: SliceReport): void;
+  /**
+   * Continues the open window, or opens one if the workers are ready and enough states wait. It may
+   * overrun the deadline. Returns false if the search should expand states by itself.
+   */
+  advance(deadline: number, requestWindow: () => WindowRequest | undefined): boolean;
+  /** Called once no state is left to expand. */
+  onExhausted?(): void;
+  end(): Promise<void>;
+  /** The end of the last window. After a failure, states before it may be half processed. */
+  readonly windowEnd: number;
+  readonly maxSliceMs: number;
+  /** How many threads searched, and the reason if it was only one. */
+  readonly used: { readonly threads: number; readonly alone?: SingleThreadReason };
+  /** The memory that the workers add to that of the search. */
+  readonly bytes: number;
+  /** With symmetry: the actions and properties whose symmetry the workers only sampled. */
+  readonly sampled: readonly string[];
+}
+
+/** Grows a small index to the size at which threads can share it. */
+const enlargeIndex = (kernel: Kernel): void => {
+  const { count, head } = kernel;
+  const window = kernel.window!;
+  if (!window.needsLargerIndex(MIN_SHARED_STATES)) return;
+  while (window.needsLargerIndex(MIN_SHARED_STATES)) window.growIndex();
+  // Storing each state again, in the place where it already is, fills the new index.
+  window.memory.table.fill(0);
+  window.setPosition(0, 0);
+  kernel.copyStatesFrom(kernel, count, head);
+};
 
 type PoolStage = "notStarted" | "starting" | "warmingUp" | "running" | "abandoned";
 
-export class ParallelSearch {
+export class ParallelSearch implements Workers {
   readonly #stepper: Stepper;
   readonly #pool: WorkerPool;
   readonly #monitor = new EventMonitor();
   readonly #restoreListener: () => void;
   #stage: PoolStage = "notStarted";
   #singleThreadReason: SingleThreadReason = { why: "short" };
-  readonly #throughput = new ThroughputMeter();
-  readonly #forecast = new QueueForecast();
+  readonly #policy: StartPolicy;
   #ownDigests: readonly number[] = [];
   #dimensions: BlockDimensions | undefined;
   #pendingWindows: WindowScheduler | undefined;
   #windows: WindowScheduler | undefined;
 
   /** `restoreListener` reinstalls the search's own listener after parallel work replaced it. */
-  constructor(stepper: Stepper, pool: WorkerPool, restoreListener: () => void) {
+  constructor(
+    stepper: Stepper,
+    pool: WorkerPool,
+    restoreListener: () => void,
+    policy = new StartPolicy(stepper),
+  ) {
+    this.#policy = policy;
     this.#stepper = stepper;
     this.#pool = pool;
     this.#restoreListener = restoreListener;
   }
 
-  /** The scheduler, once all workers are ready. */
-  get windows(): WindowScheduler | undefined {
-    return this.#windows;
+  get isWindowOpen(): boolean {
+    return this.#windows?.isOpen === true;
   }
 
-  /** The end of the last window. After a failure, states before it may be half processed. */
+  /** Whether the workers have started, but cannot join. */
+  get isAbandoned(): boolean {
+    return this.#stage === "abandoned";
+  }
+
   get windowEnd(): number {
     return this.#windows?.windowEnd ?? 0;
   }
 
-  /** Slices are short while workers are starting, so that they are polled often. */
   get maxSliceMs(): number {
     return this.#stage === "starting" || this.#stage === "warmingUp"
       ? POLL_SLICE_MS
       : Number.POSITIVE_INFINITY;
   }
 
-  /** How many threads searched, and the reason if it was only one. */
-  get used(): { readonly threads: number; readonly alone?: SingleThreadReason } {
+  get used(): Workers["used"] {
     return this.#windows !== undefined && this.#windows.opened > 0
       ? { threads: this.#pool.workerCount + 1 }
       : { threads: 1, alone: this.#singleThreadReason };
   }
 
+  /** Each worker learns about the same paths as this thread. */
   get bytes(): number {
-    return this.#dimensions === undefined ? 0 : controlBlockBytes(this.#dimensions);
+    const blockBytes = this.#dimensions === undefined ? 0 : controlBlockBytes(this.#dimensions);
+    return blockBytes + (this.used.threads - 1) * this.#stepper.memoBytes;
   }
 
-  /**
-   * Moves to the next stage if possible. Call it after each slice. Throws if a worker has exited or
-   * has built a different model.
-   */
-  update(sliceMs: number, bytesLeft: number, witnessed: readonly boolean[]): void {
-    const { head, count, isHalfExpanded } = this.#stepper.kernel;
-    this.#throughput.record(sliceMs, this.#stepper.warmUpMs, head);
-    this.#forecast.record(head, count - head);
-    if (this.#stage === "notStarted" && this.#shouldStartWorkers(count - head)) {
-      this.#pool.start();
-      this.#stage = "starting";
-      this.#singleThreadReason = { why: "late" };
-    } else if (this.#stage === "starting" && head > 0 && !isHalfExpanded)
-      this.#join(bytesLeft, witnessed);
+  get sampled(): readonly string[] {
+    return this.#pool.sampled();
+  }
+
+  /** Throws if a worker has exited or has built a different model. */
+  update({ milliseconds, bytes, limits, witnessed }: SliceReport): void {
+    const { head, isHalfExpanded } = this.#stepper.kernel;
+    this.#policy.record(milliseconds);
+    if (this.#stage === "notStarted" && this.#policy.shouldStart(this.#pool.tuning)) this.start();
+    else if (this.#stage === "starting" && head > 0 && !isHalfExpanded)
+      this.#join(limits.bytes - bytes, witnessed);
     else if (this.#stage === "warmingUp") this.#enableWindows();
   }
 
-  /** Whether starting the workers is expected to save more time than it costs. */
-  #shouldStartWorkers(waiting: number): boolean {
-    const { tuning } = this.#pool;
-    const { elapsedMs, steadyMs, rate } = this.#throughput;
-    if (waiting >= tuning.longQueue) return true;
-    if (waiting >= tuning.growingQueue && elapsedMs >= tuning.growingMs && this.#forecast.isGrowing)
-      return true;
-    if (waiting < tuning.minQueue || steadyMs < tuning.minSteadyMs) return false;
-    const remainingMs = rate > 0 ? this.#forecast.remaining / rate : 0;
-    const budgetMs = tuning.shareOfRemaining * remainingMs + tuning.shareOfElapsed * elapsedMs;
-    const costMs = tuning.startCostMs + tuning.warmUpCostFactor * this.#stepper.warmUpMs;
-    return costMs <= budgetMs;
+  start(): void {
+    this.#pool.start();
+    this.#stage = "starting";
+    this.#singleThreadReason = { why: "late" };
+  }
+
+  advance(deadline: number, requestWindow: () => WindowRequest | undefined): boolean {
+    const windows = this.#windows;
+    if (windows === undefined) return false;
+    if (!windows.isOpen) {
+      windows.checkErrors();
+      const request = requestWindow();
+      if (!request || !windows.open(request.end, request.witnessed, request.limits)) return false;
+    }
+    windows.advance(deadline);
+    return true;
+  }
+
+  end(): Promise<void> {
+    return this.#pool.end();
   }
 
   /** Once all workers have built the model, sends them the shared memory and the probe states. */
@@ -122,6 +190,7 @@ export class ParallelSearch {
     const dimensions = this.#computeDimensions();
     if (controlBlockBytes(dimensions) > bytesLeft) return this.#abandon({ why: "memory" });
     this.#dimensions = dimensions;
+    enlargeIndex(kernel);
     const { head } = kernel;
     const probeCount = Math.min(INITIAL_PROBES, head);
     const states = Array.from({ length: probeCount }, (_, i) =>
@@ -138,7 +207,7 @@ export class ParallelSearch {
       block,
       this.#monitor,
       this.#restoreListener,
-      this.#throughput.rate,
+      this.#policy.statesPerMs,
     );
     const minMs = this.#pool.tuning.minWarmUpMs;
     const warmUp = { minMs, maxMs: minMs + this.#stepper.warmUpMs };

@@ -106,8 +106,6 @@ const stageSource = (words: number, isSymmetric: boolean): string => {
 
 /** A shared index is divided into this many regions, so that each thread can fill its own. */
 export const REGIONS = 16;
-/** A shared index starts this large, so that an uneven hash cannot fill one of its regions. */
-const MIN_SHARED_INDEX_BITS = 16;
 
 export interface TableConfig {
   /** Whether inserting a known state must return its index, as liveness checking needs. */
@@ -123,7 +121,7 @@ export interface TableConfig {
 /** Generates the whole table: the arena, the staging buffer, the cache and the index. */
 export const tableSource = (
   layout: Layout,
-  { isIndexed, isSymmetric, isShared, isCompressed, recentCacheFrom }: TableConfig,
+  { isIndexed, isSymmetric, isCompressed, recentCacheFrom }: TableConfig,
 ): string => {
   const { words } = layout;
   const inlined = !isCompressed && canInlineStates(layout, isIndexed);
@@ -132,7 +130,7 @@ export const tableSource = (
   const intsPerSlot = inlined ? words : 1;
   return `
   ${arena.declarations}
-  let tableBits = ${isShared ? MIN_SHARED_INDEX_BITS : 12}, mask = (1 << tableBits) - 1;
+  let tableBits = 12, mask = (1 << tableBits) - 1;
   let table = allocateInts((mask + 1) * ${intsPerSlot});
   /** The index grows when it holds more states than this. */
   let tableLimit = Math.floor(mask * ${maxLoad});

@@ -11,6 +11,9 @@ export interface WorkerTask {
   readonly properties: readonly string[] | undefined;
   readonly symmetry: boolean | undefined;
   readonly stamp?: SpecStamp | undefined;
+  readonly skipsAudits?: true | undefined;
+  /** Nobody asked for this worker, so it prints nothing, and joins only if it matches the stamp. */
+  readonly isOptional?: true;
   readonly thread: number;
   /** The watchdog timeout for the worker's phases. */
   readonly timeoutMs: number;

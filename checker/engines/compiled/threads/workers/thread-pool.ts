@@ -44,7 +44,7 @@ export class ThreadPool implements WorkerPool {
   readonly #task: Omit<WorkerTask, "thread">;
   /** The tuning without the loader's cost, for a replacement pool. */
   readonly #baseTuning: PoolTuning;
-  #workers: readonly WorkerHandle[] = [];
+  readonly #workers: WorkerHandle[] = [];
   #block: ControlBlock | undefined;
   readonly #errors: ExpansionError[] = [];
   readonly #sampled = new Set<string>();
@@ -66,16 +66,22 @@ export class ThreadPool implements WorkerPool {
   }
 
   start(): void {
-    this.#workers = Array.from({ length: this.workerCount }, (_, i) => this.#spawn(i + 1));
+    // If the system refuses a thread, `end` must still find those before it.
+    for (let thread = 1; thread <= this.workerCount; thread++)
+      this.#workers.push(this.#spawn(thread));
   }
 
   #spawn(thread: number): WorkerHandle {
     const { port1, port2 } = new MessageChannel();
     const task: WorkerTask = { ...this.#task, thread };
+    const isSilent = task.isOptional === true;
     const worker = startWorker(new URL("./worker.ts", import.meta.url), {
       workerData: { task, port: port2 },
       transferList: [port2],
+      stdout: isSilent,
+      stderr: isSilent,
     });
+    if (isSilent) for (const output of [worker.stdout, worker.stderr]) output.resume();
     worker.on("error", (error) => this.#recordLoss(`failed with an error: ${error.message}`));
     worker.on("exit", (status) =>
       this.#recordLoss(`exited with status ${status} during the search`),

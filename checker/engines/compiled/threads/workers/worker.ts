@@ -1,7 +1,7 @@
 // The entry point of a worker thread. It builds the model again, then joins the search.
 import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
-import { compareWithStamp } from "../../../../loader/digest/spec-digest.ts";
+import { canCompareWithStamp, compareWithStamp } from "../../../../loader/digest/spec-digest.ts";
 import { loadInstance } from "../../../../loader/instance-locator.ts";
 import { buildModel } from "../../../../model/definition/build-model.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/watchdog.ts";
@@ -21,13 +21,17 @@ const build = async ({
   properties,
   symmetry,
   stamp,
+  skipsAudits,
+  isOptional,
 }: WorkerTask): Promise<SearchWorker | undefined> => {
   try {
     const model = buildModel(await loadInstance(where), properties, symmetry);
+    if (isOptional && !canCompareWithStamp(model, stamp))
+      throw new Error("a worker cannot compare its copy of the spec with the original");
     const difference = compareWithStamp(model, stamp);
     if (difference !== undefined)
       throw new Error(`a worker imported the spec again, and ${difference}`);
-    return new SearchWorker(model, DEFAULT_TUNING);
+    return new SearchWorker(skipsAudits ? { ...model, skipsAudits } : model, DEFAULT_TUNING);
   } catch (error) {
     send({ kind: "unbuilt", message: getMessage(error) });
     return undefined;

@@ -1,0 +1,31 @@
+// Without `--workers`, a large search of `check` or `mutants` uses the machine's free cores.
+// engines/compiled/threads/optional-workers.ts decides when, and how many.
+import { type EngineOptions, RESOURCES_OPTION } from "../check/engine.ts";
+import { getCpuTimeMs } from "../platform/runtime.ts";
+import type { CheckOptions } from "../result.ts";
+import { MAX_WORKERS } from "../search/validate-options.ts";
+import { countCores, measureFreeBytes } from "./machine.ts";
+
+/** A shorter check gains too little. This is CPU time, so that load does not make one seem long. */
+const MIN_CPU_MS = 2_000;
+
+/**
+ * Returns the options for a check that starts now. It shares the machine equally with the command's
+ * other searches, and `countSearches` tells how many there are in all at the moment.
+ */
+export const withDefaultWorkers = (
+  options: CheckOptions,
+  countSearches: () => number = () => 1,
+): EngineOptions => {
+  if (options.workers !== undefined || countCores() === 1) return options;
+  const startCpuMs = getCpuTimeMs();
+  const measureResources = () => {
+    if (getCpuTimeMs() - startCpuMs < MIN_CPU_MS) return undefined;
+    const searches = countSearches();
+    return {
+      threads: Math.min(MAX_WORKERS, Math.floor(countCores() / searches)),
+      freeBytes: measureFreeBytes() / searches,
+    };
+  };
+  return { ...options, [RESOURCES_OPTION]: measureResources };
+};

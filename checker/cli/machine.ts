@@ -1,0 +1,62 @@
+// Measures the cores and the memory that this process may use. In a container they are less than
+// the host's, which is all that some of Node's functions report.
+import { readFileSync } from "node:fs";
+import { availableParallelism, freemem, totalmem } from "node:os";
+import { posix } from "node:path";
+
+/** Returns the text of a file, or "" if there is none. */
+export type ReadFile = (path: string) => string;
+
+const readSystemFile: ReadFile = (path) => {
+  try {
+    return readFileSync(path, "utf8");
+  } catch {
+    return "";
+  }
+};
+
+const listAncestors = (path: string): string[] =>
+  path === "/" ? [path] : [path, ...listAncestors(posix.dirname(path))];
+
+/**
+ * Returns the lowest CPU quota, in cores, of this process's control groups and their ancestors.
+ * `docker run --cpus` and Kubernetes set one, and Node 20 ignores it.
+ */
+export const readCpuQuota = (read: ReadFile = readSystemFile): number => {
+  const groups = read("/proc/self/cgroup").matchAll(/^\d+:(?:|.*\bcpu\b.*):(\/.*)$/gm);
+  const paths = new Set(["/", ...[...groups].flatMap(([, path]) => listAncestors(path))]);
+  const quotas = [...paths].flatMap((path) => {
+    const [quota, period] = read(posix.join("/sys/fs/cgroup", path, "cpu.max")).split(" ");
+    const readVersion1 = (name: string) =>
+      Number(read(posix.join("/sys/fs/cgroup/cpu", path, name)));
+    return [
+      Number(quota) / Number(period),
+      readVersion1("cpu.cfs_quota_us") / readVersion1("cpu.cfs_period_us"),
+    ];
+  });
+  // No quota is written as "max" or -1.
+  return Math.min(...quotas.filter((cores) => cores > 0));
+};
+
+/** Whether `ulimit -v` is set. Each thread reserves gigabytes, and V8 aborts if it cannot. */
+export const hasAddressSpaceLimit = (read: ReadFile = readSystemFile): boolean =>
+  /^Max address space +\d/m.test(read("/proc/self/limits"));
+
+let cores: number | undefined;
+
+/** Returns the number of threads that can run at once. */
+export const countCores = (): number => {
+  cores ??= hasAddressSpaceLimit()
+    ? 1
+    : Math.max(1, Math.floor(Math.min(availableParallelism(), readCpuQuota())));
+  return cores;
+};
+
+/** Returns how much more memory this process can take. */
+export const measureFreeBytes = (): number => {
+  // Without a limit, this is undefined, 0 or 2^64, depending on Node's version.
+  const limit = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  // On macOS, `freemem` leaves out the caches that the system would give up, and is always small.
+  const unused = process.platform === "darwin" ? limit : freemem();
+  return Math.min(limit - process.memoryUsage.rss(), unused);
+};

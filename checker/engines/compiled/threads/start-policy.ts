@@ -1,0 +1,40 @@
+// Decides, from what a search has shown so far, whether worker threads would pay off.
+import type { Stepper } from "../search/stepper.ts";
+import { QueueForecast, ThroughputMeter } from "./forecast.ts";
+import type { PoolTuning } from "./worker-pool.ts";
+
+export class StartPolicy {
+  readonly #stepper: Stepper;
+  readonly #throughput = new ThroughputMeter();
+  readonly #forecast = new QueueForecast();
+
+  constructor(stepper: Stepper) {
+    this.#stepper = stepper;
+  }
+
+  /** Call this after each slice of the search. */
+  record(sliceMs: number): void {
+    const { head, count } = this.#stepper.kernel;
+    this.#throughput.record(sliceMs, this.#stepper.warmUpMs, head);
+    this.#forecast.record(head, count - head);
+  }
+
+  get statesPerMs(): number {
+    return this.#throughput.rate;
+  }
+
+  /** Whether starting the workers is expected to save more time than it costs. */
+  shouldStart(tuning: PoolTuning): boolean {
+    const { kernel, warmUpMs } = this.#stepper;
+    const waiting = kernel.count - kernel.head;
+    const { elapsedMs, steadyMs, rate } = this.#throughput;
+    if (waiting >= tuning.longQueue) return true;
+    if (waiting >= tuning.growingQueue && elapsedMs >= tuning.growingMs && this.#forecast.isGrowing)
+      return true;
+    if (waiting < tuning.minQueue || steadyMs < tuning.minSteadyMs) return false;
+    const remainingMs = rate > 0 ? this.#forecast.remaining / rate : 0;
+    const budgetMs = tuning.shareOfRemaining * remainingMs + tuning.shareOfElapsed * elapsedMs;
+    const costMs = tuning.startCostMs + tuning.warmUpCostFactor * warmUpMs;
+    return costMs <= budgetMs;
+  }
+}

@@ -1,0 +1,68 @@
+// Without --workers, the command adds threads to a large search, and prints what one thread would.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { countCores } from "../../../checker/cli/machine.ts";
+import { createProject } from "./create-project.ts";
+import { runCliProcess } from "./spawn-cli.ts";
+
+/**
+ * Each state has up to 22 successors, so the queue gets long at once. The module prints when it is
+ * imported, and notes which thread did that. It makes the check seem to have run for a long time.
+ */
+const SWITCHES = `import { appendFileSync } from "node:fs";
+import { isMainThread } from "node:worker_threads";
+import { boolean, ids, instance, mapOf, spec } from "quorate";
+
+console.log("loading");
+console.error("still loading");
+appendFileSync("threads.txt", isMainThread ? "main " : "worker ");
+let cpuSeconds = 0;
+process.cpuUsage = () => ({ user: 1e6 * (cpuSeconds += 2), system: 0 });
+
+export const switches = ({ count }) => {
+  const Switch = ids("switch", count);
+  return spec({
+    name: "switches",
+    state: { isOn: mapOf(Switch, boolean) },
+    init: { isOn: false },
+    actions: {
+      turnOn: {
+        params: { id: Switch },
+        guard: (s, { id }) => !s.isOn[id],
+        effect: (s, { id }) => { s.isOn[id] = true; },
+      },
+    },
+    invariants: { someIsOff: (s) => Switch.some((id) => !s.isOn[id]) },
+  });
+};
+export const few = instance(switches, { count: 3 });
+`;
+
+const runCheck = async (...args: string[]) => {
+  const cwd = createProject({ "switches.js": SWITCHES });
+  const { stdout, ...rest } = await runCliProcess(cwd, "check", "./switches.js", "--json", ...args);
+  const measurements = /"(seconds|\w+PerSecond|bytesPerState)":[\d.e-]+/g;
+  return {
+    output: { ...rest, stdout: stdout.replace(measurements, "").replaceAll(cwd, "") },
+    threads: readFileSync(join(cwd, "threads.txt"), "utf8"),
+  };
+};
+
+test.skipIf(countCores() === 1)(
+  "a large search starts workers, and prints the same as with --workers 1",
+  async () => {
+    const large = ["--constants", '{"count":22}'];
+    const alone = await runCheck(...large, "--workers", "1");
+    const byDefault = await runCheck(...large);
+    expect(alone.output.stdout).toMatch(/"verdict":"violated".*"states":4194304/);
+    expect(alone.output.stderr).toContain("still loading");
+    expect(byDefault.output).toEqual(alone.output);
+    expect(alone.threads).toBe("main ");
+    expect(byDefault.threads).toMatch(/^main (worker )+$/);
+  },
+);
+
+test("a small search starts no worker", async () => {
+  expect(await runCheck()).toMatchObject({ output: { status: 1 }, threads: "main " });
+});
