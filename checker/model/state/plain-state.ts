@@ -72,6 +72,18 @@ export const createPlainRecord = (
 ): Readonly<Record<string, unknown>> =>
   Object.freeze(Object.assign(Object.create(getRecordPrototype(Object.keys(fields))), fields));
 
+/** Returns a faster `createPlainRecord` for many records. It takes their values in this order. */
+export const createRecordBuilder = (
+  names: readonly string[],
+): ((values: readonly unknown[]) => Readonly<Record<string, unknown>>) => {
+  const prototype = getRecordPrototype(names);
+  return (values) => {
+    const record = Object.create(prototype);
+    for (let i = 0; i < names.length; i++) record[names[i]] = values[i];
+    return Object.freeze(record);
+  };
+};
+
 /** A spec's own call of immer drafts an object with a custom prototype only if it has this mark. */
 const DRAFTABLE = { [IMMER_DRAFTABLE]: true };
 

@@ -1,4 +1,5 @@
 // Decodes packed words into the plain, frozen values that the reference engine works with.
+import { memoizeByObject } from "../../../../model/schema/memoize.ts";
 import type { NetworkSchema, SetSchema } from "../../../../model/schema/schema.ts";
 import { createPlainSet } from "../../../../model/state/collections.ts";
 import {
@@ -8,7 +9,7 @@ import {
 } from "../../../../model/state/networks.ts";
 import {
   createPlainMap,
-  createPlainRecord,
+  createRecordBuilder,
   type PlainState,
 } from "../../../../model/state/plain-state.ts";
 import { readField } from "./bit-fields.ts";
@@ -118,14 +119,14 @@ export const decodePart = (
   }
 };
 
+const getRecordBuilder = memoizeByObject(({ names }: RecordLayout) => createRecordBuilder(names));
+
 const decodeRecord = (
-  { names, fields }: RecordLayout,
+  part: RecordLayout,
   packed: StateWords,
   decodeChild: PartDecoder,
 ): PlainState =>
-  createPlainRecord(
-    Object.fromEntries(names.map((name, i) => [name, decodeChild(fields[i], packed, name)])),
-  );
+  getRecordBuilder(part)(part.fields.map((field, i) => decodeChild(field, packed, part.names[i])));
 
 const decodeUncached: PartDecoder = (part, packed, name) =>
   decodePart(part, packed, name, decodeUncached);
@@ -140,6 +141,17 @@ export const decode = (
 /** The cache of decoded parts is emptied each time that this many were added to it. */
 const MAX_CACHED_PARTS = 4_096;
 
+/** Returns a key for some bits of a state. Two characters stand for each word of several. */
+const toKey = (masks: WordMasks, packed: StateWords): string | number => {
+  if (masks.length === 1) return packed[masks[0].word] & masks[0].mask;
+  let key = "";
+  for (let i = 0; i < masks.length; i++) {
+    const bits = packed[masks[i].word] & masks[i].mask;
+    key += String.fromCharCode(bits & 0xffff, bits >>> 16);
+  }
+  return key;
+};
+
 /**
  * Creates a decoder that returns the same object for equal contents of a part. That is safe
  * because plain values are frozen. Two different parts never share an object.
@@ -151,15 +163,17 @@ const createCachingPartDecoder = (): PartDecoder => {
   >();
   let addedCount = 0;
   const decodeCached: PartDecoder = (part, packed, name) => {
-    if (!caches.has(part)) caches.set(part, { masks: computeMasks(part), parts: new Map() });
-    const { masks, parts: values } = caches.get(part)!;
-    const key =
-      masks.length === 1
-        ? packed[masks[0].word] & masks[0].mask
-        : masks.map(({ word, mask }) => packed[word] & mask).join();
-    if (values.has(key)) return values.get(key);
+    let cache = caches.get(part);
+    if (cache === undefined) {
+      cache = { masks: computeMasks(part), parts: new Map() };
+      caches.set(part, cache);
+    }
+    const { masks, parts: values } = cache;
+    const key = toKey(masks, packed);
+    const known = values.get(key);
+    if (known !== undefined) return known;
     if (++addedCount % MAX_CACHED_PARTS === 0)
-      for (const cache of caches.values()) cache.parts.clear();
+      for (const { parts } of caches.values()) parts.clear();
     const decoded = decodePart(part, packed, name, decodeCached);
     values.set(key, decoded);
     return decoded;
