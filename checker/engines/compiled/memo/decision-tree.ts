@@ -126,12 +126,12 @@ export class DecisionTree<Leaf = DecisionLeaf> {
   /** Like `find`, but also passes the bits of each branch on the way to `reader`. */
   findAndReport(
     words: Int32Array,
-    reader: { add(word: number, mask: number): void },
+    reader: { add(word: number, mask: number, isTest: boolean): void },
   ): Leaf | undefined {
     const ints = this.#ints;
     let link = ints[ROOT];
     for (; link > 0; link = ints[this.#findLink(ints, link, words)])
-      reader.add(ints[link] >> 8, ints[link + MASK]);
+      reader.add(ints[link] >> 8, ints[link + MASK], (ints[link] & KIND_BITS) === TEST);
     return link === 0 ? undefined : this.#leaves[~link];
   }
 

@@ -60,7 +60,7 @@ export class AnswerCache<T> {
     this.#add(traced);
     if (reads) {
       reads.length = readCount;
-      for (const { word, mask } of traced.reads) reads.add(word, mask);
+      for (const { word, mask, isTest } of traced.reads) reads.add(word, mask, isTest);
     }
     return traced.result;
   }

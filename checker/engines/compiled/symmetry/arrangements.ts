@@ -10,6 +10,10 @@
 //
 // A read of the message index stands for a whole query of sent messages. A swap does not move its
 // bits, but turns it into another query.
+//
+// Other reads count as reading the whole of each value that holds ids. The exception is the test
+// whether a slot is in use, which has the same result in all arrangements. So a bound such as
+// `s.sent.size <= 8` needs one proof for each size, and not one for each network.
 
 import type { MessageQuery } from "../state/accessors/message-query.ts";
 import { BOTH_STATES, MAX_WORDS } from "../state/encoding/words.ts";
@@ -132,6 +136,10 @@ export class ArrangementSearch {
   #dependencies: BitAccess[] = [];
   /** For each original state, the queries of sent messages that are dependencies too. */
   #messageQueries: MessageQuery[][] = [];
+  /** For each original state, the slots whose test for being in use is a dependency. */
+  readonly #testedSlots: readonly Int32Array[];
+  /** A visitor gets masks of bits, so its proof counts a test of a slot as reading the slot. */
+  #keepsSlotTests = false;
   #tried = 0;
   #isExact = true;
   #visit: ArrangementVisitor<unknown> | undefined;
@@ -142,6 +150,7 @@ export class ArrangementSearch {
       states: [new ArrangedState(swaps.words), new ArrangedState(swaps.words)],
       subject: undefined,
     }));
+    this.#testedSlots = [new Int32Array(swaps.words), new Int32Array(swaps.words)];
     this.#scratch = new Int32Array(swaps.words);
     this.#otherScratch = new Int32Array(swaps.words);
   }
@@ -152,6 +161,7 @@ export class ArrangementSearch {
    */
   prove<S>(query: SymmetryQuery<S>, visit?: ArrangementVisitor<S>): SymmetryProof {
     this.#start(query);
+    this.#keepsSlotTests = visit === undefined;
     try {
       this.#evaluateCurrent();
       this.#labelIds();
@@ -175,6 +185,7 @@ export class ArrangementSearch {
       const { words, mask } = original.states[part];
       for (let i = 0; i < words.length; i++) words[i] = BOTH_STATES[at[part] + i];
       clear(mask);
+      clear(this.#testedSlots[part]);
     }
     if (expected !== undefined) {
       original.states[1].words.set(expected.words);
@@ -331,10 +342,14 @@ export class ArrangementSearch {
       if (readQueries.length > 0) readQueries.length = 0;
     }
     const dependencyCount = this.#dependencies.length;
-    const { words, masks, length } = this.#reads;
+    const { words, masks, areTests, length } = this.#reads;
     for (let i = 0; i < length; i++) {
       const offset = words[i] < MAX_WORDS ? 0 : MAX_WORDS;
-      this.#noteRead(level, offset === at[0] ? 0 : 1, words[i] - offset, masks[i]);
+      const part = offset === at[0] ? 0 : 1;
+      const word = words[i] - offset;
+      if (areTests[i] && this.#keepsSlotTests && this.#swaps.isFixedSlot(word, masks[i]))
+        this.#addSlotTest(part, word, masks[i]);
+      else this.#noteRead(level, part, word, masks[i]);
     }
     if (this.#dependencies.length > dependencyCount) this.#updateMasks();
   }
@@ -355,6 +370,16 @@ export class ArrangementSearch {
     const query = this.#swaps.messageIndex!.findQuery(word, mask)!;
     state.readQueries.push(query);
     this.#addMessageQuery(part, query);
+  }
+
+  /** Records whether a slot is in use in the original state, unless that is known already. */
+  #addSlotTest(part: number, word: number, mask: number): void {
+    const original = this.#levels[0].states[part];
+    const tested = this.#testedSlots[part];
+    if ((mask & ~(original.mask[word] | tested[word])) === 0) return;
+    tested[word] |= mask;
+    const value = (original.words[word] & mask) === 0 ? 0 : mask & -mask;
+    this.#dependencies.push({ word: this.#query.at[part] + word, mask, value, isTest: true });
   }
 
   /** Carries new dependencies of the original states along the swaps of the stack. */

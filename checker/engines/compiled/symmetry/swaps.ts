@@ -16,7 +16,14 @@ import { getMessageIndex, type MessageIndex } from "../state/accessors/message-i
 import { getQueryResolver, type MessageQuery } from "../state/accessors/message-query.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { SymmetricIds } from "./id-values.ts";
-import { BitsLeaf, groupLeaves, type LeafGroup, listLeafBits, SlotsLeaf } from "./leaves.ts";
+import {
+  BitsLeaf,
+  groupLeaves,
+  type LeafGroup,
+  listFieldBits,
+  listLeafBits,
+  SlotsLeaf,
+} from "./leaves.ts";
 import { createPermuter, type Permuter } from "./permuter.ts";
 
 export interface Swap {
@@ -61,6 +68,8 @@ export class Swaps {
   #knownCount = 0;
   /** For each word, the values that contain ids and have bits in it. */
   readonly #valuesByWord: WholeValue[][];
+  /** For each word, the masks of its slots that belong to a set or network that no swap moves. */
+  readonly #fixedSlotsByWord: number[][];
 
   constructor(
     layout: Layout,
@@ -76,6 +85,7 @@ export class Swaps {
     this.#getPermuter = getPermuter;
     this.#known = new Array(this.domainOf.length ** 2).fill(undefined);
     this.#valuesByWord = Array.from({ length: layout.words }, () => []);
+    this.#fixedSlotsByWord = Array.from({ length: layout.words }, () => []);
     for (const { permutation, description } of listSwaps(domains)) {
       const moved = [...this.#symmetric.toImages(permutation)].flatMap((image, id) =>
         image === id ? [] : [id],
@@ -83,10 +93,29 @@ export class Swaps {
       this.#permutations.set(this.#key(moved[0], moved[1]), { permutation, description });
     }
     for (const { leaves } of this.#groups) {
-      for (const { leaf } of leaves)
+      for (const { leaf, keys } of leaves) {
         if (!(leaf instanceof BitsLeaf) && leaf.values.mentionsAny)
           this.#registerValue(listLeafBits(leaf));
+        if (leaf instanceof SlotsLeaf && keys.length === 0) this.#registerFixedSlots(leaf);
+      }
     }
+  }
+
+  #registerFixedSlots({ slots }: SlotsLeaf): void {
+    for (const fields of slots) {
+      const { word } = fields[0];
+      if (fields.some((field) => field.word !== word)) continue;
+      const bits = fields.flatMap(listFieldBits);
+      this.#fixedSlotsByWord[word].push(bits.reduce((mask, bit) => mask | (1 << (bit & 31)), 0));
+    }
+  }
+
+  /**
+   * Whether these bits are a slot that no swap fills or empties. A swap changes and reorders the
+   * members of a set, but not their number.
+   */
+  isFixedSlot(word: number, mask: number): boolean {
+    return this.#fixedSlotsByWord[word].includes(mask);
   }
 
   #registerValue(bits: readonly number[]): void {

@@ -75,6 +75,24 @@ const probe = (holds: MessagePredicate, message: Query): unknown => {
   }
 };
 
+interface MessageType {
+  /** The type, and the fields that only other types have. These read as undefined. */
+  readonly known: Query;
+  /** The values to try for each field. */
+  readonly fields: ReadonlyMap<PropertyKey, readonly unknown[] | undefined>;
+}
+
+const listMessageTypes = ({ shapes }: NetworkSchema): MessageType[] => {
+  const allNames = Object.values(shapes).flatMap(Object.keys);
+  return Object.entries(shapes).map(([type, shape]) => {
+    const absent = allNames.filter((name) => !Object.hasOwn(shape, name));
+    return {
+      known: { ...Object.fromEntries(absent.map((name) => [name, undefined])), type },
+      fields: new Map(Object.keys(shape).map((name) => [name, listProbedValues(shape[name])])),
+    };
+  });
+};
+
 /**
  * Fixes the fields of one type, in the order in which a simple predicate reads them, for as long as
  * only one value is not neutral. Returns undefined if all messages of the type are neutral.
@@ -82,10 +100,9 @@ const probe = (holds: MessagePredicate, message: Query): unknown => {
 const narrowQuery = (
   holds: MessagePredicate,
   neutral: boolean,
-  type: string,
-  fields: ReadonlyMap<PropertyKey, readonly unknown[] | undefined>,
+  { known, fields }: MessageType,
 ): Query | undefined => {
-  const query: Query = { type };
+  const query = { ...known };
   const message = new Proxy(query, PARTIAL_MESSAGE);
   let outcome = probe(holds, message);
   while (outcome instanceof UnknownField) {
@@ -114,17 +131,14 @@ interface SourceFacts {
   readonly resultsByType: readonly unknown[];
 }
 
-export const getQueryFinder = memoizeByObject(({ shapes }: NetworkSchema): QueryFinder => {
-  const types = Object.entries(shapes).map(([type, shape]) => ({
-    type,
-    fields: new Map(Object.entries(shape).map(([name, field]) => [name, listProbedValues(field)])),
-  }));
+export const getQueryFinder = memoizeByObject((schema: NetworkSchema): QueryFinder => {
+  const types = listMessageTypes(schema);
   // Each evaluation of an arrow function creates a new object, so the key is its source.
   const factsBySource = new Map<string, SourceFacts>();
   const getFacts = (source: string): SourceFacts => {
     let facts = factsBySource.get(source);
     if (facts === undefined) {
-      const resultsByType = types.map(({ type }) => callInIsolation(source, { type }));
+      const resultsByType = types.map(({ known }) => callInIsolation(source, known));
       facts = { isSimple: isSimplePredicate(source), resultsByType };
       factsBySource.set(source, facts);
     }
@@ -136,8 +150,7 @@ export const getQueryFinder = memoizeByObject(({ shapes }: NetworkSchema): Query
     const queries: Query[] = [];
     for (let i = 0; i < types.length; i++) {
       if (resultsByType[i] === neutral) continue;
-      const { type, fields } = types[i];
-      const query = isSimple ? narrowQuery(holds, neutral, type, fields) : { type };
+      const query = isSimple ? narrowQuery(holds, neutral, types[i]) : types[i].known;
       if (query !== undefined) queries.push(query);
     }
     return queries.length === types.length && !queries.some(fixesField) ? undefined : queries;

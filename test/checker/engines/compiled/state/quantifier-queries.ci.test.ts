@@ -60,6 +60,7 @@ const generateQuantifier = (random: (bound: number) => number, outer?: string): 
     `(${m}) => ${m}.type === "${type}" && (${tests}) || ${m}.term === ${term()}`,
     `function (${m}) { if (${m}.type !== "${type}") return ${pick("true", "false")}; return ${tests}; }`,
     `(${m}) => { try { return ${m}.type === TYPES.${type} && (${tests}); } catch { return false; } }`,
+    `(${m}) => ${m}.choice ${pick("===", "!==")} ${pick("null", "undefined", node())} && (${m}.term === 1)`,
     `({ type }) => ["${type}", "Ask"].includes(type)`,
     `(${m}) => ${m} ${pick("===", "!==")} ${outer ?? "undefined"}`,
   );
@@ -237,6 +238,22 @@ describe.for([599, 1])("with a load of up to %i", (maxLoad) => {
       s.sent.count((m: Untyped) => m.type === "Vote" && m.from === second) < 2;
     const search = createCompiledSearch(withInvariant(maxLoad, holds, true), UNCOMPARED);
     expect(runToEnd(search)).toMatch(/not symmetric/);
+  });
+});
+
+describe("with symmetry, the size of a network in slots", () => {
+  const search = (holds: (s: Untyped) => boolean) =>
+    createCompiledSearch(withInvariant(599, holds, true), UNCOMPARED);
+
+  test("takes one proof for each size", () => {
+    const bounded = search((s) => s.sent.size < 5);
+    expect(runToEnd(bounded)).toBe("exhausted");
+    expect(bounded.costs!().find(({ of }) => of === "votes: holds")!.learnt).toBe(5);
+  });
+
+  test("does not hide an asymmetry that only large networks have", () => {
+    const vote = { type: "Vote", from: Node.values[0], term: 1, choice: null };
+    expect(runToEnd(search((s) => s.sent.size < 4 || s.sent.has(vote)))).toMatch(/not symmetric/);
   });
 });
 
