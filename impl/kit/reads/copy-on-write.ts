@@ -24,7 +24,9 @@ const EMPTY_ARRAY: unknown[] = [];
 /** The views that one call has opened. */
 export class StateViews {
   /** Each object has one view, so that an edit shows wherever the object appears. */
-  readonly #views = new ViewTable();
+  readonly #views: ViewTable;
+  /** How often the call has reached an object. */
+  openCount = 0;
   /** Whether an instance of a class was reached. Its methods may reject a view as `this`. */
   hasInstances = false;
   /**
@@ -33,19 +35,20 @@ export class StateViews {
    */
   needsRealObjects = false;
 
-  get size(): number {
-    return this.#views.size;
+  constructor(keepsViews: boolean) {
+    this.#views = new ViewTable(keepsViews);
   }
 
   /** Returns the view of a part of the state. */
   open<T>(value: T): T {
     if (typeof value !== "object" || value === null) return value;
-    let view = this.#views.get(value);
-    if (view === undefined) {
-      view = this.#createView(value);
-      this.#views.add(value, view);
-    }
-    return view as T;
+    this.openCount++;
+    return (this.#views.get(value) ?? this.#addView(value)) as T;
+  }
+
+  /** Call this before the first edit of a kept view, which later reads must not see. */
+  stopKeeping(original: object): void {
+    this.#views.stopKeeping(original);
   }
 
   /** Marks a value that the caller has stored. It is a view or its own, and so needs no view. */
@@ -59,6 +62,14 @@ export class StateViews {
   giveUp(): never {
     this.needsRealObjects = true;
     throw new Error("this read needs a copy of the state");
+  }
+
+  #addView(value: object): object {
+    const keptView = this.#views.usesSlotOf(value) ? createKeptView(value) : undefined;
+    const view = keptView ?? this.#createView(value);
+    if (view === keptView) this.#views.keep(value, view);
+    else this.#views.add(value, view);
+    return view;
   }
 
   #createView(value: object): object {
@@ -84,6 +95,33 @@ export class StateViews {
     return Object.assign(new RegExp(value as RegExp), { lastIndex: (value as RegExp).lastIndex });
   }
 }
+
+/** Only a plain object or array can keep its view, since other kinds need work for each read. */
+const createKeptView = (value: object): object | undefined => {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === Array.prototype) return new Proxy(EMPTY_ARRAY, new ArrayView(value));
+  const isPlain = prototype === Object.prototype || prototype === null;
+  return isPlain ? new Proxy(EMPTY_OBJECT, new ObjectView(value)) : undefined;
+};
+
+/** Kept views act for this read. That outlasts its call, because its result may hold views. */
+let latestRead: StateViews | undefined;
+let isReading = false;
+
+/** Calls `read` with the views for one read. Copy its result before the next read starts. */
+export const withViews = <T>(read: (views: StateViews) => T): T => {
+  // A read may call that of another machine, which must not take over its kept views.
+  if (isReading) return read(new StateViews(false));
+  // Otherwise the last read would hold on to the state of a node that has stopped.
+  if (latestRead === undefined) queueMicrotask(() => (latestRead = undefined));
+  latestRead = new StateViews(true);
+  isReading = true;
+  try {
+    return read(latestRead);
+  } finally {
+    isReading = false;
+  }
+};
 
 /** Matches a built-in class, and private fields as they are written or as compilers rewrite them. */
 const HIDDEN_FIELDS = /\[native code\]|\bthis\.#|[pP]rivateField|__private(Get|Add)/;
@@ -115,16 +153,23 @@ const hasHiddenFields = (prototype: object | null): boolean => {
  */
 class ObjectView implements ProxyHandler<object> {
   readonly #original: object;
-  readonly #views: StateViews;
+  /** The views of the read that this one belongs to. A kept view belongs to none. */
+  #owner: StateViews | undefined;
   /** The original, until the first edit replaces it with a copy or with the filled target. */
   #current: object;
   /** Whether `#current` is the filled target, whose fields are views already. */
   #isFilled = false;
 
-  constructor(original: object, views: StateViews) {
+  constructor(original: object, owner?: StateViews) {
     this.#original = original;
     this.#current = original;
-    this.#views = views;
+    this.#owner = owner;
+    // A proxy finds an own trap faster than an inherited one.
+    this.get = this.get;
+  }
+
+  get #views(): StateViews {
+    return this.#owner ?? latestRead ?? new StateViews(false);
   }
 
   protected get current(): object {
@@ -197,6 +242,10 @@ class ObjectView implements ProxyHandler<object> {
   #ensureCopy(target: object): object {
     const original = this.#original;
     if (this.#current !== original) return this.#current;
+    if (this.#owner === undefined) {
+      this.#owner = this.#views;
+      this.#owner.stopKeeping(original);
+    }
     const prototype: object | null = Object.getPrototypeOf(original);
     if (!Object.isExtensible(original)) this.#fill(Object.setPrototypeOf(target, prototype));
     else if (Array.isArray(original)) this.#current = original.slice();

@@ -1,14 +1,11 @@
 // Runs a program's read so that it cannot change the replica. Often only one node runs a read, so
 // even `scores.sort()` would make that node differ from the others.
 import { copyGraph } from "../values.ts";
-import { StateViews } from "./copy-on-write.ts";
+import { withViews } from "./copy-on-write.ts";
+import { warnIfSlow } from "./slow-reads.ts";
 
-/** Raft's default heartbeat. A leader sends none while it runs a read. */
-const MAX_QUIET_READ_MS = 40;
 /** A slow read that opened fewer views than this is not slow because of them. */
 const MIN_SCANNED_VIEWS = 1_000;
-
-const warnedMachines = new Set<string>();
 
 /**
  * Calls `read` with a view of the state, so its result may hold views too. If the read needs real
@@ -19,27 +16,31 @@ export const runIsolatedRead = <S, T>(
   state: S,
   read: (state: S) => T,
   copy: (state: S) => S = copyPlainState,
-): T => {
-  const views = new StateViews();
-  const startedAt = performance.now();
-  try {
-    const result = withCloneOfViews(() => read(views.open(state)));
-    if (!views.needsRealObjects) {
-      if (views.size >= MIN_SCANNED_VIEWS)
-        warnIfSlow(machineName, startedAt, `It reached ${views.size} objects through a view.`);
-      return result;
+): T =>
+  withViews((views) => {
+    const startedAt = performance.now();
+    try {
+      const result = withCloneOfViews(() => read(views.open(state)));
+      if (!views.needsRealObjects) {
+        if (views.openCount >= MIN_SCANNED_VIEWS)
+          warnIfSlow(
+            machineName,
+            startedAt,
+            `It reached objects through a view ${views.openCount} times.`,
+          );
+        return result;
+      }
+    } catch (error) {
+      const needsRealObjects =
+        views.needsRealObjects ||
+        (error as Error | null | undefined)?.name === "DataCloneError" ||
+        (views.hasInstances && error instanceof TypeError);
+      if (!needsRealObjects) throw error;
     }
-  } catch (error) {
-    const needsRealObjects =
-      views.needsRealObjects ||
-      (error as Error | null | undefined)?.name === "DataCloneError" ||
-      (views.hasInstances && error instanceof TypeError);
-    if (!needsRealObjects) throw error;
-  }
-  const copied = copy(state);
-  warnIfSlow(machineName, startedAt, COPY_EXPLANATION);
-  return read(copied);
-};
+    const copied = copy(state);
+    warnIfSlow(machineName, startedAt, COPY_EXPLANATION);
+    return read(copied);
+  });
 
 /** The copy of a frozen or sealed object is so too, because a read can tell. */
 const copyPlainState = <S>(state: S): S => {
@@ -91,12 +92,3 @@ const replaceViews = <T>(value: T, copies: Map<unknown, unknown>): T => {
 
 const COPY_EXPLANATION =
   "It ran on a copy of the whole state, because it freezes a part of the state, edits a Map or Set in a loop over it, or reaches a class with #private fields or a built-in class other than Map, Set, Date and RegExp.";
-
-const warnIfSlow = (machineName: string, startedAt: number, explanation: string): void => {
-  const elapsedMs = performance.now() - startedAt;
-  if (elapsedMs <= MAX_QUIET_READ_MS || warnedMachines.has(machineName)) return;
-  warnedMachines.add(machineName);
-  globalThis.process?.emitWarning(
-    `${machineName}: a read paused the node for ${Math.round(elapsedMs)} ms, which is longer than a heartbeat by default, and may cause an election. ${explanation} If no read of this machine edits the state, call trustReads(machine) from quorate/kit to run them on the state itself.`,
-  );
-};

@@ -6,7 +6,7 @@ import { z } from "../../../../impl/kit/fields.ts";
 import { applyCommand, replicated } from "../../../../impl/kit/state-machine.ts";
 import { deepCopy } from "../../../../impl/kit/values.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import type { Untyped } from "../machine/clusters.ts";
+import { createCluster, type Untyped } from "../machine/clusters.ts";
 
 class Board {
   scores = [1, 3, 2];
@@ -181,6 +181,47 @@ test("a scan sees the writes since the last scan, and not that scan's edits", ()
   expect(rows).toEqual(rows.map(() => ({ inner: { n: 2 }, n: 1 })));
 });
 
+/** The last of these rows is reached late enough to keep its view for later reads. */
+const createRows = (): Untyped[] => Array.from({ length: 300 }, () => ({ tags: [2, 1], n: 0 }));
+
+test("scans reuse the view of a row until one of them edits it or a write freezes it", () => {
+  const rows = createRows();
+  const views: unknown[] = [];
+  let edit = (_: Untyped): unknown => undefined;
+  const scan = declareRead(
+    () => ({}),
+    (state) => {
+      const row = [...state].at(-1);
+      views.push(row);
+      edit(row);
+      return { ...state.at(-1), isFrozen: Object.isFrozen(row) };
+    },
+  );
+  expect(scan(rows).value).toEqual({ tags: [2, 1], n: 0, isFrozen: false });
+  rows[299].n = 1;
+  edit = (row) => row.tags.sort();
+  expect(scan(rows).value).toEqual({ tags: [1, 2], n: 1, isFrozen: false });
+  edit = (row) => row.n++;
+  expect(scan(rows).value).toEqual({ tags: [2, 1], n: 2, isFrozen: false });
+  edit = () => undefined;
+  expect(scan(rows).value).toEqual({ tags: [2, 1], n: 1, isFrozen: false });
+  Object.freeze(rows[299]);
+  expect(scan(rows).value).toEqual({ tags: [2, 1], n: 1, isFrozen: true });
+  expect(views.map((view) => views.indexOf(view))).toEqual([0, 0, 0, 3, 4]);
+});
+
+test("a read keeps its edits, and gets no others, when it calls another read of the same rows", () => {
+  const rows = createRows();
+  const addToAll = (state: Untyped) => state.map((row: Untyped) => ++row.n).at(-1);
+  const inner = declareRead(() => ({}), addToAll);
+  const outer = declareRead(
+    () => ({}),
+    (state) => [addToAll(state), inner(rows).value, inner(state).value, addToAll(state)],
+  );
+  for (const _ of [1, 2]) expect(outer(rows).value).toEqual([1, 1, 2, 2]);
+  expect(rows).toEqual(createRows());
+});
+
 test("a read that falls back to a copy still sees which objects are frozen", () => {
   const read = declareRead(
     () => ({}),
@@ -225,19 +266,37 @@ test.each([
   expect(scan().isView).toBe(false);
 });
 
-test("a scan that outlasts a heartbeat warns once, and names trustReads", () => {
-  let [now, stepMs] = [0, 40];
-  vi.spyOn(performance, "now").mockImplementation(() => (now += stepMs));
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  onTestFinished(() => void vi.restoreAllMocks());
-  const { scan } = declareScan("slow");
-  scan();
-  expect(warn).not.toHaveBeenCalled();
-  stepMs = 41;
-  scan();
-  scan();
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/^slow: .* 41 ms.*trustReads/)]]);
-});
+test.each([
+  ["raft", undefined, 40],
+  ["raft", [120, 130], 120],
+  ["multiPaxos", [10, 10], 10],
+  ["leaderFollower", undefined, 100],
+] as const)(
+  "a scan on %s with the heartbeat %j warns once if it takes over %i ms, and names trustReads",
+  async (log, heartbeat, limitMs) => {
+    const now = vi.spyOn(performance, "now");
+    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+    onTestFinished(() => void vi.restoreAllMocks());
+    let scanMs = limitMs - 1;
+    const name = `slow ${limitMs}`;
+    const { machine } = declareScan(name);
+    const { scan } = machine.apply;
+    machine.apply.scan = (state: unknown) => {
+      // The next look at the clock ends the scan, whose real duration depends on the machine.
+      now.mockReturnValueOnce(now.mock.results.at(-1)?.value + scanMs);
+      return scan(state);
+    };
+    const node = await (await createCluster(log, ["a"], { heartbeat })).run("a", machine);
+
+    await node.scan();
+    expect(warn).not.toHaveBeenCalled();
+    scanMs = limitMs + 1;
+    await node.scan();
+    await node.scan();
+    const warning = new RegExp(`^${name}: .* heartbeat of ${limitMs} ms.*trustReads`);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(warning)]]);
+  },
+);
 
 test("a read of one entry, even through structuredClone, touches no other entry", () => {
   const touch = vi.fn();
