@@ -10,6 +10,22 @@ export const trustRead = (read: object): void => void trustedReads.add(read);
 
 export const isTrustedRead = (read: object): boolean => trustedReads.has(read);
 
+interface ReadingMachine {
+  readonly reads: readonly string[];
+  readonly apply: Readonly<Record<string, object>>;
+}
+
+/** Like `trustReads`, for a machine of this package. Alarms do not cast doubt on its reads. */
+export const trustBuiltInReads = (machine: ReadingMachine): void => {
+  for (const type of machine.reads) trustRead(machine.apply[type]);
+};
+
+const readsTrustedByProgram = new WeakSet<object>();
+
+/** Whether the program has called `trustReads` for any read of this machine. */
+export const usesTrustReads = ({ reads, apply }: ReadingMachine): boolean =>
+  reads.some((type) => readsTrustedByProgram.has(apply[type]));
+
 /**
  * Runs all reads of a machine on the state itself, which makes scans as fast as in a write. Call it
  * only if no read edits the state, even by `sort()`: an edit would make one node differ from the
@@ -19,7 +35,8 @@ export const trustReads = (machine: {
   readonly reads: readonly string[];
   readonly apply: Readonly<Record<string, object>>;
 }): void => {
-  for (const type of machine.reads) trustRead(machine.apply[type]);
+  trustBuiltInReads(machine);
+  for (const type of machine.reads) readsTrustedByProgram.add(machine.apply[type]);
 };
 
 /** Describes a machine whose requests wait for changes to keys, some of which come with time. */

@@ -14,7 +14,7 @@
  * Spec:   specs/transactions/lock-service.ts, in which a lease may end at any time.
  */
 import { z } from "zod";
-import { trustReads } from "../kit/built-in-machines.ts";
+import { trustBuiltInReads } from "../kit/built-in-machines.ts";
 import { dictionary, name as nameField, natural } from "../kit/fields.ts";
 import { replicated } from "../kit/state-machine.ts";
 
@@ -89,7 +89,7 @@ export const lockService = replicated({
   },
 });
 
-trustReads(lockService);
+trustBuiltInReads(lockService);
 
 const getLock = ({ locks }: LockService, name: string): Lock | undefined => locks[name];
 

@@ -13,7 +13,7 @@
  * Spec:   specs/commit/two-phase-commit.ts, of which this is the transaction manager.
  */
 
-import { trustReads } from "../../kit/built-in-machines.ts";
+import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { clock } from "../../kit/clock.ts";
 import { name, natural, z } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
@@ -135,4 +135,4 @@ export const coordinator = replicated({
   },
 });
 
-trustReads(coordinator);
+trustBuiltInReads(coordinator);

@@ -3,6 +3,7 @@
 
 import type { NodeId } from "../../runtime/core.ts";
 import { mayDropLateRequests } from "../../runtime/session.ts";
+import { usesTrustReads } from "../built-in-machines.ts";
 import type { NodeEnvironment } from "../environment.ts";
 import { countResults, createResultBudget, getLastSeq } from "../log/sessions.ts";
 import { type EvictCommand, getEvictions } from "../machine/evictions.ts";
@@ -13,7 +14,7 @@ import { getActiveVersion } from "../machine/versions.ts";
 import type { ReplicaView, RequestId } from "../protocol.ts";
 import { CommandBudget, getMaxResultCount, type ResultBudget } from "../retention.ts";
 import type { Tagged } from "../schema.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import { type AnyStateMachine, listVersions } from "../state-machine.ts";
 import { deepCopy } from "../values.ts";
 import { Comparison } from "./comparison.ts";
 import { type SessionCounts, SessionLimit } from "./session-limit.ts";
@@ -240,16 +241,19 @@ export class ReplicaMonitor implements ReplicaObserver {
     const name = this.view.name ?? this.view.machine.name;
     const { divergedAt, mismatches } = this.comparison;
     const alarms: [string, string][] = [];
+    const causes = listVersions(this.machine).some(usesTrustReads)
+      ? "is not deterministic, was changed without a new version, or has a read that edits the state, which nothing prevents after trustReads"
+      : "is not deterministic, or was changed without a new version";
     if (divergedAt !== undefined)
       alarms.push([
         `${name} diverged`,
-        `${name}: this node's state has diverged from the cluster's at index ${divergedAt}, so it has stopped serving. Its state machine is not deterministic, or was changed without a new version. Fix the code and restart; if the alarm returns, replace this node.`,
+        `${name}: this node's state has diverged from the cluster's at index ${divergedAt}, so it has stopped serving. Its state machine ${causes}. Fix the code and restart; if the alarm returns, replace this node.`,
       ]);
     else
       for (const [peer, index] of mismatches)
         alarms.push([
           `${name} differs ${peer}`,
-          `${name}: the state of node ${peer} differs from this node's at index ${index}. The state machine is not deterministic, or was changed without a new version.`,
+          `${name}: the state of node ${peer} differs from this node's at index ${index}. The state machine ${causes}.`,
         ]);
     if (this.#unsavable !== undefined)
       alarms.push([

@@ -6,7 +6,7 @@
  *       range is taken. This one must be told, and until then the range has a `source`.
  */
 import { z } from "zod";
-import { trustReads } from "../../kit/built-in-machines.ts";
+import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { natural } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { type OwnedRange, rangeTable } from "../../partitioning/range-table.ts";
@@ -126,7 +126,7 @@ export const directory = replicated({
   },
 });
 
-trustReads(directory);
+trustBuiltInReads(directory);
 
 const impossible = (why: string): { type: "impossible"; why: string } => ({
   type: "impossible",

@@ -8,7 +8,7 @@
  *       commit, with presumed abort.
  */
 import { z } from "zod";
-import { trustReads } from "../../kit/built-in-machines.ts";
+import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { dictionary, natural } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { ownedRanges } from "../../partitioning/owned-ranges.ts";
@@ -254,4 +254,4 @@ export const shard = replicated({
   },
 });
 
-trustReads(shard);
+trustBuiltInReads(shard);

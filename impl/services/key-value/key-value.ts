@@ -6,7 +6,7 @@
 // `store-chunks.ts` streams it, `admission.ts` checks writes before they are logged, and `watch.ts`
 // and `waiting.ts` follow its changes. `redis/` is the server that speaks the Redis protocol.
 
-import { addWatchSupport, trustReads } from "../../kit/built-in-machines.ts";
+import { addWatchSupport, trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { clock, clockRewind } from "../../kit/clock.ts";
 import { feedCursor } from "../../kit/feed.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
@@ -271,5 +271,5 @@ export const keyValue = replicated({
   },
 });
 
-trustReads(keyValue);
+trustBuiltInReads(keyValue);
 addWatchSupport(keyValue, watchSupport);

@@ -4,6 +4,7 @@
 // `createCluster` runs real nodes in this process. `testedLogs` names replication protocols such as
 // Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
 import { expect, onTestFinished, test } from "vitest";
+import { trustBuiltInReads, trustReads } from "../../../../impl/kit/built-in-machines.ts";
 import { natural } from "../../../../impl/kit/fields.ts";
 import { startDigest } from "../../../../impl/kit/machine/digest.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
@@ -102,6 +103,36 @@ test("if all states differ, all nodes raise the alarm and none stops", async () 
   for (const id in nodes)
     await eventually(async () => expect((await statusOf(id)).alarms).toHaveLength(2));
   for (const id in nodes) expect(await nodes[id].deposit({ by: 5 })).toEqual({ type: "ok" });
+});
+
+test("the alarms name trustReads if the program has called it", async () => {
+  const createScores = (trust: typeof trustReads) => {
+    const machine = replicated({
+      name: "scores",
+      commands: { add: { score: natural }, lowest: {} },
+      results: { score: { score: natural } },
+      reads: ["lowest"],
+      initial: () => [2],
+      apply: {
+        add: (scores, { score }) => ({ type: "score", score: scores.push(score) }),
+        lowest: (scores) => ({ type: "score", score: scores.sort()[0] }),
+      },
+    });
+    trust(machine);
+    return machine;
+  };
+  const { nodes, run, statusOf } = await createCluster("raft");
+  const trusts = { a: trustReads, b: trustReads, c: trustBuiltInReads };
+  await Promise.all(Object.entries(trusts).map(([id, trust]) => run(id, createScores(trust))));
+  await nodes.b.add({ score: 1 });
+  await eventually(async () => expect((await nodes.b.lowest({ stale: true })).score).toBe(1));
+  await nodes.a.add({ score: 3 });
+
+  const expectAlarm = (id: string, text: RegExp) =>
+    eventually(async () => expect((await statusOf(id)).alarms?.[0]).toMatch(text));
+  await expectAlarm("b", /has diverged .* a read that edits the state.*trustReads/);
+  await expectAlarm("a", /of node b differs .* a read that edits the state.*trustReads/);
+  await expectAlarm("c", /of node b differs .* without a new version\.$/);
 });
 
 /** Runs the incremental computation of a digest to its end. */
