@@ -36,7 +36,7 @@ const openWarehouse = async () => {
   const stores = coordinated(node, { warehouse }, { logger, resourceTimeoutMs: 20 });
   const order = (work: string, patienceMs = 60_000) =>
     stores.transaction({ warehouse: work }, { patienceMs });
-  return { prepared, finish, warehouse, alarms, warnings, stores, order };
+  return { node, logger, prepared, finish, warehouse, alarms, warnings, stores, order };
 };
 
 test.each([
@@ -64,6 +64,19 @@ test.each([
     expect(prepared.size).toBe(0);
   },
 );
+
+test("an unknown option of coordinated or of a transaction warns once", async () => {
+  const { node, logger, warehouse, warnings, order } = await openWarehouse();
+  await order("lamp");
+  expect(warnings).toEqual([]);
+  const stores = coordinated(node, { warehouse }, { logger, resourceTimeout: 20 } as object);
+  for (const work of ["desk", "chair"])
+    await stores.transaction({ warehouse: work }, { patience: 5 } as object);
+  expect(warnings).toEqual([
+    "coordinated: the option resourceTimeout is unknown, and is ignored. Did you mean resourceTimeoutMs?",
+    "transaction: the option patience is unknown, and is ignored. Did you mean patienceMs?",
+  ]);
+});
 
 test("a prepare that hangs aborts its transaction, and its late work is aborted too", async () => {
   const { prepared, warehouse, alarms, order } = await openWarehouse();
