@@ -65,6 +65,7 @@ export const createProgram = async (
     .version(readVersion())
     .showHelpAfterError("(see --help)")
     .configureOutput({ outputError: (text, write) => write(redactSecrets(text)) })
+    .addHelpText("beforeAll", ({ command }) => rejectUnknownCommand(command))
     .exitOverride();
   program.commandsGroup("Check specs:");
   addCommand(program, list, setStatus);
@@ -107,6 +108,17 @@ export const createProgram = async (
   await installKit({ running, asking, loadModule }, argv, setStatus);
   // The names of the commands leave fewer columns than Commander wraps by default.
   return program.configureHelp({ minWidthToWrap: 20 });
+};
+
+/** Commander answers `--help` after a mistyped command with the list of commands, and status 0. */
+const rejectUnknownCommand = (parent: Command): string => {
+  const [name] = parent.args;
+  const names = ["help", ...parent.commands.map((command) => command.name())];
+  const isOperand = name !== undefined && !name.startsWith("-");
+  // Without `--help`, Commander reports the name, and suggests a similar one.
+  if (parent.commands.length > 0 && isOperand && !names.includes(name))
+    parent.parse([name], { from: "user" });
+  return "";
 };
 
 const addCommand = <F extends object>(

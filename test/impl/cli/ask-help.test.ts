@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
 import { installKit } from "../../../impl/cli/kit-protocols.ts";
+import { runCli } from "../../checker/cli/run-cli.ts";
 
 /** Returns the subcommands of `quorate ask`. Only the one that is called has its requests. */
 const listServices = async (called: string): Promise<readonly Command[]> => {
@@ -20,3 +21,22 @@ test("every option of quorate ask has a description besides its default", async 
   expect(options.map(([usage]) => usage)).toContain("raft run --wide-times");
   expect(options.filter(([, description]) => /^(\(default: .*\))?$/.test(description))).toEqual([]);
 });
+
+test.each([
+  ["ask paxos propse --help", "propose"],
+  ["ask paxso propose --help", "paxos"],
+  ["kv pt -h", "put"],
+  ["chekc --help", "check"],
+])("quorate %s fails, and suggests %s", async (line, meant) => {
+  const { status, stdout, stderr } = await runCli(".", ...line.split(" "));
+  expect([status, stdout]).toEqual([2, ""]);
+  expect(stderr).toMatch(new RegExp(`^error: unknown command .*\\n\\(Did you mean.* ${meant}`));
+});
+
+test.each(["ask paxos propose --help", "ask paxos --help", "ask --help paxos", "help ask", "help"])(
+  "quorate %s prints help",
+  async (line) => {
+    const { status, stdout } = await runCli(".", ...line.split(" "));
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^Usage: quorate /)]);
+  },
+);
