@@ -64,9 +64,11 @@ export const serve = async <P extends Protocol>(
   checkFixedSettings(data, settings);
   let address: string | undefined;
   let isReady = false;
-  // A peer may accept the node before its start has finished, so wait for both events.
+  // Whoever sees the ready line may fetch the metrics at once.
+  let awaitsMetrics = metrics !== undefined;
+  // A peer may accept the node before its start has finished, so wait for all these events.
   const announce = (): void => {
-    if (isReady && address !== undefined)
+    if (isReady && address !== undefined && !awaitsMetrics)
       process.stdout.write(`${core.name} ${self} is ready at ${address}\n`);
   };
   const readiness = createReadinessTracker(
@@ -95,7 +97,11 @@ export const serve = async <P extends Protocol>(
       : explainStartError(error, core.ifLost ?? (core.replacing && REPLACE_ADVICE));
   const status = await runNode<P>({ ...options, security, onEvent, explain }, (node) => {
     tuneForServing();
-    if (metrics !== undefined) void startMetrics(node, metrics);
+    if (metrics !== undefined)
+      void startMetrics(node, metrics).then(() => {
+        awaitsMetrics = false;
+        announce();
+      });
     saveSettings(data, settings);
     address = formatAddress(node.address);
     onStarted(node);

@@ -148,6 +148,15 @@ const lastLine = (stderr: string): string =>
   stderr.trimEnd().split("\n").at(-1)!.replace(/^\S+ /, "");
 
 describe("a node", () => {
+  test("is ready only once it has printed the address of its metrics", async () => {
+    // With one stream for both outputs, their order shows.
+    const flags = ["--id", "a", "--listen", "127.0.0.1:0", "--initialise", "--metrics", "0"];
+    const args = ["run", "quorum-store", "--data", temporaryFolder(), ...flags];
+    const node = spawnQuorateVia(["sh", "-c", 'exec "$@" 2>&1', "sh"], ...args);
+    await waitUntilReady(node);
+    expect(node.stdout()).toMatch(/metrics are at http:\S+\n[\s\S]*is ready at/);
+  });
+
   test("prints its address, stops on Ctrl-C, and recovers from its log", async () => {
     const data = join(temporaryFolder(), "new/a");
     const first = startSingleNode(data, "--initialise");
