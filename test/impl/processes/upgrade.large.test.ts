@@ -2,7 +2,7 @@
 // That release is built from the repository's history, so a shallow clone cannot run this.
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
@@ -14,7 +14,9 @@ import { buildRelease } from "./build-release.ts";
 import { runCommand } from "./quorate-run.ts";
 import { type RaftCluster, startClients, startRaftCluster } from "./raft-cluster.ts";
 
-const PREVIOUS_RELEASE = "11b5da1a";
+const PREVIOUS_RELEASE = "17b26397";
+/** 0.2.0, the last release that refuses new keys at its limit, and does not evict old ones. */
+const RELEASE_WITHOUT_EVICTION = "11b5da1a";
 const NODES = ["a", "b", "c"];
 
 /** A busy machine must not cause elections. */
@@ -24,10 +26,13 @@ const FLAGS = ["--election", "[2000,4000]"];
 const LARGE_KEYS = ["l1", "l2", "l3", "l4", "l5", "l6"];
 const largeValue = (key: string) => key.padEnd(400_000, "x");
 
-const folder = temporaryFolder("suite");
-const releasedCommand = join(folder, "dist/checker/cli/main.js");
-
-beforeAll(() => buildRelease(PREVIOUS_RELEASE, folder));
+/** Builds a commit, and starts all nodes with it. */
+const startReleasedCluster = async (commit: string) => {
+  const folder = temporaryFolder();
+  buildRelease(commit, folder);
+  const command = join(folder, "dist/checker/cli/main.js");
+  return { folder, cluster: await startRaftCluster(NODES, NODES.length, command, FLAGS) };
+};
 
 /** Writes more entries than the leader keeps, so that a node that is down will need a snapshot. */
 const outrunLog = async ({ client }: RaftCluster) => {
@@ -50,7 +55,7 @@ const expectCaughtUp = async (cluster: RaftCluster, node: string) => {
 };
 
 test("a Raft cluster stays linearizable during a rolling upgrade from the previous release", async () => {
-  const cluster = await startRaftCluster(NODES, NODES.length, releasedCommand, FLAGS);
+  const { cluster } = await startReleasedCluster(PREVIOUS_RELEASE);
   for (const key of LARGE_KEYS) await cluster.client.put({ key, value: largeValue(key) });
   const clients = startClients(cluster, 4);
   const restart = async (node: string, start: (node: string) => Promise<void>) => {
@@ -77,7 +82,7 @@ test("a cluster that refuses new keys recovers once its last node is upgraded", 
   // Both releases find this text and allow about 3,000 clients and keys, but V8 keeps its heap.
   vi.stubEnv("NODE_OPTIONS", "--title=--max-old-space-size=8");
   onTestFinished(() => void vi.unstubAllEnvs());
-  const cluster = await startRaftCluster(NODES, NODES.length, releasedCommand, FLAGS);
+  const { folder, cluster } = await startReleasedCluster(RELEASE_WITHOUT_EVICTION);
   const released: typeof import("../../../impl/entries/raft.ts") = await import(
     pathToFileURL(join(folder, "dist/impl/entries/raft.js")).href
   );
