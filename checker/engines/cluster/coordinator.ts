@@ -1,11 +1,34 @@
-// Runs one check on a cluster: validates the options, sets up the shared folder and the job queue,
-// runs the search, and cleans up.
+// Runs one check on several machines. The coordinator, which starts here, keeps only counts and
+// file names. Workers (cluster-worker.ts) do the work as jobs, which they take from a queue in
+// Redis (jobs.ts, job-queue.ts, redis.ts). The states are Parquet files in a shared folder, and are
+// queried with DuckDB (store.ts, database.ts).
 //
-// The coordinator and the workers share a Redis queue for jobs (jobs.ts, job-queue.ts, redis.ts)
-// and a folder for states, which are Parquet files queried with DuckDB (store.ts, database.ts).
-// plan.ts tells the workers which spec to load. cluster-search.ts runs the search depth by depth,
-// with jobs that depth-index.ts plans. A worker (cluster-worker.ts) expands states with the
-// compiled engine (expander.ts) in a separate thread (expander-thread.ts).
+// Take two counters that start at 0 and are incremented separately, with states written as (a, b).
+// Suppose that a batch holds one state. A real one holds up to about 130,000.
+//
+// 1. The coordinator writes a plan into the folder, which tells the workers which spec to load
+//    (plan.ts). It then writes the initial state (0, 0). From there on, cluster-search.ts goes
+//    depth by depth, with two rounds of jobs for each. Say that it has got to depth 2: (1, 0) and
+//    (0, 1).
+//
+// 2. Expand. depth-index.ts divides the depth into batches, and each becomes a job. A worker runs
+//    the compiled engine on its batch (expander.ts, in the thread of expander-thread.ts), checks
+//    the properties, and writes the successors to a new file. Each gets an id, which consists of
+//    the batch's number and its own position:
+//
+//        batch 0, from (1, 0):   (2, 0) with id 0.0   (1, 1) with id 0.1
+//        batch 1, from (0, 1):   (1, 1) with id 1.0   (0, 2) with id 1.1
+//
+// 3. Merge. Neither worker knows that the other has found (1, 1) too. But each state is filed under
+//    a bucket by its hash, and a merge job takes a range of buckets, so equal states meet in one
+//    job. It keeps the copy with the lowest id, and drops the states of earlier depths. Depth 3 is
+//    then (2, 0), (1, 1) and (0, 2), in the same order as on one machine.
+//
+// 4. The search ends when a depth is empty or has a violation. Each state is stored with the id of
+//    its parent, so the coordinator reads a trace back through the depths.
+//
+// Each attempt at a job writes a file of its own, and only the files named in its result are read.
+// So if a worker dies, another one can simply run the job again.
 
 import { randomUUID } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";

@@ -1,11 +1,35 @@
-// Partial order reduction: a compiled search that takes only a sufficient subset of the enabled
-// steps in each state.
+// Partial order reduction: a compiled search that takes independent steps in only one order. Take
+// two counters, with states written as (a, b):
 //
-// Before the search, proof.ts works out what each transition (transitions.ts) can read and write.
-// It runs them (cell-evaluator.ts) on all possible values of the state's cells (cells.ts), and
-// records the results in decision trees (case-tree.ts). visibility.ts finds the steps that
-// properties can observe. During the search, stubborn-sets.ts picks the steps to take. If the proof
-// fails, the search takes every step.
+//     state: { a: range(0, 2), b: range(0, 2) },
+//     init: { a: 0, b: 0 },
+//     actions: {
+//       incA: { guard: (s) => s.a < 2, effect: (s) => void s.a++ },
+//       incB: { guard: (s) => s.b < 2, effect: (s) => void s.b++ },
+//     },
+//     terminal: (s) => s.a === 2 && s.b === 2,
+//
+// 1. Before the search, proof.ts finds out what each step can read and write. It divides the state
+//    into cells (cells.ts), here `a` and `b`, and the actions into transitions, one for each choice
+//    of arguments (transitions.ts). It runs `incA` with the only known value of `a`, which is 0
+//    (cell-evaluator.ts). That writes a new value, so it runs it with 1, and then with 2. The
+//    results form a tree (case-tree.ts), which shows that `incA` never touches `b`.
+//
+// 2. In (0, 0) both steps are enabled. stubborn-sets.ts starts a set with `incA`, and adds every
+//    transition that could interfere with it. There is none, so the search takes only `incA`.
+//    Nothing is lost: `incB` stays enabled, and is taken later. The search visits (0, 0), (1, 0),
+//    (2, 0), (2, 1) and (2, 2), which are 5 of the 9 states.
+//
+// 3. Now add the invariant `s.b - s.a < 2`. It fails only in (0, 2), which that search skips. So an
+//    invariant counts as one more transition, a "goal", which is enabled where the invariant fails.
+//    `incA` interferes with the goal, by changing the 0 that it needs. Only `incB` can enable the
+//    goal, so that joins the set too, which then saves nothing. The set that starts with `incB`
+//    stays small, so the search takes `incB` twice, and finds the violation.
+//
+// Bounds, step properties and refinements look at every step of a run. A step that they can observe
+// (visibility.ts) is never taken alone, ahead of others. If the proof fails, for example because it
+// needs too many runs, the search takes every step.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { hasLiveness, needsStateGraph } from "../../model/definition/model.ts";

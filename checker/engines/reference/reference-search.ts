@@ -1,9 +1,32 @@
-// The reference engine: a breadth-first search over plain states, one step at a time.
+// The reference engine: a breadth-first search over plain objects, one step at a time. It is slow
+// but easy to follow, so it defines what a search must find, and the other engines are tested
+// against it. Take two counters, with states written as (a, b):
 //
-// It is slow but easy to follow, and the compiled engine is tested against it. The meaning of a
-// step and of a property comes from model/semantics/; this file adds the queue and the counters.
-// The search is a generator, so that `advance` can pause it when a time slice ends or a limit is
-// reached. coverage-tally.ts records what the search exercised.
+//     state: { a: range(0, 2), b: range(0, 2) },
+//     init: { a: 0, b: 0 },
+//     actions: {
+//       incA: { guard: (s) => s.a < 2, effect: (s) => void s.a++ },
+//       incB: { guard: (s) => s.b < 2, effect: (s) => void s.b++ },
+//     },
+//     invariants: { small: (s) => s.a + s.b < 2 },
+//
+// 1. `addInitialState` checks the invariants in (0, 0), and stores it at depth 1. The list of
+//    stored states is also the queue: `nextIndex` is the first one that has not been expanded.
+//
+// 2. `expand` tries each action on (0, 0), with each choice of arguments. Both guards hold, so
+//    `takeStep` runs both effects. (1, 0) and (0, 1) are new. They are checked, and stored at depth
+//    2 with (0, 0) as their parent. If no action were enabled, the state would be a deadlock.
+//
+// 3. Expanding (1, 0) gives (2, 0), which violates `small`. Its parents lead back to (0, 0). That
+//    trace is a shortest one, because states are expanded in order of depth.
+//
+// 4. The search still expands the rest of depth 2, so that its counts do not depend on where in a
+//    depth the violation was. (1, 1) is reached twice, and stored once. The result has 6 `states`
+//    and 7 `generated`: the initial state and six steps.
+//
+// The meaning of a step and of a property comes from model/semantics/. This file adds the queue and
+// the counters, and coverage-tally.ts records what the search exercised. The search is a generator,
+// so that `advance` can pause it when a time slice ends or a limit is reached.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { StateNovelty } from "../../model/audit/novelty.ts";

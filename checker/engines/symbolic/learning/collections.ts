@@ -1,4 +1,20 @@
-// The views and drafts of sets and unordered networks that have bits for each possible member.
+// Sets and unordered or sent networks, as a spec's functions see them in the symbolic engine.
+//
+// Each possible member has bits of its own (state/bit-layout.ts), so a step that adds or removes
+// one touches few bits. In a set, a member has one bit. In a network that can hold the same message
+// several times, it has a bit for each copy, and n copies set the first n. With `atMost: 3`:
+//
+//     Ping    Pong    size
+//     1 1 0   0 0 0   2       Two Pings are in flight. Sending a Pong gives:
+//     1 1 0   1 0 0   3
+//
+// The size is stored too if the collection can be full, so that `send` need not read every member.
+// A collection with too many possible members keeps the compiled engine's sorted slots instead.
+//
+// The methods here are ordinary code that reads and writes single bits. The first read of a bit
+// forks the run into a path for 0 and one for 1 (path-explorer.ts), so they read as few as they
+// can.
+
 import { memoizeByObject } from "../../../model/schema/memoize.ts";
 import type { NetworkSchema, Untyped } from "../../../model/schema/schema.ts";
 import { findMissingField } from "../../../model/schema/type-check.ts";
@@ -11,13 +27,14 @@ import type { Cell, CollectionCells } from "../state/bit-layout.ts";
 import { registerSelection, type Selection } from "./lazy-array.ts";
 import type { Quantifiers } from "./quantifiers.ts";
 
-/** Access to the bits of one state on the current path. */
+/** Reads and writes the bits of one state, on the path that is being explored. */
 export interface BitAccess {
-  /** `max` is 0 if no valid state has the bit set here. */
+  /** Pass 0 as `max` if the bit is 0 in every valid state on this path, to avoid a fork. */
   read(bit: number, max?: number): number;
   write(bit: number, value: number): void;
 }
 
+/** Reads a number, highest bit first. It explores no path for a value outside its type. */
 export const readNumber = (bits: BitAccess, { firstBit, width, size }: Cell): number => {
   let value = 0;
   for (let i = 0; i < width; i++) {
@@ -34,14 +51,19 @@ export const writeNumber = (bits: BitAccess, { firstBit, width }: Cell, value: n
 type Predicate = (value: never) => boolean;
 type Message = Readonly<Record<string, unknown>>;
 
-/** One copy of a member. Only an unordered network has an `index` above 0. */
+/** One copy of a member. */
 interface Copy {
+  /** The position of the member among all possible ones. */
   readonly rank: number;
+  /** 0 for the first copy. Only an unordered network has further ones. */
   readonly index: number;
 }
 
-/** Finds the ranks of the messages that match a query. Queries repeat on every path. */
-const getQueryIndex = memoizeByObject(({ part, members }: CollectionCells) => {
+/**
+ * Returns a function that lists the ranks of all possible messages that match a `where` query. It
+ * caches them, because every path of a function asks the same queries again.
+ */
+const getRankFinder = memoizeByObject(({ part, members }: CollectionCells) => {
   const compileQuery = createQueryCompiler(part.schema as NetworkSchema);
   const { keyOf, sizes, codecs } = compileQueryKey((part.schema as NetworkSchema).shapes);
   const known = new Map<number, readonly number[]>();
@@ -58,12 +80,13 @@ const getQueryIndex = memoizeByObject(({ part, members }: CollectionCells) => {
   };
 });
 
-/** The operations on one collection. The functions below choose which of them a spec can call. */
-class Members {
+/** All operations on one collection. The functions below offer a spec those that its kind has. */
+class BitCollection {
   readonly #layout: CollectionCells;
   readonly #bits: BitAccess;
   readonly #ranks: ReadonlyMap<unknown, number>;
   readonly quantifiers: Quantifiers;
+  /** All members, with a message repeated for each copy. */
   readonly all: Selection;
 
   constructor(layout: CollectionCells, bits: BitAccess, quantifiers: Quantifiers) {
@@ -72,16 +95,20 @@ class Members {
     this.#ranks = new Map(layout.members.map((member, rank) => [member, rank]));
     this.quantifiers = quantifiers;
     const all = this.#select([...layout.members.keys()]);
+    // Without tests for single members, sums.ts cannot count them one by one, and reads the size.
     this.all = layout.total ? { ...all, listTests: () => undefined } : all;
   }
 
-  /** Selects every copy of the members with these ranks. */
+  /**
+   * Describes the copies that are present of the members with these ranks. It reads no bits yet: a
+   * `Selection` does so only when a quantifier or a loop asks for them.
+   */
   #select(ranks: readonly number[]): Selection {
     const { cells, members } = this.#layout;
     const select = (copies: readonly Copy[]) =>
       this.quantifiers.select(
         copies.map(({ rank }) => members[rank]),
-        (i) => this.#isPresent(copies[i]),
+        (i) => this.#hasCopy(copies[i]),
       );
     const distinct = select(ranks.map((rank) => ({ rank, index: 0 })));
     if (ranks.every((rank) => cells[rank].width === 1)) return distinct;
@@ -89,22 +116,24 @@ class Members {
       Array.from({ length: cells[rank].width }, (_, index) => ({ rank, index })),
     );
     const all = select(copies);
-    // Unless a test has side effects, further copies cannot change whether some or all pass it.
-    const getTested = () => (this.quantifiers.isPure ? distinct : all);
+    // Equal copies give the same result, so `every` and `some` need only the first. But a callback
+    // with side effects must be called for each.
+    const selectForQuantifier = () => (this.quantifiers.isPure ? distinct : all);
     return {
       ...all,
-      every: (holds) => getTested().every(holds),
-      some: (holds) => getTested().some(holds),
+      every: (holds) => selectForQuantifier().every(holds),
+      some: (holds) => selectForQuantifier().some(holds),
     };
   }
 
-  /** It reads the earlier copies first, so that no path has a gap that a valid state cannot have. */
-  #isPresent({ rank, index }: Copy): boolean {
+  /** Reads the earlier copies first, so that no path assumes a second copy without a first one. */
+  #hasCopy({ rank, index }: Copy): boolean {
     const { firstBit } = this.#layout.cells[rank];
     for (let i = 0; i <= index; i++) if (this.#bits.read(firstBit + i) !== 1) return false;
     return true;
   }
 
+  /** Returns the bits of a member, or undefined if the value is not of the members' type. */
   #findCell(value: unknown): Cell | undefined {
     const { cells, part } = this.#layout;
     return cells[this.#ranks.get(value) ?? part.codec.rank(value)];
@@ -123,6 +152,7 @@ class Members {
     return this.countCopies(value, 1) > 0;
   }
 
+  /** Stops reading once it has found `max` copies. */
   countCopies(value: unknown, max = Number.POSITIVE_INFINITY): number {
     const cell = this.#findCell(value);
     let copies = 0;
@@ -132,7 +162,7 @@ class Members {
   }
 
   where(query: Message): unknown[] {
-    return this.quantifiers.toArray(this.#select(getQueryIndex(this.#layout)(query)));
+    return this.quantifiers.toArray(this.#select(getRankFinder(this.#layout)(query)));
   }
 
   #requireCell(value: unknown): Cell {
@@ -141,12 +171,15 @@ class Members {
     return cell;
   }
 
-  addDistinct(value: unknown): void {
+  /** Adds a member to a set or to sent messages, unless it is there already. */
+  addMember(value: unknown): void {
     const { firstBit } = this.#requireCell(value);
+    // With no size to update, the old bit does not matter, and reading it would add a path.
     if (!this.#layout.total) this.#bits.write(firstBit, 1);
     else if (!this.#bits.read(firstBit)) this.addCopy(value);
   }
 
+  /** Adds one copy to a collection that stores its size. A full one loses it, or throws. */
   addCopy(value: unknown): void {
     const { firstBit } = this.#requireCell(value);
     const { total, part } = this.#layout;
@@ -158,23 +191,26 @@ class Members {
       return;
     }
     const bit = firstBit + this.countCopies(value, size);
-    // The bit is zero. Unless the step says so, a union of steps must remember which messages
-    // were present, and grows exponentially.
+    // The bit is 0 in every valid state, but the step's diagram says so only if it is read. Without
+    // that, the union of all steps would have to tell apart which messages are present, and would
+    // grow exponentially.
     this.#bits.read(bit, 0);
     this.#bits.write(bit, 1);
     writeNumber(this.#bits, total!, size + 1);
   }
 
-  removeDistinct(value: unknown): void {
+  /** Removes a member from a set, if it is there. */
+  removeMember(value: unknown): void {
     const cell = this.#findCell(value);
     if (this.#layout.total) this.removeCopy(value);
     else if (cell) this.#bits.write(cell.firstBit, 0);
   }
 
-  /** Returns false if there is no copy. */
+  /** Removes the last copy from a collection that stores its size. Returns false if it has none. */
   removeCopy(value: unknown): boolean {
     if (this.countCopies(value, 1) === 0) return false;
     const { size } = this;
+    // Learning also runs on invalid states, whose size does not match their members.
     if (size === 0) return false;
     this.#bits.write(this.#requireCell(value).firstBit + this.countCopies(value, size) - 1, 0);
     writeNumber(this.#bits, this.#layout.total!, size - 1);
@@ -188,10 +224,11 @@ class Members {
   }
 }
 
-const createReadMethods = (members: Members) => {
-  const { all, quantifiers } = members;
+/** The methods that every kind of collection has. They only read. */
+const createCommonMethods = (collection: BitCollection) => {
+  const { all, quantifiers } = collection;
   return {
-    has: (value: unknown) => members.has(value),
+    has: (value: unknown) => collection.has(value),
     every: (holds: Predicate) => all.every(quantifiers.requireBoolean(holds)),
     some: (holds: Predicate) => all.some(quantifiers.requireBoolean(holds)),
     count: (keep: Predicate) => all.count(quantifiers.requireBoolean(keep)),
@@ -200,51 +237,52 @@ const createReadMethods = (members: Members) => {
   };
 };
 
-/** The methods that only one kind of collection has: those that read, and those that write. */
-const createOwnMethods = (members: Members, kind: string): readonly [object, object] => {
-  const add = (value: unknown) => members.addDistinct(value);
-  const where = (query: Message) => members.where(query);
-  if (kind === "sent") return [{ where }, { add }];
+/** The further methods of a set, of sent messages, or of an unordered network. */
+const createMethodsOfKind = (
+  collection: BitCollection,
+  kind: string,
+): { readonly reading: object; readonly writing: object } => {
+  const add = (value: unknown) => collection.addMember(value);
+  const where = (query: Message) => collection.where(query);
+  if (kind === "sent") return { reading: { where }, writing: { add } };
   if (kind === "set") {
     const assign = (values: Iterable<unknown>) => {
       const listed = [...values];
-      members.clear();
+      collection.clear();
       listed.forEach(add);
     };
-    const remove = (value: unknown) => members.removeDistinct(value);
-    return [{}, { add, remove, assign, clear: () => members.clear() }];
+    const remove = (value: unknown) => collection.removeMember(value);
+    return { reading: {}, writing: { add, remove, assign, clear: () => collection.clear() } };
   }
-  const send = (message: unknown) => members.addCopy(message);
+  const send = (message: unknown) => collection.addCopy(message);
   const consume = (message: unknown) => {
-    if (!members.removeCopy(message))
+    if (!collection.removeCopy(message))
       throw new SpecRuleError("the consumed message is not in flight");
   };
   const reply = (request: Message, response: Message) => {
     consume(request);
     send({ ...response, from: request.to, to: request.from });
   };
-  const copies = (message: unknown) => members.countCopies(message);
-  return [
-    { where, copies },
-    { send, consume, reply },
-  ];
+  const copies = (message: unknown) => collection.countCopies(message);
+  return { reading: { where, copies }, writing: { send, consume, reply } };
 };
 
+/** Creates the read-only view for guards and properties, and the writable draft for effects. */
 export const createCollectionAccessors = (
   layout: CollectionCells,
   bits: BitAccess,
   quantifiers: Quantifiers,
 ): { readonly view: object; readonly draft: object } => {
   const { schema } = layout.part;
-  const members = new Members(layout, bits, quantifiers);
-  const [reading, writing] = createOwnMethods(
-    members,
+  const collection = new BitCollection(layout, bits, quantifiers);
+  const { reading, writing } = createMethodsOfKind(
+    collection,
     schema.kind === "set" ? "set" : schema.discipline,
   );
-  const wrap = (more: object): object => {
-    const methods: Untyped = { ...createReadMethods(members), ...reading, ...more };
-    Object.defineProperty(methods, "size", { get: () => members.size });
-    return registerSelection(wrapCollection(Object.create(methods), schema), members.all);
+  const createAccessor = (extraMethods: object): object => {
+    const methods: Untyped = { ...createCommonMethods(collection), ...reading, ...extraMethods };
+    Object.defineProperty(methods, "size", { get: () => collection.size });
+    return registerSelection(wrapCollection(Object.create(methods), schema), collection.all);
   };
-  return { view: wrap({}), draft: wrap(writing) };
+  return { view: createAccessor({}), draft: createAccessor(writing) };
 };
