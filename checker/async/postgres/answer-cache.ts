@@ -4,7 +4,7 @@
 import type { Answer, Input, QueryResult, ScratchDatabase } from "./scratch-database.ts";
 import { RealTimeoutError } from "./session.ts";
 
-/** Only the reductions need every state. Without them, memory must not grow with the schedules. */
+/** The reductions keep every state anyway. Without them, memory must not grow with the schedules. */
 const MAX_OPTIONAL_STATES = 2000;
 const MAX_QUERIES_PER_STATE = 100;
 const MAX_ATTEMPTS = 5;
@@ -18,7 +18,6 @@ interface Transition {
 }
 
 interface State {
-  readonly id: number;
   readonly transitions: Map<string, Transition>;
   readonly queries: Map<string, QueryResult>;
 }
@@ -33,14 +32,15 @@ export class AnswerCache {
   constructor(readonly database: ScratchDatabase) {}
 
   createState(): State {
-    return { id: this.states++, transitions: new Map(), queries: new Map() };
+    this.states++;
+    return { transitions: new Map(), queries: new Map() };
   }
 }
 
 export interface CursorOptions {
   /** Whether to ask the server even if its answer is known. */
   readonly isLive: boolean;
-  readonly needsStateIds: boolean;
+  readonly keepsAllAnswers: boolean;
 }
 
 const describeAnswer = (answer: Answer): string =>
@@ -127,7 +127,7 @@ export class Cursor {
       return cache.database.apply(input);
     });
     const transition = { answer, target: cache.createState() };
-    if (options.needsStateIds || cache.states < MAX_OPTIONAL_STATES)
+    if (options.keepsAllAnswers || cache.states < MAX_OPTIONAL_STATES)
       state.transitions.set(key, transition);
     this.ahead = { key, transition };
     return transition;

@@ -2,6 +2,7 @@
 // builtins.ts, and provides a fast reset.
 
 import { MAX_SHOWN_ROWS } from "../report/step-text.ts";
+import { READ_LOCKS_SQL } from "./held-locks.ts";
 import { READ_STEP_FILE_SQL } from "./step-file.ts";
 
 const OWN_SCHEMAS = "'quorate'::regnamespace, 'pg_catalog'::regnamespace";
@@ -113,7 +114,7 @@ const RESTORE_SQL = `
   alter event trigger quorate enable always;`;
 
 /** Runs after the user's schema. It saves the rows and the sequences. */
-export const SEAL_SQL: string = `set search_path = pg_catalog; create schema quorate; ${READ_STEP_FILE_SQL} ${REDIRECT_SQL} ${INSPECT_SQL} ${RESTORE_SQL}`;
+export const SEAL_SQL: string = `set search_path = pg_catalog; create schema quorate; ${READ_STEP_FILE_SQL} ${REDIRECT_SQL} ${INSPECT_SQL} ${READ_LOCKS_SQL} ${RESTORE_SQL}`;
 
 export const TABLE_SIZES_SQL =
   "select * from quorate.summarize('select to_jsonb(count(*)) from only %s')";

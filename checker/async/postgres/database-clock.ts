@@ -1,13 +1,18 @@
 // The clock of the database within one run.
 //
-// Where timestamps exist, each step of the database takes a little time, so that a later transaction
-// has a later timestamp. The database's state already includes the order of its steps, so this adds
-// no schedules. An application's `Date` catches up when it could otherwise notice that it is behind.
+// Where timestamps exist, a step of the database takes a little time, so that a later transaction has
+// a later timestamp. An application's `Date` catches up when it could otherwise notice that it is behind.
+//
+// Two steps that take time never commute, so a step is instant unless it has to do with time: it reads
+// the clock, is sent a timestamp or begins a transaction, or a process reads `Date` after its reply.
 
-import type { Actor } from "../run/actor.ts";
-import type { Simulation } from "../run/simulation.ts";
+import { type Actor, hashText } from "../run/actor.ts";
+import { type Detail, isSlowStatement } from "../run/details.ts";
+import type { Message, Simulation } from "../run/simulation.ts";
 import { BEGIN_ORDER, DISTINCT_TIMESTAMPS } from "./assumptions.ts";
+import { cacheBySql } from "./definitions.ts";
 import type { Statement } from "./framer.ts";
+import { removeValues } from "./sql-text.ts";
 import type { Template } from "./template.ts";
 import { READS_CLOCK } from "./timestamp-order.ts";
 
@@ -24,8 +29,17 @@ export const SEED_TIME_MS = 0.25;
 /** A virtual time of day, as a date or as a number since 1970. */
 const TIMESTAMP = /\b20[3-9]\d-\d\d-\d\d[ T]\d\d:\d\d|\b189[34]\d{6}/;
 
+/** The search starts again for each one. Beyond this many, it lets every step take time. */
+const MAX_SLOW_STATEMENTS = 5;
+
+const nameSlowStatement = cacheBySql(
+  (sql): Detail => `slow-${hashText(removeValues(sql)).toString(36)}`,
+);
+
 export class DatabaseClock {
   private hasDeferredBegin = false;
+  /** The latest instant step, with the detail that would make it take time. */
+  private instant: { readonly step: number; readonly needs: Detail } | undefined;
 
   constructor(
     private readonly simulation: Simulation,
@@ -42,19 +56,41 @@ export class DatabaseClock {
     return this.simulation.clock.nowMs + this.actor.leadMs;
   }
 
-  /** Returns the time of a new step. */
-  advance(): number {
-    if (!this.simulation.details.has("clock")) return this.nowMs;
-    this.actor.leadMs += STEP_MS;
-    return this.nowMs - STEP_MS + OFFSET_IN_STEP_MS;
+  /** The time that the next step sees, if it reads the clock. */
+  get nextStepMs(): number {
+    return this.simulation.details.has("clock") ? this.nowMs + OFFSET_IN_STEP_MS : this.nowMs;
+  }
+
+  /** Asks the search for a clock that advances. */
+  start(): void {
+    this.simulation.details.need("clock");
+    this.simulation.details.need("instant-steps");
+  }
+
+  /** Call it after a step of the statement, and before its replies. Returns whether it took time. */
+  finishStep(stepMs: number, statement: Statement | undefined, usesTime: boolean): boolean {
+    const { simulation } = this;
+    const { details } = simulation;
+    if (!details.has("clock")) return usesTime;
+    if (usesTime || statement === undefined || !this.canBeInstant(statement)) {
+      // The abort of a victim shares its time with the step that found the deadlock.
+      if (stepMs === this.nextStepMs) this.actor.leadMs += STEP_MS;
+      return true;
+    }
+    const hasRoom = details.enabled.filter(isSlowStatement).length < MAX_SLOW_STATEMENTS;
+    const needs = hasRoom ? nameSlowStatement(statement.sql) : "ordered-steps";
+    this.instant = { step: simulation.step, needs };
+    simulation.owedLeadMs = STEP_MS;
+    return false;
   }
 
   /** The lead that a reply passes on. Without one, two applications can still read the same `Date`. */
-  getLeadOfReply(text: string): number {
+  getLeadOfReply(text: string): Pick<Message, "leadMs" | "leadNeeds"> {
+    const { simulation, instant } = this;
     const { leadMs } = this.actor;
-    return leadMs > 0 && (this.simulation.details.has("begin") || TIMESTAMP.test(text))
-      ? leadMs
-      : 0;
+    return leadMs > 0 && (simulation.details.has("begin") || TIMESTAMP.test(text))
+      ? { leadMs, leadNeeds: instant?.step === simulation.step ? instant.needs : undefined }
+      : { leadMs: 0 };
   }
 
   /** Asks the search for the details that a statement can observe. */
@@ -62,7 +98,7 @@ export class DatabaseClock {
     const { simulation } = this;
     this.hasDeferredBegin ||= begin !== undefined;
     await template.timestampOrder.noteSchemaChange(sql);
-    if (TIMESTAMP.test(text)) simulation.details.need("clock");
+    if (TIMESTAMP.test(text)) this.start();
     await this.inspectQuery(sql, template, simulation.isInSetup);
   }
 
@@ -71,7 +107,7 @@ export class DatabaseClock {
     const { simulation } = this;
     const { details } = simulation;
     const { timestampOrder, definitions } = template;
-    if (timestampOrder.hasColumns || definitions.reaches(sql, READS_CLOCK)) details.need("clock");
+    if (timestampOrder.hasColumns || definitions.reaches(sql, READS_CLOCK)) this.start();
     if (isAlone || !(await timestampOrder.mattersTo(sql))) return;
     details.need("begin");
     if (details.has("clock")) simulation.assume(DISTINCT_TIMESTAMPS, { statement: sql });
@@ -82,5 +118,12 @@ export class DatabaseClock {
   inspectReply(text: string, sql: string): void {
     if (this.hasDeferredBegin && !this.simulation.isInSetup && TIMESTAMP.test(text))
       this.simulation.assume(BEGIN_ORDER, { statement: sql });
+  }
+
+  private canBeInstant({ sql, text }: Statement): boolean {
+    const { details } = this.simulation;
+    return (
+      details.has("instant-steps") && !details.has(nameSlowStatement(sql)) && !TIMESTAMP.test(text)
+    );
   }
 }

@@ -4,7 +4,8 @@
 // database-actor.ts. That asks answer-cache.ts, which asks the real server when it has to:
 // scratch-database.ts, with a session.ts for each connection, on a copy of template.ts.
 // builtins.ts makes that server repeatable, database-clock.ts moves its time, and lock-waits.ts adds
-// the victims of deadlocks and the timeouts.
+// the victims of deadlocks and the timeouts. footprints.ts finds out what each step touched, and
+// step-order.ts uses that to recognize orders of steps that lead to the same state.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type FakeOptions, requireKnownOptions, reserveName } from "../fakes/options.ts";

@@ -4,6 +4,7 @@ import { hashText } from "../run/actor.ts";
 import { Backend, SqlError } from "./backend.ts";
 import { DATABASE } from "./create-schema.ts";
 import type { Statement } from "./framer.ts";
+import type { HeldLocks } from "./held-locks.ts";
 import { type Action, type Pause, Session, type Timeout } from "./session.ts";
 import { loadParser, useVirtualXmin } from "./sql-parser.ts";
 import { splitStatements, useVirtualClock } from "./sql-text.ts";
@@ -46,6 +47,11 @@ export interface SessionReport {
   readonly deadlockedWith: readonly string[] | undefined;
   /** Whether the server may send something without a new statement. */
   readonly maySend: boolean;
+  /** Whether it has no statement under way, and no open transaction. */
+  readonly isIdle: boolean;
+  readonly isSerializableByDefault: boolean;
+  /** Only the connection that took the step can have these. */
+  readonly locks: HeldLocks | undefined;
 }
 
 /** A report for each connection that has a reply or may get one. */
@@ -149,6 +155,9 @@ export class ScratchDatabase {
           deadlockedWith:
             cycle.length > 0 ? cycle.filter((each) => each !== connection) : undefined,
           maySend,
+          isIdle: session.isIdle,
+          isSerializableByDefault: session.isSerializableByDefault,
+          locks: session === active ? await session.readLocks() : undefined,
         });
     }
     return reports;

@@ -5,6 +5,7 @@
 
 import { type Backend, MAX_STATEMENT_MS } from "./backend.ts";
 import type { Statement } from "./framer.ts";
+import { type HeldLocks, readHeldLocks } from "./held-locks.ts";
 import { quoteLiteral, type SqlStatement, splitStatements } from "./sql-text.ts";
 import type { StepFile, StepTimes } from "./step-file.ts";
 import {
@@ -65,6 +66,9 @@ export class Session {
   mayHaveTimeouts = false;
   /** A setting such as `app.user_id` stays defined after DISCARD ALL, as '' instead of null. */
   mayHaveCustomSettings = false;
+  isSerializableByDefault = false;
+  /** The locks of the latest step, if it looked at them before its implicit transaction ended. */
+  private implicitLocks: HeldLocks | undefined;
   private readonly queue: Work[] = [];
   private readonly times: StepTimes = { transactionMs: 0, statementMs: 0, nowMs: 0 };
   /** 0 stands for none. */
@@ -97,17 +101,20 @@ export class Session {
       : { abort: "statement timeout", delayMs: leftMs };
   }
 
-  /** Seeds `random()`, and finds out whether the role or the handshake has set a timeout. */
+  /** Seeds `random()`, and finds out whether the role or the handshake has changed a default. */
   async start(name: string): Promise<void> {
-    const [, ...timeouts] = await this.backend.query(
-      `select setseed(hashtext(${quoteLiteral(name)}) / 2 ^ 31); ${SHOW_TIMEOUTS_SQL}`,
+    const [, isolation, ...timeouts] = await this.backend.query(
+      `select setseed(hashtext(${quoteLiteral(name)}) / 2 ^ 31);
+      show default_transaction_isolation; ${SHOW_TIMEOUTS_SQL}`,
     );
+    this.isSerializableByDefault = isolation === "serializable";
     this.mayHaveTimeouts = timeouts.some((value) => value !== "0");
   }
 
   /** Takes one step, unless the input has to queue. Returns the reply if there is one. */
   async handle(action: Action, nowMs: number): Promise<Buffer[]> {
     this.deadlockedPids = [];
+    this.implicitLocks = undefined;
     if (typeof action !== "string" || action === "close") {
       if (this.queue.push(action === "close" ? this.close() : this.serve(action)) > 1) return [];
     } else if (action !== "resume") {
@@ -120,6 +127,13 @@ export class Session {
     if (!result.done) return [];
     this.queue.shift();
     return result.value;
+  }
+
+  /** Call it after a step. Returns undefined if the step only ended a transaction, or failed. */
+  async readLocks(): Promise<HeldLocks | undefined> {
+    return this.isIdle || this.pause === "has yet to commit"
+      ? this.implicitLocks
+      : readHeldLocks(this.observer, this.backend.pid);
   }
 
   async canResume(): Promise<boolean> {
@@ -198,13 +212,8 @@ export class Session {
 
   private async hasWritten(reply: readonly Buffer[]): Promise<boolean> {
     if (findError(reply)) return false;
-    return (
-      (
-        await this.observer.query(
-          `select backend_xid from pg_stat_get_activity(${this.backend.pid})`,
-        )
-      )[0] !== null
-    );
+    this.implicitLocks = await readHeldLocks(this.observer, this.backend.pid);
+    return this.implicitLocks.hasWritten;
   }
 
   private async *exchange(frames: readonly Buffer[]): Work {

@@ -24,9 +24,11 @@ export const createSeedStepSql = (seedTimeMs: number): string => `
   create function pg_catalog.quorate_step(field int) returns float8 stable
     return case field when ${FIELDS.indexOf("firstTransactionId") + 1} then 0 else ${seedTimeMs} end;`;
 
+/** The view leaves a lock behind, which shows that a transaction has read the clock. */
 export const READ_STEP_FILE_SQL: string = `
+  create view quorate.step as select pg_read_file('${FILE_NAME}') as fields;
   create or replace function pg_catalog.quorate_step(field int) returns float8 stable security definer
-    return split_part(pg_read_file('${FILE_NAME}'), ' ', field)::float8;`;
+    return (select split_part(fields, ' ', field)::float8 from quorate.step);`;
 
 export class StepFile {
   /** The real id of the schedule's first transaction, or 0 to leave ids as they are. */

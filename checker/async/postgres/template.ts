@@ -5,6 +5,7 @@ import { createPrepareSql } from "./builtins.ts";
 import { SEAL_SQL } from "./catalog.ts";
 import { createSchema, DATABASE, type Schema } from "./create-schema.ts";
 import { Definitions } from "./definitions.ts";
+import { HiddenEffects } from "./hidden-effects.ts";
 import { startPrivateServer } from "./private-server.ts";
 import { findPassedDates, findRealClockInSchema, type RealClockUse } from "./real-clock.ts";
 import { StepFile } from "./step-file.ts";
@@ -21,6 +22,7 @@ export interface Template {
   readonly address: ServerAddress;
   readonly stepFile: StepFile;
   readonly definitions: Definitions;
+  readonly hiddenEffects: HiddenEffects;
   readonly timestampOrder: TimestampOrder;
   readonly hasRowSecurity: boolean;
   /** The roles that the schema created without LOGIN. */
@@ -48,6 +50,7 @@ export const createTemplate = async (schema: Schema, seedTimeMs: number): Promis
   const definitions = await Definitions.read(backend);
   const schemaSql = typeof schema === "string" ? schema : "";
   const facts = {
+    hiddenEffects: await HiddenEffects.read(backend, definitions),
     timestampOrder: new TimestampOrder(await readTimestampColumns(backend), definitions),
     hasRowSecurity: (await backend.query("select oid from pg_policy")).length > 0,
     rolesWithoutLogin: (await backend.query(ALLOW_LOGINS_SQL)) as string[],

@@ -4,7 +4,7 @@
 // A detail can change which steps exist, so a schedule names those of its search. A schedule that
 // names none, as all from earlier releases do, runs exactly as it did when it was printed.
 
-export const DETAILS = [
+const NAMED_DETAILS = [
   // The database's clock advances with each of its steps, and its first rows have microseconds.
   "clock",
   // BEGIN is a step of the database, because it fixes the timestamp of the transaction.
@@ -15,9 +15,24 @@ export const DETAILS = [
   "timeouts",
   // The promise of a stand-in for a module ends in a step of its own.
   "stand-ins",
+  // With "clock", only those steps of the database take time that have to do with time.
+  "instant-steps",
+  // No steps of the database commute, and none is instant.
+  "ordered-steps",
 ] as const;
 
-export type Detail = (typeof DETAILS)[number];
+/** One kind of statement is not instant. The name ends with a hash of its text. */
+type SlowStatement = `slow-${string}`;
+
+export type Detail = (typeof NAMED_DETAILS)[number] | SlowStatement;
+
+export const isSlowStatement = (name: string): name is SlowStatement => name.startsWith("slow-");
+
+/** Returns the names that are details, in the order in which a schedule lists them. */
+export const selectDetails = (names: readonly string[]): Detail[] => [
+  ...NAMED_DETAILS.filter((detail) => names.includes(detail)),
+  ...names.filter(isSlowStatement).sort(),
+];
 
 /** Shared by all runs of one search. */
 export class Details {

@@ -62,6 +62,7 @@ export const crashProcess = (simulation: Simulation, actor: Actor): void => {
   const next = new Actor(simulation, actor.name, `${actor.id}'`, actor.history);
   next.skewMs = actor.skewMs;
   next.leadMs = actor.leadMs;
+  next.leadNeeds = actor.leadNeeds;
   next.stateReaders.push(...actor.stateReaders);
   simulation.actors.set(actor.name, next);
   startProcess(simulation, next, actor.process.main, actor.process.options);

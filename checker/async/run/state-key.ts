@@ -13,10 +13,10 @@ export const computeStateKey = (simulation: Simulation, histories: History): str
   // Texts are numbered rather than hashed, so no two states collide.
   const numbers = histories.extend("texts");
   let key = `${clock.nowMs} ${clock.horizonMs} ${path.faults.toSorted()} ${[...isolated].sort()}`;
-  for (const { history, leadMs } of actors.values())
-    key += leadMs > 0 ? ` ${history?.id}+${leadMs}` : ` ${history?.id}`;
-  for (const { id, text } of messages.toSorted(compareQueues))
-    key += ` ${numbers.extend(id).extend(text).id}`;
+  for (const actor of actors.values()) key += ` ${actor.history?.id}${describeLead(actor)}`;
+  for (const message of messages.toSorted(compareQueues))
+    key += ` ${numbers.extend(message.id).extend(message.text).id}${describeLead(message)}`;
+  if (simulation.owedLeadMs > 0) key += ` owes ${simulation.owedLeadMs}`;
   for (const readState of monitors) {
     const state = readState();
     const hidden = findHiddenState(state);
@@ -29,6 +29,9 @@ export const computeStateKey = (simulation: Simulation, histories: History): str
   if (simulation.applications.names.length > 0) key += ` ${simulation.background.describe()}`;
   return key;
 };
+
+const describeLead = ({ leadMs, leadNeeds }: Actor | Message): string =>
+  leadMs ? `+${leadMs}${leadNeeds ?? ""}` : "";
 
 /** The order of messages matters only within a channel. */
 const compareQueues = (a: Message, b: Message): number => {

@@ -79,6 +79,51 @@ test("a schedule that names no clock replays with equal timestamps, as release 0
   });
 });
 
+/** Fails with the microseconds of four timestamps, which show how much time each step took. */
+const showTimes = async (world: World) => {
+  const db = postgres.attach(world);
+  for (const name of ["a", "b"])
+    world.process(name, async () => {
+      const client = await connect(db.url);
+      await client.query("select 1");
+      await client.query("select from ledger order by at");
+      await client.query("insert into ledger (at) values ($1), (now())", [new Date()]);
+    });
+  await world.settled();
+  const rows = await db.query("select to_char(at, 'US') as us from ledger");
+  world.fail(rows.map(({ us }) => Number(us)).join());
+};
+
+test.each([
+  ["0.3.0", ":with-clock :with-begin", "6000,7250,14000,15250"],
+  [
+    "0.4.0",
+    ":with-clock :with-begin :with-instant-steps :with-slow-1198i05",
+    "4000,5250,10000,11250",
+  ],
+])("a schedule that release %s printed replays with its timestamps", async (_, words, message) => {
+  const line = `1 ${words} b a b.db1.1< b.db1.1> b.db1.2< b.db1.2> b.db1.3< b.db1.3> a.db1.1< b.db1.1+ b.db1.4< a.db1.1> a.db1.2< a.db1.2> a.db1.3< a.db1.3> a.db1.1+ a.db1.4< :settled`;
+  expect(await replay(showTimes, line)).toMatchObject({ failure: { message }, exact: true });
+});
+
+test("a process that reads Date after many kinds of statement sees it advance each time", async () => {
+  const { verdict, counterexample } = await explore(async (world) => {
+    const { url } = postgres.attach(world);
+    world.process("a", async () => {
+      const client = await connect(url);
+      const times = new Set<number>();
+      for (const column of "abcdefg") {
+        await client.query(`select updated as ${column} from pages`);
+        times.add(Date.now());
+      }
+      world.fail(`${times.size} times`);
+    });
+  }, OPTIONS);
+  expect([verdict, counterexample?.message]).toEqual(["violated", "7 times"]);
+  // The search stops learning them one by one.
+  expect(counterexample!.schedule).toContain(":with-ordered-steps");
+});
+
 /** Reads the timestamp of a first row, and looks for the row by it. */
 const findPage = (column: string) => async (world: World) => {
   const client = await connect(postgres.attach(world).url);
