@@ -8,6 +8,8 @@ import { countCores, measureFreeBytes } from "./machine.ts";
 
 /** A shorter check gains too little. This is CPU time, so that load does not make one seem long. */
 const MIN_CPU_MS = 2_000;
+/** If a check gets less than this share of one core, the machine is busy and has none to spare. */
+const MIN_CPU_SHARE = 0.75;
 
 /**
  * Returns the options for a check that starts now. It shares the machine equally with the command's
@@ -19,11 +21,14 @@ export const withDefaultWorkers = (
 ): EngineOptions => {
   if (options.workers !== undefined || countCores() === 1) return options;
   const startCpuMs = getCpuTimeMs();
+  const startMs = performance.now();
   const measureResources = () => {
-    if (getCpuTimeMs() - startCpuMs < MIN_CPU_MS) return undefined;
+    const cpuMs = getCpuTimeMs() - startCpuMs;
+    if (cpuMs < MIN_CPU_MS) return undefined;
+    const isBusy = cpuMs < MIN_CPU_SHARE * (performance.now() - startMs);
     const searches = countSearches();
     return {
-      threads: Math.min(MAX_WORKERS, Math.floor(countCores() / searches)),
+      threads: isBusy ? 1 : Math.min(MAX_WORKERS, Math.floor(countCores() / searches)),
       freeBytes: measureFreeBytes() / searches,
     };
   };

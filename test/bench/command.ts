@@ -38,9 +38,10 @@ const runWithMemory = (args: readonly string[]) => {
   return { stdout, mebibytes: Number(kibibytes) / 1024 };
 };
 
-/** Measures one search in a separate process. */
+/** Measures one search in a separate process, with one worker unless the row asks for more. */
 export const measureSearch = ({ args, engine }: Row): Figures => {
-  const { stdout, mebibytes } = runWithMemory([...args, "--engine", engine, "--json"]);
+  const workers = args.includes("--workers") ? [] : ["--workers", "1"];
+  const { stdout, mebibytes } = runWithMemory([...args, ...workers, "--engine", engine, "--json"]);
   const last = stdout.trimEnd().split("\n").at(-1) ?? "";
   const { states, generated, seconds, bytesPerState, verdict, message } = JSON.parse(
     last,

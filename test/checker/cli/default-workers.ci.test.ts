@@ -8,7 +8,8 @@ import { runCliProcess } from "./spawn-cli.ts";
 
 /**
  * Each state has up to 22 successors, so the queue gets long at once. The module prints when it is
- * imported, and notes which thread did that. It makes the check seem to have run for a long time.
+ * imported, and notes which thread did that. It makes the check seem to have run for a long time,
+ * on a machine that is not busy.
  */
 const SWITCHES = `import { appendFileSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
@@ -18,7 +19,7 @@ console.log("loading");
 console.error("still loading");
 appendFileSync("threads.txt", isMainThread ? "main " : "worker ");
 let cpuSeconds = 0;
-process.cpuUsage = () => ({ user: 1e6 * (cpuSeconds += 2), system: 0 });
+process.cpuUsage = () => ({ user: 1e6 * (cpuSeconds += 60), system: 0 });
 
 export const switches = ({ count }) => {
   const Switch = ids("switch", count);
@@ -41,10 +42,21 @@ export const few = instance(switches, { count: 3 });
 
 const runCheck = async (...args: string[]) => {
   const cwd = createProject({ "switches.js": SWITCHES });
-  const { stdout, ...rest } = await runCliProcess(cwd, "check", "./switches.js", "--json", ...args);
+  const { status, stdout, stderr } = await runCliProcess(
+    cwd,
+    "check",
+    "./switches.js",
+    "--json",
+    ...args,
+  );
   const measurements = /"(seconds|\w+PerSecond|bytesPerState)":[\d.e-]+/g;
   return {
-    output: { ...rest, stdout: stdout.replace(measurements, "").replaceAll(cwd, "") },
+    output: {
+      status,
+      stdout: stdout.replace(measurements, "").replaceAll(cwd, ""),
+      // On a slow machine, there are lines of progress.
+      stderr: stderr.replace(/^.* states, .*\n/gm, ""),
+    },
     threads: readFileSync(join(cwd, "threads.txt"), "utf8"),
   };
 };

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { buildResult } from "../../../../../checker/check/build-result.ts";
 import { checkFinishing } from "../../../../../checker/check/finish-check.ts";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
+import { Stepper } from "../../../../../checker/engines/compiled/search/stepper.ts";
 import type { WorkerSupply } from "../../../../../checker/engines/compiled/threads/optional-workers.ts";
 import {
   DEFAULT_POOL_TUNING,
@@ -25,7 +26,7 @@ import {
   spec,
   when,
 } from "../../../../../specs/language/index.ts";
-import { UNLIMITED } from "../summary.ts";
+import { runToEnd, UNLIMITED } from "../summary.ts";
 import { EAGER_POOL, InProcessPool } from "./in-process-pool.ts";
 
 const Counter = ids("counter", 3);
@@ -55,7 +56,12 @@ const counters = ({ flaw }: { flaw?: "violates" | "throws" | "spins" | "stalls" 
     terminal: (s) => s.spin === 0 && Counter.every((each) => s.count[each] === 3),
     invariants: { low: (s) => flaw !== "violates" || Counter.some((each) => s.count[each] < 2) },
     witnesses: { halfWay: (s) => Counter.every((each) => s.count[each] === 2) },
-    liveness: { spins: when(flaw === "stalls", eventually((s) => s.spin > 0)) },
+    liveness: {
+      spins: when(
+        flaw === "stalls",
+        eventually((s) => s.spin > 0),
+      ),
+    },
   });
 
 const build = (constants: Parameters<typeof counters>[0] = {}, symmetry = false) =>
@@ -138,6 +144,21 @@ test.for<[string, Partial<WorkerSupply>, Partial<typeof UNLIMITED>]>([
   const observed = { tuning: EAGER_POOL, measureResources: () => PLENTY, ...supply, createPool };
   await runCheck(model, observed, { ...UNLIMITED, ...limits });
   expect(pools).toBe(0);
+});
+
+test.for([
+  [false, 1],
+  [true, 0],
+] as const)("with a large memo and symmetry %s, %i pools are created", ([symmetry, expected]) => {
+  let pools = 0;
+  const createPool = async () => void pools++;
+  const supply = { tuning: EAGER_POOL, measureResources: () => PLENTY, createPool };
+  const search = createCompiledSearch(build({}, symmetry), undefined, supply, (...args) => {
+    const stepper = new Stepper(...args);
+    stepper.costs[0].bytes = 2 ** 20;
+    return stepper;
+  });
+  expect([runToEnd(search, UNLIMITED, 0), pools]).toEqual(["exhausted", expected]);
 });
 
 test("a small search reports the memory that it would without workers", () => {
