@@ -6,7 +6,7 @@ interface Observer<S extends Fields, A, G extends Fields, I extends string, R ex
   /** The types and initial values of the records. They become the ghost variable `observed`. */
   readonly state: G;
   readonly init: Initial<NoInfer<G>>;
-  /** What to record when an action is taken. It sees the protocol's state before the action. */
+  /** For each action, a function that records it when it is taken. It sees the protocol's state before the action. */
   readonly on: { readonly [K in keyof A]?: (observed: Write<NoInfer<G>>, s: Read<S>, args: Args<A[K]>) => void };
   readonly invariants?: Readonly<Record<I, (s: Read<S> & { readonly observed: Read<NoInfer<G>> }) => boolean>>;
   readonly refines: Readonly<Record<R, (s: Read<S> & { readonly observed: Read<NoInfer<G>> }) => Abstract>>;

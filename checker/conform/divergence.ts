@@ -36,7 +36,9 @@ export interface MatchedStep {
 /** A part of the state whose observed value differs from the spec's. */
 export interface Difference {
   readonly path: string;
-  /** What was observed: the value, some members, some non-members, the size or the last element. */
+  /**
+   * The kind of observation: the value, some members or non-members, the size or the last element.
+   */
   readonly asked: "is" | "has" | "lacks" | "size" | "last";
   readonly observed: Json;
   /** Absent if the spec's value has no such field. */

@@ -247,7 +247,7 @@ export class IdNames {
 }
 
 /**
- * What a value is part of:
+ * The context in which a value occurs:
  * - `argument`: an argument, which must have all its fields.
  * - `partial`: a record or a map of the state, whose parts are observed separately.
  * - `member`: an observed value, such as a list, in which records may lack fields.

@@ -42,7 +42,7 @@ export interface LockstepOptions {
   readonly window: number;
   /** The number of steps before the first one that is followed here. */
   readonly omitted: number;
-  /** What was observed before that step. */
+  /** The values that were observed before that step. */
   readonly start: ObservedValues;
   /** Names of guard conditions that are bounds of the instance. */
   readonly bounds?: readonly string[] | undefined;

@@ -28,7 +28,7 @@ export interface PlanResult {
   readonly actions: { readonly [action: string]: number };
   /** The actions of the spec that no step took. */
   readonly neverTaken: readonly string[];
-  /** What the plan says that it does not check. */
+  /** The plan's own description of the behavior that it does not check. */
   readonly notChecked?: string;
   /** The guarantees that are verified for the spec. Only `quorate conform --simulate` sets it. */
   readonly chain?: ConformanceChain;

@@ -21,7 +21,7 @@ import type { HintSet } from "./hints.ts";
 import { toNamedStep } from "./observation-json.ts";
 import type { Tracker } from "./tracker.ts";
 
-/** What the spec would still do at the end of a run. */
+/** The work that the spec would still do at the end of a run. */
 export interface Unfinished {
   /** Some of the steps that the spec allows next. It is empty if only the environment can act. */
   readonly next: readonly NamedStep[];

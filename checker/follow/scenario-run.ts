@@ -1,5 +1,5 @@
-// What `follow` needs from a running scenario. `quorate/async` provides it when it is imported, so
-// that `quorate` itself does not have to load the scheduler.
+// The interface of a running scenario for `follow`. `quorate/async` provides it when it is
+// imported, so that `quorate` itself does not have to load the scheduler.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { Matcher, MatcherOptions } from "../conform/watch.ts";
 import type { FollowError } from "./types.ts";

@@ -128,7 +128,7 @@ export interface FollowReport {
   readonly text: string;
 }
 
-/** What the methods of a followed spec throw. */
+/** The error that the methods of a followed spec throw. */
 export interface FollowError extends Error {
   /** The verdict of the run, as in `FollowReport`. */
   readonly verdict: Exclude<FollowReport["verdict"], "conforms">;

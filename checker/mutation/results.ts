@@ -12,7 +12,7 @@ import type { MutationOperator } from "./generate.ts";
 export type SurvivorKind = "never-run" | "same-counts" | "fewer" | "more";
 
 /**
- * What noticed a mutant. Only `property` shows that the spec forbids the mutant's behavior. A
+ * The cause of a kill. Only `property` shows that the spec forbids the mutant's behavior. A
  * `witness` is lost if it, or a failure that the instance expects, is no longer reached.
  */
 export type KillCause = "property" | "deadlock" | "witness" | "error";

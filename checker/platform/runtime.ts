@@ -1,4 +1,4 @@
-// What the checker needs from Node's runtime. files.ts has what it needs from the file system.
+// The checker's interface to Node's runtime. Its interface to the file system is in files.ts.
 //
 // A bundler that targets browsers replaces `x.ts` with `x.browser.ts`, as the `browser` field of
 // package.json tells it to. Node and test runners ignore that field, even if they emulate a DOM.

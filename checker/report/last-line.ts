@@ -4,7 +4,7 @@ import type { Result } from "../result.ts";
 import type { Colors } from "./colors.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
-/** What exit statuses and CI reports need of a result. That of a scenario converts to it, too. */
+/** The fields that exit statuses and CI reports need. A scenario's result converts to it, too. */
 export type ResultSummary = Pick<
   Result,
   | "target"

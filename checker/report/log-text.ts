@@ -15,7 +15,7 @@ import {
 } from "./follow-text.ts";
 import { formatCount, formatList, formatRows, type Row } from "./text-layout.ts";
 
-/** What the reader of a log has passed over. */
+/** The fields and lines that the reader of a log has ignored. */
 export interface IgnoredInput {
   readonly ignoredFields?: readonly string[];
   readonly skippedLines?: number;

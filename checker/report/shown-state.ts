@@ -1,4 +1,4 @@
-// What a trace shows of each state: the variables that are not hidden, and the derived values.
+// For each state, a trace shows the variables that are not hidden, and the derived values.
 import { getDerivedTypes } from "../../specs/language/derived.ts";
 import type { AnySpec } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";

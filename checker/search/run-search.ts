@@ -151,7 +151,7 @@ interface SliceOptions<P> {
 interface SliceOutcome<P, T> {
   /** Undefined if a limit or an error ended the task. */
   readonly value: T | undefined;
-  /** What the task yielded at the end of its last complete slice. */
+  /** The value that the task yielded at the end of its last complete slice. */
   readonly progress: P | undefined;
   readonly ending: SearchOutcome;
   readonly seconds: number;

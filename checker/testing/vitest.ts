@@ -22,7 +22,7 @@ export interface SpecMatchers<T> {
   toBreak(property: Property<T>, options?: CheckOptions): Promise<void>;
 }
 
-/** What `expect(value)` returns: `Assertion<T>` up to Vitest 4, and `Assertion<R, T>` from 5 on. */
+/** The type of `expect(value)`: `Assertion<T>` up to Vitest 4, and `Assertion<R, T>` from 5 on. */
 type AssertionOf<T> = ReturnType<typeof expect<T>>;
 
 /** The type of the value that was passed to `expect`. After `.resolves` it is any instance. */

@@ -8,7 +8,7 @@ import { DOCS, REPOSITORY } from "./paths.ts";
 const OUTPUT = join(DOCS, "reference/api");
 
 interface EntryPoint {
-  /** What a program imports, such as `quorate/raft`. */
+  /** The specifier that a program imports, such as `quorate/raft`. */
   readonly name: string;
   /** The source file from the top of the repository, without its extension. */
   readonly source: string;

@@ -33,7 +33,7 @@ export class PaxosCommitTransactionMapping implements NodeStepMapping<Types, Spe
   private readonly spec: Spec;
   private readonly nodes: readonly NodeId[];
   private readonly transaction: string;
-  /** What each site would know of the transaction after a restart. */
+  /** The state of the transaction that each site would have after a restart. */
   private readonly disks: Readonly<Record<NodeId, PaxosCommitState>>;
   /** The sites whose memory has changed since it was last compared. */
   private readonly changed = new Set<NodeId>();

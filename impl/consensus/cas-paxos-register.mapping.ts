@@ -49,7 +49,7 @@ export class CasPaxosRegisterMapping implements NodeStepMapping<Types, Spec> {
   private readonly started = new Set<Operation>();
   /** The proposer's actions, by the message whose departure takes them. */
   private readonly waiting = new Map<SendEffect<Types>, Action>();
-  /** What each node would know of the key after a restart. */
+  /** The state of the key that each node would have after a restart. */
   private readonly disks: Readonly<Record<NodeId, CasPaxosState>>;
   /** The nodes whose memory may have changed since it was last compared. */
   private readonly changed = new Set<NodeId>();

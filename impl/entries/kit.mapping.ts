@@ -4,7 +4,7 @@
 /** The actions of a spec, by name. */
 export type ActionsOf<D> = import("../../specs/language/instance.ts").ActionsOf<D>;
 export type { ActionHint } from "../../specs/language/mapping.ts";
-// What a step has stored and sent.
+// The records and messages that a step has stored and sent.
 export { findCheckpointStart, listOwnRecords } from "../kit/checkpoints.mapping.ts";
 // Random runs.
 export { resolveConfig } from "../kit/config.ts";

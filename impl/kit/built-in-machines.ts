@@ -1,4 +1,4 @@
-// What the kit knows about a machine beyond its declaration, mostly about the built-in ones. The
+// Facts about a machine that its declaration does not state, mostly about the built-in ones. The
 // facts are attached to functions, so that they last when a program spreads such a machine into its
 // own, and end when it replaces the function.
 import type { Tagged } from "./schema.ts";

@@ -20,7 +20,7 @@ export const supportsIdempotencyKeys = ({
 }: Partial<Pick<Protocol<Schema, unknown>, "repeatable" | "checks" | "repeats">>): boolean =>
   repeatable === true && checks === undefined && repeats === undefined;
 
-/** What a node with a state machine knows about commands and results. */
+/** The rules by which a node with a state machine classifies commands and results. */
 export interface KeyRules {
   isRead(command: Tagged): boolean;
   /** Whether a result refuses a command for a reason that a new request would not meet. */

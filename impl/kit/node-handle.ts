@@ -3,7 +3,7 @@ import type { Protocol } from "../runtime/core.ts";
 import type { RunningNode } from "../runtime/server/running-node.ts";
 import type { NodeStatus } from "../runtime/status.ts";
 
-/** What every `start…` function returns, besides the calls of its service. */
+/** The members that every `start…` function returns, besides the calls of its service. */
 export interface ServiceHandle<Status = NodeStatus> {
   /** Reports the role, which is `stopped` or `failed` after the end, and any alarms. */
   readonly status: () => Promise<Status>;

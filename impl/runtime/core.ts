@@ -124,7 +124,9 @@ export interface LeaderProgress {
   readonly committed: number;
 }
 
-/** What a node must know about its replicated logs to give a backup (server/serve-backup.ts). */
+/**
+ * The queries on its replicated logs that a node needs to serve a backup (server/serve-backup.ts).
+ */
 export interface BackupSupport<S> {
   /** Returns the progress of each log, or undefined unless this node leads all of them. */
   progress(state: S, self: NodeId): readonly LeaderProgress[] | undefined;

@@ -37,7 +37,7 @@ export const incrementalRegister = ({ operations, values }: { readonly operation
   const fitsCall = (call: Call, { type, value }: Response) =>
     type === "different" ? call.kind === "cas" && value !== call.expected : call.kind === "get" || value === call.value;
 
-  /** What a put or a compare-and-set does if it takes effect. */
+  /** Returns the access to the register that a put or a compare-and-set makes if it takes effect. */
   const toWrite = ({ op, kind, expected, value, from }: Call): Access => {
     return { op, hasNeed: kind === "cas", needs: expected, leaves: value, from, to: null };
   };

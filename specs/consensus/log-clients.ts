@@ -18,7 +18,7 @@ import {
   spec,
 } from "../language/index.ts";
 
-/** What clients know. Commands are numbered from 0 in the order of their submission, so a command identifies its request. */
+/** The clients' view. Commands are numbered from 0 in the order of their submission, so a command identifies its request. */
 export interface ClientState {
   /** `acknowledgedAt` is the number of commands that had been submitted when this one was acknowledged. */
   readonly requests: readonly { readonly acknowledgedAt: number | null }[];

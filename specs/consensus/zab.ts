@@ -88,7 +88,7 @@ export const plainZab = ({ servers, proposals, strict = false, refines = false, 
       : isEstablished(s, epoch) &&
         s.messages.where({ type: "NewLeader", epoch }).some((m) => m.history.some((t) => isSame(t, txn)));
 
-  /** What an epoch's leader has committed: the history that it began with, and then its own transactions. */
+  /** The transactions that an epoch's leader has committed: the history that it began with, and then its own transactions. */
   const committedIn = (s: State, epoch: number) => {
     const inherited = s.messages.where({ type: "NewLeader", epoch }).flatMap((m) => [...m.history]);
     return [...inherited, ...transactions.filter((txn) => txn.epoch === epoch)].filter((txn) => isCommitted(s, epoch, txn));

@@ -37,7 +37,7 @@ export interface DatabaseOptions<T extends Tables> {
   readonly shared?: boolean;
 }
 
-/** What guards and effects can ask a database. */
+/** The queries on a database that both guards and effects can call. */
 export interface DatabaseReads<T extends Tables> {
   /** Whether the step can go ahead without waiting for a lock on the row. A step that locks a row waits with this guard. */
   canLock<N extends keyof T>(table: N, key: Key<T, N>): boolean;
@@ -45,7 +45,7 @@ export interface DatabaseReads<T extends Tables> {
   peek<N extends keyof T>(table: N, key: Key<T, N>): Row<T, N>;
 }
 
-/** What effects can do with a database. The first statement begins a transaction. */
+/** The operations on a database that effects can call. The first statement begins a transaction. */
 export interface DatabaseWrites<T extends Tables> {
   /** Returns a copy of the transaction's own write, or else of the row that its isolation level shows. It never waits. */
   select<N extends keyof T>(table: N, key: Key<T, N>): Row<T, N>;

@@ -9,7 +9,7 @@ export interface TypedValue {
   readonly [hasType]: true;
 }
 
-/** What a derived value may be. It cannot hold ids without `typed`, because a trace would show them as numbers. */
+/** The type of a derived value. It cannot hold ids without `typed`, because a trace would show them as numbers. */
 export type DerivedValue =
   | TypedValue
   | string

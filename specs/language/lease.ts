@@ -4,7 +4,7 @@ import { type Part, readSharedOption, requireDomain } from "./part.ts";
 import { StepError } from "./step-error.ts";
 import { rejectUnknownMembers } from "./unknown-members.ts";
 
-/** What guards and effects can ask a lease. */
+/** The queries on a lease that both guards and effects can call. */
 export interface LeaseReads {
   /** Whether nobody holds it. */
   isFree(): boolean;
@@ -12,7 +12,7 @@ export interface LeaseReads {
   isMine(): boolean;
 }
 
-/** What effects can do with a lease. */
+/** The operations on a lease that effects can call. */
 export interface LeaseWrites {
   /** Takes the lease, which must be free. */
   acquire(): void;

@@ -122,7 +122,7 @@ interface NetworkOptions<P, V> {
    */
   readonly atMost: number;
   /**
-   * What happens when a message is sent to a full network. By default that is an error. If the spec has a `loses` fault for the
+   * The outcome of sending a message to a full network. By default that is an error. If the spec has a `loses` fault for the
    * network, `"loseNewest"` drops the message instead. `atMost` is then a bound on the search, and the result counts the steps
    * that lost a message as cut.
    */

@@ -12,7 +12,7 @@ import type { AnyType, Fields } from "./type.ts";
 
 export type Untyped = Record<string, any>;
 
-/** What all steps of a process share. */
+/** The scope that all steps of a process share. */
 export interface ProcessScope {
   readonly name: string;
   readonly each: Domain<PropertyKey> | undefined;

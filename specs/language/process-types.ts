@@ -87,7 +87,7 @@ type Steps<X extends StepScope, Names extends string, C> = { readonly [K in Name
 export interface Process<X extends StepScope = any, C = any> {
   /** The types that its steps see. */
   readonly scope?: X;
-  /** What each step chooses. */
+  /** The values that each step chooses. */
   readonly choices?: C;
 }
 

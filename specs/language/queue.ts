@@ -24,7 +24,7 @@ export interface QueueOptions<V, Id> {
   readonly shared?: boolean;
 }
 
-/** What guards and effects can ask a queue. */
+/** The queries on a queue that both guards and effects can call. */
 export interface QueueReads<V> {
   /** Whether the queue has room for another message. */
   canSend(): boolean;
@@ -34,7 +34,7 @@ export interface QueueReads<V> {
   size(): number;
 }
 
-/** What effects can do with a queue. */
+/** The operations on a queue that effects can call. */
 export interface QueueWrites<V> {
   /** Appends a message. */
   send(message: V): void;

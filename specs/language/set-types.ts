@@ -67,7 +67,7 @@ export interface WriteSet<V> extends SetReads<V> {
 // biome-ignore lint/suspicious/noConfusingVoidType: it is needed, as explained above.
 export type ProvidedMethods<M> = { readonly [K in keyof Partial<M>]: M[K] | (M[K] & void) };
 
-/** What a `Set` has in common with a set of the state. */
+/** The members that a `Set` has in common with a set of the state. */
 export interface SetMembers<V> extends Iterable<V> {
   /** The number of members. */
   readonly size: number;

@@ -29,7 +29,7 @@ export type TimerFields<T extends Timers> = {
     : Domain<Ticks>;
 };
 
-/** What guards and effects can ask timers. */
+/** The queries on timers that both guards and effects can call. */
 export interface TimerReads<T extends Timers> {
   /** Whether the timer is set and has not fired yet. */
   isRunning<N extends keyof T>(timer: N, ...key: KeyArgument<T[N]>): boolean;
@@ -37,7 +37,7 @@ export interface TimerReads<T extends Timers> {
   hasFired<N extends keyof T>(timer: N, ...key: KeyArgument<T[N]>): boolean;
 }
 
-/** What effects can do with timers. */
+/** The operations on timers that effects can call. */
 export interface TimerWrites<T extends Timers> {
   /** Starts or restarts the timer. */
   start<N extends keyof T>(timer: N, ...key: KeyArgument<T[N]>): void;

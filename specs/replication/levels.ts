@@ -1,4 +1,4 @@
-// What each consistency level asks for, if the replicas are in two data centers of equal size.
+// The replicas that each consistency level requires, if the replicas are in two data centers of equal size.
 
 export const LEVELS = ["ONE", "LOCAL_QUORUM", "QUORUM", "ALL"] as const;
 export type Level = (typeof LEVELS)[number];

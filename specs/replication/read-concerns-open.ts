@@ -168,7 +168,7 @@ export const openReadConcerns = ({ write, read, from, members = 3, writes }: Ope
       monotonicReads: (s) => monitor.monotonicReads(s),
       /** Each operation appears to take effect at a single point between its call and its return. */
       linearizable: (s) => monitor.linearizable(s),
-      /** What a read at "majority" can return is never rolled back: the newest leader has it. */
+      /** A value that a read at "majority" can return is never rolled back: the newest leader has it. */
       committedIsKept: (s) =>
         Member.every((leader) => {
           const isNewest = s.member[leader].leads && Member.every((m) => s.member[m].epoch <= s.member[leader].epoch);

@@ -160,7 +160,7 @@ export const raid = ({ layout, data, stripes, crashes }: Raid) => {
     },
 
     derived: {
-      /** What a read of each block would return. */
+      /** The value that a read of each block would return. */
       readOfBlock: typed(mapOf(Block, boolean), (s) => (block) => read(s, place(block).disk, place(block).stripe)),
     },
 

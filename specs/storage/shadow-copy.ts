@@ -111,7 +111,7 @@ export const shadowCopy = (constants: { saves: number }) => {
     },
 
     derived: {
-      /** What a program that opens the file by its name would read. */
+      /** The content that a program would read if it opened the file by its name. */
       readerFinds: (s) => `file ${s.folder.cache}, ${s.file[s.folder.cache].cache.size} of ${Block.size} blocks`,
     },
 

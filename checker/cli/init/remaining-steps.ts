@@ -1,5 +1,5 @@
-// What the user must still do after `quorate init`, which changes no existing file, for the job to
-// pass in a fresh clone and for the project's own build to keep working.
+// `quorate init` changes no existing file. This lists the steps that the user must take for the job
+// to pass in a fresh clone and for the project's own build to keep working.
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { PackageReader } from "../../loader/project/packages.ts";

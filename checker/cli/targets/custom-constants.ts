@@ -66,7 +66,7 @@ const adaptOptions = (
 ): AnyInstance["options"] => {
   const declared = getDeclaredOptions(template);
   if (isDeepStrictEqual(constants, template.constants)) return declared;
-  // What `bounds` computes follows the constants, so only the declared options are in doubt.
+  // The result of `bounds` follows the constants, so only the declared options are in doubt.
   const scenario = describeScenario({ ...template, options: declared });
   if (scenario !== undefined) {
     notify?.(

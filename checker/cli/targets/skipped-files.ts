@@ -192,7 +192,7 @@ const explainSkip = (path: string, file: UncheckedFile, cwd: string): SkippedFil
     const mayBeSpec = isExported || (file.isCandidate ? !file.usesRuntime : file.isBesideSpecs);
     return skip(`${subject} imports ${specifier}, ${explainMissing(specifier)}`, mayBeSpec);
   }
-  // What such a file exports comes from other files of the folder, and is checked there.
+  // The exports of such a file come from other files of the folder, and are checked there.
   if (!file.isCandidate || (file.hasExports && !wasLoaded)) return undefined;
   if (SCENARIO_FILE.test(path) || file.importsScenarios)
     return skip(

@@ -27,7 +27,7 @@ export interface SpecAction {
 /** The fields of a line, by their names in reports. */
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What an event stands for. */
+/** The meaning of an event in terms of the spec. */
 export interface Translation {
   readonly actions: readonly SpecAction[];
   /** The message that the node must send. Fields that are left out must be zero. */

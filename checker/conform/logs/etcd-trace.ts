@@ -84,7 +84,7 @@ export const findUnsupportedFeature = ({ conf, msg, prop }: EtcdEvent): string |
   return msg?.type === "MsgSnap" ? "a snapshot is sent" : undefined;
 };
 
-/** What must be known about a trace before it can be followed. */
+/** The facts about a trace that are needed before it can be followed. */
 export interface EtcdCluster {
   /** Every node that the trace mentions, in numeric order. */
   readonly nodes: readonly string[];

@@ -1,4 +1,4 @@
-// What all ways of following a log share: the tracker, the counts, the checks at the end of a run,
+// All ways of following a log share these: the tracker, the counts, the checks at the end of a run,
 // and the result. With `splitBy`, one log holds many runs of the spec.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { stateToJson } from "../../model/semantics/json.ts";

@@ -168,7 +168,10 @@ export const restoreOutsideWorld = (): void => {
   current = undefined;
 };
 
-/** What the function under audit has used. It is replaced until `restoreOutsideWorld`. */
+/**
+ * Records the inputs and timers that the audited function uses, and fakes them until
+ * `restoreOutsideWorld`.
+ */
 export class OutsideWorld {
   /** Which of its samples each input returns. */
   sample = 0;

@@ -28,7 +28,7 @@ interface Snapshot {
   readonly isLinked: boolean;
 }
 
-/** What the running effect has stored. */
+/** Snapshots of the values that the running effect has stored. */
 const snapshots: Snapshot[] = [];
 /** The lists and maps that it has assigned to a draft, each with a copy from that time. */
 let assigned: { readonly container: Untyped; readonly copy: object }[] = [];

@@ -28,7 +28,7 @@ export interface RunOptions {
 
 export class EffectRun implements RecordedRun {
   readonly options: RunOptions;
-  /** What the effect has read and written, up to a rejected write. Equal logs mean the same path. */
+  /** The effect's reads and writes, up to a rejected write. Equal logs mean the same path. */
   readonly log: unknown[] = [];
   /** The locations from which it has read a shared record, list or set. */
   readonly sharedReads: StateLocation[] = [];

@@ -6,7 +6,7 @@ import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { applyAction, formatStep, isActionEnabled } from "./step.ts";
 
-/** What to use in place of randomness and outside variables. */
+/** Advice on how to replace randomness and outside variables. */
 export const DETERMINISM_ADVICE =
   "In place of randomness, list the outcomes under choose (in a step) or params (in an action). In place of an outside variable, use state or the locals of a process.";
 

@@ -60,7 +60,7 @@ export class InPlaceState {
   readonly #drafts = new WeakMap<object, { readonly place: Place; readonly draft: Untyped }>();
   /** Validates what the running effect has written. */
   #checks: [place: Place, check: () => void][] = [];
-  /** What the latest effect has overwritten. */
+  /** The values that the latest effect has overwritten. */
   readonly #log = new WriteLog();
 
   constructor(model: Model, start: PlainState) {

@@ -1,4 +1,4 @@
-// What it means that a goal can still be reached, on plain states. There are two kinds of goal: that
+// Defines when a goal can still be reached, on plain states. There are two kinds of goal: that
 // of an `alwaysReachable` property, and the one that is checked by default, which is to finish.
 //
 // A state is stuck if no run from it gets to the goal or to a bound. Beyond a bound the goal may

@@ -19,7 +19,7 @@ export interface Write {
   readonly value: unknown;
 }
 
-/** What one container held before the effect. */
+/** The contents of one container before the effect. */
 interface OldValues {
   readonly place: Place;
   /** The overwritten values. For a list, the keys are the indices from before any `shift`. */

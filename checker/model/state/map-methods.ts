@@ -4,7 +4,7 @@ import { YIELDS_ENTRIES } from "../../../specs/language/iterable.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import { hasMissingKeys, type MapSchema, type Untyped } from "../schema/schema.ts";
 
-/** What `set` or `delete` returned last. */
+/** The result of the latest call of `set` or `delete`. */
 let lastResult: unknown;
 
 const noteResult = <T>(result: T): T => (lastResult = result);

@@ -25,7 +25,7 @@ interface Index {
   readonly order: Order;
 }
 
-/** What all versions of one collection share. */
+/** The layout that all versions of one collection share. */
 interface Layout {
   readonly collectionType: CollectionType;
   /** Members that compare as equal stay in the order of their insertion. */

@@ -13,7 +13,7 @@ export interface Lanes extends Events {
   readonly transfers: readonly Transfer[];
 }
 
-/** What the author of a picture says instead of leaving it to be inferred. */
+/** The layout that the author of a picture declares, instead of leaving it to be inferred. */
 export interface DeclaredLanes {
   /** The names of the lanes. A variable none of whose records is among them becomes a column. */
   readonly names?: readonly string[] | undefined;

@@ -54,10 +54,12 @@ export interface Transfer {
   readonly label: string;
 }
 
-/** What the author of a saved picture adds to a trace, so that it can be read by itself. */
+/**
+ * The texts that the author of a saved picture adds to a trace, so that it can be read by itself.
+ */
 export interface Annotations {
   readonly title?: string | undefined;
-  /** What the run shows in the end, in words. */
+  /** The conclusion of the run, in words. */
   readonly outcome?: string | undefined;
   /** Short remarks, by the number of their step. */
   readonly notes: Readonly<Record<number, string>>;
@@ -65,7 +67,7 @@ export interface Annotations {
   readonly lanes?: readonly { readonly name: string; readonly heading: string }[] | undefined;
 }
 
-/** What was derived from a trace and its spec. */
+/** The facts that were derived from a trace and its spec. */
 export interface TraceFacts {
   readonly processes: readonly Process[];
   readonly shapes: Readonly<Record<string, Shape>>;

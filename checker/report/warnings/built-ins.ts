@@ -1,4 +1,4 @@
-// What the functions of JavaScript and of the spec language do with their arguments.
+// Models how the functions of JavaScript and of the spec language use their arguments.
 import type { Node } from "@babel/types";
 import { isPartialMap, type MapSchema, type ScalarSchema } from "../../model/schema/schema.ts";
 import type { Comparison, Observations, Operand } from "./observations.ts";

@@ -297,7 +297,7 @@ export class Interpreter {
         const spread = listOptions(this.#evaluate(property.argument, scope));
         spreads.push(...spread);
         const objects = spread.filter((option) => option.kind === "object");
-        // What an unknown object overwrites is unknown too, but a function is still worth a look.
+        // An unknown object may overwrite any member, but a function is still worth a look.
         if (objects.length < spread.length)
           for (const [name, { kind }] of members) if (kind === "constant") members.delete(name);
         for (const name of new Set(objects.flatMap((object) => [...object.members.keys()])))

@@ -1,4 +1,4 @@
-// What the interpreter sees in steps and properties. A helper is seen once for each call.
+// The interpreter's observations in steps and properties. A helper is seen once for each call.
 import type { Function as FunctionNode, Node } from "@babel/types";
 import type { Scope } from "./scope.ts";
 import type { Value } from "./values.ts";

@@ -1,4 +1,4 @@
-// What is known about the value of an expression, without running it.
+// Abstract values, which describe the result of an expression without running it.
 import type { Function as FunctionNode, Node } from "@babel/types";
 import { unwrapType } from "../../model/audit/id-types.ts";
 import { memoizeByObject } from "../../model/schema/memoize.ts";
@@ -79,7 +79,7 @@ export interface Closure {
 }
 
 export interface Caller {
-  /** What the function is to the checker. It is a helper if the author's code calls it. */
+  /** The function's role for the checker. It is a helper if the author's code calls it. */
   readonly role: "effect" | "predicate" | "helper";
   readonly isInStep: boolean;
   /** The value of `this`. */

@@ -37,7 +37,7 @@ export interface SourceRange extends SourceLocation {
   readonly lastLine: number;
 }
 
-/** What a mutant changes. A place that cannot be found in the source is undefined. */
+/** The rule that a mutant changes. A place that cannot be found in the source is undefined. */
 export interface MutatedRule {
   /** The action, or the condition of its guard: `grant.free`. */
   readonly name?: string | undefined;

@@ -36,7 +36,7 @@ export const usePlayground = (editorElement: Ref<HTMLElement | undefined>) => {
   const outcome = shallowRef<Outcome>();
   /** The label of the instance that is being checked, or that the outcome is for. */
   const checkedLabel = ref<string>();
-  /** What the mutant that is being checked changes. */
+  /** The rule that is changed by the mutant that is being checked. */
   const mutated = shallowRef<MutatedRule>();
   const notice = ref("");
   const link = ref("");

@@ -16,7 +16,7 @@ import { type TransactionId, toKey } from "./transaction-id.ts";
 
 type Step = NodeStep<KitTwoPhaseCommit>;
 
-/** What has happened under one transfer id. */
+/** The history of one transfer id. */
 interface TransferHistory {
   /** The command that the coordinator began last. If a crash loses it, another may take the id. */
   command: RequestedTransfer;

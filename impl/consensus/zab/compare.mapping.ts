@@ -124,7 +124,7 @@ export const createComparison = (
     }
   };
 
-  /** What the spec lets a node say in the epoch of a message. */
+  /** Returns the values that the spec lets a node send in the epoch of a message. */
   const describeEpoch = (s: State, from: NodeId, { epoch }: EpochMessage) => {
     const p = names.idOf(from);
     const { promisers, recency, start, history, stored, committed } =

@@ -39,7 +39,7 @@ export interface Inspection {
 }
 
 interface InspectOptions {
-  /** What an error calls the value. Default: "state". */
+  /** The name of the value in errors. Default: "state". */
   readonly root?: string;
   /** Also finds aliases, repairs and hidden fields. Without it, only the values are checked. */
   readonly isExact?: boolean;

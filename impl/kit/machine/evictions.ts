@@ -26,7 +26,7 @@ export const evictCommands = {
   },
 };
 
-/** What a replica remembers about all sessions that it has evicted. */
+/** A replica's summary of all sessions that it has evicted. */
 export interface Evictions {
   readonly rounds: number;
   readonly count: number;

@@ -1,7 +1,7 @@
 // Undoes what JSON changes in a state. capture.ts lists the repairs, and a snapshot carries them.
 import type { Path } from "../json-check.ts";
 
-/** What was true of the value at a path before it became JSON. This is a stored format. */
+/** A trait that the value at a path had before it became JSON. This is a stored format. */
 export type Repair =
   | readonly [path: Path, kind: "no prototype" | "negative zero" | Integrity]
   /** It was the same object as the one at `original`. */

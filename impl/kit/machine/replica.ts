@@ -65,7 +65,7 @@ export interface MachineFinder {
 }
 
 /**
- * What a node knows about a replica besides its state. It is kept beside the state, which must stay
+ * A node's bookkeeping for a replica. It is kept outside the replica's state, which must stay
  * plain data that the checker can copy and compare. A restart begins with a new one.
  */
 export class ReplicaContext {

@@ -64,10 +64,10 @@ export class SessionLimit {
   readonly #retention: RetentionLimits;
   /** Each replica's share of the limits. */
   readonly #share: number;
-  /** What each peer said last. */
+  /** The limit that each peer announced last. */
   readonly #peerLimits = new Map<NodeId, Gossip["maxSessions"]>();
   #lowestPeerLimit = Number.POSITIVE_INFINITY;
-  /** What to do about a peer that is known to prevent evictions. */
+  /** Advice about a peer that is known to prevent evictions. */
   #peerObstacle: string | undefined;
   #ticks = 0;
   /** A peer that has said nothing since this node started. */
@@ -83,7 +83,7 @@ export class SessionLimit {
     return this.#options.maxSessions ?? this.#retention.sessions;
   }
 
-  /** What this node tells its peers. */
+  /** The limit that this node announces to its peers, or null if it does not evict. */
   get announced(): number | null {
     return this.#options.evictSessions === false ? null : this.#ownLimit;
   }

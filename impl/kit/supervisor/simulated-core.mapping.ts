@@ -42,7 +42,7 @@ export interface SimulatedLimits extends SizeLimits {
   readonly clockSpeed: number;
 }
 
-/** What has happened inside a node in one step of the simulator. */
+/** The events inside a node in one step of the simulator. */
 export interface SupervisedStep {
   /** The input that the supervisor has passed to the protocol, if any. */
   readonly input: AnyInput | undefined;

@@ -26,7 +26,7 @@ export interface KeyLayout {
   readonly centreOf: (node: NodeId) => number;
 }
 
-/** What the spec has been told of a request. */
+/** A request, as far as it has been reported to the spec. */
 export interface TrackedRequest {
   readonly op: number;
   /** The value that the client writes, or undefined for a read. */

@@ -8,7 +8,7 @@ import type { TlsCredentials } from "../tcp/tls.ts";
 import type { LogOptions } from "../wal/open-log.ts";
 import type { NodeEvent } from "./node-event.ts";
 
-/** What the protocol knows about the space that its log takes. */
+/** The protocol's hooks for managing the space that its log takes. */
 export interface LogUpkeep<P extends Protocol>
   extends Pick<LogOptions, "prepareRecord" | "findReplacements"> {
   /** Returns the free bytes that the node needs until it has compacted its log. It may throw. */

@@ -15,7 +15,7 @@ import { listIncarnations } from "./lineage.ts";
 import { readOrigin } from "./origin.ts";
 import { readSavedSettings } from "./settings.ts";
 
-/** What a node sends, in this order. The bytes of each segment come before its `segment` message. */
+/** A node sends these in this order. The bytes of each segment come before its `segment` message. */
 export type BackupMessage =
   | {
       readonly type: "start";

@@ -7,7 +7,7 @@ import type { SimulatedNode } from "./simulated-node.ts";
 import type { Chooser } from "./tape.ts";
 import type { World } from "./world.ts";
 
-/** What real clients use in a simulated run, in place of the network, the clock and randomness. */
+/** Replaces the network, the clock and randomness for real clients in a simulated run. */
 export interface SimulatedCluster<P extends Protocol> {
   /** The run's random decisions. */
   readonly draw: Chooser;
@@ -53,7 +53,9 @@ export class AsyncClients<P extends Protocol> {
   readonly #waiting = new Map<string, (result: P["result"]) => void>();
   /** True after a client's promise settles. Its callbacks must run before time advances. */
   #hasPendingCallbacks = true;
-  /** What a client's request has made the run throw. The client must not be able to catch it. */
+  /**
+   * An error that a client's request made the run throw. The client must not be able to catch it.
+   */
   #failure: { readonly error: unknown } | undefined;
 
   constructor(world: World<P>, machines: Readonly<Record<NodeId, SimulatedNode<P>>>) {

@@ -5,7 +5,7 @@ import type { DetailedPeerCertificate, PeerCertificate } from "node:tls";
 const ROLES = ["node", "admin", "client"] as const;
 
 /**
- * What a caller may do. A client sends commands and reads the status. An admin may also change the
+ * A caller's rights. A client sends commands and reads the status. An admin may also change the
  * members and take backups. A node may also act as a peer.
  */
 export type Role = (typeof ROLES)[number];

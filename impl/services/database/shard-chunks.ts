@@ -13,7 +13,7 @@ type ShardChunk =
 
 /** A chunk ends once it has about this many characters. */
 const CHUNK_LENGTH = 65_536;
-/** What the field names and punctuation of an item count for. */
+/** The number of characters that are counted for the field names and punctuation of an item. */
 const ITEM_OVERHEAD = 50;
 
 /** Groups items into lists of about `CHUNK_LENGTH`. It yields at least one, which may be empty. */

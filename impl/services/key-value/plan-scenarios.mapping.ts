@@ -138,7 +138,7 @@ export const simulateScenario = <W extends Schema, S>(
 /** The invariants of these specs read the whole history, so they are not checked in every step. */
 export const INVARIANT_INTERVAL = 250;
 
-/** What no plan of a replicated log checks. */
+/** The behavior that no plan of a replicated log checks. */
 export const NEVER_CHECKED = `the expiry of sessions; a watch from an earlier cursor; ${UNCHECKED_SUPERVISION}; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`;
 
 /** Builds each instance only once. */

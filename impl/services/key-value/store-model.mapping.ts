@@ -1,4 +1,4 @@
-// What the key-value store's commands must do, for the conformance plans. It shares no code with the
+// A model of the key-value store's commands, for the conformance plans. It shares no code with the
 // store, so that a bug in a command shows as a difference. Its state has the form in which the store
 // is saved. It covers the commands that workload.mapping.ts draws, and throws on any other.
 import type { MachineModel } from "../../kit/log/reference-machine.mapping.ts";

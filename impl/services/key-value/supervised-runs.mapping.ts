@@ -47,7 +47,7 @@ export const drawSupervisorLimits = (draw: Chooser): SimulatedLimits => {
   };
 };
 
-/** What supervisors do that these runs do not reach or compare. */
+/** The features of supervisors that these runs do not reach or compare. */
 export const UNCHECKED_SUPERVISION =
   "upgrades of the state machine, idempotency keys, wrong clocks and nodes of earlier releases";
 

@@ -1,5 +1,5 @@
 /**
- * What both ways to read without the log have in common. Before it replies, a leader must know that it was still the leader
+ * The common part of both ways to read without the log. Before it replies, a leader must know that it was still the leader
  * when the read began. read-index.ts and leases.ts add the actions by which it finds out.
  *
  * Source:     Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 6.4.

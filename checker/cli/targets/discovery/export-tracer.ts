@@ -4,8 +4,8 @@ import { type ImportTarget, type ProjectModule, readModuleText } from "./import-
 import { ANY_NAME, type ModuleFlows, type Reference } from "./module-flows.ts";
 
 /**
- * What a name may hold: a value that a module created, a `foreign` one from the catalogue or from
- * a missing module, or a `factory`, which is a function that returns one.
+ * The origin of a name's value: the module that created it, `foreign` for the catalogue or a
+ * missing module, or `factory` for a function that returns such a value.
  */
 export type Origin = ProjectModule | "foreign" | "factory";
 

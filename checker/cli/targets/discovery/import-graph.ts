@@ -8,7 +8,7 @@ export type ImportTarget = ProjectModule | QuorateEntry | "missing";
 export interface ProjectModule {
   /** The real path of the file. */
   readonly path: string;
-  /** What each specifier refers to. Unrelated packages are left out. */
+  /** The target of each import specifier. Unrelated packages are left out. */
   readonly imports: Map<string, ImportTarget>;
   readonly importers: ProjectModule[];
   isUnreadable?: true;

@@ -31,7 +31,7 @@ const SCENARIOS: TracedKind = { factories: ["scenario"], entries: ["scenarios"] 
 const UNKNOWN_VALUES: TracedKind = { factories: [], entries: ["missing"] };
 const CALLS_INSTANCE = /(?<![.\w$])instance\s*\(/;
 
-/** What reading a file shows about it, apart from what it exports. */
+/** Facts about a file that are found by reading it, apart from its exports. */
 export interface FileDescription {
   readonly realPath: string;
   /** Its imports reach the spec language or scenarios, and not only through an application. */

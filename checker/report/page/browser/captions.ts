@@ -174,7 +174,7 @@ export const describeProcessReads = (data: TraceData, process: Process): string[
 export const listCulprits = ({ facts }: TraceData): ReadonlySet<string> =>
   new Set(facts.because.flatMap(({ names }) => names));
 
-/** What the property read of one process or shared variable. */
+/** The values that the property read from one process or shared variable. */
 export interface ReadGroup {
   readonly name: string;
   readonly isCulprit: boolean;

@@ -56,7 +56,7 @@ const describeField = (
 
 /**
  * Lists for each step the fields of a process that it changed, and for step 0 their initial values.
- * What the property read always appears, and comes first. Of the rest, it leaves out the program
+ * Fields that the property read always appear, first. Of the rest, it leaves out the program
  * counter, which names the next step, the locals that are cleared along with it, and the fields
  * that have one value throughout.
  */

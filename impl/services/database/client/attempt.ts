@@ -130,7 +130,7 @@ export class Attempt {
 
 /** Maximum UTF-16 units of keys and values in a request. A node accepts requests of 1 MB. */
 const MAX_REQUEST_LENGTH = 300_000;
-/** What the field names and headers of one write take in a request, in the same units. */
+/** The length of the field names and headers of one write in a request, in the same units. */
 const WRITE_OVERHEAD = 8;
 
 /**

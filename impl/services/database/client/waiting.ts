@@ -16,7 +16,7 @@ interface TransactionAtShard {
   readonly shard: number;
 }
 
-/** What blocks a transaction, as far as the client knows. */
+/** The reason why a transaction is blocked, as far as the client knows. */
 export interface Blockage {
   /** The transactions in the way. The holders come first. */
   readonly for: readonly string[];

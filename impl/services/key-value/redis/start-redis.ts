@@ -41,7 +41,7 @@ export interface RedisOptions {
 
 const OPTION_NAMES = ["listen", "limits", "password", "tls", "clientCertificates", "warn"];
 
-/** What a Redis server reports about itself. The node behind it has a status of its own. */
+/** The status of a Redis server. The node behind it has a status of its own. */
 export interface RedisStatus {
   readonly role: "serving" | "stopped";
   /** The number of connected clients. */
