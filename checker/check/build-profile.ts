@@ -14,11 +14,12 @@ export const buildProfile = (search: Search): Pick<Result, "profile" | "width"> 
     ...(search.width && { width: search.width() }),
     profile: costs
       .slice(0, MAX_PROFILE_ENTRIES)
-      .map(({ of, milliseconds, learnt, isRemembered }) => ({
+      .map(({ of, milliseconds, learnt, isRemembered, diagrams }) => ({
         of,
         seconds: round(milliseconds / 1_000),
         ways: learnt,
         remembered: isRemembered,
+        ...(diagrams && { diagramNodes: diagrams.nodes }),
       })),
   };
 };

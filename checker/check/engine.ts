@@ -9,7 +9,7 @@ import type { SymbolicTuning } from "../engines/symbolic/tuning.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, ReductionReport, SingleThreadReason } from "../result.ts";
 import type { Search } from "../search/search.ts";
-import { createWorkerPool } from "./node-features.ts";
+import { createWorkerPool, importTranslator } from "./node-features.ts";
 
 /** A search that is ready to run, and facts about it that go into the result. */
 export interface Engine {
@@ -33,6 +33,12 @@ export type EngineOptions = CheckOptions & {
   readonly [SYMBOLIC_TUNING_OPTION]?: Partial<SymbolicTuning>;
 };
 
+const buildTuning = async (overrides?: Partial<Tuning>): Promise<Tuning> => ({
+  ...DEFAULT_TUNING,
+  translation: await importTranslator(),
+  ...overrides,
+});
+
 /** Creates a search with the named engine. */
 export const createSearch = async (
   engine: CheckOptions["engine"] = "compiled",
@@ -43,7 +49,7 @@ export const createSearch = async (
 ): Promise<Search> => {
   if (engine === "reference") return createReferenceSearch(model);
   const { createCompiledSearch } = await import("../engines/compiled/compiled-search.ts");
-  return createCompiledSearch(model, { ...DEFAULT_TUNING, ...tuning, isCompressed }, pool);
+  return createCompiledSearch(model, await buildTuning({ ...tuning, isCompressed }), pool);
 };
 
 const createWorkerSupply = (model: Model, options: EngineOptions): WorkerSupply | undefined => {
@@ -66,6 +72,8 @@ export const createEngine = async (model: Model, options: EngineOptions): Promis
     return (await import("../engines/reduction/reduced-search.ts")).createReducedSearch(
       model,
       options,
+      undefined,
+      await buildTuning(options[TUNING_OPTION]),
     );
   if (workers === 1)
     return {

@@ -18,5 +18,7 @@ export const runOnCluster: typeof node.runOnCluster = () => rejectOption("cluste
 
 export const findCapturedConstants: typeof node.findCapturedConstants = async () => undefined;
 
+export const importTranslator: typeof node.importTranslator = async () => undefined;
+
 export const importSymbolicEngine: typeof node.importSymbolicEngine = () =>
   rejectOption('engine: "symbolic"');

@@ -1,7 +1,8 @@
-// The features of `check` that need Node: worker threads, checkpoints, clusters, the symbolic engine
-// and reading closures. Each is imported on first use, to keep startup fast. Browsers get
+// The features of `check` that need Node: worker threads, checkpoints, clusters, the symbolic engine,
+// the translation of guards and reading closures. Each is imported on first use, to keep startup fast. Browsers get
 // node-features.browser.ts instead.
 import type { ClusterOutcome } from "../engines/cluster/coordinator.ts";
+import type { TranslationOptions } from "../engines/compiled/memo/translation.ts";
 import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, ClusterOptions, SingleThreadReason } from "../result.ts";
@@ -57,6 +58,10 @@ export const runOnCluster = async (
 
 export const findCapturedConstants = async (model: Model): Promise<CapturedConstants | undefined> =>
   (await import("./captured-constants.ts")).findCapturedConstants(model);
+
+/** The translator reads what a spec's functions capture through Node's inspector. */
+export const importTranslator = (): Promise<TranslationOptions | undefined> =>
+  import("../engines/translation/translator.ts");
 
 /** The symbolic engine reads what a spec's functions capture through Node's inspector. */
 export const importSymbolicEngine = (): Promise<

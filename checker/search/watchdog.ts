@@ -41,6 +41,11 @@ export class Suspended extends Error {
   override name = "Suspended";
 }
 
+const cleanups = [endAudit];
+
+/** Registers a function that undoes what a terminated task may have left in process-wide settings. */
+export const addWatchdogCleanup = (cleanUp: () => void): void => void cleanups.push(cleanUp);
+
 /** A task that got less than this share of its timeout as CPU time counts as suspended. */
 const MIN_CPU_SHARE = 0.05;
 
@@ -51,7 +56,7 @@ const MIN_CPU_SHARE = 0.05;
 export const runWithWatchdog = <T>(run: () => T, timeoutMs = WATCHDOG_MS): T => {
   const cpuBeforeMs = getCpuTimeMs();
   return runWithTimeout(run, timeoutMs, () => {
-    endAudit();
+    for (const cleanUp of cleanups) cleanUp();
     return getCpuTimeMs() - cpuBeforeMs < MIN_CPU_SHARE * timeoutMs
       ? new Suspended()
       : new WatchdogTimeout(timeoutMs);

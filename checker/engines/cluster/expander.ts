@@ -19,6 +19,7 @@ import { Stepper } from "../compiled/search/stepper.ts";
 import { TraceReader } from "../compiled/search/trace-reader.ts";
 import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
+import { createTranslator } from "../translation/translator.ts";
 import type { BatchReport, StateBatch, SuccessorBatch, TraceEnd } from "./jobs.ts";
 
 export class Expander {
@@ -30,7 +31,10 @@ export class Expander {
   /** The ids of the current batch, whose states are the first ones in the kernel. */
   #ids: Float64Array = new Float64Array(0);
 
-  constructor(declared: Model, tuning: Tuning = DEFAULT_TUNING) {
+  constructor(
+    declared: Model,
+    tuning: Tuning = { ...DEFAULT_TUNING, translation: { createTranslator } },
+  ) {
     const model = convertRefinementsToSteps(declared);
     const context = {
       found: this.#onViolation,

@@ -153,6 +153,7 @@ export const createReducedSearch = (
     memory = Number.POSITIVE_INFINITY,
   }: Pick<CheckOptions, "seconds" | "memory"> = {},
   maxRuns = MAX_RUNS,
+  tuning = DEFAULT_TUNING,
 ): ReducedSearch => {
   const start = performance.now();
   const runs = Math.min(maxRuns, Math.floor((memory / 2) * RUNS_PER_MEBIBYTE));
@@ -165,17 +166,17 @@ export const createReducedSearch = (
   };
   if (typeof proof === "string")
     return {
-      search: createCompiledSearch(model),
+      search: createCompiledSearch(model, tuning),
       ofProof,
       reduction: () => ({ skipped: 0, unused: proof }),
     };
   const steppers: ReducedStepper[] = [];
   const search = createCompiledSearch(
     model,
-    DEFAULT_TUNING,
+    tuning,
     undefined,
-    (searchedModel, tuning, listener) => {
-      steppers.push(new ReducedStepper(proof, searchedModel, tuning, listener));
+    (searchedModel, stepperTuning, listener) => {
+      steppers.push(new ReducedStepper(proof, searchedModel, stepperTuning, listener));
       return steppers.at(-1)!;
     },
   );

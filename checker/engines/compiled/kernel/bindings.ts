@@ -21,6 +21,8 @@ import {
 import { PathAudit } from "../memo/path-audit.ts";
 import { PropertyDependencies } from "../memo/property-dependencies.ts";
 import { ReferenceFallback } from "../memo/reference-fallback.ts";
+import { TranslatedPredicate } from "../memo/translated-predicate.ts";
+import type { Translations } from "../memo/translation.ts";
 import { getAccessors } from "../state/accessors/accessors.ts";
 import { LOADED_ARRAYS, writeBackArrays } from "../state/accessors/array-accessors.ts";
 import { getMessageIndex } from "../state/accessors/message-index.ts";
@@ -86,6 +88,7 @@ export const createBindings = (
   layout: Layout,
   listener: KernelListener,
   equivariance?: Equivariance,
+  translations?: Translations,
 ): {
   readonly bindings: Readonly<Record<string, unknown>>;
   readonly propertyBits: PropertyBits;
@@ -105,7 +108,9 @@ export const createBindings = (
   const name = (action: number) => `${model.spec.name}.${model.actions[action].name}`;
   const predicates: MemoizedPredicate<unknown>[] = [];
   const queries: QueriesByKind = { allow: [], steps: [], within: [], invariant: [], witness: [] };
+  const premisesHeld = new Uint8Array(model.invariants.length);
   const bindings: Record<string, unknown> = {
+    premisesHeld,
     compilePredicates: () => {
       for (const predicate of predicates) predicate.compile();
     },
@@ -178,6 +183,9 @@ export const createBindings = (
   for (const kind of ["within", "invariant", "witness"] as const) {
     stateProperties[kind].forEach(({ name, holds }, i) => {
       const bit = dependencies.add(() => memoized);
+      // A premise is evaluated only where the invariant is, and a diagram may not read its bits.
+      const mayTranslate = () =>
+        kind !== "invariant" || !model.invariants[i].premise || premisesHeld[i] === 1;
       const memoized = memoizeStatePredicate(
         `${model.spec.name}: ${name}`,
         holds,
@@ -188,6 +196,8 @@ export const createBindings = (
         },
         equivariance,
         messageIndex,
+        translations &&
+          ((meter) => new TranslatedPredicate(translations, holds, meter, mayTranslate)),
       );
       propertyBits[kind].push(bit);
       queries[kind].push(memoized.query);

@@ -139,7 +139,6 @@ export const kernelSource = (
   const addLosses = createLossCounter(withinCut);
   function countLosses() { if (onListedStep === undefined) addLosses(); }
   const falsified = new Uint8Array(${conditions}), evaluated = new Uint8Array(${conditions});
-  const premisesHeld = new Uint8Array(${model.invariants.length});
   ${model.witnesses.map((_, i) => `let witnessed${i} = false;`).join(" ")}
   const record = (action, args) => recorder(action, args);
   const stepViolated = (step) => listener.stepViolated(step, head, ordinal);

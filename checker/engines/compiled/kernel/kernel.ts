@@ -12,6 +12,7 @@ import type { CostMeter } from "../memo/cost-meter.ts";
 import type { Equivariance } from "../memo/equivariance.ts";
 import type { StepSink } from "../memo/memoized-actions.ts";
 import type { PropertyDependencies } from "../memo/property-dependencies.ts";
+import type { Translations } from "../memo/translation.ts";
 import { allocateGrowableInts, allocateInts, growInts } from "../state/encoding/int-arrays.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { nextCapacity } from "../state/store/arena-source.ts";
@@ -113,12 +114,14 @@ export const createKernel = (
   listener: KernelListener,
   table: TableOptions,
   equivariance?: Equivariance,
+  translations?: Translations,
 ): Kernel => {
   const { bindings: modelBindings, propertyBits } = createBindings(
     model,
     layout,
     listener,
     equivariance,
+    translations,
   );
   const bindings = {
     ...modelBindings,

@@ -1,6 +1,7 @@
 // The thresholds at which a search checks the clock, compares itself with the reference engine,
 // and switches to faster ways of expanding states.
 import type { MemoLimits } from "../memo/memo-limits.ts";
+import type { TranslationOptions } from "../memo/translation.ts";
 
 export const STATES_PER_CLOCK_CHECK = 256;
 
@@ -29,6 +30,8 @@ export interface Tuning {
   readonly rowsFromBytes?: number;
   /** How large the memo of an action may grow. */
   readonly memoLimits?: MemoLimits;
+  /** How guards and properties with many paths become decision diagrams. They do not, if omitted. */
+  readonly translation?: TranslationOptions | undefined;
   /** Whether stored states are compressed, which is slower. Only for a single thread. */
   readonly isCompressed?: boolean;
   /** Whether the table knows the index of each state, also without liveness. Only for a single thread. */

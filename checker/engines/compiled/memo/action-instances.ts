@@ -10,6 +10,7 @@ import { hasNarrowSlots } from "../state/accessors/slots.ts";
 import { createCodec, isNarrow } from "../state/encoding/codec.ts";
 import type { Layout, PartLayout, QueuesLayout, SlotsLayout } from "../state/encoding/layout.ts";
 import type { ReceivedMessage } from "../state/tracer.ts";
+import type { DecisionDiagram } from "./decision-diagram.ts";
 import { DecisionTree } from "./decision-tree.ts";
 
 /**
@@ -36,6 +37,19 @@ export interface ActionInstance {
   /** The bits that must be set for the messages that it receives, in a bitset or the index. */
   readonly present: readonly { readonly word: number; readonly bit: number }[];
   readonly tree: DecisionTree;
+  /** Set while its guard is translated. `tree` is then used only where a test has no answer. */
+  guard?: { readonly tests: readonly GuardTest[]; readonly effect: ActionInstance } | undefined;
+  /** Set for such an `effect`, which is only run where the guard holds. */
+  readonly isEffectOnly?: boolean;
+}
+
+/** A part of a translated guard. The guard holds if all its tests do. */
+export interface GuardTest {
+  readonly diagram: DecisionDiagram;
+  /** The guard condition that it belongs to, numbered through all actions. */
+  readonly condition: number;
+  /** Whether it is the last test of that condition. */
+  readonly isLast: boolean;
 }
 
 /** An action with more choices of arguments is not memoized. */
@@ -125,6 +139,7 @@ export const listInstances = (
     received: undefined,
     present: bits.map((bit) => ({ word: bit >>> 5, bit: 1 << (bit & 31) })),
     tree: new DecisionTree(),
+    guard: undefined,
   }));
 
 /** The instances of an action that receives a message from slots or queues, created lazily. */

@@ -44,8 +44,8 @@ export class ListedClusters {
   readonly #numbers: InstanceLeafNumbers = new Map();
 
   constructor(actions: MemoizedActions) {
-    const members = actions.instances.flatMap((instances) =>
-      instances && "listed" in instances ? instances.listed : [],
+    const members = actions.instances.flatMap((instances, action) =>
+      instances && "listed" in instances && !actions.isTranslated(action) ? instances.listed : [],
     );
     this.#clusters = buildClusters(
       members.filter((instance) => !actions.unclustered.has(instance)),

@@ -37,6 +37,9 @@ export class CostMeter {
   readonly of: string;
   readonly tracedRuns = new Stopwatch();
   readonly directRuns = new Stopwatch();
+  readonly translating = new Stopwatch();
+  /** The size of its decision diagrams, if it is translated. */
+  diagrams: { readonly nodes: number; readonly bytes: number } | undefined;
   /** The number of traced runs. Each adds a path to a decision tree. */
   learnt = 0;
   /** The estimated size of its decision trees. */
@@ -50,7 +53,7 @@ export class CostMeter {
 
   /** Includes the proofs and cross-checks of its paths. */
   get milliseconds(): number {
-    return this.tracedRuns.totalMs + this.directRuns.ownMs;
+    return this.tracedRuns.totalMs + this.directRuns.ownMs + this.translating.ownMs;
   }
 
   /** The share of the search's time so far that its traced runs have taken. */

@@ -1,4 +1,14 @@
-// Decides how far the memo of an action may grow.
+// Decides how far the memo of an action may grow, and how many of its paths are verified.
+
+/**
+ * Verifying a path costs more than tracing it. So only a function's first paths are all verified,
+ * and after that one in `VERIFY_ONE_IN`.
+ */
+const ALWAYS_VERIFIED_PATHS = 1_000;
+const VERIFY_ONE_IN = 16;
+
+export const shouldVerify = (earlierPaths: number): boolean =>
+  earlierPaths < ALWAYS_VERIFIED_PATHS || earlierPaths % VERIFY_ONE_IN === 0;
 
 /** Adding a path costs about as much as a hundred direct runs, so memos are reviewed this often. */
 const PATHS_PER_REVIEW = 4_096;

@@ -5,10 +5,11 @@ import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../../specs/language/synchronous.ts";
 import { type MessageIndex, traceWithIndex } from "../state/accessors/message-index.ts";
 import { runAndRethrowCaught } from "../state/encoding/errors.ts";
-import { BOTH_STATES, MAX_WORDS } from "../state/encoding/words.ts";
+import { BOTH_STATES, CURRENT, MAX_WORDS } from "../state/encoding/words.ts";
 import { type BitRead, runTraced } from "../state/tracer.ts";
 import { InternedStep } from "./action-instances.ts";
 import { CostMeter } from "./cost-meter.ts";
+import { IS_TRUE, IS_UNKNOWN } from "./decision-diagram.ts";
 import { type DecisionTree, FAILS, HOLDS } from "./decision-tree.ts";
 import {
   type Equivariance,
@@ -20,6 +21,7 @@ import {
 import type { TracedPath } from "./path-audit.ts";
 import { PredicateMemo } from "./predicate-memo.ts";
 import { dependsOnSharing } from "./structural-sharing.ts";
+import type { TranslatedPredicate } from "./translated-predicate.ts";
 
 /** Pseudo-words in a list of reads: the action's name, and the action with its arguments. */
 export const NAME_WORD = 2 * MAX_WORDS;
@@ -107,9 +109,11 @@ export const memoizeStatePredicate = (
   onNewPath: (path?: TracedPath) => void = () => {},
   equivariance?: Equivariance,
   messageIndex?: MessageIndex,
+  createTranslation?: (meter: CostMeter) => TranslatedPredicate,
 ): MemoizedPredicate<Predicate> => {
   let memo: PredicateMemo | undefined = new PredicateMemo();
   const meter = new CostMeter(name);
+  const translated = createTranslation?.(meter);
   const hasSymmetry = equivariance !== undefined;
   const traceView = () => runTraced(undefined, () => requireBooleanResult(holds(tracingView)));
   const trace = () => traceWithIndex(messageIndex, traceView);
@@ -124,10 +128,17 @@ export const memoizeStatePredicate = (
       reads,
       holds: () =>
         memo === undefined ? meter.timeDirectRun(run).result : memoized.holds(undefined),
-      path: () => memo?.tree.path(BOTH_STATES),
+      path: () => {
+        const diagram = translated?.diagram;
+        if (diagram === undefined) return memo?.tree.path(BOTH_STATES);
+        const rest = diagram.find(CURRENT) === IS_UNKNOWN ? memo?.tree.path(BOTH_STATES) : [];
+        return rest && [...diagram.path(CURRENT), ...rest];
+      },
       isBroad: () => memo === undefined,
     },
     holds: (view) => {
+      const answer = translated?.evaluate() ?? IS_UNKNOWN;
+      if (answer !== IS_UNKNOWN) return answer === IS_TRUE;
       if (memo === undefined)
         return meter.timeDirectRun(() =>
           traceSymmetric
@@ -140,7 +151,9 @@ export const memoizeStatePredicate = (
       if (known >= 0) return known === 1;
       const traced = meter.timeTracedRun(run);
       const result = addPath(meter, tree, traced);
-      if (hasOutgrownMemo(tree.size, meter, hasSymmetry)) {
+      const isOutgrown = hasOutgrownMemo(tree.size, meter, hasSymmetry);
+      translated?.review(traced.reads, isOutgrown, reads);
+      if (isOutgrown && translated?.diagram === undefined) {
         memo = undefined;
         meter.bytes = 0;
       }
@@ -148,7 +161,7 @@ export const memoizeStatePredicate = (
       return result;
     },
     get reads() {
-      return memo?.tree.reads;
+      return memo && reads;
     },
     compile: () => memo?.compile(),
     meter,

@@ -25,6 +25,7 @@ import { WasmSwitch } from "../kernel/wasm/switch.ts";
 import { type CostMeter, Stopwatch } from "../memo/cost-meter.ts";
 import { MemoizedActions } from "../memo/memoized-actions.ts";
 import { compileSteps } from "../memo/steps-source.ts";
+import { Translations } from "../memo/translation.ts";
 import { getAccessors } from "../state/accessors/accessors.ts";
 import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { currentStore } from "../state/encoding/words.ts";
@@ -87,6 +88,7 @@ export class Stepper {
   readonly view: Readonly<Record<string, unknown>>;
   readonly #differential: DifferentialCheck;
   readonly #actions: MemoizedActions;
+  readonly #translations: Translations | undefined;
   readonly batching: WasmSwitch;
   /** The memory limit of the whole search. */
   #maxBytes = Number.POSITIVE_INFINITY;
@@ -120,12 +122,15 @@ export class Stepper {
       isCompressed,
       recentCacheFrom,
     };
+    this.#translations =
+      tuning.translation && new Translations(model, this.layout, tuning.translation);
     this.kernel = createKernel(
       model,
       this.layout,
       this.#withRecording(listener),
       table,
       this.symmetry?.equivariance,
+      this.#translations,
     );
     this.view = getAccessors(this.layout.root, currentStore).view;
     this.#differential = new DifferentialCheck(model, this.layout, this.symmetry);
@@ -139,6 +144,7 @@ export class Stepper {
         ),
       this.symmetry?.equivariance,
       tuning.memoLimits,
+      this.#translations,
     );
     this.costs = [...this.#actions.meters, ...this.kernel.predicateMeters()];
     this.#compiler = new CompileScheduler(this.kernel, this.#actions, tuning.compileFrom);
@@ -146,7 +152,15 @@ export class Stepper {
     const canBatch = this.symmetry === undefined || this.symmetry.equivariance !== undefined;
     const { layout, kernel } = this;
     this.batching = new WasmSwitch(
-      { model, layout, kernel, actions: this.#actions, tuning, canonicalize: table.canonical },
+      {
+        model,
+        layout,
+        kernel,
+        actions: this.#actions,
+        translations: this.#translations,
+        tuning,
+        canonicalize: table.canonical,
+      },
       (canBatch ? tuning.wasmFrom : undefined) ?? Number.POSITIVE_INFINITY,
     );
   }
@@ -155,13 +169,17 @@ export class Stepper {
   setMemoryLimit(bytes: number): void {
     this.#maxBytes = bytes;
     this.#actions.maxSearchBytes = bytes;
+    if (this.#translations) this.#translations.maxSearchBytes = bytes;
     this.symmetry?.equivariance?.caches.setMemoryLimit(bytes);
   }
 
-  /** An estimate of the memory of all decision trees. */
+  /** An estimate of the memory of all decision trees and diagrams. */
   get memoBytes(): number {
     const proofBytes = this.symmetry?.equivariance?.caches.bytes ?? 0;
-    return this.costs.reduce((sum, { bytes }) => sum + bytes, proofBytes);
+    return this.costs.reduce(
+      (sum, { bytes, diagrams }) => sum + bytes + (diagrams?.bytes ?? 0),
+      proofBytes,
+    );
   }
 
   /** Lets the WebAssembly switch and the compiler react to the progress so far. */
@@ -268,7 +286,7 @@ export class Stepper {
     const sum = (select: (meter: CostMeter) => Stopwatch) =>
       this.costs.reduce((total, meter) => total + select(meter).ownMs, 0);
     return {
-      learningMs: sum(({ tracedRuns }) => tracedRuns),
+      learningMs: sum(({ tracedRuns }) => tracedRuns) + sum(({ translating }) => translating),
       directRunsMs: sum(({ directRuns }) => directRuns),
       crossChecksMs: this.#crossChecks.ownMs,
       symmetryProofsMs: this.symmetry?.equivariance?.stopwatch.ownMs ?? 0,

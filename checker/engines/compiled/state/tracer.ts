@@ -173,6 +173,8 @@ export const recordClass = (
 /** Whether the current trace has written any of these bits. */
 export const hasWritten = (word: number, mask: number): boolean => (writtenBits[word] & mask) !== 0;
 
+export const getTracedReads = (): readonly BitAccess[] => reads;
+
 export const getTracedOperations = (): readonly SlotsOperation[] => operations;
 
 /** Returns the bits that the current trace has written, by word, and its slot operations. */

@@ -6,6 +6,7 @@ import type { Model } from "../../../model/definition/model.ts";
 import { createAsymmetricResultError } from "../../../model/symmetry/symmetry-check.ts";
 import { Stopwatch } from "../memo/cost-meter.ts";
 import {
+  type ActionRunner,
   type Equivariance,
   STUTTER_STEP,
   type StepLabel,
@@ -49,8 +50,8 @@ export class EquivarianceCheck implements Equivariance {
   readonly #swaps: Swaps;
   readonly #steps: SwappedSteps;
   readonly #arrangements: ArrangementSearch;
-  /** Created for the first action, since its runner does not exist yet when this check does. */
-  #actions: ActionEquivariance | undefined;
+  /** One runner runs whole actions, and another the effects of those with translated guards. */
+  readonly #actionsByRunner = new Map<ActionRunner, ActionEquivariance>();
   readonly #refinements: readonly PackedRefinementSymmetry[];
   /** The names that were not checked under all permutations, because there were too many. */
   readonly sampled = new Set<string>();
@@ -162,14 +163,11 @@ export class EquivarianceCheck implements Equivariance {
   }
 
   readonly ofAction: Equivariance["ofAction"] = (instance, runner) => {
-    this.#actions ??= new ActionEquivariance(
-      this.#model,
-      this.#swaps,
-      this.#steps,
-      this.caches,
-      runner,
-    );
-    const { leaf, query, name } = this.#actions.buildQuery(instance);
+    const actions =
+      this.#actionsByRunner.get(runner) ??
+      new ActionEquivariance(this.#model, this.#swaps, this.#steps, this.caches, runner);
+    this.#actionsByRunner.set(runner, actions);
+    const { leaf, query, name } = actions.buildQuery(instance);
     return { leaf, reads: this.#prove(name, query) };
   };
 }

@@ -28,7 +28,7 @@ const ONE_PARAMETER_ARROW = new RegExp(
 );
 
 /** Whether the callback of an array's method certainly ignores the index and the array. */
-const usesOnlyFirstArgument = (callback: () => unknown): boolean =>
+export const usesOnlyFirstArgument = (callback: () => unknown): boolean =>
   callback.length < 2 && ONE_PARAMETER_ARROW.test(Function.prototype.toString.call(callback));
 
 /** The selections behind collections, and behind lazy arrays that have not been listed. */

@@ -3,7 +3,7 @@
 // The function runs as ordinary JavaScript. The first time that it reads a bit, the path forks. The
 // function is then run again for each other branch, replaying the forks before it.
 import { UNCATCHABLE } from "../../compiled/state/encoding/errors.ts";
-import { type Diagram, ERROR, Interruption, NONE } from "../diagrams/node-table.ts";
+import { type Diagram, ERROR, Interruption, NONE, TRUE } from "../diagrams/node-table.ts";
 import { ConflictError, type Diagrams } from "../diagrams/operations.ts";
 
 /** In place of a set of states: every state that the types allow. */
@@ -68,7 +68,14 @@ export class PathExplorer {
   readonly diagrams: Diagrams;
   usesSums = false;
   mergesQuantifiers = false;
-  /** What the function threw last. */
+  /**
+   * Whether the result ignores a bit that no valid state sets, instead of being `NONE` where it is
+   * set. Functions that agree in all valid states then have the same diagram.
+   */
+  ignoresImpossibleBits = false;
+  /** The number of calls of `fork`, including those that replay a path. */
+  forkCount = 0;
+  /** The error that the function threw last. */
   lastError: unknown;
   /** Called after each path, while its reads and writes are still known. */
   onPathEnd: (() => void) | undefined;
@@ -189,6 +196,7 @@ export class PathExplorer {
   /** Returns the value of the branch to take. `listBranches` runs only when the fork is new. */
   fork<V>(key: number, listBranches: (states: Diagram) => readonly Branch<V>[]): V {
     const path = this.#path;
+    this.forkCount++;
     if (this.#abort !== undefined) throw this.#abort;
     if (path.position === path.forks.length) {
       let branches: readonly Branch<V>[];
@@ -230,7 +238,7 @@ export class PathExplorer {
     this.#support.add(bit);
     return (max === 0 ? [0] : [0, 1]).map((value) => ({
       value,
-      condition: diagrams.literal(bit, value),
+      condition: max === 0 && this.ignoresImpossibleBits ? TRUE : diagrams.literal(bit, value),
       states: states === ALL_STATES ? states : diagrams.cofactor(states, bit, value, "states"),
     }));
   }

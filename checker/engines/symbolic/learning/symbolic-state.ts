@@ -133,8 +133,13 @@ export class SymbolicState {
 
   /** Runs code inside a guard without merging its quantifiers. */
   runAsWritten<Result>(run: () => Result): Result {
+    return this.runAs(undefined, run);
+  }
+
+  /** Runs code that stands for this guard or property, and merges its quantifiers if that is pure. */
+  runAs<Result>(fn: SpecFunction | undefined, run: () => Result): Result {
     const running = this.#running;
-    this.#running = undefined;
+    this.#running = fn;
     try {
       return run();
     } finally {

@@ -8,7 +8,7 @@
 // Wherever else it would be used, `force` first turns it into a number.
 import type { CallExpression, Node, VariableDeclarator } from "@babel/types";
 import type { Closure, SpecFunction } from "./closures.ts";
-import { getMemberName, hasWrite, isFunction, listChildren } from "./syntax.ts";
+import { getMemberName, hasWrite, isFunction, listChildren, replaceChildren } from "./syntax.ts";
 
 /** What the rewritten text calls. A value that is no sum passes through all of these unchanged. */
 export interface SumRuntime {
@@ -264,17 +264,7 @@ class Rewriter {
     return `${RUNTIME}.term(() => (${this.#write(node)}))`;
   }
 
-  /** Returns the node's text with other texts in place of its children. */
   #splice(node: Node, write: (child: Node) => string): string {
-    let text = "";
-    let position = node.start!;
-    for (const child of listChildren(node).sort((a, b) => a.start! - b.start!)) {
-      const written = write(child);
-      // Without a space, `return(a) + b` would get a name right after its keyword.
-      const space = written === this.#text.slice(child.start!, child.end!) ? "" : " ";
-      text += this.#text.slice(position, child.start!) + space + written;
-      position = child.end!;
-    }
-    return text + this.#text.slice(position, node.end!);
+    return replaceChildren(this.#text, node, write);
   }
 }

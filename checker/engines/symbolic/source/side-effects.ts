@@ -41,6 +41,11 @@ export class SideEffectCheck {
     return this.findUnsafeCode(fn) === undefined;
   }
 
+  /** Whether a function that has passed the check can reach this value through what it captures. */
+  hasReached(value: object): boolean {
+    return this.#pure.has(value);
+  }
+
   /** Returns a piece of code that the function can reach and that may have a side effect. */
   findUnsafeCode(fn: SpecFunction): string | undefined {
     if (this.#pure.has(fn)) return undefined;

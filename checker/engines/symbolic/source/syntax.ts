@@ -1,7 +1,7 @@
 // Parses the text of a function, and finds out what it captures and whether it is safe to repeat.
-import { parseExpression } from "@babel/parser";
-import type { Function as FunctionNode, Identifier, Node } from "@babel/types";
+import type { ExpressionStatement, Function as FunctionNode, Identifier, Node } from "@babel/types";
 import type { Untyped } from "../../../model/schema/schema.ts";
+import { loadParser } from "../../../platform/files.ts";
 import {
   ALLOWED_SYNTAX,
   CALLBACK_METHODS,
@@ -30,11 +30,13 @@ export interface FunctionSyntax {
 
 /** Returns undefined if the text is not that of a function or a class. */
 export const parseFunction = (source: string): FunctionSyntax | undefined => {
+  const parse = loadParser()!;
   // A method parses only inside an object.
-  for (const text of [source, `({${source}})`]) {
+  for (const text of [`(${source})`, `({${source}})`]) {
     let root: Node;
     try {
-      root = parseExpression(text, { attachComment: false, allowSuperOutsideMethod: true });
+      const { program } = parse(text, { attachComment: false, allowSuperOutsideMethod: true });
+      root = (program.body[0] as ExpressionStatement).expression;
     } catch {
       continue;
     }
@@ -50,6 +52,24 @@ export const listChildren = (node: Node): Node[] =>
       (child): child is Node =>
         typeof child?.type === "string" && !child.type.startsWith("Comment"),
     );
+
+/** Returns the text of a node, with other texts in place of its children. */
+export const replaceChildren = (
+  source: string,
+  node: Node,
+  write: (child: Node) => string,
+): string => {
+  let text = "";
+  let position = node.start!;
+  for (const child of listChildren(node).sort((a, b) => a.start! - b.start!)) {
+    const written = write(child);
+    // Without a space, `return(a) + b` would get a name right after its keyword.
+    const space = written === source.slice(child.start!, child.end!) ? "" : " ";
+    text += source.slice(position, child.start!) + space + written;
+    position = child.end!;
+  }
+  return text + source.slice(position, node.end!);
+};
 
 export const isFunction = (node: Node): node is FunctionNode => "params" in node;
 

@@ -77,14 +77,14 @@ export class BitLayout {
   /** The cell of each packed field, by the position of the field's lowest bit. */
   readonly #fields = new Map<number, { readonly field: BitField; readonly cell: Cell }>();
 
-  /** Cells that no value of a domain owns come before those that one does. */
-  constructor({ variables }: Model, order: VariableOrder) {
+  /** `order` may also be a function that lists the cells in the order of their bits. */
+  constructor({ variables }: Model, order: VariableOrder | ((layout: BitLayout) => Cell[])) {
     this.packed = buildLayout(variables);
     this.#addPart(this.packed.root, {});
-    const compare = (a: Cell, b: Cell) =>
-      order.reduce((sign, title) => sign || (a.owners[title] ?? -1) - (b.owners[title] ?? -1), 0);
     let nextBit = 0;
-    for (const cell of this.cells.toSorted(compare)) {
+    for (const cell of typeof order === "function"
+      ? order(this)
+      : sortByOwners(this.cells, order)) {
       cell.firstBit = nextBit;
       nextBit += cell.width;
     }
@@ -244,6 +244,12 @@ export class BitLayout {
     return decode(this.packed.root, words);
   }
 }
+
+/** Cells that no value of a domain owns come before those that one does. */
+const sortByOwners = (cells: readonly Cell[], order: VariableOrder): Cell[] =>
+  cells.toSorted((a, b) =>
+    order.reduce((sign, title) => sign || (a.owners[title] ?? -1) - (b.owners[title] ?? -1), 0),
+  );
 
 const hasFewMessages = ({ schema, codec }: SlotsLayout): boolean =>
   schema.kind === "network" && isNarrow(codec) && codec.sizes[0] <= MAX_MESSAGES;

@@ -7,7 +7,8 @@
 //   wat.ts.
 // - memory-layout.ts describes the data that it shares with JavaScript.
 // - memo-groups.ts, memo.ts, miss-resolvers.ts, step-records.ts and message-records.ts fill the
-//   memos on a miss. direct-steps.ts runs the actions that are not memoized.
+//   memos on a miss. guard-memos.ts has the memos of translated guards, and direct-steps.ts runs
+//   the actions that are not memoized.
 import type { InternedStep } from "../../memo/action-instances.ts";
 import { discardArrays } from "../../state/accessors/array-accessors.ts";
 import type { BatchExpander } from "../batch-source.ts";
@@ -186,7 +187,7 @@ export class WasmExpander implements BatchExpander {
 
   #currentMemos(): WasmMemos {
     const { queries, premisesHeld } = this.#host.kernel;
-    if (this.#memos === undefined) {
+    if (this.#memos === undefined || this.#memos.hasOutdatedDiagrams) {
       this.#memos = new WasmMemos(this.#heap, this.#memory, this.#host);
       this.#memos.addPredicates(queries);
       this.#reached = undefined;

@@ -1,5 +1,6 @@
 import type { Model } from "../../../../model/definition/model.ts";
 import type { MemoizedActions } from "../../memo/memoized-actions.ts";
+import type { Translations } from "../../memo/translation.ts";
 import type { Layout } from "../../state/encoding/layout.ts";
 import type { Kernel } from "../kernel.ts";
 import type { Tuning } from "../tuning.ts";
@@ -10,6 +11,7 @@ export interface WasmHost {
   readonly layout: Layout;
   readonly kernel: Kernel;
   readonly actions: MemoizedActions;
+  readonly translations: Translations | undefined;
   readonly tuning: Tuning;
   /** With symmetry reduction: replaces a state by its representative. */
   readonly canonicalize: ((words: Int32Array) => void) | undefined;

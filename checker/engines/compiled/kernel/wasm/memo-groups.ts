@@ -10,6 +10,7 @@ import { type PredicateQuery, STEP_WORD } from "../../memo/memoized-predicates.t
 import { BEFORE, CURRENT } from "../../state/encoding/words.ts";
 import type { KernelQueries } from "../queries.ts";
 import { DIRECT_RESOLVER, DirectSteps } from "./direct-steps.ts";
+import { GuardMemos } from "./guard-memos.ts";
 import type { WasmHost } from "./host.ts";
 import type { WasmHeap } from "./instance.ts";
 import { type KeyKind, type ReadMasks, WasmMemo } from "./memo.ts";
@@ -97,6 +98,9 @@ export class WasmMemos {
   readonly #reviewCost: number;
   readonly #narrowBits: number;
   readonly #rowsFromBytes: number;
+  readonly #translations: WasmHost["translations"];
+  /** The translations' `changes` when these memos were created. */
+  readonly #translationChanges: number | undefined;
   #expanded = 0;
   /** The total cost of misses. The unit is one lookup of an action or property in JavaScript. */
   missCost = 0;
@@ -107,6 +111,8 @@ export class WasmMemos {
     this.#reviewCost = tuning.memoReviewCost ?? DEFAULT_REVIEW_COST;
     this.#narrowBits = tuning.narrowBits ?? 0;
     this.#rowsFromBytes = tuning.rowsFromBytes ?? DEFAULT_ROWS_FROM_BYTES;
+    this.#translations = host.translations;
+    this.#translationChanges = host.translations?.changes;
     this.#heap = heap;
     this.#memory = memory;
     heap.clear();
@@ -124,7 +130,13 @@ export class WasmMemos {
           }))
         : [],
     );
-    this.#addGrouped(LIST.listed, createInstanceResolver(this.#steps, "listed"), listed);
+    const listedResolver = createInstanceResolver(this.#steps, "listed");
+    const guards = new GuardMemos(heap, host.actions, this.#createMemo, listedResolver);
+    // These memos come last, because they jump to their successors, which must not be split.
+    const translated = listed.filter(({ instance }) => instance.guard !== undefined);
+    heap.write(LIST.listed, guards.addTests(translated, 0, 0));
+    const others = listed.filter(({ instance }) => instance.guard === undefined);
+    this.#addGrouped(LIST.listed, listedResolver, others);
     for (const action of memory.directActions) {
       const steps = new DirectSteps(heap, memory, host, this.#steps, action);
       this.#add(LIST.listed, DIRECT_RESOLVER, [steps]).becomeTree();
@@ -148,6 +160,11 @@ export class WasmMemos {
   setInsideQueries(queries: readonly PredicateQuery[]): void {
     this.#heap.write(LIST.inside, 0);
     this.#addGrouped(LIST.inside, this.#predicateResolver("state"), queries);
+  }
+
+  /** Whether a function has got or lost its diagrams, so that these memos must be replaced. */
+  get hasOutdatedDiagrams(): boolean {
+    return this.#translations?.changes !== this.#translationChanges;
   }
 
   /** The steps that the module knows, by their tags. */
@@ -180,6 +197,7 @@ export class WasmMemos {
     const answer = resolver.answer(members, memo);
     // If a property has asked a new query, the module's keys lack its bits.
     if (answer === ANSWER.unknown || this.messages?.isStale) return ANSWER.unknown;
+    if (this.hasOutdatedDiagrams) return ANSWER.unknown;
     if (memo.isTree) memo.keepInTree(resolver.pathOf?.(members[0]), answer);
     else memo.keep(entry, answer);
     if (group.list === LIST.steps) memo.addRows(this.#rowsFromBytes);
@@ -225,12 +243,22 @@ export class WasmMemos {
 
   /** Puts a memo at the front of a list. */
   #add<T>(list: number, resolver: MissResolver<T>, members: readonly T[]): WasmMemo {
-    const memo = new WasmMemo(this.#heap, this.#memory, resolver.key, this.#groups.length);
-    this.#groups.push({ memo, resolver, members, list, missCost: 0, since: this.#expanded });
-    this.#heap.write(memo.address + MEMO.next, this.#heap.ints[list >> 2]);
+    const memo = this.#createMemo(resolver, members, this.#heap.ints[list >> 2], list);
     this.#heap.write(list, memo.address);
     return memo;
   }
+
+  readonly #createMemo = <T>(
+    resolver: MissResolver<T>,
+    members: readonly T[],
+    next: number,
+    list: number = LIST.listed,
+  ): WasmMemo => {
+    const memo = new WasmMemo(this.#heap, this.#memory, resolver.key, this.#groups.length);
+    this.#groups.push({ memo, resolver, members, list, missCost: 0, since: this.#expanded });
+    this.#heap.write(memo.address + MEMO.next, next);
+    return memo;
+  };
 
   /** Resolves a sent message to its record. The key is its slot's value and its network's number. */
   #recordResolver(messages: MessageRecords): MissResolver<unknown> {

@@ -6,6 +6,7 @@
 // known, positive for an answer, or the negated address of a node.
 
 import { popCount } from "../../memo/bit-masks.ts";
+import type { DiagramRead } from "../../memo/decision-diagram.ts";
 import { MAX_WORDS } from "../../state/encoding/words.ts";
 import type { BitRead } from "../../state/tracer.ts";
 import { HeapFull, type WasmHeap } from "./instance.ts";
@@ -15,19 +16,23 @@ import { keyWord, MEMO, type MemoryLayout, NODE, ROWS, rowBytes } from "./memory
 const NODE_MASK = 0b1111;
 
 /** The reads on one path through a tree, in order. */
-export type ReadPath = readonly BitRead[];
+export type ReadPath = readonly (BitRead & Partial<DiagramRead>)[];
 
-/** Adds the current key's path below the link `top`. A node that reads other bits is replaced. */
+/**
+ * Adds the current key's path below the link `top`. A node that reads other bits is replaced. The
+ * nodes of a diagram are shared between paths, so `shared` has the addresses of their copies.
+ */
 export const addTreePath = (
   heap: WasmHeap,
   memory: MemoryLayout,
   top: number,
   path: ReadPath,
   answer: number,
+  shared = new Map<number, number>(),
 ): void => {
   const { ints } = heap;
   let link = top;
-  for (const { word, mask: allBits, isTest, classes } of path) {
+  for (const { word, mask: allBits, isTest, classes, node: original } of path) {
     const address = memory.at.key + 4 * keyWord(memory, word);
     for (let rest = allBits; rest !== 0; ) {
       const shift = 31 - Math.clz32(rest & -rest);
@@ -35,7 +40,7 @@ export const addTreePath = (
       const value = (ints[address >> 2] & mask) >>> shift;
       const lastLink = classes ? classes.count - 1 : isTest ? 1 : mask >>> shift;
       const last = classes ? -heap.copyOnce(classes.ofRank) : lastLink;
-      let node = -ints[link >> 2];
+      let node = original === undefined ? -ints[link >> 2] : (shared.get(original) ?? 0);
       const isSameNode =
         node > 0 &&
         ints[(node + NODE.address) >> 2] === address &&
@@ -47,8 +52,9 @@ export const addTreePath = (
         heap.write(node + NODE.mask, mask);
         heap.write(node + NODE.shift, shift);
         heap.write(node + NODE.last, last);
-        heap.write(link, -node);
+        if (original !== undefined) shared.set(original, node);
       }
+      heap.write(link, -node);
       link = node + NODE.links + 4 * (classes ? classes.ofRank[value] : Math.min(lastLink, value));
       rest &= ~mask;
     }
@@ -79,6 +85,7 @@ export class WasmMemo {
   #entries = 0;
   /** Whether the masks have grown since the module chose a free entry, which is then wrong. */
   #hasWiderKey = false;
+  readonly #sharedNodes = new Map<number, number>();
 
   constructor(heap: WasmHeap, memory: MemoryLayout, kind: KeyKind, number: number) {
     this.#heap = heap;
@@ -160,7 +167,14 @@ export class WasmMemo {
 
   keepInTree(path: ReadPath | undefined, answer: number): void {
     if (path !== undefined)
-      addTreePath(this.#heap, this.#memory, this.address + MEMO.table, path, answer);
+      addTreePath(
+        this.#heap,
+        this.#memory,
+        this.address + MEMO.table,
+        path,
+        answer,
+        this.#sharedNodes,
+      );
   }
 
   #bytesOf(bits: number): number {

@@ -68,9 +68,10 @@ export const stepBytes = ({ writtenLanes }: MemoryLayout): number => STEP.lanes 
 export const CELL = { step: 0, next: 4, position: 8, stride: 12, bytes: 16 } as const;
 /**
  * The enabled steps among listed instances: a bit for each position that takes its usual step, and
- * a list of the others. Bits are faster, because the CPU cannot predict where a list ends.
+ * a list of the others. Bits are faster, because the CPU cannot predict where a list ends. Unless
+ * `jump` is 0, it is the memo to go on with, in place of the next one (see guard-memos.ts).
  */
-export const ENABLED = { usual: 0, others: 8, bytes: 16 } as const;
+export const ENABLED = { usual: 0, others: 8, jump: 12, bytes: 16 } as const;
 /** Only the first positions can have a usual step. */
 export const MAX_USUAL_POSITIONS = 64;
 /** A cell in a list of operations on slots. `message` points to the record of a sent message. */

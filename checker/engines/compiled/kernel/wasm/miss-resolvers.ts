@@ -22,10 +22,10 @@ export interface MissResolver<T> {
 }
 
 /** The approximate costs, in lookups, of a call from the module and of a traced predicate run. */
-const CALL_COST = 3;
+export const CALL_COST = 3;
 const TRACED_RUN_COST = 40;
 
-const isAbsent = ({ word, bit }: ActionInstance["present"][number]): boolean =>
+export const isAbsent = ({ word, bit }: ActionInstance["present"][number]): boolean =>
   (CURRENT[word] & bit) === 0;
 
 /** Never runs an action. A new path is traced and verified when JavaScript expands the state. */

@@ -46,13 +46,21 @@ const transitionLanes = (memory: MemoryLayout): string[] => [
   load64("@step", STEP.action),
 ];
 
-const eachMemo = (first: string, body: string): string =>
-  `${set("memo", first)} ${whileTrue("@memo", `${body} ${set("memo", load("@memo", MEMO.next))}`)}`;
+const NEXT_MEMO = load("@memo", MEMO.next);
+
+const eachMemo = (first: string, body: string, next = NEXT_MEMO): string =>
+  `${set("memo", first)} ${whileTrue("@memo", `${body} ${set("memo", next)}`)}`;
 
 const firstMemo = (name: keyof typeof LIST): string => load(`#${LIST[name]}`);
 
 /** Marks the steps that a list of memos finds enabled. */
-const enable = (memory: MemoryLayout, first: string, position: string, usual = ""): string =>
+const enable = (
+  memory: MemoryLayout,
+  first: string,
+  position: string,
+  usual = "",
+  next = NEXT_MEMO,
+): string =>
   eachMemo(
     first,
     `${lookUp(memory, stateKey(memory, "parent"))} ${usual}
@@ -69,6 +77,7 @@ const enable = (memory: MemoryLayout, first: string, position: string, usual = "
       }
       ${set("answer", load("@answer", CELL.next))}`,
     )}`,
+    next,
   );
 
 const enableListed = (memory: MemoryLayout): string =>
@@ -76,7 +85,9 @@ const enableListed = (memory: MemoryLayout): string =>
     memory,
     firstMemo("listed"),
     load("@answer", CELL.position),
-    `${set("bits", `(i64.or @bits ${load64("@answer", ENABLED.usual)})`)} ${set("answer", load("@answer", ENABLED.others))}`,
+    `${set("bits", `(i64.or @bits ${load64("@answer", ENABLED.usual)})`)}
+    ${set("jump", load("@answer", ENABLED.jump))} ${set("answer", load("@answer", ENABLED.others))}`,
+    `(select @jump ${NEXT_MEMO} @jump)`,
   );
 
 /** Each network has a memo from a message to the memos of the instances that receive it. */
@@ -241,7 +252,7 @@ const expandSource = (memory: MemoryLayout, model: Model): string => {
   (func $expand (param $state i32) (param $room i32) (param $isFiltered i32) (param $dropsSelfLoops i32) (result i32)
     ${locals("i32", ["memo", "entry", "shift", "answer", "position", "row", "network", "slotIndex", "member"])}
     ${locals("i32", ["step", "operation", "counter", "raised", "recent", "fresh", "next", "returned", "isLive"])}
-    ${locals("i32", ["rows", "change", "bitsAt", "operated", "losses", "stored", "swapped"])}
+    ${locals("i32", ["rows", "change", "bitsAt", "operated", "losses", "stored", "swapped", "jump"])}
     ${locals("i64", ["bits", ...times(keyLanes, (i) => `parent${i}`), ...times(keyLanes, (i) => `successor${i}`), ...times(2 * keyLanes + 1, (i) => `key${i}`)])}
     (global.set $serial (i32.add (global.get $serial) #1))
     ${times(lanes, (i) => set(`parent${i}`, lane(i))).join(" ")}

@@ -1,4 +1,4 @@
-// The worker pool, implemented with Node's worker threads. Each thread runs worker.ts, and
+// The worker pool, implemented with Node's worker threads. Each runs search-thread.ts, and
 // exchanges the messages of messages.ts with this pool.
 import {
   MessageChannel,
@@ -75,7 +75,7 @@ export class ThreadPool implements WorkerPool {
     const { port1, port2 } = new MessageChannel();
     const task: WorkerTask = { ...this.#task, thread };
     const isSilent = task.isOptional === true;
-    const worker = startWorker(new URL("./worker.ts", import.meta.url), {
+    const worker = startWorker(new URL("../../../search-thread.ts", import.meta.url), {
       workerData: { task, port: port2 },
       transferList: [port2],
       stdout: isSilent,

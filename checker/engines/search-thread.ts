@@ -1,16 +1,23 @@
-// The entry point of a worker thread. It builds the model again, then joins the search.
+// The entry point of a worker thread. It builds the model again, then joins the search. It is
+// outside compiled/ because it gives that engine the translator, which is built on top of it.
 import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_threads";
-import { SpecError } from "../../../../../specs/language/spec-error.ts";
-import { canCompareWithStamp, compareWithStamp } from "../../../../loader/digest/spec-digest.ts";
-import { loadInstance } from "../../../../loader/instance-locator.ts";
-import { buildModel } from "../../../../model/definition/build-model.ts";
-import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/watchdog.ts";
-import { DEFAULT_TUNING } from "../../kernel/tuning.ts";
-import type { SharedTable } from "../../kernel/window-kernel.ts";
-import { runWorkerLoop, SearchWorker } from "../search-worker.ts";
-import type { ExpansionError, JoinRequest } from "../worker-pool.ts";
-import type { FromWorker, SerializedError, ToWorker, WorkerTask } from "./messages.ts";
-import { deserializeMemory } from "./messages.ts";
+import { SpecError } from "../../specs/language/spec-error.ts";
+import { canCompareWithStamp, compareWithStamp } from "../loader/digest/spec-digest.ts";
+import { loadInstance } from "../loader/instance-locator.ts";
+import { buildModel } from "../model/definition/build-model.ts";
+import { runWithWatchdog, Suspended, WatchdogTimeout } from "../search/watchdog.ts";
+import { DEFAULT_TUNING } from "./compiled/kernel/tuning.ts";
+import type { SharedTable } from "./compiled/kernel/window-kernel.ts";
+import { runWorkerLoop, SearchWorker } from "./compiled/threads/search-worker.ts";
+import type { ExpansionError, JoinRequest } from "./compiled/threads/worker-pool.ts";
+import type {
+  FromWorker,
+  SerializedError,
+  ToWorker,
+  WorkerTask,
+} from "./compiled/threads/workers/messages.ts";
+import { deserializeMemory } from "./compiled/threads/workers/messages.ts";
+import { createTranslator } from "./translation/translator.ts";
 
 const { task, port } = workerData as { readonly task: WorkerTask; readonly port: MessagePort };
 const send = (message: FromWorker) => port.postMessage(message);
@@ -31,7 +38,10 @@ const build = async ({
     const difference = compareWithStamp(model, stamp);
     if (difference !== undefined)
       throw new Error(`a worker imported the spec again, and ${difference}`);
-    return new SearchWorker(skipsAudits ? { ...model, skipsAudits } : model, DEFAULT_TUNING);
+    return new SearchWorker(skipsAudits ? { ...model, skipsAudits } : model, {
+      ...DEFAULT_TUNING,
+      translation: { createTranslator },
+    });
   } catch (error) {
     send({ kind: "unbuilt", message: getMessage(error) });
     return undefined;

@@ -1,0 +1,132 @@
+// Decides when the memo of a guard or a property is replaced by a decision diagram, and which of the
+// diagram's answers are cross-checked.
+//
+// A translation costs about as much as some hundred paths of a memo. So it is tried once a function
+// has that many, with a budget in proportion to them. A failed attempt thus wastes about as much as
+// the memo has cost already.
+import type { Model } from "../../../model/definition/model.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
+import { createStateDecoder } from "../state/encoding/decode.ts";
+import type { Layout } from "../state/encoding/layout.ts";
+import { CURRENT } from "../state/encoding/words.ts";
+import type { BitRead } from "../state/tracer.ts";
+import type { CostMeter } from "./cost-meter.ts";
+import type { DecisionDiagram } from "./decision-diagram.ts";
+import { shouldVerify } from "./memo-limits.ts";
+import type { Budget, Refusal, Translator, TranslatorFactory } from "./translator.ts";
+
+const DEFAULT_FROM_PATHS = 256;
+const WORK_PER_PATH = 4_000;
+const MIN_WORK = DEFAULT_FROM_PATHS * WORK_PER_PATH;
+/** This takes a few seconds. It is also the budget before a function would lose its memo. */
+const MAX_WORK = 16_000_000;
+/** An attempt that was over budget is repeated when the paths have grown by this factor. */
+const RETRY_FACTOR = 4;
+const MAX_BYTES = 2 ** 27;
+/** The share of the search's memory limit that an attempt may use while it runs. */
+const MEMORY_SHARE = 1 / 8;
+/** A diagram is given up if the memo needs this many paths where the diagram has no answer. */
+const MAX_UNKNOWN_PATHS = 1_024;
+
+export interface TranslationOptions {
+  readonly createTranslator: TranslatorFactory;
+  /** A function is translated once it has this many paths. Tests use 1, to translate everything. */
+  readonly fromPaths?: number;
+}
+
+/** What all translations of one search share. */
+export class Translations {
+  readonly model: Model;
+  readonly translator: Translator;
+  readonly fromPaths: number;
+  /** The memory limit of the whole search. */
+  maxSearchBytes = Number.POSITIVE_INFINITY;
+  /** Increases whenever a function gets or loses its diagrams. */
+  changes = 0;
+  readonly #decode: (words: Int32Array) => PlainState;
+
+  constructor(model: Model, layout: Layout, { createTranslator, fromPaths }: TranslationOptions) {
+    this.model = model;
+    this.translator = createTranslator(model, layout);
+    this.fromPaths = fromPaths ?? DEFAULT_FROM_PATHS;
+    this.#decode = createStateDecoder(layout);
+  }
+
+  /** Returns the state in `CURRENT`, for the reference semantics. */
+  decodeCurrent(): PlainState {
+    return this.#decode(CURRENT);
+  }
+}
+
+/** The progress of one guard or property. */
+export class Translation {
+  readonly #shared: Translations;
+  readonly #meter: CostMeter;
+  /** The number of paths at which to try next. */
+  #nextAttempt: number;
+  #paths = 0;
+  #unknownPaths = 0;
+  #newEdges = 0;
+
+  constructor(shared: Translations, meter: CostMeter) {
+    this.#shared = shared;
+    this.#meter = meter;
+    this.#nextAttempt = shared.fromPaths;
+  }
+
+  /** Whether another attempt may be made. */
+  get isPending(): boolean {
+    return this.#nextAttempt < Number.POSITIVE_INFINITY;
+  }
+
+  /** Counts a new path of the function. One that reads slots or queues rules out a translation. */
+  addPath(reads: readonly BitRead[]): void {
+    if (!this.isPending) return;
+    this.#paths++;
+    const { translator } = this.#shared;
+    if (!reads.every(({ word, mask }) => translator.canRead(word, mask)))
+      this.#nextAttempt = Number.POSITIVE_INFINITY;
+  }
+
+  /** `isLastChance` is true if the function is about to lose its memo. */
+  attemptIfDue<T extends object>(
+    isLastChance: boolean,
+    translate: (translator: Translator, budget: Budget) => T | Refusal,
+  ): T | undefined {
+    const { translator, fromPaths, maxSearchBytes } = this.#shared;
+    if (!this.isPending || this.#paths < (isLastChance ? fromPaths : this.#nextAttempt))
+      return undefined;
+    const work = Math.max(MIN_WORK, this.#paths * WORK_PER_PATH);
+    const maxWork = isLastChance ? MAX_WORK : Math.min(MAX_WORK, work);
+    const maxBytes = Math.min(MAX_BYTES, maxSearchBytes * MEMORY_SHARE);
+    const result = this.#meter.translating.time(() => translate(translator, { maxWork, maxBytes }));
+    const mayRetry = result === "over budget" && maxWork < MAX_WORK;
+    this.#nextAttempt = mayRetry ? RETRY_FACTOR * this.#paths : Number.POSITIVE_INFINITY;
+    return typeof result === "string" ? undefined : result;
+  }
+
+  /** Records the diagrams that the function uses from now on, for the profile and the memory limit. */
+  setDiagrams(diagrams: Iterable<DecisionDiagram>): void {
+    this.#shared.changes++;
+    const distinct = [...new Set(diagrams)];
+    this.#meter.diagrams =
+      distinct.length === 0
+        ? undefined
+        : {
+            nodes: distinct.reduce((sum, { size }) => sum + size, 0),
+            bytes: distinct.reduce((sum, { bytes }) => sum + bytes, 0),
+          };
+  }
+
+  /** Counts a path that was traced for lack of an answer. Returns whether that is too common. */
+  addUnknownPath(): boolean {
+    return ++this.#unknownPaths > MAX_UNKNOWN_PATHS;
+  }
+
+  /** Call this when a walk takes a new edge. Such walks are compared as often as new paths are. */
+  crossCheck(compare: (state: PlainState) => void): void {
+    if (shouldVerify(this.#newEdges))
+      this.#meter.tracedRuns.time(() => compare(this.#shared.decodeCurrent()));
+    this.#newEdges++;
+  }
+}

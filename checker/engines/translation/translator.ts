@@ -1,0 +1,189 @@
+// Translates guards and invariants into decision diagrams, which the compiled engine walks instead
+// of running them. Take this guard, with five nodes that each have one of four terms:
+//
+//     (s, { n }) => s.node[n].isUp && Node.count((m) => s.node[m].term === s.node[n].term) >= 3
+//
+// A memo needs a path for each of the 1,024 combinations of terms, and again for each `n`. Yet after
+// reading three terms, all that matters is how many were equal. A diagram shares such nodes.
+//
+// 1. The symbolic engine's check (symbolic/source/) confirms that the guard and its helpers have no
+//    side effects. It may then run any number of times, also in states that are not reachable.
+//
+// 2. rewrite-merges.ts copies the guard's source, once for each operand of its `&&`. A search can
+//    then stop at `isUp`, as JavaScript does.
+//
+// 3. The symbolic engine's explorer (symbolic/learning/) runs each copy for each `n`, as ordinary
+//    JavaScript, once for every path. merging-runtime.ts keeps the paths few: the 16 paths of one
+//    comparison of terms become two, for true and false, before the next comparison starts. The
+//    result is a diagram over the bits of the state, in the order that columns.ts gives them.
+//
+// 4. With symmetry reduction, diagram-symmetry.ts compares the diagrams for different nodes. That
+//    proves the guard symmetric in all states.
+//
+// 5. pack-diagram.ts converts each diagram to the form in which the search walks it.
+//
+// A diagram answers true, false or "unknown". It is unknown wherever the function throws, returns
+// something else, tests the truth of what may be an id, or is not symmetric. There the search uses
+// its memo as before, so it reports those mistakes only in reachable states, and in the same words.
+// compiled/memo/translation.ts decides when to translate, and cross-checks the answers.
+import { listIdDomains } from "../../model/audit/id-types.ts";
+import {
+  type Arguments,
+  getParameterSchema,
+  type Model,
+  type ModelAction,
+  type Parameter,
+} from "../../model/definition/model.ts";
+import { getValueKey } from "../../model/state/state-key.ts";
+import { listAdjacentSwaps, type Permutation } from "../../model/symmetry/permutation.ts";
+import { permuteArguments } from "../../model/symmetry/permute.ts";
+import { addWatchdogCleanup } from "../../search/watchdog.ts";
+import type { DecisionDiagram } from "../compiled/memo/decision-diagram.ts";
+import type { Budget, Refusal, Translator } from "../compiled/memo/translator.ts";
+import type { Layout } from "../compiled/state/encoding/layout.ts";
+import { type Diagram, FALSE } from "../symbolic/diagrams/node-table.ts";
+import { Diagrams } from "../symbolic/diagrams/operations.ts";
+import { TooMuchWork } from "../symbolic/learning/path-explorer.ts";
+import { endExploration, SymbolicState } from "../symbolic/learning/symbolic-state.ts";
+import type { SpecFunction } from "../symbolic/source/closures.ts";
+import { SideEffectCheck } from "../symbolic/source/side-effects.ts";
+import { BitLayout } from "../symbolic/state/bit-layout.ts";
+import { listPackedCells, sortByColumn } from "./columns.ts";
+import { DiagramSwap, keepSymmetricAnswers } from "./diagram-symmetry.ts";
+import { MergingRuntime } from "./merging-runtime.ts";
+import { DiagramPacker } from "./pack-diagram.ts";
+import { rewriteConjuncts, rewriteFunction } from "./rewrite-merges.ts";
+
+addWatchdogCleanup(endExploration);
+
+/** Creates the translator of one search. It does no work until it is asked to translate. */
+export const createTranslator = (model: Model, layout: Layout): Translator => {
+  let sideEffects: SideEffectCheck | undefined;
+  const attempt = <T>(
+    functions: readonly SpecFunction[],
+    budget: Budget,
+    translate: (workspace: Workspace) => T | undefined,
+  ): T | Refusal => {
+    // The check for comparisons by identity must see every call.
+    if (model.actions.some(({ rivals }) => rivals !== undefined)) return "unsupported";
+    try {
+      const check = (sideEffects ??= new SideEffectCheck());
+      if (!functions.every((fn) => check.isPure(fn))) return "unsupported";
+      return translate(new Workspace(model, check, budget)) ?? "unsupported";
+    } catch (error) {
+      // Whatever went wrong, such as a missing parser or too many nodes, the memo still works.
+      return error instanceof TooMuchWork ? "over budget" : "unsupported";
+    }
+  };
+  const readableBits = new Int32Array(layout.words);
+  for (const { field } of listPackedCells(layout.root))
+    readableBits[field.word] |= (2 ** field.width - 1) << field.shift;
+  return {
+    canRead: (word, mask) => (mask & ~(readableBits[word] ?? 0)) === 0,
+    translateGuard: (action, choices, budget) =>
+      attempt(
+        action.conditions.map(({ holds }) => holds),
+        budget,
+        (workspace) => workspace.translateGuard(action, choices),
+      ),
+    translatePredicate: (holds, budget) =>
+      attempt([holds], budget, (workspace) => workspace.translatePredicate(holds)),
+  };
+};
+
+/** The diagrams of one attempt. Only those that it packs outlive it. */
+class Workspace {
+  readonly #sideEffects: SideEffectCheck;
+  readonly #diagrams = new Diagrams();
+  readonly #state: SymbolicState;
+  readonly #runtime: MergingRuntime;
+  readonly #packer: DiagramPacker;
+  readonly #swaps: readonly { readonly permutation: Permutation; readonly swap: DiagramSwap }[];
+
+  constructor(model: Model, sideEffects: SideEffectCheck, { maxWork, maxBytes }: Budget) {
+    const layout = new BitLayout(model, sortByColumn);
+    const diagrams = this.#diagrams;
+    const { table } = diagrams;
+    table.maxBytes = maxBytes;
+    table.poll = () => {
+      if (table.work > maxWork) throw new TooMuchWork();
+    };
+    this.#sideEffects = sideEffects;
+    this.#state = new SymbolicState(layout, diagrams, sideEffects);
+    this.#state.explorer.ignoresImpossibleBits = true;
+    this.#runtime = new MergingRuntime(this.#state, sideEffects, listIdDomains(model).length > 0);
+    this.#packer = new DiagramPacker(layout, table);
+    this.#swaps = listAdjacentSwaps(model.symmetric).map(({ permutation }) => ({
+      permutation,
+      swap: new DiagramSwap(layout, diagrams, permutation),
+    }));
+  }
+
+  translatePredicate(holds: SpecFunction): DecisionDiagram | undefined {
+    const copy = rewriteFunction(holds, this.#sideEffects.closures.read(holds)!, this.#runtime);
+    if (copy === undefined) return undefined;
+    const functions = [this.#runtime.explore(holds, () => copy(this.#state.current.view))];
+    const swaps = this.#swaps.map(({ swap }) => ({ swap, images: [0] }));
+    keepSymmetricAnswers(this.#diagrams, functions, swaps);
+    return this.#packer.pack(functions[0]);
+  }
+
+  translateGuard(
+    action: ModelAction,
+    choices: readonly Arguments[],
+  ): ReturnType<Translator["translateGuard"]> | undefined {
+    const swaps = this.#swaps.map(({ permutation, swap }) => ({
+      swap,
+      images: findSwappedChoices(action, choices, permutation),
+    }));
+    const getInput = () => {
+      const { guardView } = this.#state.current;
+      return action.upon === undefined ? guardView : guardView[action.upon];
+    };
+    const isNeverEnabled = choices.map(() => false);
+    const conjuncts: { condition: number; diagrams: DecisionDiagram[] }[] = [];
+    for (const [condition, { holds }] of action.conditions.entries()) {
+      const closure = this.#sideEffects.closures.read(holds)!;
+      const copies = rewriteConjuncts(holds, closure, this.#runtime);
+      if (copies === undefined) return undefined;
+      for (const { run, unusedArguments } of copies) {
+        const used = action.parameters.filter(({ name }) => !unusedArguments.includes(name));
+        const byKey = new Map<string, Diagram>();
+        const functions = choices.map((args, i) => {
+          if (isNeverEnabled[i]) return FALSE;
+          const key = getArgumentsKey(used, args);
+          if (!byKey.has(key))
+            byKey.set(
+              key,
+              this.#runtime.explore(holds, () => run(getInput(), args)),
+            );
+          return byKey.get(key)!;
+        });
+        keepSymmetricAnswers(this.#diagrams, functions, swaps);
+        for (const [i, diagram] of functions.entries()) isNeverEnabled[i] = diagram === FALSE;
+        conjuncts.push({ condition, diagrams: functions.map((one) => this.#packer.pack(one)) });
+      }
+    }
+    return conjuncts;
+  }
+}
+
+const getArgumentsKey = (parameters: readonly Parameter[], args: Arguments): string =>
+  JSON.stringify(
+    parameters.map(({ name, source }) => getValueKey(getParameterSchema(source), args[name])),
+  );
+
+/** Returns, for each choice of arguments, the index of the one that the swap turns it into. */
+const findSwappedChoices = (
+  action: ModelAction,
+  choices: readonly Arguments[],
+  swap: Permutation,
+): number[] => {
+  const toKey = (args: Arguments) => getArgumentsKey(action.parameters, args);
+  const indexes = new Map(choices.map((args, i) => [toKey(args), i]));
+  return choices.map((args) => {
+    const index = indexes.get(toKey(permuteArguments(action, args, swap)));
+    if (index === undefined) throw new Error("the choices of arguments are not symmetric");
+    return index;
+  });
+};

@@ -1,0 +1,193 @@
+// Translated guards and properties must mean what their source means. The first test compares the
+// diagrams with the functions in arbitrary states, and the others compare whole searches with the
+// reference engine's.
+import { beforeAll, describe, expect, test } from "vitest";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
+import { listInstances } from "../../../../checker/engines/compiled/memo/action-instances.ts";
+import {
+  type DecisionDiagram,
+  IS_TRUE,
+  IS_UNKNOWN,
+} from "../../../../checker/engines/compiled/memo/decision-diagram.ts";
+import { createStateDecoder } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
+import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
+import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { createTranslator } from "../../../../checker/engines/translation/translator.ts";
+import { tryPredicate } from "../../../../checker/model/call-spec.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Model } from "../../../../checker/model/definition/model.ts";
+import { isActionEnabled } from "../../../../checker/model/semantics/step.ts";
+import { listPermutations } from "../../../../checker/model/symmetry/permutation.ts";
+import { permuteArguments, permuteState } from "../../../../checker/model/symmetry/permute.ts";
+import type { Search } from "../../../../checker/search/search.ts";
+import { createRandom, type Random } from "../../../../checker/simulate/random.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
+import { runReference, runToEnd, summarizeSearch, UNLIMITED } from "../compiled/summary.ts";
+import { EAGER_POOL, InProcessPool } from "../compiled/threads/in-process-pool.ts";
+import { createRandomSpec } from "./random-guards.ts";
+import { listTranslated, TRANSLATED, TRANSLATED_IN_WASM } from "./translated-search.ts";
+
+const BUDGET = { maxWork: 1_000_000, maxBytes: 2 ** 27 };
+const STATES_PER_SPEC = 20;
+const MIN_STATES = 25;
+
+/** Returns any state that the types allow. */
+const pickState = (random: Random) => {
+  const nodes = [0, 1, 2];
+  const pickNodes = () => nodes.filter(() => random.below(2) === 0);
+  const orNull = <T>(value: T) => (random.below(3) === 0 ? null : value);
+  return {
+    node: () => ({
+      level: random.below(3),
+      isUp: random.below(2) === 0,
+      boss: orNull(random.below(3)),
+      peers: pickNodes(),
+      log: Array.from({ length: random.below(3) }, () => random.below(2)),
+      lease: orNull({ owner: random.below(3), level: random.below(3) }),
+    }),
+    seen: () => random.below(3),
+    sent: pickNodes().map((node) => ({ type: "Hello", node })),
+    steps: random.below(3),
+  };
+};
+
+/** Returns undefined if the diagrams have no answer. */
+const evaluate = (conjuncts: readonly DecisionDiagram[], words: Int32Array) => {
+  const answer = conjuncts.map((diagram) => diagram.find(words)).find((one) => one !== IS_TRUE);
+  return answer === IS_UNKNOWN ? undefined : answer === undefined;
+};
+
+test("a diagram's answer is that of its function, in the state and in all its permutations", () => {
+  const tally = { answered: 0, unknown: 0, refused: 0 };
+  for (const seed of listSeeds(isLarge ? seedCount(150) : 6)) {
+    const { instance, source } = createRandomSpec(seed, 2, true);
+    const model = buildModel(instance, undefined, seed % 2 === 0);
+    const layout = buildLayout(model.variables);
+    const translator = createTranslator(model, layout);
+    const random = createRandom(seed, 1);
+    const permutations = listPermutations(model.symmetric);
+    const samples = Array.from({ length: STATES_PER_SPEC }, () => {
+      const words = new Int32Array(layout.words);
+      encode(layout.root, pickState(random), words, layout.words, "init");
+      const permutation = permutations[random.below(permutations.length)];
+      const state = permuteState(model.variables, createStateDecoder(layout)(words), permutation);
+      return { words, permutation, state };
+    });
+    const compare = (
+      conjuncts: DecisionDiagram[],
+      run: (sample: (typeof samples)[0]) => unknown,
+    ) => {
+      for (const sample of samples) {
+        const answer = evaluate(conjuncts, sample.words);
+        tally[answer === undefined ? "unknown" : "answered"]++;
+        if (answer !== undefined && answer !== tryPredicate(() => run(sample)))
+          expect.fail(
+            `seed ${seed}: a diagram says ${answer} in ${JSON.stringify(sample.state)}\n${source}`,
+          );
+      }
+    };
+    for (const action of model.actions) {
+      const choices = listInstances(action, layout)!.map(({ step }) => step.args);
+      const conjuncts = translator.translateGuard(action, choices, BUDGET);
+      if (typeof conjuncts === "string") tally.refused++;
+      else
+        for (const [i, args] of choices.entries())
+          compare(
+            conjuncts.map(({ diagrams }) => diagrams[i]),
+            ({ state, permutation }) =>
+              isActionEnabled(model, action, state, permuteArguments(action, args, permutation)),
+          );
+    }
+    for (const { holds } of [...model.invariants, ...model.witnesses]) {
+      const diagram = translator.translatePredicate(holds, BUDGET);
+      if (typeof diagram === "string") tally.refused++;
+      else compare([diagram], ({ state }) => holds(state));
+    }
+  }
+  // A translator that gave no answers would pass the comparisons.
+  expect(tally.answered).toBeGreaterThan(2 * tally.unknown);
+  expect(tally.refused * 10 * STATES_PER_SPEC * 9).toBeLessThan(tally.answered);
+});
+
+/** The engines pick different representatives of symmetric states, so only counts are compared. */
+const toComparable = (model: Model, summary: ReturnType<typeof summarizeSearch>) => {
+  if (model.symmetric.length === 0 || !("findings" in summary)) return summary;
+  const { status, states, generated, depth, taken, cut, guardsAlwaysTrue, findings, witnessed } =
+    summary;
+  const violated = findings.map(({ property, depth }) => [property, depth]);
+  return {
+    status,
+    states,
+    generated,
+    depth,
+    taken,
+    cut,
+    guardsAlwaysTrue,
+    violated,
+    witnessed: Object.keys(witnessed),
+  };
+};
+
+/** Tries seeds until the guards allow enough steps. */
+const createCase = (n: number, symmetry: boolean) => {
+  for (let attempt = 0; ; attempt++) {
+    const { instance, source } = createRandomSpec(1_000 * n + 2 * attempt + Number(symmetry), 2);
+    // A violation ends the search early, so every second spec has only its witness.
+    const model = buildModel(instance, n % 2 === 0 ? ["witness"] : undefined, symmetry);
+    const summary = runReference(model);
+    if ("states" in summary && summary.states >= MIN_STATES)
+      return { model, source, expected: toComparable(model, summary) };
+  }
+};
+
+describe.for([false, true])(
+  "with symmetry: %s, a translated search gives the reference engine's result",
+  (symmetry) => {
+    let cases: ReturnType<typeof createCase>[];
+    beforeAll(() => {
+      cases = listSeeds(isLarge ? seedCount(20) : 2).map((n) => createCase(n, symmetry));
+    });
+    const expectSameResults = (createSearch: (model: Model) => Search): Search[] => {
+      const searches = cases.map(({ model, source, expected }) => {
+        const search = createSearch(model);
+        const summary = summarizeSearch(model, search, runToEnd(search, UNLIMITED, 0));
+        expect(toComparable(model, summary), source).toEqual(expected);
+        expect(search.sampled).toEqual([]);
+        return search;
+      });
+      expect(searches.flatMap(listTranslated)).toEqual(
+        expect.arrayContaining(["promote", "greet", "random: short"]),
+      );
+      return searches;
+    };
+
+    test("in JavaScript", () => {
+      expectSameResults((model) => createCompiledSearch(model, TRANSLATED));
+    });
+
+    test("in WebAssembly", () => {
+      const searches = expectSameResults((model) =>
+        createCompiledSearch(model, TRANSLATED_IN_WASM),
+      );
+      expect(searches.some((search) => search.batched!() > search.states / 2)).toBe(true);
+    });
+
+    test("with two workers", () => {
+      const searches = expectSameResults((model) => {
+        const pool = new InProcessPool(model, 2, EAGER_POOL, TRANSLATED_IN_WASM);
+        return createCompiledSearch(model, TRANSLATED_IN_WASM, pool);
+      });
+      expect(searches.some((search) => search.threads?.threads === 2)).toBe(true);
+    });
+
+    test("from a checkpoint", () => {
+      expectSameResults((model) => {
+        const interrupted = createCompiledSearch(model, TRANSLATED);
+        while (interrupted.states - interrupted.queue < 2) interrupted.advance(0, UNLIMITED);
+        const resumed = createCompiledSearch(model, TRANSLATED_IN_WASM);
+        resumed.restoreCheckpoint!(interrupted.checkpoint!()!);
+        return resumed;
+      });
+    });
+  },
+);
