@@ -5,14 +5,16 @@ import type { MarkdownEnv, MarkdownRenderer } from "vitepress";
  * otherwise outrank the guides. VitePress copies this function's text to the browser, so it must not
  * refer to anything outside itself.
  */
-export const boostDocument = (address: string): number => {
+export const boostDocument = (address: string, term: string): number => {
+  // "paxos rules" means that page's section, although those of its variants say "Paxos" more often.
+  const byName = address.includes(`/protocols/${term}.html#the-`) ? 2 : 1;
   // The first sections of a protocol's page have its other names, its idea and its rules.
   if (address.includes("/protocols/"))
     return /#(a-good-run|a-broken-run|what-it-promises|the-specs|use-it|how-far-it-is-checked|port-it)$/.test(
       address,
     )
       ? 0.5
-      : 5;
+      : 5 * byName;
   if (/\/(api\/|tables\/|(catalogue|command-line(-services)?|changelog)\.html)/.test(address))
     return 0.1;
   if (/\/(tutorials\/|how-to\/|reference\/(language|processes|results)\.html)/.test(address))

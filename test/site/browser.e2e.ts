@@ -369,6 +369,10 @@ test("each lesson links to its counterexample", async () => {
 
 test("links between steps stay inside the viewer", async () => {
   await page.goto(`${site}playground.html?example=three-phase-commit/partition`);
+  // The details of a step stay folded until the first click in the viewer.
+  await viewer()
+    .getByText(/^Step \d+ of/)
+    .click();
   const link = viewer().locator(".step a[href^='#step-']").first();
   const step = (await link.getAttribute("href"))!.replace("#step-", "");
   await link.click();

@@ -10,7 +10,7 @@ const ORIGIN = "http://site.invalid";
 
 const readAttributes = (html: string, names: string): string[] =>
   [...html.matchAll(new RegExp(`<[a-z][^>]*?\\s(?:${names})="([^"]*)"`, "g"))].map(([, value]) =>
-    value.replaceAll("&amp;", "&"),
+    value.replaceAll("&#39;", "'").replaceAll("&amp;", "&"),
   );
 
 const pages = new Map(
@@ -65,7 +65,7 @@ test("every link to the playground names one of its examples", () => {
   const linked = [...pages.values()]
     .flatMap(({ links }) => [...links])
     .filter((link) => link.includes("playground.html?"))
-    .map((link) => new URL(link.replaceAll("&#39;", "'"), ORIGIN).searchParams.get("example"));
+    .map((link) => new URL(link, ORIGIN).searchParams.get("example"));
   expect(linked.length).toBeGreaterThan(200);
   expect(linked.filter((name) => !offered.has(name ?? ""))).toEqual([]);
 });
