@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { dirname, join, parse, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { DECLARED } from "../../specs/language/spec.ts";
-import { PackageReader } from "../loader/project/packages.ts";
+import { findNodeModules, PackageReader } from "../loader/project/packages.ts";
 import { type Tsconfig, TsconfigReader } from "../loader/project/tsconfigs.ts";
 import { PACKAGE_ROOT } from "../platform/files.ts";
 import { findInstanceModule } from "../report/context.ts";
@@ -97,16 +97,11 @@ const findDiagnostics = (files: readonly string[]): Diagnostic[] => {
   }
 };
 
-const findAbove = (folder: string, name: string): string | undefined => {
-  if (existsSync(join(folder, name))) return join(folder, name);
-  return dirname(folder) === folder ? undefined : findAbove(dirname(folder), name);
-};
-
 /** `tsc` cannot combine a tsconfig.json with a list of files, so this writes one that has both. */
 const runCompiler = (tsc: string, files: readonly string[], base: Tsconfig | undefined): string => {
   const cwd = dirname(files[0]);
   // From there, the compiler finds the project's @types.
-  const cache = join(findAbove(cwd, "node_modules") ?? cwd, ".cache");
+  const cache = join(findNodeModules(cwd) ?? cwd, ".cache");
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(join(cache, "quorate-tsc-"));
   try {

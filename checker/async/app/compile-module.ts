@@ -1,7 +1,7 @@
 // Compiles a file into a function that creates a new instance of its module on each call.
 //
 // CommonJS runs as it is. esbuild compiles TypeScript, as it does for tsx, and transform-imports.ts
-// turns an ES module into a function.
+// turns an ES module into a function. compile-cache.ts keeps the output of both for later commands.
 
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire, SourceMap, type SourceMapPayload } from "node:module";
@@ -11,6 +11,7 @@ import type * as Esbuild from "esbuild";
 import { isTypeScript } from "../../loader/project/module-resolver.ts";
 import { findPackageName } from "../../loader/project/packages.ts";
 import { sourceFinders } from "../sandbox/call-site.ts";
+import { compileOnce } from "./compile-cache.ts";
 import { findPackageType, findTsconfig } from "./project-files.ts";
 import {
   createFunctionConstructor,
@@ -148,7 +149,9 @@ const compileEsModule = (
   sourceMap?: SourceMapPayload,
 ): CompiledEsModule => {
   const isOwn = findPackageName(file) === undefined;
-  const { code, map, ...moduleInterface } = transformEsModule(file, source, isOwn);
+  const { code, map, ...moduleInterface } = compileOnce(["module", source, isOwn], () =>
+    transformEsModule(file, source, isOwn),
+  );
   const script = registerScript(file, [map as SourceMapPayload | undefined, sourceMap]);
   const scope = isTypeScript(file) ? TYPESCRIPT_SCOPE : ES_SCOPE;
   return {
@@ -163,7 +166,8 @@ const compileTypeScript = (
   source: string,
   format: CompiledModule["format"] | undefined,
 ): CompiledModule => {
-  const output = runEsbuild(file, source, format ?? "commonjs");
+  const options = createEsbuildOptions(file, source, format ?? "commonjs");
+  const output = compileOnce(["typescript", options], () => runEsbuild(file, options));
   if (output === undefined && format === undefined)
     return compileTypeScript(file, source, "module");
   if (output === undefined) throw new SyntaxError(`${file}: CommonJS has no top-level await`);
@@ -178,26 +182,30 @@ const compileTypeScript = (
     : { format: "commonjs", run: compileCommonJs(file, code, map), convertedImports };
 };
 
+const createEsbuildOptions = (file: string, contents: string, format: CompiledModule["format"]) => {
+  const { compilerOptions = {} } = findTsconfig(file)?.config ?? {};
+  return {
+    stdin: { contents, loader: file.endsWith("x") ? "tsx" : "ts" },
+    tsconfigRaw: JSON.stringify({ compilerOptions }),
+    ...(format === "commonjs" && { format: "cjs", define: { "import.meta": "__loader.meta" } }),
+    platform: "node",
+    target: `node${process.versions.node}`,
+    keepNames: true,
+    charset: "utf8",
+    sourcemap: "external",
+    outfile: "unused.js",
+    write: false,
+    metafile: true,
+    logLevel: "silent",
+  } satisfies Esbuild.BuildOptions;
+};
+
 /** Returns undefined if the file cannot be CommonJS, because it has a top-level `await`. */
-const runEsbuild = (file: string, contents: string, format: CompiledModule["format"]) => {
+const runEsbuild = (file: string, options: ReturnType<typeof createEsbuildOptions>) => {
   // esbuild loads on first use, because most scenarios have no application.
   const { buildSync }: typeof Esbuild = createRequire(import.meta.url)("esbuild");
-  const { compilerOptions = {} } = findTsconfig(file)?.config ?? {};
   try {
-    const { outputFiles, metafile } = buildSync({
-      stdin: { contents, loader: file.endsWith("x") ? "tsx" : "ts" },
-      tsconfigRaw: JSON.stringify({ compilerOptions }),
-      ...(format === "commonjs" && { format: "cjs", define: { "import.meta": "__loader.meta" } }),
-      platform: "node",
-      target: `node${process.versions.node}`,
-      keepNames: true,
-      charset: "utf8",
-      sourcemap: "external",
-      outfile: "unused.js",
-      write: false,
-      metafile: true,
-      logLevel: "silent",
-    });
+    const { outputFiles, metafile } = buildSync(options);
     const imports = metafile.outputs["unused.js"].imports
       .filter(({ kind }) => kind !== "dynamic-import")
       .map(({ path }) => path);
@@ -209,7 +217,7 @@ const runEsbuild = (file: string, contents: string, format: CompiledModule["form
   } catch (error) {
     const [first] = (error as Partial<Esbuild.BuildFailure>).errors ?? [];
     if (first === undefined) throw error;
-    if (format === "commonjs" && first.text.startsWith("Top-level await")) return undefined;
+    if (options.format === "cjs" && first.text.startsWith("Top-level await")) return undefined;
     throw new SyntaxError(`${file}:${first.location?.line ?? 1}: ${first.text}`);
   }
 };

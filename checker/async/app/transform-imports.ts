@@ -15,6 +15,7 @@ import { createRequire } from "node:module";
 import type * as Types from "@babel/types";
 import { loadParser } from "../../platform/files.ts";
 import { runOutside } from "../sandbox/host.ts";
+import { compileOnce } from "./compile-cache.ts";
 
 /** The imports of a module from one other module. */
 export interface ModuleRequest {
@@ -83,8 +84,8 @@ export const parseSource = (
 /** The name by which CommonJS calls its loader's `import()`. It is as long as the keyword. */
 export const IMPORT_FUNCTION = "__impt";
 
-/** Leaves all other text where it is, so that positions need no source map. */
-export const redirectDynamicImports = (file: string, code: string): string => {
+/** Returns the offset of each `import()`, in ascending order. */
+const findDynamicImports = (file: string, code: string): number[] => {
   const starts: number[] = [];
   (load("@babel/types") as typeof Types).traverseFast(
     parseSource(file, code, "commonjs"),
@@ -92,7 +93,12 @@ export const redirectDynamicImports = (file: string, code: string): string => {
       if (node.type === "ImportExpression") starts.push(node.start!);
     },
   );
-  starts.sort((a, b) => a - b);
+  return starts.sort((a, b) => a - b);
+};
+
+/** Leaves all other text where it is, so that positions need no source map. */
+export const redirectDynamicImports = (file: string, code: string): string => {
+  const starts = compileOnce(["dynamic imports", code], () => findDynamicImports(file, code));
   const ends = [0, ...starts.map((start) => start + "import".length)];
   return ends.map((end, i) => code.slice(end, starts[i])).join(IMPORT_FUNCTION);
 };
@@ -109,7 +115,10 @@ export const createFunctionConstructor = (file: string, importModule: unknown): 
   });
 };
 
-/** Returns the code of an expression whose value is the generator function. */
+/**
+ * Returns the code of an expression whose value is the generator function. The result is cached by
+ * content, so only an error may depend on `file`.
+ */
 export const transformEsModule = (
   file: string,
   source: string,
@@ -159,7 +168,7 @@ export const transformEsModule = (
   const { code, map } = load("@babel/generator").default(generator, {
     compact: false,
     sourceMaps: wantsMap,
-    sourceFileName: file,
+    sourceFileName: "source",
   });
   return {
     code,

@@ -31,6 +31,13 @@ export const readManifest = (folder: string): Manifest | undefined => {
 export const findPackageName = (file: string): string | undefined =>
   /.*\/node_modules\/((@[^/]+\/)?[^/]+)/.exec(file.replaceAll("\\", "/"))?.[1];
 
+/** Returns the nearest folder named node_modules, in the given folder or above it. */
+export const findNodeModules = (folder: string): string | undefined => {
+  const path = join(folder, "node_modules");
+  if (existsSync(path)) return path;
+  return dirname(folder) === folder ? undefined : findNodeModules(dirname(folder));
+};
+
 /** Splits `@scope/name/file` into `@scope/name` and `/file`. */
 export const splitSpecifier = (specifier: string): [name: string, subpath: string] => {
   const [, name, subpath] = /^((?:@[^/]*\/)?[^/]*)(.*)$/s.exec(specifier)!;
