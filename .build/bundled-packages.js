@@ -9,7 +9,6 @@ export const BUNDLED_PACKAGES = {
   "@babel/generator": "checker/async/app",
   "@babel/helper-module-transforms": "checker/async/app",
   "@babel/traverse": "checker/async/app",
-  memfs: "checker/async/app",
   "@dagrejs/dagre": "checker/report/page",
   "prom-client": "impl/runtime/server",
   "pgsql-deparser": "impl/services/queries",

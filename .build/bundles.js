@@ -67,15 +67,10 @@ const writeBundle = async (name, isImported) => {
 };
 
 const formatLicense = (folder) => {
-  const { name, version, license, author } = JSON.parse(
-    readFileSync(join(folder, "package.json"), "utf8"),
-  );
+  const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   const texts = readdirSync(folder)
     .filter((file) => /^(licen[cs]e|notice)/i.test(file))
     .map((file) => readFileSync(join(folder, file), "utf8").trim());
-  // This licence has the same text for every package.
-  if (texts.length === 0 && license === "Apache-2.0")
-    texts.push(`By ${author.name ?? author}. This file has the text of the licence under memfs.`);
   if (texts.length === 0)
     throw new Error(`${name} has no licence file, so it cannot be bundled. Make it a dependency.`);
   return [`== ${name} ${version} (${license ?? "see below"})`, ...texts].join("\n\n");

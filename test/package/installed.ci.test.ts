@@ -62,7 +62,7 @@ test("the licence of every package in a bundle is included", () => {
     .map(([, name]) => name);
   expect(names).toEqual(expect.arrayContaining(Object.keys(BUNDLED_PACKAGES)));
   expect([...new Set(names)].filter((name) => !licenses.includes(`\n== ${name} `))).toEqual([]);
-  expect(licenses).toMatch(/^== memfs .*\s+Apache License/m);
+  expect(licenses).toMatch(/^== prom-client .*\s+Apache License/m);
 });
 
 test("no module or declaration refers to a bundled package, which users do not have", () => {

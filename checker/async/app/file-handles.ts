@@ -43,6 +43,11 @@ const HANDLE_METHODS = {
   writev: "writev",
 };
 
+const WEB_STREAM_CHUNK_BYTES = 16_384;
+
+const createClosedError = (syscall: string): Error =>
+  Object.assign(new Error("file closed"), { code: "EBADF", syscall });
+
 export class FileHandle extends EventEmitter {
   constructor(
     public fd: number,
@@ -51,7 +56,9 @@ export class FileHandle extends EventEmitter {
   ) {
     super();
     for (const [method, name] of Object.entries(HANDLE_METHODS))
-      Reflect.set(this, method, (...args: unknown[]) => call(name, this.fd, ...args));
+      Reflect.set(this, method, (...args: unknown[]) =>
+        this.fd === -1 ? Promise.reject(createClosedError(name)) : call(name, this.fd, ...args),
+      );
   }
 
   async close(): Promise<void> {
@@ -68,6 +75,26 @@ export class FileHandle extends EventEmitter {
 
   createWriteStream(options?: object): unknown {
     return this.operations.createWriteStream(undefined, this.shareWithStream(options));
+  }
+
+  readableWebStream({ autoClose = false } = {}): ReadableStream {
+    if (this.fd === -1) {
+      const error = new Error("Invalid state: The FileHandle is closed");
+      throw Object.assign(error, { code: "ERR_INVALID_STATE" });
+    }
+    const finish = () => (autoClose ? this.close() : undefined);
+    return new ReadableStream({
+      type: "bytes",
+      pull: async (controller) => {
+        const chunk = new Uint8Array(WEB_STREAM_CHUNK_BYTES);
+        const { bytesRead } = Object(await this.call("read", this.fd, chunk));
+        if (bytesRead > 0) return controller.enqueue(chunk.subarray(0, bytesRead));
+        controller.close();
+        controller.byobRequest?.respond(0);
+        await finish();
+      },
+      cancel: finish,
+    });
   }
 
   readLines(options?: object): Interface {
@@ -88,6 +115,7 @@ export class FileHandle extends EventEmitter {
 /** A folder whose entries were all read when it was opened. */
 export class Dir {
   private position = 0;
+  private isClosed = false;
 
   constructor(
     readonly path: string,
@@ -95,28 +123,52 @@ export class Dir {
   ) {}
 
   readSync(): fs.Dirent | null {
+    this.requireOpen();
     return this.entries[this.position++] ?? null;
   }
 
   read(callback?: Operation): Promise<fs.Dirent | null> | undefined {
-    if (callback === undefined) return Promise.resolve(this.readSync());
-    process.nextTick(callback, null, this.readSync());
-    return undefined;
+    return finishLater(() => this.readSync(), callback);
   }
 
-  closeSync(): void {}
+  closeSync(): void {
+    this.requireOpen();
+    this.isClosed = true;
+  }
 
   close(callback?: Operation): Promise<void> | undefined {
-    if (callback === undefined) return Promise.resolve();
-    process.nextTick(callback, null);
-    return undefined;
+    return finishLater(() => this.closeSync(), callback);
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<fs.Dirent> {
-    for (let entry = this.readSync(); entry !== null; entry = this.readSync()) yield entry;
+    try {
+      for (let entry = this.readSync(); entry !== null; entry = this.readSync()) yield entry;
+    } finally {
+      this.closeSync();
+    }
   }
 
-  [Symbol.dispose](): void {}
+  [Symbol.dispose](): void {
+    this.isClosed = true;
+  }
 
-  async [Symbol.asyncDispose](): Promise<void> {}
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.isClosed = true;
+  }
+
+  private requireOpen(): void {
+    if (this.isClosed)
+      throw Object.assign(new Error("Directory handle was closed"), { code: "ERR_DIR_CLOSED" });
+  }
 }
+
+/** Returns a promise if there is no callback. */
+const finishLater = <T>(work: () => T, callback: Operation | undefined): Promise<T> | undefined => {
+  if (callback === undefined) return new Promise((resolve) => resolve(work()));
+  try {
+    process.nextTick(callback, null, work());
+  } catch (error) {
+    process.nextTick(callback, error);
+  }
+  return undefined;
+};

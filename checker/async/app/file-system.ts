@@ -3,13 +3,17 @@
 
 import { AsyncResource } from "node:async_hooks";
 import fs from "node:fs";
-import { relative, resolve, sep } from "node:path";
-import { fileURLToPath } from "node:url";
+import { relative, resolve } from "node:path";
 import { promisify } from "node:util";
+import { isThenable } from "../run/calls.ts";
 import type { Simulation } from "../run/simulation.ts";
 import { isStandardStream, refuse } from "../sandbox/escapes.ts";
-import { contexts, START_TIME_MS } from "../sandbox/host.ts";
-import { Disk, TWO_PATH_WRITES } from "./disk.ts";
+import { contexts, runOutside, START_TIME_MS } from "../sandbox/host.ts";
+import { createAbortError } from "../sandbox/timers.ts";
+import { validateArguments } from "./disk/arguments.ts";
+import { Copier, type Copying } from "./disk/copy.ts";
+import { Disk } from "./disk/disk.ts";
+import { callOnDisk, isDiskFunction } from "./disk/functions.ts";
 import {
   createStreamClass,
   Dir,
@@ -28,18 +32,9 @@ const getDisk = ({ simulation, actor }: Instance): Disk => {
   if (!byName.has(actor.name)) {
     const disk = new Disk();
     byName.set(actor.name, disk);
-    actor.onRunEnd(() => disk.close());
+    actor.onRunEnd(() => runOutside(() => disk.closeAll()));
   }
   return byName.get(actor.name)!;
-};
-
-/** Returns an absolute path or a descriptor. A final separator stays, for `mkdtemp`. */
-const normalize = (target: unknown, cwd: string): unknown => {
-  if (target instanceof FileHandle) return target.fd;
-  if (Object(target).protocol === "file:") return fileURLToPath(target as URL);
-  if (typeof target !== "string" && !Buffer.isBuffer(target)) return target;
-  const path = String(target);
-  return path && resolve(cwd, path) + (path.endsWith(sep) ? sep : "");
 };
 
 const printData = (data: unknown): number => {
@@ -48,29 +43,29 @@ const printData = (data: unknown): number => {
   return bytes.length;
 };
 
+const getCwd = (): string => getRunningInstance()?.cwd ?? runOutside(() => resolve());
+
 /** `name` has no suffix `Sync`. */
-const runSynchronously = (name: string, [target, ...rest]: unknown[]): unknown => {
-  if (isStandardStream(target) && name !== "fstat") return printData(rest[0]);
+const runOnDisk = (name: string, ...args: unknown[]): unknown => {
+  if (isStandardStream(args[0]) && name !== "fstat") return printData(args[1]);
   const instance = getRunningInstance();
   // A stand-in or an invariant can call the application's code. What it writes there is dropped.
   const disk = instance === undefined ? new Disk() : getDisk(instance);
-  const cwd = instance?.cwd ?? "";
-  const args = [name === "symlink" || name === "glob" ? target : normalize(target, cwd), ...rest];
-  if (TWO_PATH_WRITES.includes(name)) args[1] = normalize(args[1], cwd);
-  if (name === "glob")
-    args[1] = { ...Object(rest[0]), cwd: normalize(Object(rest[0]).cwd ?? ".", cwd) };
+  disk.cwd = getCwd();
+  disk.nowMs = START_TIME_MS + (instance?.simulation.clock.nowMs ?? 0);
   if (instance?.simulation.trace && name !== "appendFile") noteOtherCopies(instance, args[0]);
-  const frozenDateMs = START_TIME_MS + (instance?.simulation.clock.nowMs ?? 0);
-  const result = contexts.run({ frozenDateMs }, () => disk.call(name, args));
-  if (instance !== undefined && disk.hasChanges) noteUse(instance, disk, result);
+  const result = runOutside(() => callOnDisk(disk, name, args));
+  if (instance === undefined) runOutside(() => disk.closeAll());
+  else if (disk.hasChanges) noteUse(instance, disk, result);
   return result;
 };
 
 /** A violation is printed without assumptions, and separate disks can be its cause. */
-const noteOtherCopies = ({ actor, simulation, cwd }: Instance, path: unknown): void => {
-  if (typeof path !== "string") return;
+const noteOtherCopies = ({ actor, simulation, cwd }: Instance, target: unknown): void => {
+  if (typeof target !== "string") return;
+  const path = resolve(cwd, target);
   for (const [name, disk] of disks.get(simulation)!)
-    if (name !== actor.name && disk.hasWritten(path))
+    if (name !== actor.name && runOutside(() => disk.hasWritten(path)))
       simulation.addNote(
         `(${actor.name} does not see what ${name} wrote to ${relative(cwd, path)}: each has its own disk)`,
       );
@@ -93,6 +88,8 @@ const isLogging = (name: string, target: unknown): boolean => {
   );
 };
 
+const toNodeName = (name: string): string => (name === "nativeRealpath" ? "realpath" : name);
+
 const runLater = (
   name: string,
   work: () => unknown,
@@ -106,10 +103,11 @@ const runLater = (
     } catch (error) {
       return callback(error);
     }
-    callback(null, value);
+    if (isThenable(value)) value.then((result) => callback(null, result), callback);
+    else callback(null, value);
   });
   const host = contexts.getStore()?.host;
-  if (host !== undefined && hasStep) host.defer(`finishes fs.${name}`, finish);
+  if (host !== undefined && hasStep) host.defer(`finishes fs.${toNodeName(name)}`, finish);
   else process.nextTick(finish);
 };
 
@@ -123,7 +121,7 @@ const TRANSFERS: Readonly<Record<string, readonly [string, string] | undefined>>
 
 const DEFAULT_READ_BYTES = 16_384;
 
-/** Gives `fs.read` its longest form, which both layers of the disk understand. */
+/** Gives `fs.read` its longest form, which `fs.readSync` has too. */
 const completeRead = ([fd, ...rest]: unknown[]): unknown[] => {
   const [first, second, third, fourth] = rest;
   const hasBuffer = ArrayBuffer.isView(first);
@@ -142,42 +140,79 @@ const completeRead = ([fd, ...rest]: unknown[]): unknown[] => {
   ];
 };
 
-const compute = (name: string, args: unknown[]): unknown => {
-  if (name !== "opendir")
-    return runSynchronously(name, name === "read" ? completeRead(args) : args);
-  const options = { withFileTypes: true, recursive: Object(args[1]).recursive ?? false };
-  return new Dir(String(args[0]), runSynchronously("readdir", [args[0], options]) as fs.Dirent[]);
+const startCopying = ([from, to, options]: unknown[]): Copying =>
+  new Copier(runOnDisk, getCwd(), options as fs.CopyOptions).copy(String(from), String(to));
+
+const copyNow = (copying: Copying): void => {
+  for (let step = copying.next(); !step.done; step = copying.next(step.value))
+    if (isThenable(step.value)) {
+      const message =
+        'Expected boolean to be returned from the "filter" function but got a promise.';
+      throw Object.assign(new TypeError(message), { code: "ERR_INVALID_RETURN_VALUE" });
+    }
+};
+
+/** Returns a promise only if the filter does. */
+const copyEventually = (copying: Copying, isIncluded?: unknown): PromiseLike<void> | undefined => {
+  for (let step = copying.next(isIncluded); !step.done; step = copying.next(step.value))
+    if (isThenable(step.value)) return step.value.then((value) => copyEventually(copying, value));
+  return undefined;
+};
+
+/** Validates a call, and returns the work that it asks for. */
+const prepare = (name: string, given: unknown[], isSync: boolean): (() => unknown) => {
+  if (isStandardStream(given[0])) return () => runOnDisk(name, ...given);
+  const args = runOutside(() => validateArguments(toNodeName(name), given));
+  const signal = isSync ? undefined : findSignal(name, args);
+  return () => {
+    if (signal?.aborted) throw createAbortError(signal);
+    if (name === "cp") return (isSync ? copyNow : copyEventually)(startCopying(args));
+    const result = runOnDisk(name, ...args);
+    return name === "opendir" ? new Dir(String(args[0]), result as fs.Dirent[]) : result;
+  };
+};
+
+const findSignal = (name: string, args: readonly unknown[]): AbortSignal | undefined => {
+  if (!/^(read|write|append)File$/.test(name)) return undefined;
+  return Object(args[name === "readFile" ? 1 : 2]).signal ?? undefined;
 };
 
 const createPromiseFunction =
   (name: string): Operation =>
-  (...given) => {
-    const args = name === "read" ? completeRead(given) : given;
-    const fields = TRANSFERS[name];
-    return new Promise((fulfill, reject) =>
+  (target, ...rest) =>
+    new Promise((fulfill, reject) => {
+      const given = [target instanceof FileHandle ? target.fd : target, ...rest];
+      const args = name === "read" ? completeRead(given) : given;
+      const fields = TRANSFERS[name];
       runLater(
         name,
-        () => compute(name, args),
+        prepare(name, args, false),
         (error, value) => {
           if (error) reject(error);
           else fulfill(fields ? { [fields[0]]: value, [fields[1]]: args[1] } : value);
         },
         !isStandardStream(args[0]),
-      ),
-    );
-  };
+      );
+    });
+
+/** Removes the callback from the arguments. That of `close` is optional. */
+const takeCallback = (name: string, args: unknown[]): Operation => {
+  if (typeof args.at(-1) === "function") return args.pop() as Operation;
+  if (name === "close") return () => {};
+  const message = `The "cb" argument must be of type function. Received ${typeof args.at(-1)}`;
+  throw Object.assign(new TypeError(message), { code: "ERR_INVALID_ARG_TYPE" });
+};
 
 const createCallbackFunction = (name: string): Operation => {
   const operation: Operation = (...given) => {
-    // The callback of `close` is optional.
-    const callback = typeof given.at(-1) === "function" ? (given.pop() as Operation) : () => {};
+    const callback = takeCallback(name, given);
     const args = name === "read" ? completeRead(given) : given;
     const finish = (error: unknown, value?: unknown) => {
       if (name === "exists") callback(value);
       else if (error) callback(error);
       else callback(null, value, ...(TRANSFERS[name] ? [args[1]] : []));
     };
-    runLater(name, () => compute(name, args), finish, !isLogging(name, args[0]));
+    runLater(name, prepare(name, args, false), finish, !isLogging(name, args[0]));
   };
   const needsOwnPromise = name === "exists" || TRANSFERS[name] !== undefined;
   return Object.assign(
@@ -191,22 +226,23 @@ const createRefusal = (name: string): Operation =>
     return refuse(contexts.getStore()!.host!, `fs.${name} of ${path}`);
   };
 
-const isSupported = (name: string): boolean => name === "opendir" || Disk.supports(name);
+const isSupported = (name: string): boolean => name === "cp" || isDiskFunction(name);
 
 const wrapFunction = (name: string): Operation => {
   const base = name.replace(/Sync$/, "");
   if (!isSupported(base)) return createRefusal(name);
-  return base === name ? createCallbackFunction(name) : (...args) => compute(base, args);
+  return base === name ? createCallbackFunction(name) : (...args) => prepare(base, args, true)();
 };
 
 /** These classes only hold data. */
-const PLAIN_MEMBERS = ["Stats", "Dirent", "Dir", "_toUnixTimestamp", "unwatchFile"];
+const PLAIN_MEMBERS = ["Stats", "Dirent", "_toUnixTimestamp", "unwatchFile"];
 
 const wrapModule = (module: object, wrap: (name: string) => Operation): Operations =>
   Object.fromEntries(
     Object.entries(module).map(([name, member]) => {
       if (typeof member !== "function" || PLAIN_MEMBERS.includes(name)) return [name, member];
-      return [name, Object.assign(wrap(name), "native" in member && { native: wrap(name) })];
+      const native = "native" in member && { native: wrap(name.replace("real", "nativeReal")) };
+      return [name, Object.assign(wrap(name), native)];
     }),
   );
 
@@ -214,10 +250,14 @@ const wrapModule = (module: object, wrap: (name: string) => Operation): Operatio
 const acceptIterables =
   (write: Operation): Operation =>
   (path, data, options) => {
-    if (typeof data !== "object" || ArrayBuffer.isView(data)) return write(path, data, options);
+    const isIterable = Symbol.iterator in Object(data) || Symbol.asyncIterator in Object(data);
+    if (!isIterable || typeof data === "string" || ArrayBuffer.isView(data))
+      return write(path, data, options);
+    const encoding = typeof options === "string" ? options : Object(options).encoding;
     const collect = async () => {
       const chunks: Buffer[] = [];
-      for await (const chunk of data as AsyncIterable<string>) chunks.push(Buffer.from(chunk));
+      for await (const chunk of data as AsyncIterable<string>)
+        chunks.push(Buffer.from(chunk, encoding));
       return write(path, Buffer.concat(chunks), options);
     };
     return collect();
@@ -227,8 +267,12 @@ const createModules = (): { readonly callbacks: Operations; readonly promises: O
   const callbacks = wrapModule(fs, wrapFunction);
   const ReadStream = createStreamClass(fs.ReadStream, callbacks);
   const WriteStream = createStreamClass(fs.WriteStream, callbacks);
-  const call = (name: string, ...args: unknown[]) => createPromiseFunction(name)(...args);
+  const call = (name: string, ...args: unknown[]) => {
+    const operation = createPromiseFunction(name);
+    return (/^(write|append)File$/.test(name) ? acceptIterables(operation) : operation)(...args);
+  };
   Object.assign(callbacks, {
+    Dir,
     ReadStream,
     WriteStream,
     FileReadStream: ReadStream,
@@ -242,8 +286,9 @@ const createModules = (): { readonly callbacks: Operations; readonly promises: O
     isSupported(name) ? createPromiseFunction(name) : createRefusal(name),
   );
   Object.assign(promises, {
-    writeFile: acceptIterables(promises.writeFile),
-    appendFile: acceptIterables(promises.appendFile),
+    writeFile: call.bind(undefined, "writeFile"),
+    appendFile: call.bind(undefined, "appendFile"),
+    realpath: createPromiseFunction("nativeRealpath"),
     open: async (...args: unknown[]) =>
       new FileHandle((await call("open", ...args)) as number, call, callbacks),
   });

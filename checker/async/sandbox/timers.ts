@@ -94,7 +94,7 @@ const promiseTimeout: VirtualFunction = (
 const promiseImmediate: VirtualFunction = ({ host, callOriginal }, value, options) =>
   areValidOptions(options) ? sleep(host, 0, value, options) : callOriginal();
 
-const createAbortError = (signal: AbortSignal | undefined): Error =>
+export const createAbortError = (signal: AbortSignal | undefined): Error =>
   Object.assign(new Error("The operation was aborted", { cause: signal?.reason }), {
     name: "AbortError",
     code: "ABORT_ERR",

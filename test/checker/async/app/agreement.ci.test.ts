@@ -59,7 +59,7 @@ test("generated file operations give the results of Node, and change no real fil
   const seeds = listSeeds(isLarge ? seedCount(300) : 30);
   const programs = seeds.map((seed) => {
     const operations = createFileOperations(seed).map(
-      (text) => `[${JSON.stringify(text)}, (at) => ${text}]`,
+      (text) => `[${JSON.stringify(text)}, (at, open) => ${text}]`,
     );
     return `seed${seed}: [${operations.join(",\n")}]`;
   });
