@@ -16,7 +16,12 @@ import { routeToFetch } from "./http-client.ts";
 import { isCalledByLoader, listCallerFiles } from "./module-loading.ts";
 import { applyPatches, intercept, type Patch, type VirtualFunction } from "./patch.ts";
 import { listClientPatches } from "./queueing-clients.ts";
-import { connectVirtually, isVirtual, readConnectOptions } from "./virtual-socket.ts";
+import {
+  connectVirtually,
+  isVirtual,
+  postponeTimeout,
+  readConnectOptions,
+} from "./virtual-socket.ts";
 
 const waitForever = (): Promise<never> => new Promise(() => {});
 
@@ -39,6 +44,13 @@ const connect: VirtualFunction = (call, ...args) => {
     return connectVirtually(call.self as Socket, call.host, options, accept);
   const target = options.path ?? `${options.host ?? "localhost"}:${options.port}`;
   return block(`a network connection${application ? ` to ${target}` : ""}`)(call);
+};
+
+/** Node would start a real timer, and that would be reported instead of the connection. */
+const setSocketTimeout: VirtualFunction = ({ self, callOriginal }, timeoutMs, onTimeout) => {
+  const socket = self as Socket;
+  const isNew = socket.pending && !socket.connecting;
+  return isNew ? postponeTimeout(socket, timeoutMs, onTimeout) : callOriginal();
 };
 
 /** A virtual connection needs no encryption, so a driver that insists on TLS gets it back as it is. */
@@ -132,6 +144,7 @@ const WORKER_PATCH: Patch = {
 
 export const listNetworkPatches = (): Patch[] => [
   intercept(Socket.prototype, "connect", connect),
+  intercept(Socket.prototype, "setTimeout", setSocketTimeout),
   intercept(tls, "connect", connectSecurely),
   intercept(Socket.prototype, "write", writeToSocket),
   intercept(Socket.prototype, "end", writeToSocket),

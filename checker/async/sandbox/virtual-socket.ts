@@ -18,6 +18,18 @@ interface ConnectOptions {
 
 export const isVirtual = (socket: unknown): socket is Socket => VIRTUAL in Object(socket);
 
+const timeoutsBeforeConnect = new WeakMap<Socket, number>();
+
+/** Takes the place of `setTimeout` on a socket that has yet to connect, and may become virtual. */
+export const postponeTimeout = (
+  socket: Socket,
+  timeoutMs: number,
+  onTimeout?: () => void,
+): Socket => {
+  timeoutsBeforeConnect.set(socket, timeoutMs);
+  return onTimeout !== undefined && timeoutMs > 0 ? socket.once("timeout", onTimeout) : socket;
+};
+
 export const readConnectOptions = (given: unknown[]): ConnectOptions => {
   // `net.connect` passes its arguments as one array.
   const args = given.flat();
@@ -92,7 +104,10 @@ export const connectVirtually = (
     Object.assign(socket, { connecting: false }).emit("connect");
     socket.emit("ready");
   });
-  return Object.assign(makeVirtual(socket, host, server), { connecting: true });
+  Object.assign(makeVirtual(socket, host, server), { connecting: true });
+  const timeoutMs = timeoutsBeforeConnect.get(socket);
+  timeoutsBeforeConnect.delete(socket);
+  return timeoutMs === undefined ? socket : socket.setTimeout(timeoutMs);
 };
 
 export const createResetError = (): Error =>

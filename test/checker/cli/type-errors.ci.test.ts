@@ -59,3 +59,22 @@ test("the compiler is started after an error, and not by a check that passes", a
   expect(await runCliProcess(cwd, "check", "bad.ts")).toMatchObject({ status: 2, stderr: "" });
   expect(existsSync(join(cwd, "started"))).toBe(true);
 });
+
+test("the compiler is started after a wrong call in a scenario, and not after a refusal", async () => {
+  const createScenario = (call: string) => `import { scenario } from "quorate/async";
+    export const main = scenario(async (world) => void ${call});`;
+  const cwd = createProject({
+    "node_modules/typescript/package.json": "{}",
+    "node_modules/typescript/bin/tsc": 'require("node:fs").writeFileSync("started", "");',
+    "server.cjs": 'require("node:v8").writeHeapSnapshot()',
+    "refused.mjs": createScenario('world.app("a", "server.cjs")'),
+    "wrong.mjs": createScenario('world.app("a", "server.cjs", { environment: {} })'),
+  });
+  const { stdout } = await runCliProcess(cwd, "check", "./refused.mjs");
+  expect([stdout, existsSync(join(cwd, "started"))]).toEqual([
+    expect.stringContaining("stand-in"),
+    false,
+  ]);
+  expect((await runCliProcess(cwd, "check", "./wrong.mjs")).status).toBe(2);
+  expect(existsSync(join(cwd, "started"))).toBe(true);
+});
