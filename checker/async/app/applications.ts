@@ -1,8 +1,8 @@
 // Runs unchanged applications as the processes of a scenario.
 //
 // application-loader.ts gives each life its modules, environment.ts its `process` and globals, and
-// instance.ts its server. requests.ts and together.ts send requests, and serial-orders.ts compares
-// their outcome with that of running them one after another.
+// instance.ts its server. requests.ts and together.ts send requests, each on a connection.ts, and
+// serial-orders.ts compares their outcome with that of running them one after another.
 
 import { existsSync, realpathSync } from "node:fs";
 import { resolve } from "node:path";
@@ -15,8 +15,9 @@ import { getSimulation } from "../run/create-world.ts";
 import { runOutside } from "../sandbox/host.ts";
 import type { App, AppOptions, CoreScenario, CoreWorld, Scenario, World } from "../world.ts";
 import { ApplicationLoader } from "./application-loader.ts";
+import { getOrigin } from "./http-messages.ts";
 import { Instance } from "./instance.ts";
-import { getOrigin, RequestCarrier } from "./requests.ts";
+import { RequestCarrier } from "./requests.ts";
 import { SerialOrders, type SerialPlan } from "./serial-orders.ts";
 import { LoadError } from "./source-file.ts";
 import { StandIns } from "./stand-ins.ts";
@@ -36,7 +37,7 @@ const OPTIONS = listMembers<AppOptions>({
 export const withApplications = (scenario: Scenario): CoreScenario => {
   const run = (core: CoreWorld, plan?: SerialPlan) => {
     const world = core as World;
-    const carrier = new RequestCarrier(getSimulation(core));
+    const carrier = new RequestCarrier(world);
     const groups = new RequestGroups(world, carrier, serialOrders, plan);
     world.app = startApplication.bind(undefined, world, carrier);
     world.together = groups.send.bind(groups);
@@ -82,7 +83,8 @@ const startApplication = (
   serveOrigin(world, origin, {
     name,
     options: {},
-    onResponse: (response) => carrier.watchFetched(response),
+    hasSockets: true,
+    onResponse: (response, reply) => carrier.watchFetched(response, reply),
     server: {
       fetch: (line, content, signal) =>
         carrier.fetch({ app: name, line, content, at: simulation.locate() }, signal),

@@ -4,6 +4,7 @@
 import { isUtf8 } from "node:buffer";
 import { STATUS_CODES } from "node:http";
 import { listFaults, type Service } from "../run/calls.ts";
+import { SOCKET_SIGNAL } from "../sandbox/host.ts";
 import type { Remote, World } from "../world.ts";
 import { type BodyOptions, createBodyStream } from "./fetch-body.ts";
 import { createRouter, type FetchHandler, type FetchRoutes } from "./fetch-routes.ts";
@@ -26,7 +27,9 @@ interface HttpServer {
 
 interface Origin extends Service {
   /** Sees each response before the caller does. */
-  readonly onResponse?: (response: Response) => void;
+  readonly onResponse?: (response: Response, reply: ResponseMessage) => void;
+  /** Whether it has sockets, and so notices that a client of `node:http` has closed its own. */
+  readonly hasSockets?: boolean;
   readonly server: Remote<HttpServer>;
 }
 
@@ -150,9 +153,10 @@ const send = async (
     const { server } = origin;
     const line = `${method} ${url.pathname}${url.search}`;
     const message = toMessage(headers, body);
+    const hangUp = signal ?? (origin.hasSockets ? Object(init)[SOCKET_SIGNAL] : undefined);
     let reply: ResponseMessage;
     try {
-      reply = await (signal ? server.fetch(line, message, signal) : server.fetch(line, message));
+      reply = await (hangUp ? server.fetch(line, message, hangUp) : server.fetch(line, message));
     } catch (cause) {
       throw signal?.aborted ? signal.reason : createNetworkError(cause);
     }
@@ -169,7 +173,7 @@ const send = async (
         redirected: redirects > 0,
         type,
       });
-      origin.onResponse?.(response);
+      origin.onResponse?.(response, reply);
       return response;
     }
     if (redirects === MAX_REDIRECTS) throw createNetworkError(new Error("redirect count exceeded"));

@@ -2,6 +2,7 @@
 // A verdict prints it, and is not `verified` if the requests had no effect.
 
 import type { RequestSummary } from "../result.ts";
+import { FailedRequests } from "./failed-requests.ts";
 
 /** Paths can hold values that differ in every schedule. */
 const MAX_REQUESTS = 100;
@@ -23,6 +24,7 @@ export class Activity {
   readonly groups: GroupActivity[] = [];
   /** Set if the scenario or one of its processes called an application with `fetch`. */
   fetches: Pick<GroupActivity, "checksReads"> | undefined;
+  readonly failedRequests = new FailedRequests();
   readonly #requests = new Map<string, RequestSummary & { statuses: number[] }>();
 
   addResponse(request: Omit<RequestSummary, "statuses">, status: number): void {

@@ -19,6 +19,8 @@ const NAMED_DETAILS = [
   "instant-steps",
   // No steps of the database commute, and none is instant.
   "ordered-steps",
+  // An application notices that the client of a request has hung up.
+  "hang-ups",
 ] as const;
 
 /** One kind of statement is not instant. The name ends with a hash of its text. */

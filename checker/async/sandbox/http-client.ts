@@ -3,7 +3,7 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Agent, ClientRequest, RequestOptions } from "node:http";
 import { isIPv6, Socket } from "node:net";
-import type { Host } from "./host.ts";
+import { type Host, SOCKET_SIGNAL } from "./host.ts";
 import { decodeHttp, encodeHttp, releaseParser } from "./http-wire.ts";
 import { createResetError, makeVirtual } from "./virtual-socket.ts";
 
@@ -58,9 +58,10 @@ const send = (
   options: RequestOptions,
 ): void => {
   const chunks: Buffer[] = [];
+  const closed = new AbortController();
   const socket = makeVirtual(new Socket(), host, {
     write: (bytes) => chunks.push(bytes),
-    close() {},
+    close: () => closed.abort(),
   });
   host.onRunEnd?.(() => releaseParser(socket));
 
@@ -74,7 +75,8 @@ const send = (
       headers,
       body: body.length > 0 ? body : null,
       redirect: "manual",
-    });
+      [SOCKET_SIGNAL]: closed.signal,
+    } as RequestInit);
     const reply = encodeHttp({
       firstLine: `HTTP/1.1 ${response.status} ${response.statusText}`,
       headers: response.headers,

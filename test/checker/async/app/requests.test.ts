@@ -9,6 +9,7 @@ import {
   fakeFetch,
   type Scenario,
   type TogetherOptions,
+  type World,
 } from "../../../../checker/async/index.ts";
 import { writeApp } from "./write-app.ts";
 
@@ -74,6 +75,55 @@ test("a fetch that always fails gives a warning", async () => {
     FEW,
   );
   expect(result.warnings).toEqual(["fetch of GET /users/:id never succeeded: it gave 401 401"]);
+});
+
+const ADVICE = "If it is meant to be refused, assert on its status";
+
+test.each<
+  [string, (world: World, to: (status: number) => Request) => unknown, string[] | undefined]
+>([
+  [
+    "a refusal whose status is checked",
+    async (world, to) => {
+      const [, refused] = await world.together([to(200), to(403)]);
+      expect([refused.status, (await fetch(to(401))).ok]).toEqual([403, false]);
+    },
+    undefined,
+  ],
+  [
+    "a refusal in the setup",
+    async (world, to) => {
+      await world.inOrder(() => fetch(to(401)));
+      await world.together([to(200)]);
+    },
+    undefined,
+  ],
+  [
+    "a refusal that nothing checks",
+    (world, to) => world.together([to(200), to(403)]),
+    [`request 2 never succeeded: GET /give403 gave 403 403. ${ADVICE}`],
+  ],
+  [
+    "a scenario in which only the setup works",
+    async (world, to) => {
+      await world.inOrder(() => Promise.all([fetch(to(200)), fetch(to(400))]));
+      expect((await world.together([to(401)]))[0].status).toBe(401);
+    },
+    [
+      "fetch of GET /give400 never succeeded: it gave 400 400",
+      "request 1 never succeeded: GET /give401 gave 401 401",
+    ],
+  ],
+])("the warnings for %s say whether it may be a mistake", async (_, run, warnings) => {
+  const entry = writeApp({
+    "main.cjs":
+      "const answer = ({ url }, response) => (response.statusCode = Number(url.slice(-3)))",
+  });
+  const result = await explore(async (world) => {
+    const { origin } = world.app("a", entry);
+    await run(world, (status) => new Request(`${origin}/give${status}`));
+  }, FEW);
+  expect([result.counterexample, result.warnings]).toEqual([undefined, warnings]);
 });
 
 test("together that is not awaited is an error", async () => {
@@ -181,13 +231,13 @@ test.each(["http", "https"])(
   },
 );
 
-test("a .env file cannot point an application at a real server", async () => {
+test("a .env file cannot point an application at a real server, and the error blames no timer", async () => {
   const accept = vi.fn();
   const server = createServer(accept);
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
   const entry = writeApp({
-    "main.cjs": `process.loadEnvFile(); require("net").connect(process.env.PGPORT, "127.0.0.1")`,
+    "main.cjs": `process.loadEnvFile(); require("net").connect({ port: process.env.PGPORT, host: "127.0.0.1", timeout: 1000 })`,
     ".env": `PGPORT=${port}`,
   });
   const result = await explore((world) => void world.app("a", entry, { cwd: dirname(entry) }));

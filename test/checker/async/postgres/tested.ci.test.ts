@@ -53,6 +53,11 @@ const SERVER = `
       const { rowCount } = await pool.query("insert into bookings values (1) on conflict do nothing");
       response.statusCode = rowCount === 1 ? 201 : 409;
     },
+    "/guess": async (response) => {
+      await pool.query("insert into audit values (1)");
+      response.statusCode = 401;
+    },
+    "/forbidden": (response) => (response.statusCode = 403),
     "/private": (response) => void response.writeHead(302, { location: "/rooms" }),
     "/rooms": () => pool.query("select count(*) from rooms"),
     "/graphql": () => pool.query("insert into bookings (guest) values ('x')").catch(() => {}),
@@ -100,6 +105,22 @@ test("a verdict shows each request's statuses and the tables written, and few as
   expect(text).toContain("  wrote    bookings in db\n");
   expect(text).not.toContain(RUNS_ALONE);
 });
+
+test.each([
+  ["/guess", "/guess", undefined],
+  ["/book", "/guess", undefined],
+  ["/book", "/forbidden", [expect.stringContaining("request 2 never succeeded")]],
+])(
+  "a refusal counts as work only if it changes rows: %s and %s",
+  async (first, second, warnings) => {
+    const result = await check(async ({ world, start }) => {
+      const [a, b] = ["a", "b"].map((name) => start(name, { shared: true }));
+      await world.together([a.request(`POST ${first}`), b.request(`POST ${second}`)]);
+      await fetch(a.request("POST /guess"));
+    });
+    expect([result.verdict, result.warnings]).toEqual(["verified", warnings]);
+  },
+);
 
 describe("requests that never commit a write", () => {
   test.each([
