@@ -137,7 +137,7 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
     load: async () => (await import("../consensus/paxos.ts")).paxos,
   },
   "lamport-mutex": {
-    description: "a decentralised lock that is granted in request order",
+    description: "a decentralised lock that is granted in timestamp order",
     load: async () => (await import("../clocks/lamport-mutex.ts")).lamportMutex,
   },
   "deadlock-detection": {
