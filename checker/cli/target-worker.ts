@@ -10,6 +10,7 @@ import type {
   FromTargetWorker,
   ToTargetWorker,
 } from "./parallel-targets.ts";
+import { withAddress } from "./targets/module-exports.ts";
 
 const send = (message: FromTargetWorker) => parentPort!.postMessage(message);
 let controller = new AbortController();
@@ -28,8 +29,10 @@ const loadAndCheck = async (
   options: CloneableOptions,
   searches: Int32Array,
 ): Promise<FromTargetWorker> => {
-  const instance = await loadInstance(locator).catch(() => undefined);
-  if (instance === undefined) return { kind: "unfound" };
+  const loaded = await loadInstance(locator).catch(() => undefined);
+  if (loaded === undefined) return { kind: "unfound" };
+  // An instance may not know its module, from which the workers of a large search must import it.
+  const instance = withAddress(loaded, locator.module);
   // Discard what the module printed on import. The main thread has already shown that.
   captured = [];
   const onProgress = (progress: Progress) => send({ kind: "progress", progress });

@@ -70,8 +70,11 @@ const sortByTarget = <I extends AnyInstance>(
     ),
   );
 
-/** The TypeScript loader appends a query to `import.meta.url`. This restores the plain URL. */
-const withAddress = <I extends AnyInstance>(instance: I, module: string | undefined): I => {
+/**
+ * Gives an instance the address of its module, if it has none, or if the TypeScript loader has
+ * appended a query to it.
+ */
+export const withAddress = <I extends AnyInstance>(instance: I, module: string | undefined): I => {
   const own = instance.address?.module;
   if (module === undefined || own === module) return instance;
   return own === undefined || own.startsWith(`${module}?`)

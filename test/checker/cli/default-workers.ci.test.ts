@@ -1,25 +1,30 @@
 // Without --workers, the command adds threads to a large search, and prints what one thread would.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { countCores } from "../../../checker/cli/machine.ts";
+import { built } from "../../build.setup.ts";
 import { createProject } from "./create-project.ts";
 import { runCliProcess } from "./spawn-cli.ts";
 
+const POOL = pathToFileURL(built("checker/engines/compiled/threads/worker-pool.ts")).href;
+
 /**
- * Each state has up to 22 successors, so the queue gets long at once. The module prints when it is
- * imported, and notes which thread did that. It makes the check seem to have run for a long time,
- * on a machine that is not busy.
+ * The module prints when it is imported, and notes which thread did that. It makes workers start
+ * early: the check seems to have had a core for a long time, and a shorter queue is enough.
  */
 const SWITCHES = `import { appendFileSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 import { boolean, ids, instance, mapOf, spec } from "quorate";
+import { DEFAULT_POOL_TUNING } from "${POOL}";
 
 console.log("loading");
 console.error("still loading");
 appendFileSync("threads.txt", isMainThread ? "main " : "worker ");
 let cpuSeconds = 0;
 process.cpuUsage = () => ({ user: 1e6 * (cpuSeconds += 60), system: 0 });
+DEFAULT_POOL_TUNING.longQueue = 1_000;
 
 export const switches = ({ count }) => {
   const Switch = ids("switch", count);
@@ -64,10 +69,10 @@ const runCheck = async (...args: string[]) => {
 test.skipIf(countCores() === 1)(
   "a large search starts workers, and prints the same as with --workers 1",
   async () => {
-    const large = ["--constants", '{"count":22}'];
+    const large = ["--constants", '{"count":21}'];
     const alone = await runCheck(...large, "--workers", "1");
     const byDefault = await runCheck(...large);
-    expect(alone.output.stdout).toMatch(/"verdict":"violated".*"states":4194304/);
+    expect(alone.output.stdout).toMatch(/"verdict":"violated".*"states":2097152/);
     expect(alone.output.stderr).toContain("still loading");
     expect(byDefault.output).toEqual(alone.output);
     expect(alone.threads).toBe("main ");
