@@ -7,8 +7,8 @@
 //
 // A message can be skipped if the predicate is known to have no effect on it and to give the
 // "neutral" result: true for `every`, and false for `some`, `filter` and `count`. To find that out
-// for messages that were not sent, the predicate is called on a partial message, which ends the call
-// when an unknown field is read. The spec must not notice such a call, so there are two ways:
+// for messages that were not sent, the predicate is called on a partial message. Its result counts
+// only if it read no unknown field. The spec must not notice such a call, so there are two ways:
 //
 // - A simple predicate (isolated-predicates.ts) is called itself. It cannot change anything, so it
 //   can be asked about the type and then about one field after another.
@@ -38,91 +38,88 @@ export const QUANTIFIER_QUERIES = { isEnabled: false };
 /** Each value of a field costs a call of the predicate. */
 const MAX_PROBED_VALUES = 32;
 
-/** Undefined if there are too many, or if they are objects, which a predicate could look into. */
-const listProbedValues = (schema: Schema): readonly unknown[] | undefined => {
+interface Field {
+  /** The values to try. Undefined if there are too many, or if a predicate could look into them. */
+  readonly values: readonly unknown[] | undefined;
+  /** Stands in for the value while that is unknown. */
+  readonly placeholder: unknown;
+}
+
+const describeField = (schema: Schema): Field => {
   const { sizes, unrank } = createCodec(schema)!;
-  if (sizes[0] > MAX_PROBED_VALUES) return undefined;
+  const placeholder = unrank(0);
+  if (sizes[0] > MAX_PROBED_VALUES) return { values: undefined, placeholder };
   const values = Array.from({ length: sizes[0] }, (_, rank) => unrank(rank));
-  return values.every((value) => value !== undefined && Object(value) !== value)
-    ? values
-    : undefined;
+  const arePrimitive = values.every((value) => value !== undefined && Object(value) !== value);
+  return { values: arePrimitive ? values : undefined, placeholder };
 };
 
-/** Thrown by a partial message. It is not an error, since those are slow to create. */
-class UnknownField {
-  readonly name: PropertyKey;
-  constructor(name: PropertyKey) {
-    this.name = name;
+/** Asks simple predicates about the messages of one type. It is the handler of a partial message. */
+class TypeProber implements ProxyHandler<object> {
+  readonly type: string;
+  /** The fields that only other types have. They read as undefined. */
+  readonly absentFields: ReadonlySet<PropertyKey>;
+  readonly #fields: ReadonlyMap<PropertyKey, Field>;
+  readonly #message = new Proxy({}, this);
+  /** The fields that are known so far. */
+  #query: Query = {};
+  /** The first other field that the current call has read. */
+  #firstUnknown: PropertyKey | undefined;
+
+  constructor({ shapes }: NetworkSchema, type: string) {
+    const shape = shapes[type];
+    const allNames = Object.values(shapes).flatMap(Object.keys);
+    this.type = type;
+    this.absentFields = new Set(allNames.filter((name) => !Object.hasOwn(shape, name)));
+    this.#fields = new Map(Object.keys(shape).map((name) => [name, describeField(shape[name])]));
   }
-}
 
-const PARTIAL_MESSAGE: ProxyHandler<Query> = {
-  get: (known, name) => {
-    if (Object.hasOwn(known, name)) return known[name as string];
-    throw new UnknownField(name);
-  },
-};
-
-/** Returns what a simple predicate returns or throws. */
-const probe = (holds: MessagePredicate, message: Query): unknown => {
-  const { error } = UNCATCHABLE;
-  try {
-    return holds(message);
-  } catch (thrown) {
-    // An error counts only if a message that was really sent causes it.
-    UNCATCHABLE.error = error;
-    return thrown instanceof UnknownField ? thrown : undefined;
+  /** The call goes on with a placeholder, since ending it with an exception is far slower. */
+  get(_: object, name: string): unknown {
+    if (Object.hasOwn(this.#query, name)) return this.#query[name];
+    if (this.absentFields.has(name)) return undefined;
+    this.#firstUnknown ??= name;
+    return this.#fields.get(name)?.placeholder;
   }
-};
 
-interface MessageType {
-  /** The type, and the fields that only other types have. These read as undefined. */
-  readonly known: Query;
-  /** The values to try for each field. */
-  readonly fields: ReadonlyMap<PropertyKey, readonly unknown[] | undefined>;
-}
-
-const listMessageTypes = ({ shapes }: NetworkSchema): MessageType[] => {
-  const allNames = Object.values(shapes).flatMap(Object.keys);
-  return Object.entries(shapes).map(([type, shape]) => {
-    const absent = allNames.filter((name) => !Object.hasOwn(shape, name));
-    return {
-      known: { ...Object.fromEntries(absent.map((name) => [name, undefined])), type },
-      fields: new Map(Object.keys(shape).map((name) => [name, listProbedValues(shape[name])])),
-    };
-  });
-};
-
-/**
- * Fixes the fields of one type, in the order in which a simple predicate reads them, for as long as
- * only one value is not neutral. Returns undefined if all messages of the type are neutral.
- */
-const narrowQuery = (
-  holds: MessagePredicate,
-  neutral: boolean,
-  { known, fields }: MessageType,
-): Query | undefined => {
-  const query = { ...known };
-  const message = new Proxy(query, PARTIAL_MESSAGE);
-  let outcome = probe(holds, message);
-  while (outcome instanceof UnknownField) {
-    const name = outcome.name as string;
-    const values = fields.get(name);
-    if (values === undefined) return query;
-    let match: { readonly value: unknown; readonly outcome: unknown } | undefined;
-    for (const value of values) {
-      query[name] = value;
-      outcome = probe(holds, message);
-      if (outcome === neutral) continue;
-      if (match !== undefined) return { ...query, [name]: undefined };
-      match = { value, outcome };
+  /**
+   * Fixes fields in the order in which the predicate reads them, for as long as only one value is
+   * not neutral. Returns undefined if all messages of this type are neutral.
+   */
+  findQuery(holds: MessagePredicate, neutral: boolean): Query | undefined {
+    const query: Query = { type: this.type };
+    this.#query = query;
+    if (this.#isNeutral(holds, neutral)) return undefined;
+    for (let name = this.#firstUnknown as string | undefined; name !== undefined; ) {
+      const values = this.#fields.get(name)?.values;
+      if (values === undefined) break;
+      let match: { readonly value: unknown; readonly next: string | undefined } | undefined;
+      for (const value of values) {
+        query[name] = value;
+        if (this.#isNeutral(holds, neutral)) continue;
+        if (match !== undefined) return { ...query, [name]: undefined };
+        match = { value, next: this.#firstUnknown as string | undefined };
+      }
+      if (match === undefined) return undefined;
+      query[name] = match.value;
+      name = match.next;
     }
-    if (match === undefined) return undefined;
-    query[name] = match.value;
-    outcome = match.outcome;
+    return query;
   }
-  return outcome === neutral ? undefined : query;
-};
+
+  /** Whether the known fields alone make the predicate neutral. */
+  #isNeutral(holds: MessagePredicate, neutral: boolean): boolean {
+    const { error } = UNCATCHABLE;
+    this.#firstUnknown = undefined;
+    try {
+      return holds(this.#message) === neutral && this.#firstUnknown === undefined;
+    } catch {
+      // An error counts only if a message that was really sent causes it.
+      UNCATCHABLE.error = error;
+      return false;
+    }
+  }
+}
 
 /** The facts about a predicate that follow from its source alone. */
 interface SourceFacts {
@@ -132,13 +129,16 @@ interface SourceFacts {
 }
 
 export const getQueryFinder = memoizeByObject((schema: NetworkSchema): QueryFinder => {
-  const types = listMessageTypes(schema);
+  const probers = Object.keys(schema.shapes).map((type) => new TypeProber(schema, type));
   // Each evaluation of an arrow function creates a new object, so the key is its source.
   const factsBySource = new Map<string, SourceFacts>();
   const getFacts = (source: string): SourceFacts => {
     let facts = factsBySource.get(source);
     if (facts === undefined) {
-      const resultsByType = types.map(({ known }) => callInIsolation(source, known));
+      const resultsByType = probers.map(({ type, absentFields }) => {
+        const absent = Object.fromEntries([...absentFields].map((name) => [name, undefined]));
+        return callInIsolation(source, { ...absent, type });
+      });
       facts = { isSimple: isSimplePredicate(source), resultsByType };
       factsBySource.set(source, facts);
     }
@@ -148,12 +148,12 @@ export const getQueryFinder = memoizeByObject((schema: NetworkSchema): QueryFind
     if (!QUANTIFIER_QUERIES.isEnabled || typeof holds !== "function") return undefined;
     const { isSimple, resultsByType } = getFacts(Function.prototype.toString.call(holds));
     const queries: Query[] = [];
-    for (let i = 0; i < types.length; i++) {
+    for (let i = 0; i < probers.length; i++) {
       if (resultsByType[i] === neutral) continue;
-      const query = isSimple ? narrowQuery(holds, neutral, types[i]) : types[i].known;
+      const query = isSimple ? probers[i].findQuery(holds, neutral) : { type: probers[i].type };
       if (query !== undefined) queries.push(query);
     }
-    return queries.length === types.length && !queries.some(fixesField) ? undefined : queries;
+    return queries.length === probers.length && !queries.some(fixesField) ? undefined : queries;
   };
 });
 
