@@ -1,7 +1,7 @@
 // Decides when the memo of a guard or a property is replaced by a decision diagram, and which of the
 // diagram's answers are cross-checked.
 //
-// A translation costs about as much as some hundred paths of a memo. So it is tried once a function
+// A translation costs about as much as a thousand paths of a memo. So it is tried once a function
 // has that many, with a budget in proportion to them. A failed attempt thus wastes about as much as
 // the memo has cost already.
 import type { Model } from "../../../model/definition/model.ts";
@@ -15,12 +15,15 @@ import type { DecisionDiagram } from "./decision-diagram.ts";
 import { shouldVerify } from "./memo-limits.ts";
 import type { Budget, Refusal, Translator, TranslatorFactory } from "./translator.ts";
 
-const DEFAULT_FROM_PATHS = 256;
-const WORK_PER_PATH = 4_000;
+const DEFAULT_FROM_PATHS = 1_024;
+const WORK_PER_PATH = 1_000;
 const MIN_WORK = DEFAULT_FROM_PATHS * WORK_PER_PATH;
-/** This takes a few seconds. It is also the budget before a function would lose its memo. */
+/** This takes a few seconds. */
 const MAX_WORK = 16_000_000;
-/** An attempt that was over budget is repeated when the paths have grown by this factor. */
+/**
+ * An attempt that was over budget is repeated when the paths have grown by this factor. A function
+ * that is about to lose its memo counts as having grown so.
+ */
 const RETRY_FACTOR = 4;
 const MAX_BYTES = 2 ** 27;
 /** The share of the search's memory limit that an attempt may use while it runs. */
@@ -93,15 +96,14 @@ export class Translation {
     isLastChance: boolean,
     translate: (translator: Translator, budget: Budget) => T | Refusal,
   ): T | undefined {
-    const { translator, fromPaths, maxSearchBytes } = this.#shared;
-    if (!this.isPending || this.#paths < (isLastChance ? fromPaths : this.#nextAttempt))
-      return undefined;
-    const work = Math.max(MIN_WORK, this.#paths * WORK_PER_PATH);
-    const maxWork = isLastChance ? MAX_WORK : Math.min(MAX_WORK, work);
+    const { translator, maxSearchBytes } = this.#shared;
+    const paths = isLastChance ? RETRY_FACTOR * this.#paths : this.#paths;
+    if (paths < this.#nextAttempt) return undefined;
+    const maxWork = Math.min(MAX_WORK, Math.max(MIN_WORK, paths * WORK_PER_PATH));
     const maxBytes = Math.min(MAX_BYTES, maxSearchBytes * MEMORY_SHARE);
     const result = this.#meter.translating.time(() => translate(translator, { maxWork, maxBytes }));
     const mayRetry = result === "over budget" && maxWork < MAX_WORK;
-    this.#nextAttempt = mayRetry ? RETRY_FACTOR * this.#paths : Number.POSITIVE_INFINITY;
+    this.#nextAttempt = mayRetry ? RETRY_FACTOR * paths : Number.POSITIVE_INFINITY;
     return typeof result === "string" ? undefined : result;
   }
 
