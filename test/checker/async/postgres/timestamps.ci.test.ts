@@ -124,6 +124,16 @@ test("a process that reads Date after many kinds of statement sees it advance ea
   expect(counterexample!.schedule).toContain(":with-ordered-steps");
 });
 
+test("after steps that took no time, the scenario's Date is later than before them", async () => {
+  const { message } = await explore(async (world) => {
+    const { url } = postgres.attach(world);
+    const startMs = Date.now();
+    await runProgram(url, ["select 1"]);
+    expect(Date.now()).toBeGreaterThan(startMs);
+  }, OPTIONS);
+  expect(message).toBeUndefined();
+});
+
 /** Reads the timestamp of a first row, and looks for the row by it. */
 const findPage = (column: string) => async (world: World) => {
   const client = await connect(postgres.attach(world).url);
