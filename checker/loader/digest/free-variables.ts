@@ -16,12 +16,24 @@ const NAME = String.raw`[$_\p{ID_Start}][$\p{ID_Continue}]*`;
 /** A name with the properties that are read from it: `process.env.HOME`. */
 const PATH = new RegExp(String.raw`${NAME}(?:\.${NAME})*`, "gu");
 
+/** Each check of a spec asks about the same texts, and many of them are the language's own. */
+const pathsBySource = new Map<string, string[][] | undefined>();
+const MAX_CACHED_SOURCES = 10_000;
+
 /**
  * Lists each use of a free variable, as the variable followed by the properties that are read from
  * it. `THIS` is listed only for an arrow function, since other functions get theirs from the
  * caller. Returns undefined if the text does not compile.
  */
 export const findFreeVariables = (source: string, inspector: Inspector): string[][] | undefined => {
+  if (!pathsBySource.has(source)) {
+    if (pathsBySource.size === MAX_CACHED_SOURCES) pathsBySource.clear();
+    pathsBySource.set(source, analyzeScopes(source, inspector));
+  }
+  return pathsBySource.get(source);
+};
+
+const analyzeScopes = (source: string, inspector: Inspector): string[][] | undefined => {
   const text = source
     .replace(/\\u(?:[0-9a-f]{4}|\{[0-9a-f]{1,5}\})/gi, decodeLetter)
     .replace(/(?<![\w$])(this|super)(?![\w$])/g, () => THIS)

@@ -43,7 +43,6 @@ export class ValueHasher {
   readonly #inspector: Inspector;
   readonly #builtIns: ReadonlyMap<unknown, string>;
   readonly #numbers = new Map<unknown, number>();
-  readonly #freeVariables = new Map<string, string[][] | undefined>();
   #inspected = 0;
 
   constructor(inspector: Inspector, builtIns: ReadonlyMap<unknown, string>) {
@@ -117,9 +116,7 @@ export class ValueHasher {
     yield* hidden;
     const source = readFunctionSource(value);
     yield ["[[Source]]", source.replaceAll("\r\n", "\n")];
-    if (!this.#freeVariables.has(source))
-      this.#freeVariables.set(source, findFreeVariables(source, this.#inspector));
-    const paths = this.#freeVariables.get(source);
+    const paths = findFreeVariables(source, this.#inspector);
     if (paths === undefined)
       throw new UnhashableError(`a function that cannot be parsed${through}`);
     for (const [name, ...properties] of paths) {
