@@ -8,11 +8,14 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { normalised } from "../golden.ts";
 import { isLarge } from "../large.ts";
+import { CHEAP_TSC_FLAGS } from "../package/install.ts";
 import { blocks, blocksOf, type PageBlock, pages, rewrite, TOP, textOf } from "./pages.ts";
 import { createProject, runLine } from "./project.ts";
 import { formatTranscript, isSame, parseTranscript } from "./transcript.ts";
 
 const isUpdate = Boolean(process.env.UPDATE_GOLDEN);
+
+const COMPILE = `npx tsc ${CHEAP_TSC_FLAGS.join(" ")}`;
 
 const all = pages.map(textOf).join("\n");
 
@@ -74,7 +77,7 @@ test("the outputs include replay commands to confirm", () => {
 test("the example files compile, and their tests pass", () => {
   for (const [index, { name, text }] of blocksOf("draft").entries())
     writeFileSync(join(project, `draft-${index}-${name}`), text);
-  expect(runLine(project, "npx tsc")).toEqual({ status: 0, output: "" });
+  expect(runLine(project, COMPILE)).toEqual({ status: 0, output: "" });
   const { status, output } = runLine(project, "npx vitest run");
   expect(status, output).toBe(0);
 });
@@ -92,7 +95,7 @@ test.each(
   expect(original).toContain(from);
   writeFileSync(file, original.replace(from, to));
   try {
-    expect(runLine(project, "npx tsc")).toMatchObject({
+    expect(runLine(project, COMPILE)).toMatchObject({
       status: 1,
       output: expect.stringContaining("lock-server.ts"),
     });
@@ -108,7 +111,7 @@ if (isLarge)
     const original = readFileSync(file, "utf8");
     writeFileSync(file, original.replace('"type":"module"', '"type":"commonjs"'));
     try {
-      expect(runLine(project, "npx tsc")).toEqual({ status: 0, output: "" });
+      expect(runLine(project, COMPILE)).toEqual({ status: 0, output: "" });
       expect(runLine(project, "npx quorate check ./lock.ts#two").output).toMatch(
         /^verified lock\/2 /m,
       );

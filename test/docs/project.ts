@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { packageDist } from "../package/dist.ts";
+import { copyFolder, packageDist } from "../package/dist.ts";
 import { TOP } from "./pages.ts";
 
 // Commands must not inherit the variables of Vitest and npm, or find this repository's tools.
@@ -42,7 +42,7 @@ export const runLine = (folder: string, line: string): CommandResult => {
 const install = (folder: string): void => {
   for (const source of ["package.json", "specs"])
     cpSync(join(TOP, source), join(folder, source), { recursive: true });
-  cpSync(packageDist(), join(folder, "dist"), { recursive: true });
+  copyFolder(packageDist(), join(folder, "dist"));
   symlinkSync(join(TOP, "node_modules"), join(folder, "node_modules"), "dir");
 };
 

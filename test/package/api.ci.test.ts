@@ -1,13 +1,14 @@
 // Compares the named entry points with the committed report. After a deliberate change, `npm run api` rewrites the report.
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Extractor, ExtractorConfig } from "@microsoft/api-extractor";
 import { beforeAll, expect, test } from "vitest";
 import { readProjectFile } from "../architecture/project-files.ts";
+import { top } from "../build.setup.ts";
 import { expectGolden } from "../golden.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
-import { buildCopy } from "./dist.ts";
+import { copyFolder, packageDist } from "./dist.ts";
 
 const exported: Record<string, { types: string }> = JSON.parse(
   readProjectFile("package.json"),
@@ -28,7 +29,9 @@ const combinedEntry = entries
   .join("\n");
 
 beforeAll(() => {
-  buildCopy(folder);
+  copyFolder(packageDist(), join(folder, "dist"));
+  copyFileSync(join(top, "package.json"), join(folder, "package.json"));
+  symlinkSync(join(top, "node_modules"), join(folder, "node_modules"), "dir");
   writeFileSync(join(folder, "api.d.ts"), combinedEntry);
   const compilerOptions = {
     strict: true,

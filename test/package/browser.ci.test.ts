@@ -1,12 +1,13 @@
 // `quorate` bundles for browsers with vite's default settings, and runs without Node's globals.
 import { rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { createContext, runInContext } from "node:vm";
+import { constants, createContext, runInContext } from "node:vm";
 import { build, createLogger, type Rollup } from "vite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import * as inNode from "../../checker/index.ts";
 import { twoPhaseCommit } from "../../specs/commit/two-phase-commit.ts";
 import { createProject } from "../docs/project.ts";
+import { checkQuickly } from "../support/check-quickly.ts";
 import { brokenSpec } from "./user-project.ts";
 
 const project = createProject([{ name: "lock.ts", text: brokenSpec }]);
@@ -38,8 +39,10 @@ beforeAll(async () => {
       rollupOptions: { input, output: { format: "iife" } },
     },
   })) as Rollup.RollupOutput;
+  // Without this constant, each use of a global such as `Math` would be a slow call into Node.
+  const context = createContext(constants.DONT_CONTEXTIFY);
   // These are web APIs. The context has no process, Buffer or setImmediate.
-  const context = createContext({
+  Object.assign(context, {
     performance,
     MessageChannel,
     TextEncoder,
@@ -85,7 +88,7 @@ test.each([
 ] as const)(
   "%i resource managers with %o give the same result as in Node",
   async (resourceManagers, options) => {
-    const { verdict, states } = await inNode.check(
+    const { verdict, states } = await checkQuickly(
       inNode.instance(twoPhaseCommit, { resourceManagers }),
       options,
     );

@@ -6,7 +6,7 @@ export const copiesTsconfig = JSON.stringify({
   include: ["protocols"],
 });
 
-/** For each copy, prints the verdict of one run, and the reply of a real node to one request. */
+/** For each copy that its arguments name, prints the verdict of one run, and the reply of a real node to one request. */
 export const copiesScript = `import { once } from "node:events";
 import { createServer } from "node:net";
 import { runPlan } from "quorate/conformance";
@@ -37,6 +37,7 @@ const trials = {
 };
 
 for (const [name, { config = {}, ask }] of Object.entries(trials)) {
+  if (!process.argv.includes(name)) continue;
   const { plan } = await import("./protocols/" + name + "/plan.ts");
   const { protocol } = await import("./protocols/" + name + "/protocol.ts");
   const { verdict } = await runPlan(plan, { runs: 1 });

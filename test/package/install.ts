@@ -103,3 +103,9 @@ export const installPackage = (): Installation => {
 export const tsc = join(root, "node_modules/.bin/tsc");
 export const jest = join(root, "node_modules/jest/bin/jest.js");
 export const vitest = join(root, "node_modules/vitest/vitest.mjs");
+
+/** Each of the compiler's checkers would infer the same types again, so one takes the least work. */
+export const CHEAP_TSC_FLAGS: readonly string[] = ["--checkers", "1", "--skipDefaultLibCheck"];
+
+export const compile = (folder: string, ...args: readonly string[]): CommandResult =>
+  run(folder, tsc, ...CHEAP_TSC_FLAGS, ...args);

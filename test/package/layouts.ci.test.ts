@@ -9,7 +9,14 @@ import { top } from "../build.setup.ts";
 import { writeFiles } from "../checker/cli/create-project.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { FIRST_NODE } from "./first-node.ts";
-import { type CommandResult, type Installation, installPackage, run, tsc } from "./install.ts";
+import {
+  CHEAP_TSC_FLAGS,
+  type CommandResult,
+  type Installation,
+  installPackage,
+  run,
+  tsc,
+} from "./install.ts";
 import { LAYOUTS, type Layout, YARN_LAYOUT } from "./layouts.ts";
 
 let installation: Installation;
@@ -65,8 +72,11 @@ const runJob = (root: string, shell: Shell): void => {
   for (const [, text, folder = "."] of steps) {
     // Corepack would change the installation of Node. The tests bring their own Yarn.
     if (text.includes("--global")) continue;
-    const command = text.replace("corepack enable && ", "");
-    if (FIRST_NODE !== undefined && command.includes("tsc -p")) continue;
+    const command = text
+      .replace("corepack enable && ", "")
+      .replace(/tsc -p \S+/, `$& ${CHEAP_TSC_FLAGS.join(" ")}`);
+    // Only the loading of specs depends on the version of Node.
+    if (FIRST_NODE !== undefined && !command.includes("quorate check")) continue;
     const result = shell(join(root, folder), name ? `${name}=${value} ${command}` : command);
     if (command.includes("quorate check")) expectViolation(result);
     else expectSuccess(result);

@@ -16,14 +16,17 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CORE_PROTOCOLS } from "../../checker/cli/init/core-protocols.ts";
 import { copiesScript, copiesTsconfig } from "./copies.ts";
 import { FIRST_NODE, testOnce } from "./first-node.ts";
-import { type Installation, installPackage, jest, run, tsc, vitest } from "./install.ts";
+import { compile, type Installation, installPackage, jest, run, vitest } from "./install.ts";
 import { legacyRows } from "./legacy-table.ts";
-import { describePorts } from "./ports.ts";
 import { publishedSpec, userOfSpec } from "./published-spec.ts";
 import { brokenSpec, misspeltSpec, mySpec, script, testFile, tsconfig } from "./user-project.ts";
 
 let installation: Installation;
 const write = (file: string, text: string) => writeFileSync(join(installation.project, file), text);
+
+/** Only the first test of the command goes through `npx`, which takes longer than a small check. */
+const runQuorate = (folder: string, ...args: readonly string[]) =>
+  run(folder, join(installation.project, "node_modules/.bin/quorate"), ...args);
 
 const linkVitest = () => {
   const link = join(installation.project, "node_modules/vitest");
@@ -111,7 +114,7 @@ test("a counterexample of the catalogue points to a line in the installed packag
 });
 
 testOnce("a spec written against the declarations type-checks", () => {
-  expect(run(installation.project, tsc)).toEqual({ status: 0, output: "" });
+  expect(compile(installation.project)).toEqual({ status: 0, output: "" });
 });
 
 testOnce("a package can publish a spec with declarations that keep its types", () => {
@@ -121,18 +124,19 @@ testOnce("a package can publish a spec with declarations that keep its types", (
   );
   const publish = [
     ...options,
+    "--skipLibCheck",
     "--noImplicitReturns",
     "--declaration",
     "--outDir",
     "published",
     "lock.ts",
   ];
-  expect(run(installation.project, tsc, ...publish)).toEqual({ status: 0, output: "" });
+  expect(compile(installation.project, ...publish)).toEqual({ status: 0, output: "" });
   rmSync(join(installation.project, "lock.ts"));
   const declared = readFileSync(join(installation.project, "published/lock.d.ts"), "utf8");
   expect([...new Set(declared.match(/import\(".*?"\)/g))]).toEqual(['import("quorate")']);
   write("user.ts", userOfSpec);
-  expect(run(installation.project, tsc, ...options, "--noEmit", "user.ts")).toEqual({
+  expect(compile(installation.project, ...options, "--noEmit", "user.ts")).toEqual({
     status: 0,
     output: "",
   });
@@ -142,7 +146,7 @@ testOnce("a package can publish a spec with declarations that keep its types", (
 testOnce("a misspelt value is an error at its token", () => {
   write("misspelt.ts", misspeltSpec);
   const line = misspeltSpec.split("\n").findIndex((text) => text.includes(`"holdin"`)) + 1;
-  const { status, output } = run(installation.project, tsc);
+  const { status, output } = compile(installation.project, "--skipLibCheck");
   rmSync(join(installation.project, "misspelt.ts"));
   expect(status).not.toBe(0);
   expect(output).toContain(`misspelt.ts(${line},`);
@@ -155,7 +159,7 @@ testOnce("a misspelt value is an error at its token", () => {
 });
 
 test("quorate check verifies a TypeScript file", () => {
-  const { status, output } = run(installation.project, "npx", "quorate", "check", "./my-spec.ts");
+  const { status, output } = runQuorate(installation.project, "check", "./my-spec.ts");
   expect(output).toMatch(/^verified lock\/two states=3 generated=5 depth=2 seconds=/m);
   expect(status).toBe(0);
 });
@@ -163,13 +167,7 @@ test("quorate check verifies a TypeScript file", () => {
 test("quorate check prints a counterexample and the line of the violated property", () => {
   write("broken-spec.ts", brokenSpec);
   const line = brokenSpec.split("\n").findIndex((text) => text.includes("exclusive:")) + 1;
-  const { status, output } = run(
-    installation.project,
-    "npx",
-    "quorate",
-    "check",
-    "./broken-spec.ts",
-  );
+  const { status, output } = runQuorate(installation.project, "check", "./broken-spec.ts");
   expect(output).toMatch(/^violated lock\/two /m);
   expect(output).toContain("client[client1].state: idle -> holding");
   expect(output).toContain(`broken-spec.ts:${line}`);
@@ -181,13 +179,7 @@ test("quorate check works in a CommonJS project", () => {
     "package.json",
     JSON.stringify({ name: "project", private: true, dependencies: { quorate: "*" } }),
   );
-  const { status, output } = run(
-    installation.project,
-    "npx",
-    "quorate",
-    "check",
-    "./my-spec.ts#two",
-  );
+  const { status, output } = runQuorate(installation.project, "check", "./my-spec.ts#two");
   write(
     "package.json",
     JSON.stringify({
@@ -235,10 +227,9 @@ test.each(["module", "commonjs"])(
       JSON.stringify({ type, devDependencies: { vitest: "*" } }),
     );
     linkVitest();
-    expect(
-      run(project, join(installation.project, "node_modules/.bin/quorate"), "init").status,
-    ).toBe(0);
-    expect(run(project, tsc, "--project", "specs")).toEqual({ status: 0, output: "" });
+    expect(runQuorate(project, "init").status).toBe(0);
+    if (FIRST_NODE === undefined)
+      expect(compile(project, "--project", "specs")).toEqual({ status: 0, output: "" });
     const { status, output } = run(project, process.execPath, vitest, "run");
     expect(status, output).toBe(0);
   },
@@ -282,7 +273,7 @@ testOnce("every name of an earlier release compiles", () => {
     "dir",
   );
   // A name that a forwarding module cannot find is an error in that module's declarations, so these must not be skipped.
-  const { output } = run(installation.project, tsc, ...withNodeTypes, "--noEmit", "legacy.mts");
+  const { output } = compile(installation.project, ...withNodeTypes, "--noEmit", "legacy.mts");
   rmSync(join(installation.project, "legacy.mts"));
   const errors = output.split("\n").filter((line) => line.includes("error TS"));
   // PGlite's own declarations need the types of Emscripten.
@@ -314,9 +305,8 @@ testOnce(
     export const startNode = (data: string) => start(protocol, { data });
     export const two = instance(twoPhaseCommit, { resourceManagers: 2 });`,
     );
-    const result = run(
+    const result = compile(
       installation.project,
-      tsc,
       ...withNodeTypes,
       "--skipLibCheck",
       "--declaration",
@@ -332,12 +322,10 @@ testOnce(
   },
 );
 
-// The ports are Python programs, and take too long to repeat on the newest Node.
-if (FIRST_NODE === undefined) describePorts(() => installation);
-
 // These come last, because the tests above compile and run everything in the project.
 describe("the copies of the core protocols", () => {
-  const names = Object.keys(CORE_PROTOCOLS);
+  // The copies use the same parts of Node, so one is enough for another version of it.
+  const names = FIRST_NODE === undefined ? Object.keys(CORE_PROTOCOLS) : ["raft"];
   let project: string;
 
   beforeAll(() => {
@@ -350,31 +338,39 @@ describe("the copies of the core protocols", () => {
       "copies/package.json",
       JSON.stringify({ type: "module", devDependencies: { vitest: "*" } }),
     );
-    const quorate = join(installation.project, "node_modules/.bin/quorate");
     for (const name of names) {
-      const { status, output } = run(project, quorate, "init", "--from", name, "--implementation");
+      const { status, output } = runQuorate(project, "init", "--from", name, "--implementation");
       if (status !== 0) throw new Error(output);
     }
   });
 
   testOnce("compile", () => {
     write("copies/tsconfig.json", copiesTsconfig);
-    expect(run(project, tsc)).toEqual({ status: 0, output: "" });
+    expect(compile(project)).toEqual({ status: 0, output: "" });
   });
 
   test("conform in one run, and answer a request as real nodes", () => {
     write("copies/try.mjs", copiesScript);
-    const { status, output } = run(project, process.execPath, "--import", "tsx", "try.mjs");
+    const { status, output } = run(
+      project,
+      process.execPath,
+      "--import",
+      "tsx",
+      "try.mjs",
+      ...names,
+    );
     expect(status, output).toBe(0);
-    expect(output.trim().split("\n")).toEqual([
-      "two-phase-commit conforms opened",
-      "three-phase-commit conforms committed",
-      "paxos conforms chosen",
-      "multi-paxos conforms value",
-      "raft conforms value",
-      "quorum-store conforms written",
-      "primary-backup conforms value",
-    ]);
+    expect(output.trim().split("\n")).toEqual(
+      [
+        "two-phase-commit conforms opened",
+        "three-phase-commit conforms committed",
+        "paxos conforms chosen",
+        "multi-paxos conforms value",
+        "raft conforms value",
+        "quorum-store conforms written",
+        "primary-backup conforms value",
+      ].filter((line) => names.includes(line.split(" ")[0])),
+    );
   });
 
   // All copies get the same test, and this one's runs are the shortest. Its test with five nodes

@@ -1,12 +1,13 @@
 // Runs the Python ports of docs/ports/, which were written from the protocols' rules alone, and
-// checks their logs with the installed command, as a user would.
-import { execFileSync, spawnSync } from "node:child_process";
+// checks their logs with `quorate conform`. docs.ci.test.ts does so for one port with the packed command.
+import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type CliResult, ENVIRONMENT } from "../checker/cli/spawn-cli.ts";
+import { runCli } from "../checker/cli/run-cli.ts";
+import type { CliResult } from "../checker/cli/spawn-cli.ts";
+import { isLarge } from "../large.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
-import type { Installation } from "./install.ts";
 
 const PORTS_FOLDER = resolve(import.meta.dirname, "../../docs/ports");
 const MAX_LOG_BYTES = 64 * 2 ** 20;
@@ -17,7 +18,7 @@ interface Port {
   readonly constants: object;
   /** Further flags for `quorate conform`. */
   readonly flags?: readonly string[];
-  /** The port's arguments for each run that must conform. */
+  /** The port's arguments for each run that must conform. The long suite takes them all, and CI the first. */
   readonly runs: readonly string[];
   /** What the report of each such run must say, so that the run is known to cover the protocol. */
   readonly coverage: RegExp;
@@ -122,37 +123,27 @@ const PORTS: readonly Port[] = [
 ];
 
 /** Runs the port with these arguments, and returns what `quorate conform` says about its log. */
-const followPort = (installation: Installation, port: Port, args: string): CliResult => {
+const followPort = (port: Port, args: string): Promise<CliResult> => {
   const cwd = temporaryFolder();
   const program = [join(PORTS_FOLDER, port.file), ...args.split(" ")];
   const log = execFileSync("python3", program, { maxBuffer: MAX_LOG_BYTES });
   writeFileSync(join(cwd, "run.ndjson"), log);
-  const command = join(installation.package, "dist/checker/cli/main.js");
   const flags = ["--constants", JSON.stringify(port.constants), ...(port.flags ?? [])];
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [command, "conform", port.spec, "run.ndjson", ...flags],
-    { cwd, env: { ...process.env, ...ENVIRONMENT }, encoding: "utf8" },
-  );
-  return { status: status ?? -1, stdout, stderr };
+  return runCli(cwd, "conform", port.spec, "run.ndjson", ...flags);
 };
 
-/** Declares the tests in the caller's file, so that they share its installation. */
-export const describePorts = (getInstallation: () => Installation): void => {
-  for (const port of PORTS)
-    describe(`the port ${port.file}`, () => {
-      test.each(port.runs)("conforms with %s", (args) => {
-        const { status, stdout } = followPort(getInstallation(), port, args);
-        expect(stdout).toMatch(port.coverage);
-        expect(stdout).toMatch(/^conforms /m);
-        expect(status).toBe(0);
-      });
+describe.each(PORTS)("the port $file", (port) => {
+  test.each(isLarge ? port.runs : port.runs.slice(0, 1))("conforms with %s", async (args) => {
+    const { status, stdout } = await followPort(port, args);
+    expect(stdout).toMatch(port.coverage);
+    expect(stdout).toMatch(/^conforms /m);
+    expect(status).toBe(0);
+  });
 
-      test.each(Object.entries(port.bugs))("diverges with --bug %s", (bug, reason) => {
-        const { status, stdout } = followPort(getInstallation(), port, `--bug ${bug}`);
-        expect(stdout).toMatch(reason);
-        expect(stdout).toMatch(/^diverges /m);
-        expect(status).toBe(1);
-      });
-    });
-};
+  test.each(Object.entries(port.bugs))("diverges with --bug %s", async (bug, reason) => {
+    const { status, stdout } = await followPort(port, `--bug ${bug}`);
+    expect(stdout).toMatch(reason);
+    expect(stdout).toMatch(/^diverges /m);
+    expect(status).toBe(1);
+  });
+});
