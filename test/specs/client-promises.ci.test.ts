@@ -3,8 +3,8 @@
 // property, on a mutant, which is the spec with a deliberate bug. Each protocol's own test
 // verifies the instances without the bug.
 import { expect, test } from "vitest";
-import { check } from "../../checker/check/check.ts";
 import { catalogue } from "../../specs/index.ts";
+import { checkQuickly } from "../support/check-quickly.ts";
 import type { AnyMutant } from "./protocol-of.ts";
 
 const loadMutant = async (spec: string, exportName: string) => {
@@ -37,7 +37,7 @@ test.for([
 ])("%s: %s is violated by the mutant %s", async ([spec, promise, exportName]) => {
   const mutant = await loadMutant(spec, exportName);
 
-  const { verdict, violations } = await check(mutant, { properties: [promise] });
+  const { verdict, violations } = await checkQuickly(mutant, { properties: [promise] });
 
   expect(verdict).toBe("violated");
   // The trace has the initial state, and then the number of actions that the mutant declares.

@@ -15,6 +15,7 @@ import {
   record,
   spec,
 } from "../../specs/language/index.ts";
+import { checkQuickly } from "../support/check-quickly.ts";
 
 // Each client runs its list of operations in order, and `before(op)` lists its earlier ones. A
 // write stores its own id, so all written values differ.
@@ -104,7 +105,9 @@ const threeClients = instance(atomic, { clients: [["write"], ["write"], ["read",
 test.each(["compiled", "reference"] as const)(
   "the %s engine verifies that an atomic register is linearizable",
   async (engine) => {
-    expect(await check(threeClients, { engine })).toMatchObject({
+    // The audit takes most of the time, and is the same for both engines.
+    const search = engine === "compiled" ? check : checkQuickly;
+    expect(await search(threeClients, { engine })).toMatchObject({
       verdict: "verified",
       states: 498,
     });

@@ -4,6 +4,7 @@ import { type EngineOptions, TUNING_OPTION } from "../../../checker/check/engine
 import type { Result } from "../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { EARLY_WASM } from "../engines/compiled/summary.ts";
 import { compareEngines } from "../engines/symbolic/compare.ts";
 
@@ -25,8 +26,12 @@ export const summarize = (result: Result) => {
 /** Checks an instance with every engine, requires that they agree, and returns the result. */
 export const checkWithAllEngines = async (instance: Instance<AnySpec>): Promise<Result> => {
   const reference = await check(instance, { engine: "reference" });
-  for (const options of COMPILED)
-    expect(summarize(await check(instance, options))).toEqual(summarize(reference));
+  for (const options of COMPILED) {
+    // Once the spec has passed its audits with this engine, another tuning need not repeat them.
+    const isAudited = options !== COMPILED[0] && reference.message === undefined;
+    const result = await (isAudited ? checkQuickly : check)(instance, options);
+    expect(summarize(result)).toEqual(summarize(reference));
+  }
   if (isLarge) await compareEngines(instance, { engine: "reference" });
   return reference;
 };

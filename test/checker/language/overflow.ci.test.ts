@@ -23,6 +23,7 @@ import {
   spec,
   unordered,
 } from "../../../specs/language/index.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { checkWithAllEngines, summarize } from "./engines.ts";
 
 const Node = ids("node", 2);
@@ -153,7 +154,7 @@ describe.each(Object.entries(CASES))("%s", (_, testCase) => {
     const result = await checkWithAllEngines(createGrowing(testCase, NO_ROOM, { within }));
     expect(result.verdict, result.message).toBe("verified");
     expect(result.cut.within).toBeGreaterThan(0);
-    const roomy = await check(createGrowing(testCase, SPARE_ROOM, { within }));
+    const roomy = await checkQuickly(createGrowing(testCase, SPARE_ROOM, { within }));
     expect(summarize(result)).toEqual(summarize(roomy));
   });
 
@@ -180,7 +181,7 @@ const { within } = CASES.range;
 test("allow cuts off such a step, too", async () => {
   const options = { allow: (_: State, after: State) => within(after) };
   const result = await checkWithAllEngines(createGrowing(CASES.range, NO_ROOM, options));
-  const roomy = await check(createGrowing(CASES.range, SPARE_ROOM, options));
+  const roomy = await checkQuickly(createGrowing(CASES.range, SPARE_ROOM, options));
   expect(summarize(result)).toEqual(summarize(roomy));
 });
 
@@ -191,7 +192,7 @@ test("the reduction by symmetry gives the same result", async () => {
   );
   const result = await check(tight, { symmetry: true });
   expect(result.verdict, result.message).toBe("verified");
-  expect(summarize(result)).toEqual(summarize(await check(wide, { symmetry: true })));
+  expect(summarize(result)).toEqual(summarize(await checkQuickly(wide, { symmetry: true })));
 });
 
 test("partial order reduction asks for larger types", async () => {

@@ -3,7 +3,6 @@
 // "rx wy|lx" is two transactions, each of which ends with a commit. A statement is a letter and a
 // key: r selects, l selects for update, u updates, w upserts, i inserts and d deletes. The rows x
 // and y start as 0, and z and q do not exist. Transaction n, counted from 1, writes the value n.
-import { check } from "../../../checker/check/check.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import type { CheckOptions } from "../../../checker/result.ts";
 import {
@@ -18,6 +17,7 @@ import {
   program,
   range,
 } from "../../../specs/language/index.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 export const LEVELS = ["readCommitted", "snapshotIsolation", "serializable"] as const;
 export type Level = (typeof LEVELS)[number];
@@ -122,7 +122,9 @@ export const listPartOutcomes = async (
     outcomes.set(JSON.stringify(outcome), outcome);
     return false;
   };
-  const { verdict, message } = await check(buildScript(script, level, { collect }), { engine });
+  const { verdict, message } = await checkQuickly(buildScript(script, level, { collect }), {
+    engine,
+  });
   if (verdict !== "unwitnessed") throw new Error(`${script} at ${level}: ${message ?? verdict}`);
   return [...outcomes.values()];
 };

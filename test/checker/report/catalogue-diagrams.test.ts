@@ -1,11 +1,11 @@
 // The diagrams of some of the catalogue's traces, each of which needs an inference to be readable.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { buildColumns } from "../../../checker/report/page/browser/captions.ts";
 import { listFieldValues } from "../../../checker/report/page/browser/process-state.ts";
 import { buildTraceData, createPageSources } from "../../../checker/report/page/trace-data.ts";
 import { catalogue } from "../../../specs/index.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { isInstance } from "../../support/is-instance.ts";
 
 const loadDiagram = async (target: string, witness?: string) => {
@@ -13,7 +13,7 @@ const loadDiagram = async (target: string, witness?: string) => {
   const instance = Object.values(module)
     .filter(isInstance)
     .find((one) => one.target === target && !one.mutant)!;
-  const result = await check(instance, witness ? { properties: [witness] } : {});
+  const result = await checkQuickly(instance, witness ? { properties: [witness] } : {});
   const [trace] = result.witnessRuns ?? result.violations;
   const model = buildModel(instance, undefined, false);
   const data = buildTraceData(trace, model, createPageSources(instance, process.cwd()));

@@ -1,10 +1,10 @@
 // Paxos Commit: resource managers (RMs) commit or abort together, and no single site holds their
 // votes.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import * as paxosCommit from "../../../specs/commit/paxos-commit.instances.ts";
 import { twoPhaseCommitWithLateVotes } from "../../../specs/commit/paxos-commit-faults.ts";
 import { instance } from "../../../specs/language/index.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { testProtocol } from "../test-protocol.ts";
 
 // Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
@@ -13,11 +13,15 @@ import { testProtocol } from "../test-protocol.ts";
 testProtocol(paxosCommit);
 
 test("one acceptor refines two-phase commit without a filter on its steps", async () => {
-  const { verdict } = await check(paxosCommit.oneAcceptor, { properties: ["twoPhaseCommit"] });
+  const { verdict } = await checkQuickly(paxosCommit.oneAcceptor, {
+    properties: ["twoPhaseCommit"],
+  });
   expect(verdict).toBe("verified");
 });
 
 test("two-phase commit keeps its properties if the TM records late votes", async () => {
-  const { verdict } = await check(instance(twoPhaseCommitWithLateVotes, { resourceManagers: 3 }));
+  const { verdict } = await checkQuickly(
+    instance(twoPhaseCommitWithLateVotes, { resourceManagers: 3 }),
+  );
   expect(verdict).toBe("verified");
 });

@@ -5,7 +5,6 @@
 // `comesBack` lets crashed ones restart. "Presumed" nothing, abort or commit names the variant, by
 // what a coordinator assumes about a transaction that it has no record of.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
 import {
   type CoordinatorStanding,
@@ -17,10 +16,11 @@ import {
 import { PRESUMED } from "../../../specs/commit/two-phase-commit-recovery/variants.ts";
 import { expectGolden } from "../../golden.ts";
 import { isLarge } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 /** Formats the shortest trace that violates the property. */
 const transcript = async (title: string, target: typeof nothingFails, property: string) => {
-  const { verdict, violations } = await check(target, { properties: [property] });
+  const { verdict, violations } = await checkQuickly(target, { properties: [property] });
   expect(verdict).toBe("violated");
   return [title, ...formatTrace(violations[0], target.spec), ""].join("\n");
 };
@@ -57,7 +57,7 @@ const findOutcomes = async (target: ReturnType<typeof situation>) => {
     "someoneCommits",
     "someoneAborts",
   ];
-  const { properties } = await check(target, { properties: names });
+  const { properties } = await checkQuickly(target, { properties: names });
   const [noDeadlock, back, blocked, decided, commit, abort] = names.map(
     (name) => properties[name].verdict === "verified",
   );

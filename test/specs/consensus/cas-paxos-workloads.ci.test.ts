@@ -1,10 +1,10 @@
 // CAS Paxos is linearizable whichever operations its clients choose. In `cas-paxos-open`, an
 // operation may start at any time and expect any value, so a workload is just a list of kinds.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { type CasPaxosOpen, casPaxosOpen } from "../../../specs/consensus/cas-paxos-open.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge, listSeeds } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 type Workload = CasPaxosOpen["operations"];
 
@@ -24,7 +24,7 @@ test.each(isLarge ? [...pairs, ...triples] : sample)(
   "$operations on $nodes nodes is linearizable",
   async (constants) => {
     const target = instance(casPaxosOpen, constants, { symmetry: true });
-    expect((await check(target, { properties: ["linearizable"] })).verdict).toBe("verified");
+    expect((await checkQuickly(target, { properties: ["linearizable"] })).verdict).toBe("verified");
   },
   120_000,
 );

@@ -2,10 +2,10 @@
 // lists with three operations in total, which is one more client and one more operation than the
 // instance `suspicious` has. A run may stop anywhere, so shorter lists are covered too.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { primaryBackup } from "../../../specs/consensus/primary-backup-faults.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge, listSeeds } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 const KINDS = ["write", "read"] as const;
 
@@ -28,6 +28,8 @@ test.for(selected.map((clients) => ({ clients, title: JSON.stringify(clients) })
   "primary-backup is linearizable, and refines the replicated log, for the clients $title",
   async ({ clients }) => {
     const constants = { servers: 3, clients, views: isLarge ? 3 : 2, refines: true };
-    expect(await check(instance(primaryBackup, constants))).toMatchObject({ verdict: "verified" });
+    expect(await checkQuickly(instance(primaryBackup, constants))).toMatchObject({
+      verdict: "verified",
+    });
   },
 );

@@ -1,11 +1,11 @@
 // Raft's variants are stacked on one another. These tests cover the combinations that no instance has.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { lateAppend } from "../../../specs/consensus/raft/raft.instances.ts";
 import { instance } from "../../../specs/consensus/raft/raft-instance.ts";
 import { raft } from "../../../specs/consensus/raft/raft-variants.ts";
 import { mutant } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 const size = { servers: 2, terms: 2, entries: 1, inFlight: 1, crashes: true };
 const short = { terms: 1, entries: 2 };
@@ -23,7 +23,7 @@ test.each(isLarge ? combinations : combinations.slice(0, 1))(
   "the variants %j together have %i states",
   async (options, states, generated) => {
     const properties = ["stateMachineSafety"];
-    const result = await check(instance({ ...size, ...options }), { properties });
+    const result = await checkQuickly(instance({ ...size, ...options }), { properties });
     expect(result).toMatchObject({ verdict: "verified", states, generated });
   },
 );

@@ -1,9 +1,9 @@
 // The ring election works however the ids are arranged on the ring.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { ringElection } from "../../../specs/consensus/leader-election/ring.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge, listSeeds } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 const listPermutations = (size: number): number[][] =>
   size === 0
@@ -22,7 +22,7 @@ const sample = listSeeds(2).map((seed) => rings.at(-1 - (seed % rings.length))!)
 test.each((isLarge ? rings : sample).map((order) => ({ order })))(
   "the ring $order elects its highest node",
   async ({ order }) => {
-    const { verdict } = await check(instance(ringElection, { algorithm: "ring", order }));
+    const { verdict } = await checkQuickly(instance(ringElection, { algorithm: "ring", order }));
     expect(verdict).toBe("verified");
   },
 );

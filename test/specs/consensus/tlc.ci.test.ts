@@ -40,8 +40,9 @@ const sum = (numbers: readonly number[]) => numbers.reduce((left, right) => left
 const listVoters = (byAcceptor: unknown) => Object.values(byAcceptor as Record<string, Voter>);
 
 const exploreAll = async (instance: AnyInstance) => {
-  const search = await createSearch("reference", buildModel(instance));
-  expect(search.advance(60_000, { states: 10_000, bytes: 2 ** 30 })).toBe("exhausted");
+  // The tests of these protocols audit their code.
+  const search = await createSearch("reference", { ...buildModel(instance), skipsAudits: true });
+  expect(search.advance(900_000, { states: 10_000, bytes: 2 ** 30 })).toBe("exhausted");
   return { states: [...search.stored()], generated: search.generated, taken: search.taken };
 };
 

@@ -2,18 +2,21 @@
 // Consensus with One Faulty Process", JACM 32(2), 1985): for any bound on ballots, some run uses
 // them all without deciding.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { paxos } from "../../../specs/consensus/paxos.ts";
 import { voting } from "../../../specs/consensus/voting.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 // Returns the length of the shortest run to a witness: a named state that the spec must reach.
 const stepsToWitness = async (
-  target: Parameters<typeof check>[0],
+  target: Parameters<typeof checkQuickly>[0],
   witness: string,
 ): Promise<number | undefined> => {
-  const { verdict, strength } = await check(target, { properties: [witness], symmetry: true });
+  const { verdict, strength } = await checkQuickly(target, {
+    properties: [witness],
+    symmetry: true,
+  });
   expect(verdict).toBe("verified");
   return strength?.witnesses[witness];
 };

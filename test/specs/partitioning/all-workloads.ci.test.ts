@@ -1,7 +1,6 @@
 // The instances of these specs have rings, moves and queries that were picked by hand. This test
 // checks all small ones in the long suite, and a seeded sample otherwise.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { consistentHashing } from "../../../specs/partitioning/consistent-hashing.ts";
 import { distributedQuery } from "../../../specs/partitioning/distributed-query.ts";
@@ -9,6 +8,7 @@ import { type Fragment, fragmentation } from "../../../specs/partitioning/fragme
 import { fragmentedQuery } from "../../../specs/partitioning/fragmented-query.ts";
 import { type StrategyName, strategies } from "../../../specs/partitioning/join-strategies.ts";
 import { isLarge, listSeeds } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 import type { AnyInstance } from "../protocol-of.ts";
 
@@ -27,7 +27,7 @@ const listSubsets = <T>(values: readonly T[]): T[][] =>
   listSequences([false, true], values.length).map((has) => values.filter((_, i) => has[i]));
 
 const expectVerified = async (target: AnyInstance): Promise<void> => {
-  expect((await check(target)).verdict).toBe("verified");
+  expect((await checkQuickly(target)).verdict).toBe("verified");
 };
 
 /** The nodes on a ring, in clockwise order. Rings that differ only in names are listed once. */

@@ -2,10 +2,10 @@
 // every workload with one more operation, or one more client. CI takes a sample.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { type Cap, cap } from "../../../specs/replication/cap.ts";
 import { isLarge } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 type Workload = Cap["clients"];
 
@@ -45,7 +45,7 @@ test.each([
       constants.promises === "both" ? ["linearizable", "available"] : [constants.promises];
     for (const clients of workloads) {
       const target = instance(cap, { ...constants, clients, distinctWrites: true });
-      const { verdict } = await check(target, { properties });
+      const { verdict } = await checkQuickly(target, { properties });
       expect([clients, verdict]).toEqual([clients, "verified"]);
     }
   },

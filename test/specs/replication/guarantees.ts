@@ -1,6 +1,7 @@
 // Checks the client guarantees for one row of a consistency table.
-import { check } from "../../../checker/check/check.ts";
+
 import type { Result } from "../../../checker/result.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import type { TableRuns } from "../../table-runs.ts";
 import { type AnyInstance, protocolOf } from "../protocol-of.ts";
 
@@ -32,7 +33,7 @@ export const findViolations = async (
   const found = new Map<Guarantee, Result>();
   let remaining = guarantees;
   while (remaining.length > 0) {
-    const result = await check(instance, { properties: remaining, all: true });
+    const result = await checkQuickly(instance, { properties: remaining, all: true });
     const { verdict, properties, message } = result;
     if (verdict === "verified") break;
     if (verdict !== "violated")

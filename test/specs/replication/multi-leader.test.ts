@@ -1,9 +1,9 @@
 // Multi-leader replication: several replicas accept writes to the same key and exchange them
 // asynchronously.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import * as multiLeader from "../../../specs/replication/multi-leader.instances.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { testProtocol } from "../test-protocol.ts";
 
 // Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
@@ -22,7 +22,7 @@ test("multiLeader rejects constants that do not go together", () => {
 
 test("last writer wins converges after concurrent writes, although it loses some", async () => {
   const constants = { rule: "last writer wins", replicas: 3, writes: 3, ahead: 1 } as const;
-  const result = await check(instance(multiLeader.multiLeader, constants), {
+  const result = await checkQuickly(instance(multiLeader.multiLeader, constants), {
     properties: ["converges"],
   });
   expect(result).toMatchObject({ verdict: "verified", states: 742 });

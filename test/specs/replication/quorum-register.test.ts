@@ -1,10 +1,10 @@
 // A replicated register: a write waits until W replicas have stored it, and a read waits until R
 // replicas have responded.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import * as quorumRegister from "../../../specs/replication/quorum-register.instances.ts";
 import { plainQuorumRegister } from "../../../specs/replication/quorum-register.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { testProtocol } from "../test-protocol.ts";
 
 // Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
@@ -15,7 +15,7 @@ testProtocol(quorumRegister);
 test("the plain register is verified, and has the states of its variant with both rounds", async () => {
   const clients = [["write"], ["read", "read"]] as const;
   const plain = instance(plainQuorumRegister, { replicas: 3, write: 3, read: 1, clients });
-  expect(await check(plain)).toMatchObject({
+  expect(await checkQuickly(plain)).toMatchObject({
     verdict: "verified",
     ...quorumRegister.refinedWriteAll.options.expect,
     properties: { linearizableRegister: { verdict: "verified" } },

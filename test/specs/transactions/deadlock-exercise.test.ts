@@ -1,6 +1,5 @@
 // The exercise of three transactions that deadlock over two nodes: the cycle, and each victim that breaks it.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import {
   circle,
@@ -9,6 +8,7 @@ import {
   victim3,
 } from "../../../specs/transactions/deadlock-detection.instances.ts";
 import type { DeadlockDetection } from "../../../specs/transactions/deadlock-detection.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 
 interface Locks {
@@ -25,7 +25,7 @@ const keysOf = (program: string) => [...program.matchAll(/w\((.)\)/g)].map(([, k
 
 /** Returns the wait-for edges of the deadlocked state that the checker finds. */
 const findWaits = async () => {
-  const { violations } = await check(circle);
+  const { violations } = await checkQuickly(circle);
   const { txn, lock } = violations[0].steps.at(-1)!.state as unknown as Locks;
   return Object.entries(txn).map(([waiter, { done }], i) => {
     // A transaction has finished `done` writes, and waits for the key of the next one.
@@ -53,7 +53,9 @@ test("aborting any of the three ends the deadlock, and the manual's page is up t
 
   // Each of these instances aborts a different transaction.
   const victims = [victim1, victim2, victim3];
-  const outcomes = await Promise.all(victims.map(async (victim) => outcomeOf(await check(victim))));
+  const outcomes = await Promise.all(
+    victims.map(async (victim) => outcomeOf(await checkQuickly(victim))),
+  );
   for (const outcome of outcomes)
     expect(outcome).toMatchObject({ verdict: "verified", deadlocksEnd: "verified" });
 

@@ -1,6 +1,6 @@
 // Generates the manual's table of isolation levels and anomalies. The checker decides every entry.
 import { expect, test } from "vitest";
-import { check, getCheckedInstance } from "../../../checker/check/check.ts";
+import { getCheckedInstance } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import {
   ANOMALIES as ALL_ANOMALIES,
@@ -10,6 +10,7 @@ import {
 import { type IsolationLevel, LEVELS } from "../../../specs/histories/isolation.ts";
 import * as levels from "../../../specs/transactions/isolation-levels.instances.ts";
 import { isLarge, seedCount } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { runsOfTable } from "../../table-runs.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 import type { AnyInstance } from "../protocol-of.ts";
@@ -72,7 +73,7 @@ const excluded = Object.keys(ANOMALIES) as Excluded[];
 
 // Check every property at every level. A violated property means that its anomaly is allowed.
 const checkAll = (instance: AnyInstance) =>
-  check(instance, { keepGoing: true, all: true, properties: excluded });
+  checkQuickly(instance, { keepGoing: true, all: true, properties: excluded });
 const results = new Map<IsolationLevel, Result>();
 const instanceByLevel: Record<IsolationLevel, AnyInstance> = { ...levels };
 for (const level of Object.keys(LEVELS) as IsolationLevel[])

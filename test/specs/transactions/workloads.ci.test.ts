@@ -1,7 +1,6 @@
 // The catalogue's instances run programs that we picked. Here the checker picks them. The long suite
 // tries all small workloads, and samples of larger ones. CI tries a sample.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
 import { deadlockDetection } from "../../../specs/transactions/deadlock-detection.ts";
@@ -12,6 +11,7 @@ import { timestampOrdering } from "../../../specs/transactions/timestamp-orderin
 import { twoPhaseLocking } from "../../../specs/transactions/two-phase-locking.ts";
 import type { Workload } from "../../../specs/transactions/workload.ts";
 import { isLarge, seedCount } from "../../large.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import {
   describeSelection,
   listWorkloads,
@@ -137,7 +137,7 @@ for (const { name, kind, create, properties, larger = [] } of CLAIMS)
   describe(name, () => {
     for (const selection of [...SELECTIONS, ...(isLarge ? larger : [])])
       test(`in ${describeSelection(selection)}`, async () => {
-        const result = await check(create(toWorkload(selectWorkloads(kind, selection))), {
+        const result = await checkQuickly(create(toWorkload(selectWorkloads(kind, selection))), {
           properties,
         });
         expect(result.verdict, resultText(result)).toBe("verified");
@@ -146,7 +146,7 @@ for (const { name, kind, create, properties, larger = [] } of CLAIMS)
 
 test("the checker finds write skew among all small workloads, without being given its programs", async () => {
   const workload = toWorkload(listWorkloads(READS_FIRST, { transactions: 2, operations: 2 }));
-  const { violations } = await check(
+  const { violations } = await checkQuickly(
     instance(snapshotIsolationStore, {
       ...workload,
       nodes: 1,

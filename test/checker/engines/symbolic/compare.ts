@@ -4,6 +4,7 @@ import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import type { CheckOptions, Result } from "../../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 import { listSafetyProperties } from "./safety-properties.ts";
 
 /** A small spec would otherwise be decided by the first breadth-first levels, under one order. */
@@ -94,7 +95,9 @@ export const compareIfFinished = async (
       engine: "symbolic",
       [SYMBOLIC_TUNING_OPTION]: { ...tuning[SYMBOLIC_TUNING_OPTION], maxWork: MAX_WORK },
     };
-    const symbolic = await check(instance, symbolicOptions);
+    // Once a spec has passed its audits with this engine, another tuning need not repeat them.
+    const isAudited = tuning !== tunings[0] && explicit.message === undefined;
+    const symbolic = await (isAudited ? checkQuickly : check)(instance, symbolicOptions);
     if (hasGivenUp(symbolic)) return undefined;
     expectSameResult(symbolic, explicit);
   }

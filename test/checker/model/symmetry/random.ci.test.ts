@@ -32,6 +32,7 @@ import {
 import { permuteState } from "../../../../checker/model/symmetry/permute.ts";
 import { getPermutedKey } from "../../../../checker/model/symmetry/permuted-key.ts";
 import { isLarge, seedCount } from "../../../large.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 import { instanceOf, type Plan, plans, plansByKind } from "./random-specs.ts";
 
 const MAX_STATES = 250;
@@ -134,9 +135,11 @@ const compareOrbits = async (plan: Plan) => {
   for (const create of [createCanonicalizer, createGeneralCanonicalizer])
     expect(countRepresentatives(model, states, create)).toBe(orbits);
   const options = { symmetry: true, properties: [] };
-  const unreduced = await check(subject, { properties: [] });
+  const unreduced = await checkQuickly(subject, { properties: [] });
   for (const engine of ["compiled", "reference"] as const) {
-    const { verdict, states, message, strength } = await check(subject, { ...options, engine });
+    // One audit of the spec is enough.
+    const search = engine === "compiled" ? check : checkQuickly;
+    const { verdict, states, message, strength } = await search(subject, { ...options, engine });
     expect({ engine, verdict, states, message, strength }).toEqual({
       engine,
       verdict: "verified",

@@ -35,6 +35,7 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 import { isLarge, seedCount } from "../../../large.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 import { sampleInstances } from "./sample-specs.ts";
 
 const COMMIT_PROPERTIES = [
@@ -110,9 +111,9 @@ describe("the compiled engine counts the same orbits as the reference engine, wh
     const compiled = await check(subject, { symmetry: true, properties });
     expect(compiled.symmetric).toBeDefined();
     expect(summarize(compiled)).toEqual(
-      summarize(await check(subject, { symmetry: true, properties, engine: "reference" })),
+      summarize(await checkQuickly(subject, { symmetry: true, properties, engine: "reference" })),
     );
-    expect(compiled.states).toBeLessThan((await check(subject, { properties })).states);
+    expect(compiled.states).toBeLessThan((await checkQuickly(subject, { properties })).states);
   });
 });
 
@@ -178,7 +179,10 @@ describe("a counterexample found with symmetry is a shortest trace of the origin
         symmetry: true,
         properties: [property],
       });
-      const unreduced = await check(twoPhase.commitsEarly, { engine, properties: [property] });
+      const unreduced = await checkQuickly(twoPhase.commitsEarly, {
+        engine,
+        properties: [property],
+      });
       expect(verdict).toBe(unreduced.verdict);
       expect(violations[0]?.steps.length).toBe(unreduced.violations[0]?.steps.length);
       for (const trace of violations)

@@ -20,6 +20,7 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
@@ -28,7 +29,7 @@ type Target = Instance<AnySpec>;
 /** Searches, and then marks the checkpoint as written by an earlier release. */
 const writeEarlierCheckpoint = async (target: Target, options: CheckOptions = {}) => {
   const checkpoint = options.checkpoint ?? temporaryFolder();
-  await check(target, { ...options, checkpoint });
+  await checkQuickly(target, { ...options, checkpoint });
   const folder = new CheckpointFolder(checkpoint, target.target);
   const stored = folder.read();
   if (stored !== undefined) folder.write(stored, { ...stored.origin, release: "0.0.1" });
@@ -221,7 +222,7 @@ test.for([{}, { compress: true }, { symmetry: true }])(
     // The large size also reaches WebAssembly.
     const resourceManagers = isLarge ? 6 : 3;
     const target = instance(twoPhaseCommit, { resourceManagers });
-    const fresh = await check(target, options);
+    const fresh = await checkQuickly(target, options);
     const [third, half] = [Math.floor(fresh.states / 3), fresh.states >> 1];
     const checkpoint = await writeEarlierCheckpoint(createReversedCommit(resourceManagers), {
       ...options,
@@ -267,7 +268,7 @@ test("an audit keeps its place and its counts when it is rolled back, saved and 
     unauditedStates: search.unauditedStates,
   });
   expect(selectCounts(await check(target, { checkpoint }))).toEqual(
-    selectCounts(await check(target)),
+    selectCounts(await checkQuickly(target)),
   );
 });
 

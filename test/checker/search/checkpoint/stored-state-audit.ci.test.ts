@@ -15,6 +15,7 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 /** It has no digest, so that an edited helper can stand for a correction of the semantics. */
@@ -24,7 +25,7 @@ const writeOldCheckpoint = async (
   uncheckedStates = 0,
 ) => {
   const checkpoint = temporaryFolder();
-  await check(target, { ...options, checkpoint });
+  await checkQuickly(target, { ...options, checkpoint });
   const folder = new CheckpointFolder(checkpoint, target.target);
   folder.write(folder.read()!, { uncheckedStates });
   folder.close();
@@ -65,7 +66,7 @@ test.for([{}, { compress: true }, { symmetry: true }])(
   "an unchanged spec resumes to the counts of a fresh search with %j",
   async (options) => {
     const target = instance(twoPhaseCommit, { resourceManagers: isLarge ? 6 : 5 });
-    const { states, generated, depth, actions } = await check(target, options);
+    const { states, generated, depth, actions } = await checkQuickly(target, options);
     const checkpoint = await writeOldCheckpoint(target, { ...options, states: states >> 1 });
     const result = await check(target, { ...options, checkpoint });
     expect(result).toMatchObject({ verdict: "verified", states, generated, depth, actions });
@@ -125,7 +126,7 @@ test.for([
   ],
 ] as const)("the search restarts if a stored state %s", async ([, before, after]) => {
   const checkpoint = await writeOldCheckpoint(createGrid(before));
-  const { verdict, states, depth } = await check(createGrid(after));
+  const { verdict, states, depth } = await checkQuickly(createGrid(after));
   expect(await check(createGrid(after), { checkpoint })).toMatchObject({
     verdict,
     states,
