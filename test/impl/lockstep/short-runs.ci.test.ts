@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
 import { isLarge } from "../../large.ts";
 import { lockstepCases } from "./protocols/cases.ts";
+import { sloppyQuorumCase } from "./protocols/sloppy-quorum.ts";
 import { expectConformingRun, listAllSizes, listMixedRuns } from "./runs.ts";
 
 test.each(lockstepCases)(
@@ -28,3 +29,8 @@ test.each(lockstepCases)(
     expect(conformingSubjects).toBeGreaterThan(0);
   },
 );
+
+test("sloppy-quorum conforms when a single node runs both phases of a write in one step", () => {
+  const setup = sloppyQuorumCase.plan.setups["two data centres"](1);
+  expectConformingRun(runSetup(setup, { seed: 11, swarm: 11 }), "swarm run 11");
+});
