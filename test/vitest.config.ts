@@ -101,7 +101,12 @@ const selectTests = (pattern: string): string[] => {
   return speed === "slow" && !pattern.endsWith(".ci.test.ts") ? [] : [pattern];
 };
 
-// Two workers, because CI has two cores.
+/** The tests that only compute come last, with a worker for each of CI's two cores. */
+const COMPUTING = { maxWorkers: 2, sequence: { groupOrder: speed === "slow" ? 1 : 0 } };
+
+/** The other slow tests often wait for timers, servers and processes, which would leave a core idle. */
+const WAITING = { maxWorkers: speed === "slow" ? 3 : 2 };
+
 export default defineConfig({
   plugins: [boundImports],
   test: {
@@ -131,7 +136,7 @@ export default defineConfig({
           ],
           isolate: false,
           restoreMocks: true,
-          maxWorkers: 2,
+          ...COMPUTING,
         },
       },
       ...GROUPS.map(({ name, patterns, setupFiles }) => ({
@@ -143,7 +148,7 @@ export default defineConfig({
           setupFiles: [...setupFiles, "test/restore.setup.ts"],
           // Large tests take much longer than starting a process, and may fill its memory.
           isolate: isLarge,
-          maxWorkers: 2,
+          ...WAITING,
         },
       })),
       {
@@ -152,7 +157,7 @@ export default defineConfig({
           name: "isolated",
           include: isolated.flatMap(selectTests),
           exclude: [...runtimeTests, ...otherTiers],
-          maxWorkers: 2,
+          ...WAITING,
         },
       },
       {
@@ -162,7 +167,7 @@ export default defineConfig({
           include: runtimeTests,
           isolate: false,
           restoreMocks: true,
-          maxWorkers: 2,
+          ...WAITING,
         },
       },
       {
@@ -172,7 +177,7 @@ export default defineConfig({
           include: selectTests(`${VIRTUAL_FOLDER}/**`),
           exclude: otherTiers,
           setupFiles: [`${VIRTUAL_FOLDER}/virtual.setup.ts`],
-          maxWorkers: 2,
+          ...WAITING,
         },
       },
     ],
