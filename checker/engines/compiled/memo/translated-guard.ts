@@ -2,7 +2,7 @@
 // decision tree for its effect alone. The paths of guard and effect then no longer multiply.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { mix } from "../../../model/audit/novelty.ts";
-import type { Model, ModelAction } from "../../../model/definition/model.ts";
+import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { DETERMINISM_ADVICE } from "../../../model/semantics/determinism.ts";
 import { formatStep, isActionEnabled } from "../../../model/semantics/step.ts";
 import { CURRENT } from "../state/encoding/words.ts";
@@ -36,6 +36,8 @@ export class TranslatedGuard {
   readonly #translation: Translation;
   /** Hashes of the guard's own paths. Those of the memo include the effect's reads. */
   readonly #paths = new Set<number>();
+  /** The same for each instance separately. */
+  readonly #pathsByArguments = new Map<Arguments, Set<number>>();
 
   constructor(
     shared: Translations,
@@ -57,10 +59,15 @@ export class TranslatedGuard {
   }
 
   /** Call this after each traced run of the guard, with the reads so far. */
-  noteRun(reads: readonly BitAccess[]): void {
+  noteRun(args: Arguments, reads: readonly BitAccess[]): void {
     if (!this.#translation.isPending) return;
     let hash = 0;
     for (const { word, mask, value } of reads) hash = mix(mix(hash, word ^ mask), value);
+    const own = this.#pathsByArguments.get(args) ?? new Set();
+    this.#pathsByArguments.set(args, own);
+    if (own.has(hash)) return;
+    own.add(hash);
+    this.#translation.addInstancePath();
     if (this.#paths.has(hash)) return;
     this.#paths.add(hash);
     this.#translation.addPath(reads);

@@ -68,6 +68,8 @@ export class Translation {
   /** The number of paths at which to try next. */
   #nextAttempt: number;
   #paths = 0;
+  /** For a guard: the paths of all its instances, even those that read the same values. */
+  #instancePaths = 0;
   #unknownPaths = 0;
   #newEdges = 0;
 
@@ -91,13 +93,20 @@ export class Translation {
       this.#nextAttempt = Number.POSITIVE_INFINITY;
   }
 
+  addInstancePath(): void {
+    this.#instancePaths++;
+  }
+
   /** `isLastChance` is true if the function is about to lose its memo. */
   attemptIfDue<T extends object>(
     isLastChance: boolean,
     translate: (translator: Translator, budget: Budget) => T | Refusal,
   ): T | undefined {
     const { translator, maxSearchBytes } = this.#shared;
-    const paths = isLastChance ? RETRY_FACTOR * this.#paths : this.#paths;
+    // A guard with many instances can lose its memo while it has few distinct paths.
+    const paths = isLastChance
+      ? Math.max(RETRY_FACTOR * this.#paths, this.#instancePaths)
+      : this.#paths;
     if (paths < this.#nextAttempt) return undefined;
     const maxWork = Math.min(MAX_WORK, Math.max(MIN_WORK, paths * WORK_PER_PATH));
     const maxBytes = Math.min(MAX_BYTES, maxSearchBytes * MEMORY_SHARE);
