@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { analyzeImports } from "./analyze-imports.ts";
+import { findFileCycles } from "./file-cycles.ts";
 import { findFolderCycles } from "./folder-cycles.ts";
 import { importRules } from "./import-rules.ts";
 import { ROOT } from "./project-files.ts";
@@ -15,6 +16,17 @@ test("every import follows the rules", async () => {
   // An analysis that found no modules would find no violations either.
   expect(modules).toBeGreaterThan(20);
   expect(violations).toEqual([]);
+});
+
+test("files have no cycles", async () => {
+  expect(findFileCycles((await project).imports)).toEqual([]);
+});
+
+test("a cycle of files is found, but two ways to one file are none", () => {
+  const toImports = (...pairs: string[]) => pairs.map(([from, to]) => ({ from, to }));
+  expect(findFileCycles(toImports("ab", "ac", "bd", "cd"))).toEqual([]);
+  expect(findFileCycles(toImports("ab", "bc", "cd", "db"))).toEqual([["b", "c", "d"]]);
+  expect(findFileCycles(toImports("aa"))).toEqual([["a"]]);
 });
 
 test("folders have no cycles", async () => {
@@ -58,7 +70,6 @@ const forbiddenImports: Record<string, [from: string, to: string, text?: string]
   "the-core-needs-only-immer-and-watr": ["checker/model/model.ts", "commander"],
   "what-runs-is-a-dependency": ["checker/report/report.ts", "vitest"],
   "every-import-resolves": ["checker/check/check.ts", "./nowhere.ts"],
-  "no-cycles": ["checker/check/check.ts", "checker/check/check.ts"],
 };
 
 describe("in a project with one import", () => {

@@ -94,5 +94,4 @@ export const importRules: IForbiddenRuleType[] = [
     },
   ),
   forbid("every-import-resolves", {}, { couldNotResolve: true }),
-  forbid("no-cycles", {}, { circular: true }),
 ];
