@@ -16,6 +16,8 @@ import { shouldVerify } from "./memo-limits.ts";
 import type { Budget, Refusal, Translator, TranslatorFactory } from "./translator.ts";
 
 const DEFAULT_FROM_PATHS = 1_024;
+/** A longer path counts as several. It costs more, and more are likely to follow. */
+const READS_PER_PATH = 6;
 const WORK_PER_PATH = 1_000;
 const MIN_WORK = DEFAULT_FROM_PATHS * WORK_PER_PATH;
 /** This takes a few seconds. */
@@ -87,7 +89,7 @@ export class Translation {
   /** Counts a new path of the function. One that reads slots or queues rules out a translation. */
   addPath(reads: readonly BitRead[]): void {
     if (!this.isPending) return;
-    this.#paths++;
+    this.#paths += Math.max(1, reads.length / READS_PER_PATH);
     const { translator } = this.#shared;
     if (!reads.every(({ word, mask }) => translator.canRead(word, mask)))
       this.#nextAttempt = Number.POSITIVE_INFINITY;
