@@ -119,6 +119,8 @@ const MISTAKES = [
   "s.node[s.node[N].boss].isUp",
   "(B ? true : I - 1)",
   "s.node[N].boss === Node.values[1]",
+  "N !== Node.values[0]",
+  "s.node[Node.values[2]].isUp",
 ];
 
 class SourceGenerator {

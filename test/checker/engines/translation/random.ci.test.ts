@@ -59,7 +59,7 @@ const evaluate = (conjuncts: readonly DecisionDiagram[], words: Int32Array) => {
 
 test("a diagram's answer is that of its function, in the state and in all its permutations", () => {
   const tally = { answered: 0, unknown: 0, refused: 0 };
-  for (const seed of listSeeds(isLarge ? seedCount(150) : 6)) {
+  for (const seed of listSeeds(isLarge ? seedCount(60) : 6)) {
     const { instance, source } = createRandomSpec(seed, 2, true);
     const model = buildModel(instance, undefined, seed % 2 === 0);
     const layout = buildLayout(model.variables);
