@@ -30,6 +30,8 @@ import { listTranslated, TRANSLATED, TRANSLATED_IN_WASM } from "./translated-sea
 const BUDGET = { maxWork: 1_000_000, maxBytes: 2 ** 27 };
 const STATES_PER_SPEC = 20;
 const MIN_STATES = 25;
+/** The reference engine takes most of the time of these tests. */
+const MAX_STATES = isLarge ? 1_000 : 100;
 
 /** Returns any state that the types allow. */
 const pickState = (random: Random) => {
@@ -128,14 +130,14 @@ const toComparable = (model: Model, summary: ReturnType<typeof summarizeSearch>)
   };
 };
 
-/** Tries seeds until the guards allow enough steps. */
+/** Tries seeds until the guards allow enough steps, but not too many. */
 const createCase = (n: number, symmetry: boolean) => {
   for (let attempt = 0; ; attempt++) {
     const { instance, source } = createRandomSpec(1_000 * n + 2 * attempt + Number(symmetry), 2);
     // A violation ends the search early, so every second spec has only its witness.
     const model = buildModel(instance, n % 2 === 0 ? ["witness"] : undefined, symmetry);
-    const summary = runReference(model);
-    if ("states" in summary && summary.states >= MIN_STATES)
+    const summary = runReference(model, { ...UNLIMITED, states: MAX_STATES });
+    if ("states" in summary && summary.states >= MIN_STATES && summary.status !== "states")
       return { model, source, expected: toComparable(model, summary) };
   }
 };
