@@ -143,7 +143,7 @@ export const kernelSource = (
   const record = (action, args) => recorder(action, args);
   const stepViolated = (step) => listener.stepViolated(step, head, ordinal);
   const outsideViolated = (invariant) => listener.outsideViolated(invariant, head, ordinal);
-  ${tableSource(layout, { isIndexed, isSymmetric, isShared, isCompressed, recentCacheFrom })}
+  ${tableSource(layout, { isIndexed, isSymmetric, isCompressed, recentCacheFrom })}
   ${actions.join("\n")}
   /** Receives the steps that recoverStep cuts off, while forEachStep runs. */
   let onCutStep;

@@ -111,8 +111,6 @@ export interface TableConfig {
   /** Whether inserting a known state must return its index, as liveness checking needs. */
   readonly isIndexed: boolean;
   readonly isSymmetric: boolean;
-  /** Whether several threads use the table. */
-  readonly isShared: boolean;
   readonly isCompressed: boolean;
   /** The number of stored states beyond which the cache of recent states is used. */
   readonly recentCacheFrom: number;

@@ -19,7 +19,6 @@ const createTable = (words: number, isIndexed: boolean) => {
   const options = {
     isIndexed,
     isSymmetric: false,
-    isShared: false,
     isCompressed: false,
     recentCacheFrom: 2 ** 30,
   };
