@@ -101,7 +101,7 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   },
   "three-phase-commit": {
     description:
-      "atomic commit that never blocks after a crash, but is unsafe under network partitions",
+      "atomic commit that a crashed coordinator cannot block, but that is unsafe under network partitions",
     load: async () =>
       (await import("../commit/three-phase-commit/three-phase-commit.ts")).threePhaseCommit,
   },

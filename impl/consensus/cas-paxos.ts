@@ -24,7 +24,9 @@ export type Ballot = z.infer<typeof ballot>;
 
 export const casPaxosSchema = schema({
   config: {
-    retry: interval(150, 300),
+    retry: interval(150, 300).describe(
+      "milliseconds before a proposer first retries with a higher ballot",
+    ),
     maxValue: natural
       .min(1)
       .max(MAX_VALUE_LENGTH)
