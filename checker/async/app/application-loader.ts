@@ -15,7 +15,7 @@ import { loadAddon } from "./native-addons.ts";
 import { traceQueuedQueries } from "./queued-queries.ts";
 import { getSourceFile, type SourceFile } from "./source-file.ts";
 
-/** What the loader of an application and that of the shared packages have in common. */
+/** The common base of an application's loader and the loader of the shared packages. */
 abstract class SandboxLoader extends ModuleLoader {
   protected findSubstitute(file: SourceFile): Substitute | undefined {
     if (file.path.endsWith(".node")) return () => loadAddon(file.path);

@@ -20,7 +20,7 @@ export interface CommonJsModule {
   require(name: string): unknown;
 }
 
-/** What CommonJS needs from its loader. */
+/** The services that CommonJS needs from its loader. */
 export interface CommonJsHost {
   /** By the name of a package, or by path. */
   readonly standIns: ReadonlyMap<string, unknown>;

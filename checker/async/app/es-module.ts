@@ -10,7 +10,7 @@ type Getter = () => unknown;
 const createNamespace = (): Namespace =>
   Object.create(null, { [Symbol.toStringTag]: { value: "Module" } });
 
-/** What `import` makes of CommonJS, JSON, a built-in module or a stand-in. */
+/** A CommonJS module, JSON file, built-in module or stand-in, as `import` sees it. */
 export class ForeignModule {
   readonly namespace = createNamespace();
   /** The modules that pass its names on with `export *`. Those are known only once it has run. */
@@ -30,7 +30,7 @@ export class ForeignModule {
 
 export type ImportedModule = EsModule | ForeignModule;
 
-/** What an ES module needs from its loader. */
+/** The code and services that an ES module needs from its loader. */
 export interface EsModuleSource {
   readonly path: string;
   readonly code: ModuleInterface;

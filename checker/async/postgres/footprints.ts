@@ -21,7 +21,7 @@ export interface Footprint {
   readonly usesTime: boolean;
 }
 
-/** What the steps of an open transaction have done so far. */
+/** The effects that the steps of an open transaction have had so far. */
 interface Transaction {
   readonly locked: Set<string>;
   readonly written: Set<string>;

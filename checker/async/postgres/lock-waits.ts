@@ -1,5 +1,5 @@
-// What can happen to a statement of one run while it waits for a lock, besides getting the lock: it
-// can be the victim of a deadlock, or time out.
+// Handles the statements of one run that wait for a lock. Besides getting the lock, such a
+// statement can be the victim of a deadlock, or time out.
 
 import { quoteSql } from "../report/step-text.ts";
 import type { Actor } from "../run/actor.ts";

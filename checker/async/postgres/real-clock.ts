@@ -7,7 +7,7 @@ import { type Definitions, listWords } from "./definitions.ts";
 import { listQuotedClockKeywords, quoteLiteral } from "./sql-text.ts";
 
 export interface RealClockUse {
-  /** What reads the clock, such as `'today'`. */
+  /** The SQL that reads the clock, such as `'today'`. */
   readonly source: string;
   /** Such as "the function public.expire". */
   readonly place: string;

@@ -1,5 +1,5 @@
-// What the applications did in all the runs of a search: how they answered, and what they changed.
-// A verdict prints it, and is not `verified` if the requests had no effect.
+// Records how the applications answered and what they changed, in all the runs of a search.
+// A verdict prints this record, and is not `verified` if the requests had no effect.
 
 import type { RequestSummary } from "../result.ts";
 import { FailedRequests } from "./failed-requests.ts";

@@ -1,7 +1,7 @@
 // Warns of requests that succeed in no schedule, as with a wrong path or a missing token. A refusal
 // that the scenario is about, such as that of a wrong password, gets no warning.
 
-/** What one request got, over all schedules. */
+/** The outcomes of one request, over all schedules. */
 export class RequestRecord {
   hasSucceeded = false;
   /** Whether the scenario has looked at the status of a refusal, and so presumably expects it. */

@@ -1,9 +1,9 @@
-// What an actor has observed so far. If actors share no memory, this determines its state.
+// An actor's observations so far. If actors share no memory, these determine its state.
 
 /** A node in a trie of observations that all runs of a search share. Equal histories are `===`. */
 export class History {
   readonly id: number;
-  /** What the actor did in the step that ended here, the first time that a run got here. */
+  /** The actor's actions in the step that ended here, the first time that a run got here. */
   reaction: string | undefined;
   private children: Map<string, History> | undefined;
 

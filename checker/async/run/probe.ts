@@ -90,7 +90,7 @@ export class Probe {
       message.connection !== undefined && (message.to === actor.name || ++this.#reads === 1);
     if (!isQuiet) this.markActive();
     this.#dependsOnOthers ||= !isQuiet || (message.to !== actor.name && !message.isPing);
-    // What the job has read may be stale when it arrives, as in the refresh of a cache.
+    // The data that the job has read may be stale when it arrives, as in the refresh of a cache.
     const canHold =
       isQuiet && message.to === actor.name && this.#dependsOnOthers && choices.length > 1;
     if (

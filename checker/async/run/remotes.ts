@@ -38,7 +38,7 @@ interface Reference {
 /** A function for each method, and an object of more hooks for each nested object. */
 type Hooks = Readonly<Record<string, unknown>>;
 
-/** What the language, test runners and libraries look for on any object. */
+/** The members that the language, test runners and libraries look for on any object. */
 const PROBES = /^(then|toJSON|inspect|asymmetricMatch|nodeType|length|_.*|\$\$.*|@@.*)$/;
 
 export class Remotes {

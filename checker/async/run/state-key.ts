@@ -63,7 +63,7 @@ export const refreshHistories = (simulation: Simulation, histories: History): vo
   for (const actor of simulation.actors.values()) {
     const state = describeState(simulation, actor);
     if (state !== undefined) mergeHistory(actor, state, histories);
-    // What it does from here on may depend on what the scenario has done to it.
+    // The actor's behavior from here on may depend on what the scenario has done to it.
     else if (actor !== simulation.test) actor.observe(`scenario ${simulation.test.history?.id}`);
   }
 };

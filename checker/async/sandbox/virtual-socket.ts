@@ -39,7 +39,7 @@ export const readConnectOptions = (given: unknown[]): ConnectOptions => {
   return { port: first, host: typeof second === "string" ? second : undefined, onConnect };
 };
 
-/** What is written to the socket goes to `peer`. Push what it should read. */
+/** Data written to the socket goes to `peer`. Use `push` to give the socket data to read. */
 export const makeVirtual = (socket: Socket, host: Host, peer: Peer): Socket => {
   let idleTimer: VirtualTimer | undefined;
   return Object.assign(socket, {

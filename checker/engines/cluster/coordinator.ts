@@ -4,7 +4,7 @@
 // queried with DuckDB (store.ts, database.ts).
 //
 // Take two counters that start at 0 and are incremented separately, with states written as (a, b).
-// Suppose that a batch holds one state. A real one holds up to about 130,000.
+// Suppose that a batch holds one state. Real ones aim at about 130,000, or fewer large states.
 //
 // 1. The coordinator writes a plan into the folder, which tells the workers which spec to load
 //    (plan.ts). It then writes the initial state (0, 0). From there on, cluster-search.ts goes
@@ -14,15 +14,15 @@
 // 2. Expand. depth-index.ts divides the depth into batches, and each becomes a job. A worker runs
 //    the compiled engine on its batch (expander.ts, in the thread of expander-thread.ts), checks
 //    the properties, and writes the successors to a new file. Each gets an id, which consists of
-//    the batch's number and its own position:
+//    the batch's number and its position among that batch's successors:
 //
 //        batch 0, from (1, 0):   (2, 0) with id 0.0   (1, 1) with id 0.1
 //        batch 1, from (0, 1):   (1, 1) with id 1.0   (0, 2) with id 1.1
 //
 // 3. Merge. Neither worker knows that the other has found (1, 1) too. But each state is filed under
 //    a bucket by its hash, and a merge job takes a range of buckets, so equal states meet in one
-//    job. It keeps the copy with the lowest id, and drops the states of earlier depths. Depth 3 is
-//    then (2, 0), (1, 1) and (0, 2), in the same order as on one machine.
+//    job. It keeps the copy with the lowest id, and drops any successor that an earlier depth has
+//    already. Depth 3 is then (2, 0), (1, 1) and (0, 2), in the same order as on one machine.
 //
 // 4. The search ends when a depth is empty or has a violation. Each state is stored with the id of
 //    its parent, so the coordinator reads a trace back through the depths.

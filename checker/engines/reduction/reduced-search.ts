@@ -22,13 +22,18 @@
 //
 // 3. Now add the invariant `s.b - s.a < 2`. It fails only in (0, 2), which that search skips. So an
 //    invariant counts as one more transition, a "goal", which is enabled where the invariant fails.
-//    `incA` interferes with the goal, by changing the 0 that it needs. Only `incB` can enable the
-//    goal, so that joins the set too, which then saves nothing. The set that starts with `incB`
-//    stays small, so the search takes `incB` twice, and finds the violation.
+//    This goal needs a = 0 and b = 2. The search tries to start a set with each step of (0, 0), and
+//    uses the set with the fewest enabled steps:
+//    - `incA` overwrites a = 0, which the goal needs, so the goal joins its set. A disabled member
+//      brings in the transitions that can enable it, here `incB`. This set has both steps.
+//    - `incB` overwrites b = 0, which the goal does not need. This set has only `incB`.
+//    The same holds in (0, 1), so the search takes `incB` twice, and finds the violation.
 //
-// Bounds, step properties and refinements look at every step of a run. A step that they can observe
-// (visibility.ts) is never taken alone, ahead of others. If the proof fails, for example because it
-// needs too many runs, the search takes every step.
+// stubborn-sets.ts also makes sure that a cycle of steps cannot postpone another step forever.
+//
+// Bounds (`within` and `allow`), step properties and refinements look at every step of a run. If
+// the search takes a step that they can observe (visibility.ts), it takes all steps of that state.
+// If the proof fails, for example because it needs too many runs, the search takes every step.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
@@ -70,7 +75,8 @@ export class ReducedStepper extends Stepper {
     this.#differential = new DifferentialCheck(model, this.layout);
     this.#compareInterval = tuning.comparedStates;
     this.kernel.setStepFunctions(() => this.#takeSteps());
-    // A premise may hold only in a skipped state, so none is reported as never having held.
+    // The premise of an `implies` may hold only in a skipped state, so none is reported as never
+    // having held.
     this.kernel.premisesHeld.fill(1);
   }
 

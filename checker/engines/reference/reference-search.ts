@@ -57,9 +57,7 @@ import { CoverageTally } from "./coverage-tally.ts";
 /** Creates a search of the model by the reference engine. */
 export const createReferenceSearch = (model: Model): Search => new ReferenceSearch(model);
 
-/**
- * Whether a step is run twice to detect nondeterminism. The compiled engine samples the same steps.
- */
+/** Whether a step is run twice to detect nondeterminism. */
 const isSampled = (generated: number): boolean => generated <= 10_000 || generated % 4_096 === 0;
 
 /** Where the generator paused: after a step, or before it stores a new state. */
@@ -84,9 +82,10 @@ class ReferenceSearch implements Search {
   private readonly model: Model;
   private readonly evaluator: PropertyEvaluator;
   private readonly tally: CoverageTally;
+  /** Looks for silent mistakes in the spec, such as `if (s.leader)` where an id can be 0. */
   private readonly audit: SpecAudit;
   private readonly novelty: StateNovelty;
-  /** The states that were unlike all earlier ones. The audit examines their steps. */
+  /** The states with something new, such as a field's value. The audit examines their steps. */
   private readonly novelStates = new WeakSet<PlainState>();
   private readonly visited = new VisitedStates<PlainState>();
   private readonly findingsByProperty = new Map<string, Finding>();
@@ -123,7 +122,7 @@ class ReferenceSearch implements Search {
     this.work = this.search();
   }
 
-  /** Returns the key that identifies a state. With symmetry, all states of an orbit share one. */
+  /** Returns the key that identifies a state. Symmetric states (an orbit) share one. */
   private key(state: PlainState): string {
     return this.orbits?.key(state) ?? getStateKey(this.model.variables, state);
   }

@@ -22,7 +22,7 @@ import type { StateSpace } from "./state-space.ts";
 const MAX_SAMPLES = 32;
 const MAX_SAMPLED_STEPS = 200;
 
-/** What the reference engine does in one state. */
+/** The result of expanding one state with the reference engine. */
 interface Expansion {
   readonly attempts: AttemptedStep[];
   /** The actions with a step that leaves the types, which is not among the attempts. */

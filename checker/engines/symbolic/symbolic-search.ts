@@ -18,9 +18,9 @@
 //    separately, and the 40 results are combined.
 //
 // 3. Two searches take turns, and each applies the learned steps to a whole set at once.
-//    - Saturation (state-space.ts) repeats the steps of the last bits until they add nothing, and
-//      works its way up to the first. It soon has all 2^40 states, as a diagram of 40 nodes. But it
-//      does not know how far from the initial state any of them is.
+//    - Saturation (state-space.ts) toggles the last lamp until that adds no states, then the last
+//      two, and so on up to the first. It soon has all 2^40 states, as a diagram with one node for
+//      each lamp that can be on. But it does not know how far from the initial state any state is.
 //    - The breadth-first search (breadth-first.ts) finds the states with one lamp on, then those
 //      with two, and so on. It is usually far slower, so it gets a small share of the work. But it
 //      checks each level, so it finds a shallow violation early, and its levels give shortest
@@ -28,12 +28,12 @@
 //
 // 4. Once saturation has ended, the properties are checked on all states at once
 //    (property-inspector.ts). If they hold, the breadth-first search need not finish. Here
-//    `someOff` fails where all lamps are on, so that search goes on to depth 41, and walks back for
-//    the trace.
+//    `someOff` fails where all lamps are on, so that search goes on for 40 steps, to depth 41, and
+//    walks back for the trace.
 //
 // 5. States and steps are counted from the diagrams (step-counts.ts). The spec's functions are
-//    audited (audit-paths.ts), and a few states are compared with the reference engine
-//    (cross-check.ts).
+//    audited for silent mistakes, such as `if (s.leader)` where an id can be 0 (audit-paths.ts). A
+//    few states are compared with the reference engine (cross-check.ts).
 //
 // The size of a diagram depends on the order of the bits, so if saturation is slow, other orders
 // are tried (variable-order.ts). deadlocks.ts and overflows.ts handle clocks, and steps whose

@@ -3,28 +3,33 @@
 //
 //     (s, { n }) => s.node[n].isUp && Node.count((m) => s.node[m].term === s.node[n].term) >= 3
 //
-// A memo needs a path for each of the 1,024 combinations of terms, and again for each `n`. Yet after
-// reading three terms, all that matters is how many were equal. A diagram shares such nodes.
+// The compiled engine's *memo* of a guard is a tree, with a *path* for each combination of values
+// that the guard reads. Here that is 1,024 combinations of terms, and again for each `n`. Yet once
+// the term of `n` is known, all that matters about the other terms so far is how many were equal to
+// it. A diagram is a tree in which equal subtrees are shared, so it stays small.
 //
 // 1. The symbolic engine's check (symbolic/source/) confirms that the guard and its helpers have no
 //    side effects. It may then run any number of times, also in states that are not reachable.
 //
 // 2. rewrite-merges.ts copies the guard's source, once for each operand of its `&&`. A search can
-//    then stop at `isUp`, as JavaScript does.
+//    then stop at `isUp`, as JavaScript does. In the copies, it wraps operands such as
+//    `Node.count(...)` in calls to merging-runtime.ts, which merges paths that give the same value.
 //
 // 3. The symbolic engine's explorer (symbolic/learning/) runs each copy for each `n`, as ordinary
-//    JavaScript, once for every path. merging-runtime.ts keeps the paths few: the 16 paths of one
-//    comparison of terms become two, for true and false, before the next comparison starts. The
-//    result is a diagram over the bits of the state, in the order that columns.ts gives them.
+//    JavaScript, once for every path. Its `count` (quantifiers.ts there) explores each comparison
+//    of two terms separately, in at most 16 paths, and adds up the answers. Only one path for each
+//    total goes on to `>= 3`. The result is a diagram over the bits of the state, in the order that
+//    columns.ts gives them.
 //
-// 4. With symmetry reduction, diagram-symmetry.ts compares the diagrams for different nodes. That
-//    proves the guard symmetric in all states.
+// 4. With symmetry reduction, diagram-symmetry.ts compares the diagrams for different values of
+//    `n`. That proves the guard symmetric in all states.
 //
 // 5. pack-diagram.ts converts each diagram to the form in which the search walks it.
 //
 // A diagram answers true, false or "unknown". It is unknown wherever the function throws, returns
-// something else, tests the truth of what may be an id, or is not symmetric. There the search uses
-// its memo as before, so it reports those mistakes only in reachable states, and in the same words.
+// something else, or is not symmetric. It is also unknown where the function tests the truth of a 0
+// that may be an id, as `if (s.leader)` does for the first node. There the search uses its memo as
+// before, so it reports those mistakes only in reachable states, and in the same words.
 // compiled/memo/translation.ts decides when to translate, and cross-checks the answers.
 import { listIdDomains } from "../../model/audit/id-types.ts";
 import {
@@ -64,7 +69,8 @@ export const createTranslator = (model: Model, layout: Layout): Translator => {
     budget: Budget,
     translate: (workspace: Workspace) => T | undefined,
   ): T | Refusal => {
-    // The check for comparisons by identity must see every call.
+    // An action with `rivals` is checked for comparing objects by identity, and that check must
+    // see every call.
     if (model.actions.some(({ rivals }) => rivals !== undefined)) return "unsupported";
     try {
       const check = (sideEffects ??= new SideEffectCheck());

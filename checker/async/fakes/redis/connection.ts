@@ -10,7 +10,7 @@ import { ARITIES, type Listener, type RedisServer, SCRIPT_COMMANDS, type Words }
 /** The remote object. It has a method for each command, so that traces show `redis.get("key")`. */
 type Endpoint = Readonly<Record<string, (...args: unknown[]) => Promise<Reply>>>;
 
-/** What differs between the client libraries. */
+/** The behavior that differs between the client libraries. */
 export interface ClientTraits {
   readonly resends: boolean;
   readonly createReplyError: (message: string) => Error;

@@ -4,7 +4,7 @@
 import type { World } from "../../world.ts";
 import { refuse } from "./connection.ts";
 
-/** What libraries read to find out which kind of object they have. The real clients lack them. */
+/** Libraries read these members to tell which kind of object they have. Real clients lack them. */
 const PROBES =
   /^(then|toJSON|inspect|asymmetricMatch|nodeType|nodes|masters|slots|client|redis|v4|is[A-Z].*|[_$@].*)$/;
 

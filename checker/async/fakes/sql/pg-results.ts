@@ -27,7 +27,7 @@ export interface Query {
   readonly findParser: (typeId: number) => TypeParser | undefined;
 }
 
-/** What crosses the network. As in PostgreSQL's protocol, every value is text. */
+/** A result as it crosses the network. As in PostgreSQL's protocol, every value is text. */
 export interface RawResult {
   readonly rows: (string | null)[][];
   readonly command: string;

@@ -31,7 +31,7 @@ export class Stopwatch {
 /** Direct runs are too frequent to time them all, so only one in this many is timed. */
 const TIME_ONE_IN = 64;
 
-/** What one action or property costs: its traced runs, its direct runs, and its memo's memory. */
+/** The costs of one action or property: its traced runs, its direct runs, and its memo's memory. */
 export class CostMeter {
   /** The name of the action or property. */
   readonly of: string;

@@ -33,7 +33,7 @@ export class PackedEffectEngine implements EffectEngine<unknown> {
     discardArrays();
     clearLosses();
     this.#restoreState();
-    // What an effect did after it caught a rejected write does not count.
+    // If an effect caught a rejected write, nothing that it did afterwards counts.
     UNCATCHABLE.error = this.#earlierError;
   }
 

@@ -39,7 +39,7 @@ export interface TranslationOptions {
   readonly fromPaths?: number;
 }
 
-/** What all translations of one search share. */
+/** The state that all translations of one search share. */
 export class Translations {
   readonly model: Model;
   readonly translator: Translator;

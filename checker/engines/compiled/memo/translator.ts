@@ -4,7 +4,7 @@ import type { Arguments, Model, ModelAction } from "../../../model/definition/mo
 import type { Layout } from "../state/encoding/layout.ts";
 import type { DecisionDiagram } from "./decision-diagram.ts";
 
-/** What one attempt may use. A unit of work is about one operation on a node. */
+/** The limits of one attempt. A unit of work is about one operation on a node. */
 export interface Budget {
   readonly maxWork: number;
   readonly maxBytes: number;

@@ -71,7 +71,7 @@ const MAX_ARRANGEMENTS = 20_000;
 class ArrangedState implements MaskedState {
   readonly words: Int32Array;
   readonly mask: Int32Array;
-  /** What the evaluation in this arrangement read: bits of the state, and queries of messages. */
+  /** The bits of the state and the message queries that the evaluation read in this arrangement. */
   readonly readMask: Int32Array;
   readonly readQueries: MessageQuery[] = [];
 

@@ -6,7 +6,7 @@
 import { type Diagram, NONE, TRUE } from "./node-table.ts";
 import { CLOSURE, type Diagrams } from "./operations.ts";
 
-/** What a frame does next. The phases repeat until the last one adds nothing. */
+/** A frame's phase is its next operation. The phases repeat until the last one adds nothing. */
 const CLOSE_ZERO = 0;
 const FLIP_ZERO = 1;
 const CLOSE_ONE = 2;

@@ -1,4 +1,5 @@
-// Sets and unordered or sent networks, as a spec's functions see them in the symbolic engine.
+// Sets and networks, as a spec's functions see them in the symbolic engine. The networks are those
+// of `unordered`, which holds the messages in flight, and `sentMessages`, a set that only grows.
 //
 // Each possible member has bits of its own (state/bit-layout.ts), so a step that adds or removes
 // one touches few bits. In a set, a member has one bit. In a network that can hold the same message
@@ -9,7 +10,10 @@
 //     1 1 0   1 0 0   3
 //
 // The size is stored too if the collection can be full, so that `send` need not read every member.
-// A collection with too many possible members keeps the compiled engine's sorted slots instead.
+// Here it reads only the size and the first bit of Pong, and none of the bits of Ping.
+//
+// A collection with too many possible members is not handled here. It is stored as in the compiled
+// engine, as a sorted list of the members that are present.
 //
 // The methods here are ordinary code that reads and writes single bits. The first read of a bit
 // forks the run into a path for 0 and one for 1 (path-explorer.ts), so they read as few as they
@@ -95,7 +99,8 @@ class BitCollection {
     this.#ranks = new Map(layout.members.map((member, rank) => [member, rank]));
     this.quantifiers = quantifiers;
     const all = this.#select([...layout.members.keys()]);
-    // Without tests for single members, sums.ts cannot count them one by one, and reads the size.
+    // If the size is stored, hide the tests for single members. sums.ts then reads the size instead
+    // of counting the members one by one.
     this.all = layout.total ? { ...all, listTests: () => undefined } : all;
   }
 

@@ -7,7 +7,7 @@ import type { PathExplorer } from "./path-explorer.ts";
 
 const MAX_SAMPLES_PER_FUNCTION = 256;
 
-/** What runs on a path: a predicate of the state, or a step and the predicates that follow it. */
+/** The code on a path: a predicate of the state, or a step and the predicates that follow it. */
 export type PathSubject =
   | { readonly holds: SpecFunction }
   | { readonly action: ModelAction; readonly args: Arguments | undefined };

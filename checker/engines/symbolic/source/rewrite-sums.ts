@@ -10,7 +10,7 @@ import type { CallExpression, Node, VariableDeclarator } from "@babel/types";
 import type { Closure, SpecFunction } from "./closures.ts";
 import { getMemberName, hasWrite, isFunction, listChildren, replaceChildren } from "./syntax.ts";
 
-/** What the rewritten text calls. A value that is no sum passes through all of these unchanged. */
+/** The rewritten text calls these methods. A value that is not a sum passes through unchanged. */
 export interface SumRuntime {
   /** Evaluates an operand. */
   term(evaluate: () => unknown): unknown;

@@ -223,7 +223,7 @@ class Analysis implements FunctionSyntax {
       this.reads.add(node);
       if (scope.has(node.name)) return;
       this.capturedNames.add(node.name);
-      // What only builds an error cannot matter, since nothing catches it.
+      // A value that only helps to build an error cannot matter, since nothing catches the error.
       if (!isThrown) this.capturedPaths.push([node.name, ...path]);
     }
     const { key, property, label, meta, computed } = node as Untyped;
