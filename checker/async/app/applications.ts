@@ -15,6 +15,7 @@ import { getSimulation } from "../run/create-world.ts";
 import { runOutside } from "../sandbox/host.ts";
 import type { App, AppOptions, CoreScenario, CoreWorld, Scenario, World } from "../world.ts";
 import { ApplicationLoader } from "./application-loader.ts";
+import { trackSignals } from "./client-signals.ts";
 import { getOrigin } from "./http-messages.ts";
 import { Instance } from "./instance.ts";
 import { RequestCarrier } from "./requests.ts";
@@ -77,6 +78,7 @@ const startApplication = (
   reserveName(world, name.toLowerCase());
   simulation.applications.add(name, options.startup ?? "ordered");
   simulation.trackCallSites();
+  runOutside(trackSignals);
   addAssumptions(world, options);
 
   const origin = getOrigin(name);

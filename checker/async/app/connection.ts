@@ -2,7 +2,7 @@
 // is that of the client's hang-up.
 
 import type { Fault, RequestLane } from "../result.ts";
-import type { Actor } from "../run/actor.ts";
+import type { Actor, PendingTimer } from "../run/actor.ts";
 import { listFaults } from "../run/calls.ts";
 import type { Message, Simulation } from "../run/simulation.ts";
 import {
@@ -18,9 +18,14 @@ import type { Instance, RequestParts } from "./instance.ts";
 export const listHttpFaults = (client: Actor, app: string): readonly Fault[] =>
   listFaults({ name: app, options: {} }, client.name, app);
 
+/** Enough for a later `Date`. It is even, since the database's timestamps take the odd milliseconds. */
+const ARRIVAL_DELAY_MS = 2;
+
 export class Connection {
   /** Whether the client's hang-up has reached the application. */
   isHungUp = false;
+  /** Whether the application's clock moves on before the request arrives. */
+  arrivesLater = false;
   private readonly bytes: Buffer;
   private readonly bodyStart: number;
   private readonly message: Message;
@@ -50,6 +55,7 @@ export class Connection {
   /** Returns false in the replay of a schedule from a release that delivered no hang-ups. */
   hangUp(): boolean {
     const { simulation, client, request, message } = this;
+    if (this.isHungUp) return true;
     if (!simulation.details.need("hang-ups")) {
       simulation.assume("an application does not notice that a request was aborted");
       return false;
@@ -66,6 +72,26 @@ export class Connection {
       arrive: (server) => this.receiveHangUp(server),
     });
     return true;
+  }
+
+  /**
+   * Lets the client hang up at any point while `isOpen` holds. The client takes no step for that,
+   * because a step of the scenario would keep the reductions from merging schedules.
+   */
+  allowTimeout({ timer, at }: PendingTimer, isOpen: () => boolean): void {
+    const { simulation, request, message, lane } = this;
+    const hangUp: Message = {
+      ...message,
+      id: `${message.id}timeout`,
+      text: this.describeArrival(`hang-up of ${request.line} (timeout of ${timer.delayMs} ms)`),
+      arrive: (server) => this.receiveHangUp(server),
+    };
+    simulation.faultSources.push((choices) => {
+      if (this.isHungUp || !isOpen() || message.isBlocked!()) return;
+      const { id, text, to, owner } = hangUp;
+      const take = () => simulation.deliver(hangUp);
+      choices.push({ id, text, actor: to, owner, at, request: lane, early: {}, take });
+    });
   }
 
   private get hasBody(): boolean {
@@ -101,6 +127,10 @@ export class Connection {
         );
       },
       arrive: (server) => {
+        if (this.arrivesLater) {
+          server.leadMs += ARRIVAL_DELAY_MS;
+          simulation.addNote(`(${ARRIVAL_DELAY_MS} ms later than the other requests)`);
+        }
         this.closeSocket = this.serve(server, this.onReply);
       },
       drop: () => this.onReply(undefined),
@@ -116,6 +146,7 @@ export class Connection {
   /** If it overtakes the request, the client gave up before it had sent all of that, or any of it. */
   private receiveHangUp(server: Actor): void {
     const { simulation, message } = this;
+    if (this.isHungUp) return;
     this.isHungUp = true;
     if (!simulation.messages.includes(message)) {
       this.closeSocket?.();

@@ -12,6 +12,10 @@ export const ARRIVAL_ORDER = "waiters get a lock in their order of arrival";
 export const DISTINCT_TIMESTAMPS = "no two transactions get the same timestamp from PostgreSQL";
 export const BEGIN_ORDER =
   "transactions get their timestamps in the order of their first statements, not of their BEGINs";
+export const EQUAL_DATES =
+  "clients that start at the same time read the same Date (world.together lifts this)";
+export const NO_DEADLINE_PASSES =
+  "no deadline passes while requests are under way (the fault late lifts this)";
 export const COLLATION_C = "text sorts and changes case as in the collation C";
 export const ROW_SECURITY =
   "row security applies only if the URL or SET ROLE names a role of the schema";

@@ -9,7 +9,7 @@
 import { type Actor, hashText } from "../run/actor.ts";
 import { type Detail, isSlowStatement } from "../run/details.ts";
 import type { Message, Simulation } from "../run/simulation.ts";
-import { BEGIN_ORDER, DISTINCT_TIMESTAMPS } from "./assumptions.ts";
+import { BEGIN_ORDER, DISTINCT_TIMESTAMPS, NO_DEADLINE_PASSES } from "./assumptions.ts";
 import { cacheBySql } from "./definitions.ts";
 import type { Statement } from "./framer.ts";
 import { removeValues } from "./sql-text.ts";
@@ -100,6 +100,11 @@ export class DatabaseClock {
     await template.timestampOrder.noteSchemaChange(sql);
     if (TIMESTAMP.test(text)) this.start();
     await this.inspectQuery(sql, template, simulation.isInSetup);
+    if (simulation.isInSetup || simulation.options.faults.late) return;
+    const hasPresent = READS_CLOCK.test(sql) || TIMESTAMP.test(text);
+    if (!hasPresent || !template.timestampOrder.hasDeadline(sql)) return;
+    simulation.assume(NO_DEADLINE_PASSES, { statement: sql });
+    simulation.coverage.activity.failedRequests.mayMissDeadline = true;
   }
 
   /** `isAlone` says that nothing runs beside the query, so that no order needs to be tried. */
@@ -114,7 +119,7 @@ export class DatabaseClock {
     else simulation.addNote("(timestamps tie, because this schedule lacks :with-clock)");
   }
 
-  /** The application may sort the timestamps of a reply itself, which no statement shows. */
+  /** The application may compare the timestamps of different replies, which no statement shows. */
   inspectReply(text: string, sql: string): void {
     if (this.hasDeferredBegin && !this.simulation.isInSetup && TIMESTAMP.test(text))
       this.simulation.assume(BEGIN_ORDER, { statement: sql });

@@ -28,6 +28,7 @@ const COLUMNS_SQL = `
 const ORDERING_OPERATOR = /^([<>]=?|(NOT )?BETWEEN.*)$/;
 /** A statement without any of these needs no parser. */
 const MAY_ORDER = /[<>]|\b(order|between|min|max|least|greatest)\b/i;
+const COMPARED_NAMES = /(\w+)?[")]*\s*(?<![<>=-])[<>]=?(?![<>])\s*(?:"?\w+"?\.)*"?(\w+)?/g;
 const MAY_ADD_COLUMN = /\b(create|alter)\b[^;]*\btable\b[^;]*\btimestamp/i;
 const ASSIGNED_VARIABLE = /^[^=]*=/;
 /** PL/pgSQL's `RAW_PARSE_PLPGSQL_EXPR`. The modes above it are assignments. */
@@ -142,6 +143,12 @@ export class TimestampOrder {
     for (const text of [sql, ...reached.map(({ body }) => body)])
       if (await this.inspect(text)) return true;
     return false;
+  }
+
+  /** Whether the statement seems to compare a column such as `expires_at` with another time. */
+  hasDeadline(sql: string): boolean {
+    const compared = [...sql.matchAll(COMPARED_NAMES)].flatMap((match) => match.slice(1));
+    return this.columns.some(({ name, isStamped }) => !isStamped && compared.includes(name));
   }
 
   private async inspectText(sql: string): Promise<boolean> {

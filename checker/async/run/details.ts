@@ -21,6 +21,8 @@ const NAMED_DETAILS = [
   "ordered-steps",
   // An application notices that the client of a request has hung up.
   "hang-ups",
+  // One request of `world.together` can arrive later than the others, and so read a later `Date`.
+  "arrivals",
 ] as const;
 
 /** One kind of statement is not instant. The name ends with a hash of its text. */

@@ -48,6 +48,8 @@ const hasWorked = (record: RequestRecord): boolean =>
   record.hasSucceeded || record.alwaysWritesBeforeRefusal;
 
 export class FailedRequests {
+  /** Whether a statement has checked a deadline, which passes only with the fault `late`. */
+  mayMissDeadline = false;
   readonly #records = new Map<string, RequestRecord>();
 
   /** `subject` starts the warning, and names the same request in all schedules. */
@@ -64,7 +66,10 @@ export class FailedRequests {
       const warning = `${subject} never succeeded: ${record.firstFailure}`;
       if (!record.wasRefused || !this.#listCompanions(record).some(hasWorked)) return [warning];
       if (record.isStatusRead || record.isOnlyInSetup) return [];
-      return [`${warning}. If it is meant to be refused, assert on its status`];
+      const deadlineAdvice = this.mayMissDeadline
+        ? "If that depends on a deadline, start before it, and let it pass at any point with the fault late. "
+        : "";
+      return [`${warning}. ${deadlineAdvice}If it is meant to be refused, assert on its status`];
     });
   }
 

@@ -15,8 +15,15 @@ const normalizeDelay = (delay: unknown): number => {
   return ms >= 1 && ms <= MAX_DELAY_MS ? Math.trunc(ms) : 1;
 };
 
-const startTimer = (host: Host, callback: () => void, delayMs: number, repeats = false) => {
+const startTimer = (
+  host: Host,
+  callback: () => void,
+  delayMs: number,
+  repeats = false,
+  signal?: AbortSignal,
+) => {
   const timer = new VirtualTimer(host, callback, delayMs, repeats);
+  timer.signal = signal;
   if (!timer.isImmediate) host.application?.adoptTimer(timer, listCallerFiles()[0] ?? "");
   return timer.refresh();
 };
@@ -135,7 +142,8 @@ const createTimeoutSignal: VirtualFunction = ({ host, callOriginal }, delay) => 
   if (typeof delay !== "number" || delay !== delay >>> 0) return callOriginal();
   const controller = new AbortController();
   const reason = new DOMException("The operation was aborted due to timeout", "TimeoutError");
-  startTimer(host, () => controller.abort(reason), normalizeDelay(delay)).markAsExpiry();
+  const abort = () => controller.abort(reason);
+  startTimer(host, abort, normalizeDelay(delay), false, controller.signal).markAsExpiry();
   return controller.signal;
 };
 

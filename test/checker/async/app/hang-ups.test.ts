@@ -203,21 +203,81 @@ test.each([false, true])(
 );
 
 test.each([
-  [50, "abandoned", 0],
-  [150, "answered", 200],
-])(
-  "with a timeout of %i ms, a request that takes 100 ms is %s",
-  async (timeoutMs, seen, status) => {
-    const create = (origin: string) =>
-      new Request(`${origin}/slow`, { signal: AbortSignal.timeout(timeoutMs) });
-    expect(await listSeen((_, origin) => fetch(create(origin)).catch(() => {}))).toEqual([seen]);
-    const sendTogether = async (world: World, origin: string) => {
-      const requests = [create(origin), new Request(`${origin}/free`)];
-      expect((await world.together(requests, { serial: status === 0 }))[0].status).toBe(status);
-    };
-    expect(await listSeen(sendTogether)).toEqual([seen]);
-  },
-);
+  [50, ["abandoned", "nothing"]],
+  [150, ["abandoned", "answered", "nothing"]],
+])("with a timeout of %i ms, a request that takes 100 ms ends as %j", async (timeoutMs, seen) => {
+  const create = (origin: string) =>
+    new Request(`${origin}/slow`, { signal: AbortSignal.timeout(timeoutMs) });
+  expect(await listSeen((_, origin) => fetch(create(origin)).catch(() => {}))).toEqual(seen);
+  const sendTogether = async (world: World, origin: string) => {
+    const request = create(origin);
+    const [{ status }] = await world.together([request, new Request(`${origin}/free`)], {
+      serial: timeoutMs === 50,
+    });
+    if (status === 0) expect(request.signal.reason.name).toBe("TimeoutError");
+  };
+  expect(await listSeen(sendTogether)).toEqual(seen);
+});
+
+type Send = (world: World, request: Request) => Promise<unknown>;
+
+const checkLockAfter =
+  (send: Send, entry: string): Scenario =>
+  async (world) => {
+    const app = world.app("a", entry);
+    await send(world, app.request("POST /"));
+    await world.settled();
+    if ((await readText(`${app.origin}/free`)) !== "true") world.fail("the lock has leaked");
+  };
+
+test.each<[string, Send]>([
+  [
+    "together",
+    (world, request) => world.together([new Request(request, { signal: AbortSignal.timeout(50) })]),
+  ],
+  [
+    "a copy of a request with a combined signal",
+    (world, request) => {
+      const signal = AbortSignal.any([new AbortController().signal, AbortSignal.timeout(50)]);
+      return world.together([new Request(new Request(request, { signal }).clone())]);
+    },
+  ],
+  ["fetch", (_, request) => fetch(request, { signal: AbortSignal.timeout(50) }).catch(() => {})],
+])("a timeout can cut off a request that takes no time, in %s", async (_, send) => {
+  const broken = checkLockAfter(send, writeLockingApp("finish"));
+  const { message, counterexample } = await explore(broken, FEW);
+  expect(message).toBe("the lock has leaked");
+  expect(await replay(broken, counterexample!.schedule)).toMatchObject({
+    exact: true,
+    failure: { message },
+  });
+  const fixed = await explore(checkLockAfter(send, writeLockingApp("close")), FEW);
+  expect([fixed.verdict, fixed.warnings]).toEqual(["verified", undefined]);
+  expect(JSON.stringify(fixed.touchedAssumptions)).not.toContain("faster than timeouts");
+});
+
+test("a client that retries after each timeout comes to an end", async () => {
+  const retry: Send = async (world, request) => {
+    await fetch(request, { signal: AbortSignal.timeout(50) }).catch(() => retry(world, request));
+  };
+  const { verdict } = await explore(checkLockAfter(retry, writeLockingApp("close")), FEW);
+  expect(verdict).toBe("verified");
+});
+
+test.each<[string, Send]>([
+  ["request 1", (world, request) => world.together([request])],
+  ["a fetch of POST /", async (_, request) => void (await fetch(request))],
+])("a signal of %s that aborts only after the response gives a warning", async (name, send) => {
+  const abortTooLate: Send = (world, request) => {
+    const client = new AbortController();
+    setTimeout(() => client.abort(), 50);
+    return send(world, new Request(request, { signal: client.signal }));
+  };
+  const { warnings } = await explore(checkLockAfter(abortTooLate, writeLockingApp("finish")), FEW);
+  expect(warnings).toEqual([
+    expect.stringMatching(`^the signal of ${name} at \\S+hang-ups.test.ts:\\d+ never aborted`),
+  ]);
+});
 
 test("a client of node:http that destroys its request hangs up", async () => {
   const client = writeApp({

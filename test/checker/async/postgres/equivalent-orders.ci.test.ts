@@ -141,6 +141,10 @@ const EXAMPLES = {
     [LIST_ORDERS, MARK_WITH_DATE],
     ["table stock", "insert into orders values (2, $1)"],
   ),
+  "the arrival of requests": race(
+    [MARK_WITH_DATE, LIST_ORDERS],
+    "insert into orders values (2, $1)",
+  ),
   "read committed": race(inTransaction("read committed", "table copies", COPY), RESTOCK),
   "repeatable read": race(inTransaction("repeatable read", "select 1", COPY), RESTOCK),
   serializable: race(
