@@ -3,6 +3,8 @@ import type { Result } from "../result.ts";
 import type { Search, SearchTimes } from "../search/search.ts";
 
 const MAX_PROFILE_ENTRIES = 5;
+/** With fewer paths, a memo is as good as a diagram, so its lack needs no explanation. */
+const MIN_PATHS_TO_EXPLAIN = 1_000;
 
 const round = (seconds: number): number => Number(seconds.toFixed(3));
 
@@ -14,12 +16,15 @@ export const buildProfile = (search: Search): Pick<Result, "profile" | "width"> 
     ...(search.width && { width: search.width() }),
     profile: costs
       .slice(0, MAX_PROFILE_ENTRIES)
-      .map(({ of, milliseconds, learnt, isRemembered, diagrams }) => ({
+      .map(({ of, milliseconds, learnt, isRemembered, diagrams, whyNotTranslated }) => ({
         of,
         seconds: round(milliseconds / 1_000),
         ways: learnt,
         remembered: isRemembered,
         ...(diagrams && { diagramNodes: diagrams.nodes }),
+        ...(!diagrams &&
+          whyNotTranslated &&
+          (learnt >= MIN_PATHS_TO_EXPLAIN || !isRemembered) && { whyNotTranslated }),
       })),
   };
 };

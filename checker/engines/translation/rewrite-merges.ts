@@ -5,7 +5,7 @@
 //
 // Each `$` method gives the same result as the code that it replaces, or throws. So JavaScript still
 // decides what the function means. merging-runtime.ts implements the methods.
-import type { CallExpression, Function as FunctionNode, Node } from "@babel/types";
+import type { CallExpression, ForOfStatement, Function as FunctionNode, Node } from "@babel/types";
 import { isBuiltInMethod } from "../symbolic/source/allow-list.ts";
 import type { Closure, SpecFunction } from "../symbolic/source/closures.ts";
 import {
@@ -15,6 +15,7 @@ import {
   listChildren,
   replaceChildren,
 } from "../symbolic/source/syntax.ts";
+import { findAccumulator } from "./accumulators.ts";
 
 /** The methods that the rewritten text calls. */
 export interface Runtime {
@@ -30,6 +31,13 @@ export interface Runtime {
   callMethod(site: number, object: unknown, name: PropertyKey, args: unknown[]): unknown;
   /** Prepares the arguments of a built-in method in an optional chain, which calls it by itself. */
   prepareArguments(site: number, name: string, args: unknown[]): unknown[];
+  /**
+   * Returns the arguments that `...values` or `...values.map(callback)` gives `callee`. For
+   * `Math.max` and `Math.min`, that is only the extreme one.
+   */
+  spread(site: number, callee: unknown, values: unknown, ...callback: unknown[]): unknown;
+  /** Runs a loop whose only effect is on one variable, and returns that variable's last value. */
+  loop(site: number, values: unknown, initial: unknown, iterate: SpecFunction): unknown;
   /** Returns the class of a `new` expression. */
   requireBuiltIn(callee: unknown): unknown;
   /** Starts an iteration of a loop. */
@@ -54,8 +62,22 @@ const isRefused = (node: Node): boolean => {
   );
 };
 
-const hasRefusedSyntax = (node: Node): boolean =>
-  isRefused(node) || listChildren(node).some(hasRefusedSyntax);
+const listRefused = (node: Node): Node[] =>
+  isRefused(node) ? [node] : listChildren(node).flatMap(listRefused);
+
+/** Returns a piece of the function's text that keeps it from being rewritten, if there is one. */
+export const findRefusedCode = ({ syntax }: Closure): string | undefined => {
+  const { root, text, capturedNames, unsafeCode } = syntax;
+  const refused = isFunction(root) ? listRefused(root)[0] : root;
+  if (refused !== undefined) return text.slice(refused.start!, refused.end!);
+  // A guard that logs would print states that the search never reaches.
+  return unsafeCode ?? ["arguments", "console"].find((name) => capturedNames.has(name));
+};
+
+/** Whether the expression is a name, as in `pick` or `Math.max`, so that it can be repeated. */
+const isName = (node: Node): boolean =>
+  node.type === "Identifier" ||
+  (node.type === "MemberExpression" && !node.computed && node.object.type === "Identifier");
 
 /** Whether the expression is never an id, whatever the types of its variables are. */
 const isNeverId = (node: Node): boolean => {
@@ -71,6 +93,14 @@ const isWorthMerging = (node: Node): boolean => {
     return node.right.type !== "NumericLiteral" || isWorthMerging(node.left);
   if (node.type === "MemberExpression") return isWorthMerging(node.object);
   return /^(?:Binary|Logical|Conditional|Call|OptionalCall|OptionalMember)/.test(node.type);
+};
+
+/** Returns the array and the callback of `array.map(callback)`. */
+const splitMapCall = (node: Node): Node[] | undefined => {
+  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined;
+  const [callback, ...others] = node.arguments;
+  if (getMemberName(node.callee) !== "map" || others.length > 0) return undefined;
+  return callback && callback.type !== "SpreadElement" ? [node.callee.object, callback] : undefined;
 };
 
 const listConjuncts = (node: Node): Node[] =>
@@ -91,37 +121,37 @@ export interface Copy {
   readonly unusedArguments: readonly string[];
 }
 
-/** Returns a copy of the function, or undefined if it cannot be rewritten. */
+/** Returns a copy of a function in which `findRefusedCode` finds nothing. */
 export const rewriteFunction = (
   fn: SpecFunction,
   closure: Closure,
   runtime: Runtime,
-): SpecFunction | undefined => compileCopies(fn, closure, runtime, () => [])?.[0].run;
+): SpecFunction => compileCopies(fn, closure, runtime, () => [])[0].run;
 
 /** Like `rewriteFunction`, but a function that returns `a && b && c` gets a copy for each operand. */
-export const rewriteConjuncts = (
-  fn: SpecFunction,
-  closure: Closure,
-  runtime: Runtime,
-): Copy[] | undefined => compileCopies(fn, closure, runtime, listConjuncts);
+export const rewriteConjuncts = (fn: SpecFunction, closure: Closure, runtime: Runtime): Copy[] =>
+  compileCopies(fn, closure, runtime, listConjuncts);
 
 const compileCopies = (
   fn: SpecFunction,
-  { syntax: { root, text, capturedNames, unsafeCode }, captured }: Closure,
+  { syntax, captured }: Closure,
   runtime: Runtime,
   split: (result: Node) => Node[],
-): Copy[] | undefined => {
-  if (!isFunction(root) || unsafeCode !== undefined || hasRefusedSyntax(root)) return undefined;
-  // A guard that logs would print states that the search never reaches.
-  if (capturedNames.has("arguments") || capturedNames.has("console")) return undefined;
+): Copy[] => {
+  const { text } = syntax;
+  const root = syntax.root as FunctionNode;
   const result = findResult(root);
   const conjuncts = result === undefined ? [] : split(result);
   const copies =
     conjuncts.length < 2
-      ? [new Rewriter(text, runtime).writeRoot(root)]
+      ? [new Rewriter(text, root, runtime).writeRoot()]
       : conjuncts.map((operand, i) => {
           const isLast = i === conjuncts.length - 1;
-          return new Rewriter(text, runtime, { result: result!, operand, isLast }).writeRoot(root);
+          return new Rewriter(text, root, runtime, {
+            result: result!,
+            operand,
+            isLast,
+          }).writeRoot();
         });
   // Inside a function, its own name must still mean the original.
   const ownName = root.type === "FunctionExpression" ? root.id?.name : undefined;
@@ -165,16 +195,19 @@ interface Conjunct {
 
 class Rewriter {
   readonly #text: string;
+  readonly #root: FunctionNode;
   readonly #runtime: Runtime;
   readonly #conjunct: Conjunct | undefined;
 
-  constructor(text: string, runtime: Runtime, conjunct?: Conjunct) {
+  constructor(text: string, root: FunctionNode, runtime: Runtime, conjunct?: Conjunct) {
+    this.#root = root;
     this.#text = text;
     this.#runtime = runtime;
     this.#conjunct = conjunct;
   }
 
-  writeRoot({ type, params, body }: FunctionNode): string {
+  writeRoot(): string {
+    const { type, params, body } = this.#root;
     const parameters = params.map((parameter) => this.#write(parameter));
     const written = this.#write(body);
     if (type !== "ArrowFunctionExpression") return `function (${parameters}) ${written}`;
@@ -195,6 +228,11 @@ class Rewriter {
         const prepared = `${RUNTIME}.prepareArguments(${this.#runtime.addSite()}, ${name}, ${this.#writeArguments(args)})`;
         const isOptional = this.#text.slice(callee.end!, end!).trimStart().startsWith("?.");
         return `${this.#write(callee)}${isOptional ? "?." : ""}(...${prepared})`;
+      }
+      case "ForOfStatement": {
+        const accumulator = findAccumulator(node, this.#root);
+        if (accumulator === undefined) break;
+        return this.#writeLoop(node, accumulator);
       }
       case "ThrowStatement":
         // Nothing has checked the code that builds the error, and nobody reads it.
@@ -247,8 +285,20 @@ class Rewriter {
     return `${RUNTIME}.merge(${this.#runtime.addSite()}, () => (${this.#write(node)}))`;
   }
 
+  /**
+   * Each iteration remains a loop, over one value, so that `continue` keeps its meaning. An empty
+   * loop surrounds it all, so that `for (const n of s.peers[n])` still throws.
+   */
+  #writeLoop({ left, right, body }: ForOfStatement, accumulator: string): string {
+    const value = `${RUNTIME}_value`;
+    const iteration = `for (${this.#write(left)} of [${value}]) { ${this.#write(body)} }`;
+    const iterate = `(${accumulator}, ${value}) => { ${iteration} return ${accumulator}; }`;
+    const result = `${RUNTIME}.loop(${this.#runtime.addSite()}, (${this.#write(right)}), ${accumulator}, ${iterate})`;
+    return `for (${this.#write(left)} of (${accumulator} = ${result}, [])) {}`;
+  }
+
   #writeCall({ callee, arguments: args }: CallExpression): string {
-    const list = this.#writeArguments(args);
+    const list = this.#writeArguments(args, callee);
     if (callee.type !== "MemberExpression")
       return `${RUNTIME}.call((${this.#write(callee)}), ${list})`;
     const { object, property, computed } = callee;
@@ -256,9 +306,18 @@ class Rewriter {
     return `${RUNTIME}.callMethod(${this.#runtime.addSite()}, (${this.#write(object)}), ${name}, ${list})`;
   }
 
-  #writeArguments(args: readonly Node[]): string {
-    const write = (node: Node) =>
-      node.type === "SpreadElement" ? this.#write(node) : `(${this.#writeOperand(node)})`;
+  #writeArguments(args: readonly Node[], callee?: Node): string {
+    const write = (node: Node) => {
+      if (node.type !== "SpreadElement") return `(${this.#writeOperand(node)})`;
+      const canNarrow = callee !== undefined && isName(callee) && !args.some(hasWrite);
+      return canNarrow ? this.#writeSpread(callee, node.argument) : this.#write(node);
+    };
     return `[${args.map(write)}]`;
+  }
+
+  #writeSpread(callee: Node, values: Node): string {
+    const operands = [callee, ...(splitMapCall(values) ?? [values])];
+    const written = operands.map((operand) => `(${this.#write(operand)})`);
+    return `...${RUNTIME}.spread(${this.#runtime.addSite()}, ${written})`;
   }
 }

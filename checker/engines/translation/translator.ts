@@ -44,11 +44,17 @@ import { listAdjacentSwaps, type Permutation } from "../../model/symmetry/permut
 import { permuteArguments } from "../../model/symmetry/permute.ts";
 import { addWatchdogCleanup } from "../../search/watchdog.ts";
 import type { DecisionDiagram } from "../compiled/memo/decision-diagram.ts";
-import type { Budget, Refusal, Translator } from "../compiled/memo/translator.ts";
+import {
+  type Budget,
+  type Conjunct,
+  OVER_BUDGET,
+  type Refusal,
+  type Translator,
+} from "../compiled/memo/translator.ts";
 import type { Layout } from "../compiled/state/encoding/layout.ts";
-import { type Diagram, FALSE } from "../symbolic/diagrams/node-table.ts";
+import { type Diagram, FALSE, OutOfMemory } from "../symbolic/diagrams/node-table.ts";
 import { Diagrams } from "../symbolic/diagrams/operations.ts";
-import { TooMuchWork } from "../symbolic/learning/path-explorer.ts";
+import { TooManyPaths, TooMuchWork } from "../symbolic/learning/path-explorer.ts";
 import { endExploration, SymbolicState } from "../symbolic/learning/symbolic-state.ts";
 import type { SpecFunction } from "../symbolic/source/closures.ts";
 import { SideEffectCheck } from "../symbolic/source/side-effects.ts";
@@ -57,9 +63,13 @@ import { listPackedCells, sortByColumn } from "./columns.ts";
 import { DiagramSwap, keepSymmetricAnswers } from "./diagram-symmetry.ts";
 import { MergingRuntime } from "./merging-runtime.ts";
 import { DiagramPacker } from "./pack-diagram.ts";
-import { rewriteConjuncts, rewriteFunction } from "./rewrite-merges.ts";
+import { quoteCode } from "./quote-code.ts";
+import { findRefusedCode, rewriteConjuncts, rewriteFunction } from "./rewrite-merges.ts";
 
 addWatchdogCleanup(endExploration);
+
+const TOO_MANY_PATHS =
+  "one expression has too many paths, as when it sorts or collects values of all nodes; use count, every, some or Math.max";
 
 /** Creates the translator of one search. It does no work until it is asked to translate. */
 export const createTranslator = (model: Model, layout: Layout): Translator => {
@@ -67,18 +77,29 @@ export const createTranslator = (model: Model, layout: Layout): Translator => {
   const attempt = <T>(
     functions: readonly SpecFunction[],
     budget: Budget,
-    translate: (workspace: Workspace) => T | undefined,
+    translate: (workspace: Workspace) => T,
   ): T | Refusal => {
     // An action with `rivals` is checked for comparing objects by identity, and that check must
     // see every call.
-    if (model.actions.some(({ rivals }) => rivals !== undefined)) return "unsupported";
+    if (model.actions.some(({ rivals }) => rivals !== undefined))
+      return "the spec holds equal copies of a listed object, so every comparison must be checked";
     try {
       const check = (sideEffects ??= new SideEffectCheck());
-      if (!functions.every((fn) => check.isPure(fn))) return "unsupported";
-      return translate(new Workspace(model, check, budget)) ?? "unsupported";
+      for (const fn of functions) {
+        const unsafeCode = check.findUnsafeCode(fn);
+        if (unsafeCode !== undefined)
+          return `${quoteCode(unsafeCode)} may have a side effect; rewrite that`;
+        const closure = check.closures.read(fn);
+        const code = closure ? findRefusedCode(closure) : String(fn);
+        if (code !== undefined) return `it uses ${quoteCode(code)}; rewrite that`;
+      }
+      return translate(new Workspace(model, check, budget));
     } catch (error) {
       // Whatever went wrong, such as a missing parser or too many nodes, the memo still works.
-      return error instanceof TooMuchWork ? "over budget" : "unsupported";
+      if (error instanceof TooMuchWork) return OVER_BUDGET;
+      if (error instanceof TooManyPaths) return TOO_MANY_PATHS;
+      if (error instanceof OutOfMemory) return "its diagram needs too much memory";
+      return `the attempt failed (${(error as Error).message || (error as Error).constructor.name})`;
     }
   };
   const readableBits = new Int32Array(layout.words);
@@ -125,19 +146,15 @@ class Workspace {
     }));
   }
 
-  translatePredicate(holds: SpecFunction): DecisionDiagram | undefined {
+  translatePredicate(holds: SpecFunction): DecisionDiagram {
     const copy = rewriteFunction(holds, this.#sideEffects.closures.read(holds)!, this.#runtime);
-    if (copy === undefined) return undefined;
     const functions = [this.#runtime.explore(holds, () => copy(this.#state.current.view))];
     const swaps = this.#swaps.map(({ swap }) => ({ swap, images: [0] }));
     keepSymmetricAnswers(this.#diagrams, functions, swaps);
-    return this.#packer.pack(functions[0]);
+    return this.#pack(functions[0]);
   }
 
-  translateGuard(
-    action: ModelAction,
-    choices: readonly Arguments[],
-  ): ReturnType<Translator["translateGuard"]> | undefined {
+  translateGuard(action: ModelAction, choices: readonly Arguments[]): Conjunct[] {
     const swaps = this.#swaps.map(({ permutation, swap }) => ({
       swap,
       images: findSwappedChoices(action, choices, permutation),
@@ -147,11 +164,10 @@ class Workspace {
       return action.upon === undefined ? guardView : guardView[action.upon];
     };
     const isNeverEnabled = choices.map(() => false);
-    const conjuncts: { condition: number; diagrams: DecisionDiagram[] }[] = [];
+    const conjuncts: Conjunct[] = [];
     for (const [condition, { holds }] of action.conditions.entries()) {
       const closure = this.#sideEffects.closures.read(holds)!;
       const copies = rewriteConjuncts(holds, closure, this.#runtime);
-      if (copies === undefined) return undefined;
       for (const { run, unusedArguments } of copies) {
         const used = action.parameters.filter(({ name }) => !unusedArguments.includes(name));
         const byKey = new Map<string, Diagram>();
@@ -167,10 +183,16 @@ class Workspace {
         });
         keepSymmetricAnswers(this.#diagrams, functions, swaps);
         for (const [i, diagram] of functions.entries()) isNeverEnabled[i] = diagram === FALSE;
-        conjuncts.push({ condition, diagrams: functions.map((one) => this.#packer.pack(one)) });
+        conjuncts.push({ condition, diagrams: functions.map((one) => this.#pack(one)) });
       }
     }
     return conjuncts;
+  }
+
+  #pack(diagram: Diagram): DecisionDiagram {
+    const packed = this.#packer.pack(diagram);
+    packed.gap = this.#runtime.gap;
+    return packed;
   }
 }
 

@@ -40,6 +40,8 @@ export class CostMeter {
   readonly translating = new Stopwatch();
   /** The size of its decision diagrams, if it is translated. */
   diagrams: { readonly nodes: number; readonly bytes: number } | undefined;
+  /** If it has no diagrams: the reason, where one is known. */
+  whyNotTranslated: string | undefined;
   /** The number of traced runs. Each adds a path to a decision tree. */
   learnt = 0;
   /** The estimated size of its decision trees. */

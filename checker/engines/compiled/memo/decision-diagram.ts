@@ -25,6 +25,8 @@ export interface DiagramRead extends BitRead {
 }
 
 export class DecisionDiagram {
+  /** For `--profile`: why it may lack answers in states where its function has one. */
+  gap: string | undefined;
   #ints = new Int32Array(16);
   #usedInts = 1;
   /** By the position of a link: 1 if `markPath` has followed it. */

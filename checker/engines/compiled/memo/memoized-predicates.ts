@@ -223,6 +223,7 @@ const memoizeStepPredicate = (
   let readsArguments = false;
   let throwsOnStutter = false;
   const meter = new CostMeter(name);
+  meter.whyNotTranslated = "it is a step property";
   const hasSymmetry = equivariance !== undefined;
 
   const memoFor = (step: InternedStep): PredicateMemo => {

@@ -13,7 +13,13 @@ import type { BitRead } from "../state/tracer.ts";
 import type { CostMeter } from "./cost-meter.ts";
 import type { DecisionDiagram } from "./decision-diagram.ts";
 import { shouldVerify } from "./memo-limits.ts";
-import type { Budget, Refusal, Translator, TranslatorFactory } from "./translator.ts";
+import {
+  type Budget,
+  OVER_BUDGET,
+  type Refusal,
+  type Translator,
+  type TranslatorFactory,
+} from "./translator.ts";
 
 const DEFAULT_FROM_PATHS = 1_024;
 /** A longer path counts as several. It costs more, and more are likely to follow. */
@@ -32,6 +38,11 @@ const MAX_BYTES = 2 ** 27;
 const MEMORY_SHARE = 1 / 8;
 /** A diagram is given up if the memo needs this many paths where the diagram has no answer. */
 const MAX_UNKNOWN_PATHS = 1_024;
+
+const READS_SLOTS =
+  "it reads a network other than sentMessages, or a value or collection of a very large type";
+export const WIDE_EFFECT = "most paths are those of its effect; make that read less";
+const OFTEN_UNKNOWN = "its diagram had no answer in too many states";
 
 export interface TranslationOptions {
   readonly createTranslator: TranslatorFactory;
@@ -74,6 +85,7 @@ export class Translation {
   #instancePaths = 0;
   #unknownPaths = 0;
   #newEdges = 0;
+  #hasAttempted = false;
 
   constructor(shared: Translations, meter: CostMeter) {
     this.#shared = shared;
@@ -91,8 +103,9 @@ export class Translation {
     if (!this.isPending) return;
     this.#paths += Math.max(1, reads.length / READS_PER_PATH);
     const { translator } = this.#shared;
-    if (!reads.every(({ word, mask }) => translator.canRead(word, mask)))
-      this.#nextAttempt = Number.POSITIVE_INFINITY;
+    if (reads.every(({ word, mask }) => translator.canRead(word, mask))) return;
+    this.#nextAttempt = Number.POSITIVE_INFINITY;
+    this.#meter.whyNotTranslated = READS_SLOTS;
   }
 
   addInstancePath(): void {
@@ -109,19 +122,30 @@ export class Translation {
     const paths = isLastChance
       ? Math.max(RETRY_FACTOR * this.#paths, this.#instancePaths)
       : this.#paths;
-    if (paths < this.#nextAttempt) return undefined;
+    if (paths < this.#nextAttempt) {
+      if (this.isPending && !this.#hasAttempted && this.#instancePaths > 0)
+        this.#meter.whyNotTranslated =
+          this.#meter.learnt > 2 * this.#instancePaths ? WIDE_EFFECT : undefined;
+      return undefined;
+    }
+    this.#hasAttempted = true;
     const maxWork = Math.min(MAX_WORK, Math.max(MIN_WORK, paths * WORK_PER_PATH));
     const maxBytes = Math.min(MAX_BYTES, maxSearchBytes * MEMORY_SHARE);
     const result = this.#meter.translating.time(() => translate(translator, { maxWork, maxBytes }));
-    const mayRetry = result === "over budget" && maxWork < MAX_WORK;
+    const mayRetry = result === OVER_BUDGET && maxWork < MAX_WORK;
     this.#nextAttempt = mayRetry ? RETRY_FACTOR * paths : Number.POSITIVE_INFINITY;
-    return typeof result === "string" ? undefined : result;
+    if (typeof result !== "string") return result;
+    this.#meter.whyNotTranslated = result;
+    return undefined;
   }
 
   /** Records the diagrams that the function uses from now on, for the profile and the memory limit. */
   setDiagrams(diagrams: Iterable<DecisionDiagram>): void {
     this.#shared.changes++;
     const distinct = [...new Set(diagrams)];
+    // This is shown only if the diagrams are given up later.
+    if (distinct.length > 0)
+      this.#meter.whyNotTranslated = distinct.find(({ gap }) => gap)?.gap ?? OFTEN_UNKNOWN;
     this.#meter.diagrams =
       distinct.length === 0
         ? undefined

@@ -10,7 +10,12 @@ export interface Budget {
   readonly maxBytes: number;
 }
 
-export type Refusal = "unsupported" | "over budget";
+/** The reason why a function was not translated, as `--profile` prints it. */
+export type Refusal = string;
+
+/** The only refusal after which another attempt may succeed. */
+export const OVER_BUDGET: Refusal =
+  "its diagram is too large; make it read less, or split an invariant in two";
 
 /** An operand of the `&&` that a guard condition returns, or the whole condition. */
 export interface Conjunct {

@@ -11,6 +11,9 @@ export interface Selection {
   count(keep: Test): number;
   filter(keep: Test): Selection;
   list(): unknown[];
+  /** The values that may be in it, in order. */
+  readonly candidates: readonly unknown[];
+  hasCandidate(index: number): boolean;
   /** A test for each value that may be in it. Undefined if a value can count more than once. */
   listTests(): (() => boolean)[] | undefined;
 }
@@ -22,14 +25,19 @@ export interface LazyArrayContext {
 }
 
 const NAME = String.raw`[$_\p{ID_Start}][$\p{ID_Continue}]*`;
-const ONE_PARAMETER_ARROW = new RegExp(
-  String.raw`^(?:${NAME}|\(\s*(?:${NAME}|\{[^()=]*\}|\[[^()=]*\])?\s*\))\s*=>`,
-  "u",
-);
+const PARAMETER = String.raw`\s*(?:${NAME}|\{[^()=]*\}|\[[^()=]*\])?\s*`;
+const ONE_PARAMETER_ARROW = new RegExp(String.raw`^(?:${NAME}|\(${PARAMETER}\))\s*=>`, "u");
+const TWO_PARAMETER_ARROW = new RegExp(String.raw`^\(${PARAMETER},${PARAMETER}\)\s*=>`, "u");
 
 /** Whether the callback of an array's method certainly ignores the index and the array. */
 export const usesOnlyFirstArgument = (callback: () => unknown): boolean =>
   callback.length < 2 && ONE_PARAMETER_ARROW.test(Function.prototype.toString.call(callback));
+
+/** The same for the callback of `reduce`. */
+export const usesOnlyTwoArguments = (callback: unknown): boolean =>
+  typeof callback === "function" &&
+  callback.length === 2 &&
+  TWO_PARAMETER_ARROW.test(Function.prototype.toString.call(callback));
 
 /** The selections behind collections, and behind lazy arrays that have not been listed. */
 const selections = new WeakMap<object, Selection>();
@@ -56,7 +64,7 @@ export const createLazyArray = (selection: Selection, context: LazyArrayContext)
   };
 
   const callLazily = (name: PropertyKey, argument: Untyped): unknown => {
-    if (name === "includes") return selection.some((value) => value === argument);
+    if (name === "includes") return selection.some((value) => [value].includes(argument));
     if (name !== "every" && name !== "some" && name !== "filter") return undefined;
     if (typeof argument !== "function" || !usesOnlyFirstArgument(argument)) return undefined;
     const test = (value: unknown) => Boolean(argument(value));

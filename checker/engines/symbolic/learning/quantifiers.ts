@@ -72,6 +72,8 @@ export class Quantifiers implements QuantifierEvaluator {
       count: (keep) => this.#reduce("add", length, (i) => isIn(i) && keep(values[i])),
       filter: (keep) => this.#filter(values, (i) => isIn(i) && keep(values[i])),
       list: () => values.filter((_, i) => isIn(i)),
+      candidates: values,
+      hasCandidate: isIn,
       listTests: () => values.map((_, i) => () => isIn(i)),
     };
   }

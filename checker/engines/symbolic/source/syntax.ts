@@ -109,7 +109,7 @@ const listTargets = (pattern: Node | null | undefined): Node[] => {
 };
 
 /** Lists the variables and properties that a node itself assigns to, apart from declarations. */
-const listAssigned = (node: Node): Node[] => {
+export const listAssigned = (node: Node): Node[] => {
   switch (node.type) {
     case "AssignmentExpression":
       return listTargets(node.left);
@@ -126,7 +126,7 @@ const listAssigned = (node: Node): Node[] => {
 };
 
 /** Returns the object that a call of a built-in method changes, if the node is such a call. */
-const findMutated = (node: Node): Node | undefined => {
+export const findMutated = (node: Node): Node | undefined => {
   if (!isCall(node) || !isMember(node.callee)) return undefined;
   return MUTATING_METHODS.has(getMemberName(node.callee)) ? node.callee.object : undefined;
 };
@@ -137,13 +137,19 @@ export const hasWrite = (node: Node): boolean =>
   findMutated(node) !== undefined ||
   (!isFunction(node) && listChildren(node).some(hasWrite));
 
+/** Returns `list` for `list.sort().reverse()`, since these methods return their own array. */
+const skipReordering = (node: Node): Node =>
+  isCall(node) &&
+  isMember(node.callee) &&
+  /^(?:fill|reverse|sort)$/.test(getMemberName(node.callee))
+    ? skipReordering(node.callee.object)
+    : node;
+
 const isNewObject = (node: Node | null | undefined): boolean => {
   if (!node) return false;
-  if (!isCall(node)) return /^(?:Array|Object|New)Expression$/.test(node.type);
-  if (!isMember(node.callee)) return false;
-  const name = getMemberName(node.callee);
-  if (/^(?:fill|reverse|sort)$/.test(name)) return isNewObject(node.callee.object);
-  return COPYING_METHODS.has(name);
+  const source = skipReordering(node);
+  if (!isCall(source)) return /^(?:Array|Object|New)Expression$/.test(source.type);
+  return COPYING_METHODS.has(getMemberName(source.callee));
 };
 
 /** Returns the child that a node iterates over at once, without keeping the iterator. */
@@ -290,7 +296,7 @@ class Analysis implements FunctionSyntax {
     const isOwnObject = (object: Node) =>
       object.type === "ThisExpression"
         ? owner.type === "ClassMethod" && owner.kind === "constructor"
-        : isNewObject(object) || findOwn(object)?.isNewObject === true;
+        : isNewObject(object) || findOwn(skipReordering(object))?.isNewObject === true;
     const assigned = listAssigned(node);
     for (const target of assigned) this.#notRead.add(target);
     const mutated = findMutated(node);
