@@ -1,7 +1,8 @@
 // A scenario that gives a request a signal means that the client may hang up. The clock moves only
 // when nothing else can happen, so by itself a timeout would fire only after the response.
 //
-// The timer of `AbortSignal.timeout` can therefore run out at any point of its request. Nothing
+// In `together`, the timer of `AbortSignal.timeout` can therefore run out at any point of its
+// request. That of a `fetch` follows the clock, because clients often add one to every call. Nothing
 // says when another signal is meant to abort, so it gets a warning if it never does so in time.
 
 import { Actor, type PendingTimer } from "../run/actor.ts";
@@ -84,7 +85,7 @@ export const expectAbort = (simulation: Simulation, signal: AbortSignal, name: s
   simulation.coverage.warnUnlessEverWith(false, `signal of ${name}`, () => {
     const at = findUserCallSite();
     const place = at === undefined ? "" : ` at ${at.file}:${at.line}`;
-    return `the signal of ${name}${place} never aborted before the response, so no hang-up was tested. Use AbortSignal.timeout(ms), which can fire at any point`;
+    return `the signal of ${name}${place} never aborted before the response, so no hang-up was tested. Send it with world.together and AbortSignal.timeout(ms), which can fire at any point`;
   });
 };
 
