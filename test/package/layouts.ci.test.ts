@@ -75,8 +75,8 @@ const runJob = (root: string, shell: Shell): void => {
     const command = text
       .replace("corepack enable && ", "")
       .replace(/tsc -p \S+/, `$& ${CHEAP_TSC_FLAGS.join(" ")}`);
-    // Only the loading of specs depends on the version of Node.
-    if (FIRST_NODE !== undefined && !command.includes("quorate check")) continue;
+    // The types do not depend on the version of Node, and `mutants` loads specs as `check` does.
+    if (FIRST_NODE !== undefined && /tsc -p |quorate mutants /.test(command)) continue;
     const result = shell(join(root, folder), name ? `${name}=${value} ${command}` : command);
     if (command.includes("quorate check")) expectViolation(result);
     else expectSuccess(result);
