@@ -21,11 +21,11 @@ export const formatHeadlineFigures = (): string => {
     readCell("Speed of a search", "8", column).replace(" M", " million");
   const raft = (column: string) => readCell("Growth", "raft/3-2-2-2-crashes", column);
   const realistic = (row: string) => readCell("Realistic models", row, "transitions per second");
-  const database = realistic("workers that crash, with a database");
+  const voting = realistic("voting, with guards over quorums");
   const symmetric = realistic("a replicated log, with ordered channels and symmetry");
   const zab = (column: string) => readCell("The symbolic engine", "Zab, 5 servers", column);
   return `- On one thread, two-phase commit is checked at ${rate("Quorate")} transitions per second. SPIN checks the same model at ${rate("SPIN 6.5.2")}.
-- That is the best case. Three models written without tuning run at ${symmetric} to ${database} transitions per second, including startup.
+- That is the best case. Three models written without tuning run at ${symmetric} to ${voting} transitions per second, including startup.
 - Larger specs are slower: the ${raft("states")} states of Raft with three servers and crashes take ${raft("seconds")} seconds and ${raft("peak MiB")} MiB.
 - The symbolic engine verifies the ${zab("states")} states of Zab with five servers in ${zab("seconds")} seconds.
 
