@@ -101,12 +101,14 @@ describe("limits on a search of Paxos, which has 3,921 states", () => {
     ]);
   });
 
-  test.for([1, 40_000, 100_000, 200_000])("no more than %i bytes are allocated", (bytes) => {
+  test.for([1, 40_000, 100_000, 200_000])("a limit of %i bytes stops the search", (bytes) => {
     const search = createCompiledSearch(model);
+    // The initial allocation happens before the limit is known.
+    const limit = Math.max(bytes, search.bytes);
     expect(runToEnd(search, { ...UNLIMITED, bytes })).toBe("memory");
     expect(search.states).toBeLessThan(3_921);
-    // The initial allocation happens before the limit is known.
-    expect(search.bytes).toBeLessThanOrEqual(Math.max(bytes, 70_000));
+    // The memos learn a few more paths before the search next looks at the limit.
+    expect(search.bytes).toBeLessThanOrEqual(limit + 4_096);
   });
 
   test("a search resumes after a limit stopped it", () => {
