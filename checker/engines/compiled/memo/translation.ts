@@ -10,6 +10,7 @@ import { createStateDecoder } from "../state/encoding/decode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import type { BitRead } from "../state/tracer.ts";
+import { popCount } from "./bit-masks.ts";
 import type { CostMeter } from "./cost-meter.ts";
 import type { DecisionDiagram } from "./decision-diagram.ts";
 import { shouldVerify } from "./memo-limits.ts";
@@ -22,8 +23,8 @@ import {
 } from "./translator.ts";
 
 const DEFAULT_FROM_PATHS = 1_024;
-/** A longer path counts as several. It costs more, and more are likely to follow. */
-const READS_PER_PATH = 6;
+/** A path that reads more bits counts as several, because many more are likely to follow. */
+const BITS_PER_PATH = 6;
 const WORK_PER_PATH = 1_000;
 const MIN_WORK = DEFAULT_FROM_PATHS * WORK_PER_PATH;
 /** This takes a few seconds. */
@@ -43,6 +44,13 @@ const READS_SLOTS =
   "it reads a network other than sentMessages, or a value or collection of a very large type";
 export const WIDE_EFFECT = "most paths are those of its effect; make that read less";
 const OFTEN_UNKNOWN = "its diagram had no answer in too many states";
+
+/** A test for zero or for a class has few outcomes, however wide its field is. */
+const countBitsRead = (reads: readonly BitRead[]): number =>
+  reads.reduce(
+    (sum, { mask, isTest, classes }) => sum + (isTest || classes ? 1 : popCount(mask)),
+    0,
+  );
 
 export interface TranslationOptions {
   readonly createTranslator: TranslatorFactory;
@@ -101,7 +109,7 @@ export class Translation {
   /** Counts a new path of the function. One that reads slots or queues rules out a translation. */
   addPath(reads: readonly BitRead[]): void {
     if (!this.isPending) return;
-    this.#paths += Math.max(1, reads.length / READS_PER_PATH);
+    this.#paths += Math.max(1, countBitsRead(reads) / BITS_PER_PATH);
     const { translator } = this.#shared;
     if (reads.every(({ word, mask }) => translator.canRead(word, mask))) return;
     this.#nextAttempt = Number.POSITIVE_INFINITY;
