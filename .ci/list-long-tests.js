@@ -3,15 +3,16 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-const DEPENDS_ON_TIER = /process\.env\.(CONFORMANCE|TEST_SEED)|"fast-check"/;
+const READS_TIER = /process\.env\.(CONFORMANCE|TEST_SEED)/;
+const USES_FAST_CHECK = /"fast-check"/;
 
 /** Looks at the file, and at the helpers that it imports. */
-const dependsOnTier = (testFile) => {
+const mentions = (testFile, pattern) => {
   const files = new Set([testFile]);
   for (const file of files) {
     if (!file.startsWith("test/") || !existsSync(file)) continue;
     const text = readFileSync(file, "utf8");
-    if (DEPENDS_ON_TIER.test(text)) return true;
+    if (pattern.test(text)) return true;
     for (const [, path] of text.matchAll(/"(\.[^"]+\.ts)"/g)) files.add(join(dirname(file), path));
   }
   return false;
@@ -20,5 +21,8 @@ const dependsOnTier = (testFile) => {
 for (const name of readdirSync("test", { recursive: true })) {
   if (!name.endsWith(".test.ts") || name.includes("node_modules")) continue;
   const file = join("test", name);
-  if (name.endsWith(".large.test.ts") || dependsOnTier(file)) console.log(file);
+  // The part "versions" runs `npm test` with the night's seed, which covers the fast tier's uses.
+  const needsNewSeed = name.endsWith(".ci.test.ts") && mentions(file, USES_FAST_CHECK);
+  if (name.endsWith(".large.test.ts") || needsNewSeed || mentions(file, READS_TIER))
+    console.log(file);
 }

@@ -13,6 +13,7 @@ import { catalogue } from "../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { seedCount } from "../../large.ts";
 import { isInstance } from "../../support/is-instance.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { instanceOf, plans } from "../engines/compiled/random/plan.ts";
 import { nested } from "../engines/compiled/specimens/maps.ts";
 import { networks } from "../engines/compiled/specimens/networks.ts";
@@ -20,7 +21,6 @@ import { parameters } from "../engines/compiled/specimens/parameters.ts";
 import { sets } from "../engines/compiled/specimens/sets.ts";
 import { values } from "../engines/compiled/specimens/values.ts";
 import { wideNetworks } from "../engines/compiled/specimens/wide-networks.ts";
-import { sampleEvenly } from "../sample-evenly.ts";
 
 const COMPARE_ALL = {
   comparedSteps: Number.POSITIVE_INFINITY,

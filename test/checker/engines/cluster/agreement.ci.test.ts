@@ -17,7 +17,7 @@ import type { Model } from "../../../../checker/model/definition/model.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { isLarge, seedCount } from "../../../large.ts";
-import { sampleEvenly } from "../../sample-evenly.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { loadSmallInstances, withoutLiveness } from "../../small-instances.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";
 import { refinements } from "../compiled/specimens/refinements.ts";

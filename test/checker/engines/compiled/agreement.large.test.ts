@@ -7,7 +7,7 @@ import { buildModel } from "../../../../checker/model/definition/build-model.ts"
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { seedCount } from "../../../large.ts";
 import { isSymbolic } from "../../../specs/protocol-of.ts";
-import { sampleEvenly } from "../../sample-evenly.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { loadAllInstances, loadSmallInstances } from "../../small-instances.ts";
 import { expectSameGraph } from "./graph.ts";
 

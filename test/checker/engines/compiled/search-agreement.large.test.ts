@@ -4,7 +4,7 @@
 // violations, traces and coverage. Undefined selects all properties.
 
 import { test } from "vitest";
-import { sampleEvenly } from "../../sample-evenly.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { loadAllInstances } from "../../small-instances.ts";
 import { expectSameSearch } from "./compare-searches.ts";
 import { UNLIMITED } from "./summary.ts";

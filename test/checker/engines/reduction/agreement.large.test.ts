@@ -10,7 +10,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { seedCount } from "../../../large.ts";
-import { sampleEvenly } from "../../sample-evenly.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { loadSmallInstances, withoutLiveness } from "../../small-instances.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";
 import { nested } from "../compiled/specimens/maps.ts";

@@ -9,7 +9,7 @@ import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { protocolOf } from "../../../specs/protocol-of.ts";
-import { sampleEvenly } from "../../sample-evenly.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { expectSameResult, hasGivenUp } from "./compare.ts";
 import { listSafetyProperties } from "./safety-properties.ts";
 

@@ -13,7 +13,7 @@ import type { PoolTuning } from "../../../../../checker/engines/compiled/threads
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../../specs/language/index.ts";
 import { seedCount } from "../../../../large.ts";
-import { sampleEvenly } from "../../../sample-evenly.ts";
+import { sampleEvenly } from "../../../../support/sample-evenly.ts";
 import { loadAllInstances } from "../../../small-instances.ts";
 import { instanceOf, plans } from "../random/plan.ts";
 import { nested } from "../specimens/maps.ts";

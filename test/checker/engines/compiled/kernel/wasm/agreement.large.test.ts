@@ -5,7 +5,7 @@
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import { isSymbolic } from "../../../../../specs/protocol-of.ts";
-import { sampleEvenly } from "../../../../sample-evenly.ts";
+import { sampleEvenly } from "../../../../../support/sample-evenly.ts";
 import { loadAllInstances } from "../../../../small-instances.ts";
 import { BATCHED, UNCOMPARED, UNLIMITED } from "../../summary.ts";
 import { runAndSummarize } from "./run-and-summarize.ts";
