@@ -1,13 +1,12 @@
-import { check, checkWithoutAudits } from "../../checker/check/check.ts";
+import { checkWithoutAudits } from "../../checker/check/check.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { isLarge } from "../large.ts";
 
 /**
- * Checks a spec whose code another check audits, such as a spec of the catalogue. Without the
- * audits, a small check takes about half as long. The long suite audits it all the same.
+ * Checks a spec without auditing it, which halves the time of a small check. Use it for a test's
+ * own fixture, or if another test of CI audits the spec with constants that reach the same code.
  */
 export const checkQuickly = (
   instance: Instance<AnySpec>,
   options: CheckOptions = {},
-): Promise<Result> => (isLarge ? check : checkWithoutAudits)(instance, options);
+): Promise<Result> => checkWithoutAudits(instance, options);
