@@ -271,8 +271,16 @@ export const queues = instance(() => {
 export const oneSentSet = instance(multiPaxos, { isSplit: false });
 export const twoSentSets = instance(multiPaxos, { isSplit: true });
 export const hugeSentSet = instance(multiPaxos, { isSplit: false, ballots: 7 });
-export const oneSymmetricSentSet = instance(multiPaxos, { isSplit: false }, { symmetry: true });
-export const twoSymmetricSentSets = instance(multiPaxos, { isSplit: true }, { symmetry: true });
+export const oneSymmetricSentSet = instance(
+  multiPaxos,
+  { isSplit: false },
+  { name: "symmetric", symmetry: true },
+);
+export const twoSymmetricSentSets = instance(
+  multiPaxos,
+  { isSplit: true },
+  { name: "symmetric", symmetry: true },
+);
 
 /** 655,200 initial states, each with one step at most. */
 export const manyInitialStates = instance(
