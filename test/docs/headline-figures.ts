@@ -19,15 +19,15 @@ const readCell = (section: string, row: string, column: string): string => {
 export const formatHeadlineFigures = (): string => {
   const rate = (column: string) =>
     readCell("Speed of a search", "8", column).replace(" M", " million");
-  const raft = (column: string) => readCell("Growth", "raft/3-2-2-2-crashes", column);
+  const raft = (column: string) => readCell("Memory", "raft/3-2-1-2-crashes", column);
   const realistic = (row: string) => readCell("Realistic models", row, "transitions per second");
   const voting = realistic("voting, with guards over quorums");
   const symmetric = realistic("a replicated log, with ordered channels and symmetry");
-  const zab = (column: string) => readCell("The symbolic engine", "Zab, 5 servers", column);
+  const paxos = (column: string) => readCell("The symbolic engine", "Paxos, 5 acceptors", column);
   return `- On one thread, two-phase commit is checked at ${rate("Quorate")} transitions per second. SPIN checks the same model at ${rate("SPIN 6.5.2")}.
 - That is the best case. Three models written without tuning run at ${symmetric} to ${voting} transitions per second, including startup.
-- Larger specs are slower: the ${raft("states")} states of Raft with three servers and crashes take ${raft("seconds")} seconds and ${raft("peak MiB")} MiB.
-- The symbolic engine verifies the ${zab("states")} states of Zab with five servers in ${zab("seconds")} seconds.
+- Larger specs are slower: the ${raft("states")} states of Raft with three servers and crashes take ${raft("seconds")} seconds and ${raft("bytes per state")} bytes each.
+- The symbolic engine verifies the ${paxos("states")} states of Paxos with five acceptors in ${paxos("seconds")} seconds.
 
 These figures are from a virtual machine with two cores. [Performance](${PAGE}) has the methods and the hardware.
 `;

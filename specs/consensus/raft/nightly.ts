@@ -9,7 +9,6 @@ import { instance } from "./raft-instance.ts";
  * or duplicated, although one that stays in flight forever is effectively lost. Optional features are off.
  *
  * All invariants and step properties hold, and all witnesses are reached. With `--symmetry` there are 6,576,022 states.
- * `docs/explanation/performance.md` gives time and memory.
  */
 export const nightly = instance(
   { servers: 3, terms: 2, entries: 2, inFlight: 2, crashes: true },
