@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { built } from "../../build.setup.ts";
 import { expectGolden, normalised } from "../../golden.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
@@ -108,9 +108,21 @@ const MISTAKES: Record<string, Edits> = {
   },
 };
 
+const LOGGING: Edits = {
+  "once:": "locals: { tries: range(0, 3) }, init: { tries: 3 }, once:",
+  [BUY]: "(s, me) => { console.log(s, me); }",
+};
+
+const CORRECT: Edits = {
+  "const booking": "let seats = 1;\nconst booking",
+  [CHECK]: "(s, me) => { let n = 0; const all = []; all.push(n++); [n].map((i) => i++); }",
+  [BUY]: '(s, me) => { if (s.sold >= 1) return me.goto("done"); s.sold += 1; }',
+  [INVARIANT]: '(s) => Object.values(s.buyer).every((b) => b.at !== "done" || s.sold === 1)',
+};
+
 /** Creates a project in which "quorate" is the built spec language. */
 const createProject = () => {
-  const cwd = temporaryFolder();
+  const cwd = temporaryFolder("suite");
   const installed = join(cwd, "node_modules/quorate");
   const language = pathToFileURL(built("specs/language/index.ts"));
   mkdirSync(installed, { recursive: true });
@@ -120,12 +132,13 @@ const createProject = () => {
   return cwd;
 };
 
+const cwd = createProject();
+
 /**
  * Checks edited copies of the example in one child process. In this process, Vitest would replace
  * the console and the line numbers of stack traces.
  */
 const checkEdited = (copies: Edits[]) => {
-  const cwd = createProject();
   const sources = copies.map((edits) =>
     Object.entries(edits).reduce((text, [from, to]) => text.replace(from, to), EXAMPLE),
   );
@@ -147,9 +160,15 @@ const checkEdited = (copies: Edits[]) => {
   return sources.map((source, i) => ({ source, output: outputs[i] }));
 };
 
+let checked: ReturnType<typeof checkEdited>;
+
+beforeAll(() => {
+  checked = checkEdited([LOGGING, CORRECT, ...Object.values(MISTAKES)]);
+});
+
 test("each mistake gets a message with its line", () => {
   const names = Object.keys(MISTAKES);
-  const sections = checkEdited(Object.values(MISTAKES)).map(({ source, output }, i) => {
+  const sections = checked.slice(2).map(({ source, output }, i) => {
     const [message] = /warning .*/.exec(output) ?? /(×|quorate:) .*\n.*/.exec(output) ?? [output];
     const line = Number(/booking\.ts:(\d+)/.exec(message)?.[1]);
     expect(line, message).toBeGreaterThan(1);
@@ -159,17 +178,12 @@ test("each mistake gets a message with its line", () => {
 });
 
 test("console.log prints the state and the locals", () => {
-  const logging = {
-    "once:": "locals: { tries: range(0, 3) }, init: { tries: 3 }, once:",
-    [BUY]: "(s, me) => { console.log(s, me); }",
-  };
-  const [{ output }] = checkEdited([logging]);
+  const [{ output }] = checked;
   expect(output).toMatch(/\{\s+sold: 0,\s+buyer: /);
   expect(output).toContain("{ id: 0, tries: 3 }");
 });
 
 test("an async helper that uses the state after its step is an error with its line", () => {
-  const cwd = createProject();
   const helper = "const sell = async (s) => { await null; s.sold += 1; };\nconst booking";
   const source = EXAMPLE.replace(BUY, "(s) => { sell(s); }").replace("const booking", helper);
   writeFileSync(join(cwd, "booking.ts"), source);
@@ -180,13 +194,7 @@ test("an async helper that uses the state after its step is an error with its li
 });
 
 test("correct uses of goto, at and local variables get no warning", () => {
-  const correct = {
-    "const booking": "let seats = 1;\nconst booking",
-    [CHECK]: "(s, me) => { let n = 0; const all = []; all.push(n++); [n].map((i) => i++); }",
-    [BUY]: '(s, me) => { if (s.sold >= 1) return me.goto("done"); s.sold += 1; }',
-    [INVARIANT]: '(s) => Object.values(s.buyer).every((b) => b.at !== "done" || s.sold === 1)',
-  };
-  const [{ output }] = checkEdited([correct]);
+  const [, { output }] = checked;
   expect(output).toMatch(/^verified /m);
   expect(output).not.toContain("warning");
 });

@@ -5,15 +5,13 @@ import { expect, test } from "vitest";
 import { createLocator, loadInstance } from "../../../checker/loader/instance-locator.ts";
 import { lamportMutex, two } from "../../../specs/clocks/lamport-mutex.instances.ts";
 import { instance, instancesOf } from "../../../specs/language/index.ts";
-import { ROOT, spawnCli } from "./spawn-cli.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCli } from "./run-cli.ts";
 
-const checkWithConstants = async (target: string, constants: object) =>
-  JSON.parse(
-    (
-      await spawnCli(ROOT, "check", target, "--constants", JSON.stringify(constants), "--json")
-        .ended
-    ).stdout,
-  );
+const checkWithConstants = async (target: string, constants: object) => {
+  const flags = ["--constants", JSON.stringify(constants), "--json"];
+  return JSON.parse((await runCli(temporaryFolder(), "check", target, ...flags)).stdout);
+};
 
 test.each(["lamport-mutex", "lamport-mutex/3"])(
   "the bounds of %s follow --constants",

@@ -6,17 +6,18 @@
 // results, 1 for an unexpected one, 2 for an error and 3 for an incomplete search.
 import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import type * as CheckCommand from "../../../checker/cli/check-command.ts";
+import { countCores } from "../../../checker/cli/machine.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
-import { LIGHT_SPEC, transcript } from "./fixtures.ts";
-import { runCli } from "./run-cli.ts";
+import { createProject } from "./create-project.ts";
+import { ENDLESS_SPEC, LIGHT_SPEC, transcript } from "./fixtures.ts";
+import { importBuilt, ONE_AT_A_TIME, runCli } from "./run-cli.ts";
 import { counters, ROOT, spawnCli } from "./spawn-cli.ts";
 
 const cwd = temporaryFolder("suite");
@@ -52,6 +53,7 @@ describe("the command's output and exit status", () => {
       `${counters}#violatedAsRecorded`,
       `${counters}#good`,
       `${counters}#miscounted`,
+      ONE_AT_A_TIME,
     );
     expect(stdout.trimEnd().split("\n").at(-1)).toBe("2 of 3 as recorded");
   });
@@ -103,6 +105,7 @@ describe("the command's output and exit status", () => {
       `${counters}#violated`,
       `${counters}#erroneous`,
       `${counters}#good`,
+      ONE_AT_A_TIME,
     );
     expect(status).toBe(2);
     expect(stdout.match(/^(violated|error|verified) counters\/\S+/gm)).toEqual([
@@ -143,6 +146,33 @@ describe("the catalogue", () => {
     expect(stdout).toMatch(
       /^commit\n {2}transaction-commit: the problem.*\n {4}targets {5}transaction-commit\/2 {2}resourceManagers=2\n/,
     );
+  });
+
+  test("a terminal shows one line for each protocol", async () => {
+    const { checkCommand } = await importBuilt<typeof CheckCommand>("checker/cli/check-command.ts");
+    const { isTTY } = process.stdout;
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    process.stdout.isTTY = true;
+    vi.stubEnv("NO_COLOR", "1");
+    vi.stubEnv("GITHUB_ACTIONS", undefined);
+    onTestFinished(() => {
+      write.mockRestore();
+      process.stdout.isTTY = isTTY;
+      vi.unstubAllEnvs();
+    });
+    const sample = ["transaction-commit/2", "transaction-commit/3", "consensus/3"];
+    const status = await checkCommand(["catalogue"], {}, async (all) => {
+      // The instances of a protocol must be adjacent, or it would get several lines.
+      const names = all.map(({ spec }) => spec.name);
+      expect(names.filter((name, i) => name !== names[i - 1])).toEqual(
+        catalogue.map(({ protocol }) => protocol),
+      );
+      return all.filter(({ target }) => sample.includes(target));
+    });
+    expect(write.mock.calls.map(([text]) => text).join("")).toMatch(
+      /^ok +transaction-commit +2 verified\nok +consensus +1 verified\n.*3 of 3 as recorded\n$/s,
+    );
+    expect(status).toBe(0);
   });
 
   test("a misspelled protocol gets a suggestion", async () => {
@@ -218,7 +248,7 @@ test("the exit status is 2 if stdout cannot be written", {
     process.execPath,
     builtCommand,
     "check",
-    `${counters}#good`,
+    "consensus/3",
   ];
   const { status, stderr } = spawnSync("sh", command, { cwd: ROOT, encoding: "utf8" });
   expect(stderr).toBe("quorate: cannot write to stdout: ENOSPC: no space left on device, write\n");
@@ -241,6 +271,7 @@ describe("--json", () => {
       `${counters}#violated`,
       "--json",
       "--hash",
+      ONE_AT_A_TIME,
     );
     const lines = stdout
       .trimEnd()
@@ -279,33 +310,25 @@ describe("colors", () => {
 describe("Ctrl-C", () => {
   test("reports running searches as incomplete, and starts no more", async () => {
     // There is one target more than there are processors, so the last one never starts.
-    const endless = Array.from({ length: availableParallelism() + 1 }, (_, i) => `endless${i}`);
+    const endless = Array.from({ length: countCores() + 1 }, (_, i) => `endless${i}`);
+    // A thread's output is buffered until its search ends, so it signals its start with a file.
     const exported = endless.map(
       (name) =>
-        `export const ${name} = instance(counters, constants, { name: "${name}", within: { started: started("${name}") } });`,
+        `export const ${name} = createEndless("${name}", () => writeFileSync("${name}", ""));`,
     );
-    // A thread's output is buffered until its search ends, so it signals its start with a file.
-    const imported = `import { writeFileSync } from "node:fs";
-import { counters, endless } from ${JSON.stringify(pathToFileURL(counters).href)};
-import { instancesOf } from ${JSON.stringify(pathToFileURL(join(ROOT, "specs/language/index.ts")).href)};
-const instance = instancesOf(import.meta.url);
-const { constants } = endless;
-const started = (name) => {
-  let isMarked = false;
-  return () => {
-    if (!isMarked) writeFileSync(name + ".started", "");
-    return (isMarked = true);
-  };
-};`;
-    writeFileSync(join(cwd, "endless.ts"), [imported, ...exported].join("\n"));
-    const running = spawnCli(cwd, "check", `${counters}#good`, "endless.ts");
-    await until("the first search to start", () => existsSync(join(cwd, "endless0.started")));
+    const project = createProject({
+      "endless.js": ['import { writeFileSync } from "node:fs";', ENDLESS_SPEC, ...exported].join(
+        "\n",
+      ),
+    });
+    const running = spawnCli(project, "check", "catalogue/consensus/3", "endless.js");
+    await until("the first search to start", () => existsSync(join(project, "endless0")), 300_000);
     running.child.kill("SIGINT");
     const { status, stdout, stderr } = await running.ended;
-    expect(stdout).toMatch(/^verified counters\/good /m);
-    expect(stdout).toMatch(/^incomplete counters\/endless0 states=\d+/m);
+    expect(stdout).toMatch(/^verified consensus\/3 /m);
+    expect(stdout).toMatch(/^incomplete dials\/endless0 states=\d+/m);
     expect(stderr).toMatch(/^interrupted: /m);
-    expect(stderr).toMatch(new RegExp(`^not started: .*counters/${endless.at(-1)}$`, "m"));
+    expect(stderr).toMatch(new RegExp(`^not started: .*dials/${endless.at(-1)}$`, "m"));
     expect(status).toBe(3);
   });
 });

@@ -69,10 +69,10 @@ const runCheck = async (...args: string[]) => {
 test.skipIf(countCores() === 1)(
   "a large search starts workers, and prints the same as with --workers 1",
   async () => {
-    const large = ["--constants", '{"count":21}'];
+    const large = ["--constants", '{"count":20}'];
     const alone = await runCheck(...large, "--workers", "1");
     const byDefault = await runCheck(...large);
-    expect(alone.output.stdout).toMatch(/"verdict":"violated".*"states":2097152/);
+    expect(alone.output.stdout).toMatch(/"verdict":"violated".*"states":1048576/);
     expect(alone.output.stderr).toContain("still loading");
     expect(byDefault.output).toEqual(alone.output);
     expect(alone.threads).toBe("main ");

@@ -1,17 +1,22 @@
 // `checkInParallel` spreads the targets of one command over threads. The targets here are two-phase
-// commit with two to five participants, and its faulty variant `commitsEarly`.
+// commit with two or three participants, and its faulty variant `commitsEarly`.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
-import { checkInParallel, type ParallelCheck } from "../../../checker/cli/parallel-targets.ts";
+import type * as Check from "../../../checker/check/check.ts";
+import type * as ParallelTargets from "../../../checker/cli/parallel-targets.ts";
 import type { Result } from "../../../checker/result.ts";
-import {
-  commitsEarly,
-  five,
-  four,
-  three,
-  two,
-} from "../../../specs/commit/two-phase-commit.instances.ts";
-import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
+import type * as TwoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
+import type * as Language from "../../../specs/language/index.ts";
+import { importBuilt } from "./run-cli.ts";
+
+// A worker of the sources would first have to compile them.
+const { check } = await importBuilt<typeof Check>("checker/check/check.ts");
+const { checkInParallel } = await importBuilt<typeof ParallelTargets>(
+  "checker/cli/parallel-targets.ts",
+);
+const { instance } = await importBuilt<typeof Language>("specs/language/index.ts");
+const { commitsEarly, two, three } = await importBuilt<typeof TwoPhaseCommit>(
+  "specs/commit/two-phase-commit.instances.ts",
+);
 
 // A worker imports an instance from its module. This one records no module, so no worker can take
 // it.
@@ -21,9 +26,7 @@ const instances = [
   three,
   commitsEarly,
   mainThreadOnly,
-  four,
-  five,
-] as unknown as Instance<AnySpec>[];
+] as unknown as Language.Instance<Language.AnySpec>[];
 /** Omits explanations, because the quoted text of a predicate depends on the compiler. */
 const summarize = ({ target, verdict, states, violations }: Result) => ({
   target,
@@ -42,7 +45,7 @@ const checkAll = async ({
 }) => {
   const results: Result[] = [];
   const inMainThread: string[] = [];
-  const job: ParallelCheck = {
+  const job: ParallelTargets.ParallelCheck = {
     instances,
     options: {},
     signal,

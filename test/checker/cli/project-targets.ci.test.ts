@@ -78,11 +78,11 @@ export const idle = mutant(broken, "idle", { actions: {}, breaks: "fits" });`,
 
 test("a project's spec that fails to load is an error, unless the target names the catalogue", async () => {
   const cwd = createProject({ "specs/mine.mjs": `${SPECS}throw new Error("typo");` });
-  expect(await runCliProcess(cwd, "check", "outbox/fixed")).toMatchObject({
+  expect(await runCli(cwd, "check", "outbox/fixed")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("typo"),
   });
-  expect((await runCliProcess(cwd, "check", "catalogue/two-phase-commit/2")).status).toBe(0);
+  expect((await runCli(cwd, "check", "catalogue/two-phase-commit/2")).status).toBe(0);
 });
 
 test("a broken file that does not define the named spec does not block the built-in one", async () => {
@@ -103,20 +103,18 @@ test("a built-in spec does not replace a copy whose imported module is broken", 
     "specs/sizes.mjs":
       'import { model } from "./model.mjs";\nexport const two = instance(model, {});',
   });
-  expect(await runCliProcess(cwd, "check", "two-phase-commit/2")).toMatchObject({
+  expect(await runCli(cwd, "check", "two-phase-commit/2")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("use catalogue/two-phase-commit/2"),
   });
-  expect((await runCliProcess(cwd, "check", "shop")).status).toBe(0);
+  expect((await runCli(cwd, "check", "shop")).status).toBe(0);
 });
 
 test("replay finds the project's spec after its file was renamed", async () => {
   const cwd = createProject();
-  writeFileSync(
-    join(cwd, "trace.json"),
-    (await runCliProcess(cwd, "check", "outbox", "--json")).stdout,
-  );
+  writeFileSync(join(cwd, "trace.json"), (await runCli(cwd, "check", "outbox", "--json")).stdout);
   renameSync(join(cwd, "specs/mine.mjs"), join(cwd, "specs/moved.mjs"));
+  // This process still has the module under its old name.
   expect((await runCliProcess(cwd, "replay", "trace.json")).stdout).toContain("fits");
 });
 

@@ -1,9 +1,12 @@
 // Runs the built command inside the test process, which saves its startup time. Loaded modules stay
 // cached, so a test that edits a spec between two calls must use spawn-cli.ts.
-import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { builtCommand } from "../../build.setup.ts";
+import type * as Program from "../../../checker/cli/program.ts";
+import { built } from "../../build.setup.ts";
 import { type CliResult, ENVIRONMENT, type Environment } from "./spawn-cli.ts";
+
+/** With this flag, no thread starts for the other targets, which would have to load them again. */
+export const ONE_AT_A_TIME = "--workers=2";
 
 const setEnvironment = (values: Environment) => {
   for (const [name, value] of Object.entries(values)) {
@@ -28,13 +31,17 @@ const capture = (stream: NodeJS.WriteStream) => {
   };
 };
 
+/** Imports the built form of a source file, such as `checker/cli/program.ts`. */
+export const importBuilt = <Module>(source: string): Promise<Module> =>
+  import(pathToFileURL(built(source)).href);
+
 /** Changes the process's directory and environment while it runs, so calls must not overlap. */
 export const runCliWithEnv = async (
   environment: Environment,
   cwd: string,
   ...args: string[]
 ): Promise<CliResult> => {
-  const { run } = await import(pathToFileURL(join(dirname(builtCommand), "program.js")).href);
+  const { run } = await importBuilt<typeof Program>("checker/cli/program.ts");
   const [originalCwd, console] = [process.cwd(), globalThis.console];
   const overrides = { ...ENVIRONMENT, ...environment };
   const before = Object.fromEntries(

@@ -1,4 +1,4 @@
-// Tests `quorate run` and its client commands, each in a separate process.
+// Tests `quorate run` and its client commands. Each node that starts has its own process.
 //
 // `runCommand` returns the exit status and the output. `expectGolden` compares a text with a file
 // in test/golden/.
@@ -130,18 +130,10 @@ describe("help and usage errors of run and its clients", () => {
   });
 });
 
+const SINGLE_NODE = ["run", "quorum-store", "--id", "a", "--listen", "127.0.0.1:0"];
+
 const startSingleNode = (data: string, ...flags: string[]) =>
-  spawnQuorate(
-    "run",
-    "quorum-store",
-    "--id",
-    "a",
-    "--listen",
-    "127.0.0.1:0",
-    "--data",
-    data,
-    ...flags,
-  );
+  spawnQuorate(...SINGLE_NODE, "--data", data, ...flags);
 
 /** The log's last line, without its time. */
 const lastLine = (stderr: string): string =>
@@ -192,12 +184,12 @@ describe("a node", () => {
   test("does not start with a missing, locked or foreign log, or on an address in use", async () => {
     const home = temporaryFolder();
     const data = join(home, "a");
-    const getStartupError = async (...args: Parameters<typeof startSingleNode>) => {
-      const node = startSingleNode(...args);
-      const { status } = await node.ended;
-      return [status, lastLine(node.stderr())];
+    const getStartupError = async (folder: string, ...flags: string[]) => {
+      const [status, text] = await runCommand(...SINGLE_NODE, "--data", folder, ...flags);
+      return [status, lastLine(text)];
     };
-    expect(await getStartupError(data)).toEqual([
+    const withoutLog = startSingleNode(data);
+    expect([(await withoutLog.ended).status, lastLine(withoutLog.stderr())]).toEqual([
       2,
       expect.stringMatching(/holds no log\. .*\(For a new node, pass --initialise\.\)/),
     ]);
@@ -215,7 +207,8 @@ describe("a node", () => {
       2,
       expect.stringContaining("the log of another cluster"),
     ]);
-    expect(await getStartupError(data, "--peers", "a=7001,b=7002")).toEqual([
+    const twoPeers = ["--peers", `a=${address},b=${formatAddress(await findFreeAddress())}`];
+    expect(await getStartupError(data, ...twoPeers)).toEqual([
       2,
       expect.stringContaining("was previously started with a, not with a,b"),
     ]);
@@ -223,7 +216,6 @@ describe("a node", () => {
       2,
       expect.stringMatching(/EADDRINUSE.*: another process is listening there\./),
     ]);
-    const twoPeers = ["--peers", `a=${address},b=127.0.0.1:9`];
     await getStartupError(join(home, "d"), ...twoPeers, "--initialise", "--listen", address);
     expect(await getStartupError(join(home, "d"), ...twoPeers, "--replace")).toEqual([
       2,

@@ -6,9 +6,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { expectGolden, normalised } from "../../golden.ts";
-import { isLarge } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { transcript } from "./fixtures.ts";
+import { createProject } from "./create-project.ts";
+import { ENDLESS_SPEC, transcript } from "./fixtures.ts";
 import { runCli } from "./run-cli.ts";
 import { counters, interruptAt, spawnCli } from "./spawn-cli.ts";
 
@@ -16,10 +16,6 @@ const cwd = temporaryFolder("suite");
 
 /** This mutant gives a long counterexample, which is then shrunk. */
 const DEEP_MUTANT = "a snapshot is taken of what is not committed";
-const longCase: [string, string[]] = [
-  "long",
-  ["raft/compaction", "--mutant", DEEP_MUTANT, "--seed", "1", "--guide", "rare"],
-];
 
 describe("the output and exit status of simulate", () => {
   const cases: [string, string[]][] = [
@@ -29,7 +25,7 @@ describe("the output and exit status of simulate", () => {
     ["deadlocked", [`${counters}#deadlocked`, "--seed", "1"]],
     ["error", [`${counters}#erroneous`, "--seed", "1"]],
     ["mutant", [`${counters}#good`, "--mutant", "all go up together", "--seed", "1"]],
-    ...(isLarge ? [longCase] : []),
+    ["long", ["raft/compaction", "--mutant", DEEP_MUTANT, "--seed", "1", "--guide", "rare"]],
     ["run", [`${counters}#good`, "--seed", "1", "--run", "3", "--depth", "5"]],
     ["no-target", []],
     ["usage", [`${counters}#good`, "--guide", "wild"]],
@@ -128,16 +124,11 @@ test("simulate --json prints one line per target", async () => {
 });
 
 test("Ctrl-C stops a simulation, which reports an incomplete result", async () => {
-  writeFileSync(
-    join(cwd, "loud.ts"),
-    `import { endless as silent } from ${JSON.stringify(counters)};
-let hasStarted = false;
-const announce = () => hasStarted ||= process.stderr.write("walking\\n") || true;
-export const endless = { ...silent, options: { ...silent.options, within: { announce } } };
-`,
-  );
+  const project = createProject({
+    "loud.js": `${ENDLESS_SPEC}export const loud = createEndless("loud", () => process.stderr.write("walking\\n"));`,
+  });
   const runs = ["--guide", "uniform", "--runs", "1000000000", "--seed", "1", "--json"];
-  const running = spawnCli(cwd, "simulate", "loud.ts#endless", ...runs);
+  const running = spawnCli(project, "simulate", "loud.js", ...runs);
   interruptAt("walking", running);
   const { status, stdout, stderr } = await running.ended;
   expect(stderr).toMatch(/interrupted/);

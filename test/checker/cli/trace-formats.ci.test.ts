@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { runCli } from "./run-cli.ts";
+import { ONE_AT_A_TIME, runCli } from "./run-cli.ts";
 import { counters } from "./spawn-cli.ts";
 
 const cwd = temporaryFolder("suite");
@@ -86,7 +86,15 @@ test("the run to a witness is printed, drawn and replayed as a success", async (
 test("a later target's counterexample is exported in place of the run to a witness", async () => {
   const targets = ["three-phase-commit/2", "three-phase-commit/partition"];
   const properties = ["--property", "everyoneCommits", "--property", "consistent"];
-  const { stdout } = await runCli(cwd, "check", ...targets, ...properties, "--format", "mermaid");
+  const { stdout } = await runCli(
+    cwd,
+    "check",
+    ...targets,
+    ...properties,
+    "--format",
+    "mermaid",
+    ONE_AT_A_TIME,
+  );
   expect(stdout.match(/sequenceDiagram|reached: .*|violated: .*/g)).toEqual([
     "sequenceDiagram",
     "violated: consistent",

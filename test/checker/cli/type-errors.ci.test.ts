@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createProject } from "./create-project.ts";
+import { runCli } from "./run-cli.ts";
 import { ROOT, runCliProcess } from "./spawn-cli.ts";
 
 const TYPESCRIPT = { "node_modules/typescript": `-> ${join(ROOT, "node_modules/typescript")}` };
@@ -26,7 +27,7 @@ test("the verdict error is followed once by the file's type errors, under the pr
     "types.ts": "export type Name = string; export const unrelated: number = '';",
     "lamp.ts": createSpec("s.on.flip();", 'import type { Name } from "@types";'),
   });
-  const { status, stderr } = await runCliProcess(cwd, "check", "lamp.ts");
+  const { status, stderr } = await runCli(cwd, "check", "lamp.ts");
   expect(status).toBe(2);
   expect(stderr).toMatch(
     /^\nTypeScript finds these errors in lamp.ts:\n {2}lamp.ts:5:\d+: TS2339: Property 'flip' .*\n {4}> actions.*\n$/,
@@ -42,9 +43,9 @@ test("a load error is followed by type errors, even if the tsconfig.json is inva
     "tsconfig.json": '{ "compilerOptions": { "types": ["absent"] } }',
     "lamp.ts": createSpec(CORRECT, "flip.twice();"),
   });
-  const { stdout } = await runCliProcess(cwd, "check", "lamp.ts", "--reporter", "junit");
+  const { stdout } = await runCli(cwd, "check", "lamp.ts", "--reporter", "junit");
   expect(stdout).toMatch(/<error .*lamp.ts:7:6: TS2339/s);
-  expect((await runCliProcess(cwd, "list", "lamp.ts")).stderr).toMatch(/cannot load.*TS2339/s);
+  expect((await runCli(cwd, "list", "lamp.ts")).stderr).toMatch(/cannot load.*TS2339/s);
 });
 
 test("the compiler is started after an error, and not by a check that passes", async () => {
@@ -54,12 +55,13 @@ test("the compiler is started after an error, and not by a check that passes", a
     "good.ts": createSpec(CORRECT),
     "bad.ts": createSpec("s.on.flip();"),
   });
-  expect((await runCliProcess(cwd, "check", "good.ts")).status).toBe(0);
+  expect((await runCli(cwd, "check", "good.ts")).status).toBe(0);
   expect(existsSync(join(cwd, "started"))).toBe(false);
-  expect(await runCliProcess(cwd, "check", "bad.ts")).toMatchObject({ status: 2, stderr: "" });
+  expect(await runCli(cwd, "check", "bad.ts")).toMatchObject({ status: 2, stderr: "" });
   expect(existsSync(join(cwd, "started"))).toBe(true);
 });
 
+// Loading a scenario replaces the timers for good, so these checks get their own processes.
 test("the compiler is started after a wrong call in a scenario, and not after a refusal", async () => {
   const createScenario = (call: string) => `import { scenario } from "quorate/async";
     export const main = scenario(async (world) => void ${call});`;
