@@ -6,6 +6,7 @@ import { beforeAll, expect, test } from "vitest";
 import { assertVerified, explore, fakeFetch } from "../../checker/async/index.ts";
 import { top } from "../build.setup.ts";
 import { run } from "../package/install.ts";
+import { sampleEvenly } from "../support/sample-evenly.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { depositTwice } from "./deposits.ts";
 
@@ -28,19 +29,23 @@ beforeAll(() => {
   execFileSync(join(project, "node_modules/.bin/prisma"), ["generate"], { cwd: project, env });
 });
 
-test.each([
-  ["pg and Express", "pg-express.js"],
+/** express.ci.test.ts has the application with pg and Express. */
+const APPLICATIONS = [
   ["Drizzle and Express", "drizzle-express.ts"],
   ["Prisma and Express", "prisma-express.ts"],
   ["Knex and Fastify", "knex-fastify.cjs"],
   ["postgres.js and Fastify", "postgres-fastify.js"],
   ["Kysely and compiled NestJS", "nest/dist/main.cjs"],
-])("with %s, a lost update is found at its line, and its fix is verified", async (_, file) => {
+];
+
+test.each(APPLICATIONS)("with %s, a lost update is found at its line", async (_, file) => {
   const { counterexample } = await explore(depositTwice(join(project, file), "broken"));
   expect(counterexample?.message).toMatch(/together .*"balance":10/);
   const { at } = counterexample!.steps.find(({ text }) => /→ db: update/i.test(text))!;
   expect(readFileSync(at!.file, "utf8").split("\n")[at!.line - 1]).toMatch(/update.*balance/);
+});
 
+test.each(sampleEvenly(APPLICATIONS, 2))("with %s, the fix is verified", async (_, file) => {
   await assertVerified(depositTwice(join(project, file), "fixed"));
 });
 

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, onTestFinished, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { explore, realPostgres, scenarioText } from "../../../checker/async/index.ts";
 import { renderScenarioPage } from "../../../checker/async/report/scenario-page.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
@@ -12,12 +12,12 @@ import { checkout, claimThenCharge } from "./payments.ts";
 import { runProgram } from "./postgres/programs.ts";
 
 const file = join(temporaryFolder("suite"), "trace.html");
+const browser = await openBrowser();
+afterAll(() => browser.close());
 
 test("the page shows each step with its source and its changes", async () => {
   const { counterexample } = await explore(checkout(claimThenCharge), { faults: { lose: 1 } });
   writeFileSync(file, renderScenarioPage("checkout", counterexample!, "quorate check"));
-  const browser = await openBrowser();
-  onTestFinished(() => browser.close());
   const { page, problems } = await openPage(browser, pathToFileURL(file).href);
   expect(await page.textContent("h1")).toMatch(/^chargedOnce does not hold after step \d+\.$/);
   expect(await page.locator(".message.lost").count()).toBe(1);
@@ -36,8 +36,6 @@ test("the page makes room for long statements, and opens with whole rows", async
   const statement = "select guest from bookings where room = $1";
   const steps = counterexample!.steps.map((step) => ({ ...step, text: statement, notes: [] }));
   writeFileSync(file, renderScenarioPage("checkout", { ...counterexample!, steps }, "quorate"));
-  const browser = await openBrowser();
-  onTestFinished(() => browser.close());
   const { page } = await openPage(browser, pathToFileURL(file).href);
   // Of two heights that differ by half a row, at least one would cut a row.
   for (const height of [400, 415]) {
@@ -78,8 +76,6 @@ test("a broken SQL invariant is shown with its query, and tables as tables of pl
   );
 
   writeFileSync(file, renderScenarioPage("stock", result.counterexample!, "quorate check"));
-  const browser = await openBrowser();
-  onTestFinished(() => browser.close());
   const { page, problems } = await openPage(browser, pathToFileURL(file).href);
   expect(await page.textContent("header .facts")).toContain(query);
   expect(await page.textContent(".why pre")).toBe(`This query returned false:\n${query}`);

@@ -18,7 +18,7 @@ export const BUDGETS: ExploreOptions[] = [
 ];
 
 /** From this seed on, programs also depend on immediates and on replies that share a packet. */
-export const FIRST_EVENT_LOOP_SEED = 1000;
+const FIRST_EVENT_LOOP_SEED = 1000;
 
 /** Its value depends on the order of all its writes. */
 class Cell extends EventEmitter {

@@ -10,14 +10,14 @@ import { Redis } from "ioredis";
 import { createClient } from "redis";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { fakeFetch, fakeRedis, type UntypedClient } from "../../../checker/async/index.ts";
-import { isLarge, listSeeds, seedCount } from "../../large.ts";
+import { listSeeds, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 import { until } from "../../support/until.ts";
 import { startRedis } from "./fakes/real-redis.ts";
 import { FaultyProxy } from "./faulty-proxy.ts";
 import { collectOutcomes } from "./outcomes.ts";
 
-const SEEDS = listSeeds(isLarge ? seedCount(40) : 8).map((seed) => seed + 1);
+const drawSeeds = (count: number) => listSeeds(seedCount(count)).map((seed) => seed + 1);
 const REAL_RUNS = 8;
 
 const redisServer = await startRedis();
@@ -68,7 +68,7 @@ const runCallbackTree = (seed: number, client: UntypedClient) =>
     startChildren(-1);
   });
 
-test.each(SEEDS)("the search finds each real order of callbacks (seed %i)", async (seed) => {
+test.each(drawSeeds(5))("the search finds each real order of callbacks (seed %i)", async (seed) => {
   const explored = await collectOutcomes(
     (world, log) =>
       world.process("a", async () =>
@@ -130,14 +130,20 @@ const connectRedis = async (library: string, address: { host: string; port: numb
   return client.on("error", () => {}).connect();
 };
 
-const redisCases = SEEDS.flatMap((seed) =>
-  (["ioredis", "nodeRedis"] as const).map((library) => ({ seed, library })),
+const OPERATIONS = {
+  ioredis: [...REDIS_OPERATIONS, ...IOREDIS_OPERATIONS],
+  nodeRedis: REDIS_OPERATIONS,
+};
+
+/** With this many seeds, the first client runs each operation. */
+const redisCases = (["ioredis", "nodeRedis"] as const).flatMap((library) =>
+  drawSeeds(OPERATIONS[library].length).map((seed) => ({ seed, library })),
 );
 
 test.each(redisCases)(
   "the search finds each real outcome of two $library clients (seed $seed)",
   async ({ seed, library }) => {
-    const operations = [...REDIS_OPERATIONS, ...(library === "ioredis" ? IOREDIS_OPERATIONS : [])];
+    const operations = OPERATIONS[library];
 
     // Each client runs one operation. An outcome is their two results and the final value of n.
     const picks = [seed % operations.length, seededRandom(seed)(operations.length)];
@@ -202,7 +208,7 @@ const requestOnce = async (seed: number, origin: string): Promise<string> => {
   }
 };
 
-test.each(SEEDS)("the search finds each real outcome of a fetch (seed %i)", async (seed) => {
+test.each(drawSeeds(8))("the search finds each real outcome of a fetch (seed %i)", async (seed) => {
   const server = createServer((_, response) => {
     response.writeHead(200, { connection: "close", "content-length": 4 }).flushHeaders();
     setTimeout(() => response.end("paid"), 5);

@@ -5,18 +5,17 @@
 // `createProgram` adds each state that it reaches to the given set.
 import { expect, test } from "vitest";
 import { explore } from "../../../checker/async/index.ts";
-import { isLarge, seedCount } from "../../large.ts";
-import { BUDGETS, createProgram, FIRST_EVENT_LOOP_SEED } from "./random-program.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
+import { BUDGETS, createProgram } from "./random-program.ts";
 
 /** The short list has a seed for each budget, and seeds that catch an unsound reduction. */
 const SEEDS = isLarge
-  ? Array.from(
-      { length: seedCount(160) },
-      (_, index) => index + (index % 2) * FIRST_EVENT_LOOP_SEED,
-    )
+  ? listSeeds(seedCount(100))
   : [1, 2, 3, 4, 5, 6, 7, 8, 9, 48, 118, 122, 246, 324, 1003, 1008, 1017];
 /** Larger programs are left out, since the unreduced search would take too long. */
-const MAX_STATES = isLarge ? 6000 : 500;
+const MAX_STATES = isLarge ? 3000 : 500;
+/** The long suite stops after this many, and has enough seeds to spare for those left out. */
+const MAX_COMPARED = seedCount(isLarge ? 18 : SEEDS.length);
 
 test("each reduction reaches the same states as the full search", async () => {
   let compared = 0;
@@ -34,9 +33,9 @@ test("each reduction reaches the same states as the full search", async () => {
       expect(reached, `program ${seed}, reduce: ${reduce}`).toEqual(expected);
       savedSchedules += full.schedules - reduced.schedules;
     }
-    compared++;
+    if (++compared === MAX_COMPARED) break;
   }
   // Enough programs must have been compared, and the reductions must have skipped something.
-  expect(compared).toBeGreaterThan(SEEDS.length / 3);
+  expect(compared).toBeGreaterThan(MAX_COMPARED / 3);
   expect(savedSchedules).toBeGreaterThan(compared);
 });

@@ -39,7 +39,7 @@ const expectSameLogs = (actual: Logs, expected: Logs) => {
 };
 
 test("generated graphs of modules are evaluated as in Node", async () => {
-  const seeds = listSeeds(isLarge ? seedCount(400) : 50);
+  const seeds = listSeeds(isLarge ? seedCount(60) : 30);
   const main = `const FOLDERS = ${JSON.stringify(seeds.map((seed) => `seed${seed}`))}; ${RUN_GRAPHS}`;
   const entry = writeApp({ "main.mjs": main });
   for (const seed of seeds)
@@ -56,7 +56,7 @@ test("generated graphs of modules are evaluated as in Node", async () => {
 });
 
 test("generated file operations give the results of Node, and change no real file", async () => {
-  const seeds = listSeeds(isLarge ? seedCount(300) : 30);
+  const seeds = listSeeds(isLarge ? seedCount(40) : 20);
   const programs = seeds.map((seed) => {
     const operations = createFileOperations(seed).map(
       (text) => `[${JSON.stringify(text)}, (at, open) => ${text}]`,

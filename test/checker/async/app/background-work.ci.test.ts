@@ -40,7 +40,10 @@ const createScenario = (main: string, setup: Setup = {}): Scenario => {
     const store = world.remote("store", Object.fromEntries(used), { state: () => items });
     const replace = { store };
     const apps = new Map(
-      [...new Set(targets)].map((name) => [name, world.app(name, entry, { replace })]),
+      [...new Set(targets)].map((name) => [
+        name,
+        world.app(name, entry, { replace, env: { name } }),
+      ]),
     );
     const requests = targets.map((name) => apps.get(name)!.request("POST /"));
     const statuses = (await world.together(requests, together)).map(({ status }) => status);
@@ -293,7 +296,8 @@ test("a timer for metrics fires at each point of its process, in one schedule ea
 test.each([
   [
     "a job",
-    `let n = 0; setInterval(() => store.add("job " + n), 100); const answer = () => { n++; return store.add("x") }`,
+    `let n = 0; if (process.env.name === "a") setInterval(() => store.add("job " + n), 100);
+      const answer = () => { n++; return store.add("x") }`,
   ],
   [
     "a sleep",

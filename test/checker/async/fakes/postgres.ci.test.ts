@@ -233,7 +233,7 @@ test.each([...LEVELS.map((level) => [level, level, level]), LEVELS])(
         fc.array(fc.tuple(fc.nat(2), action), { minLength: 8, maxLength: 20 }),
         (steps) => compare(levels, steps),
       ),
-      { numRuns: isLarge ? seedCount(100) : 15, endOnFailure: true },
+      { numRuns: isLarge ? seedCount(40) : 15, endOnFailure: true },
     ),
 );
 

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { METHODS } from "../../../../checker/async/fakes/redis/node-redis-commands.ts";
 import { ARITIES } from "../../../../checker/async/fakes/redis/server.ts";
 import { explore, fakeRedis, type UntypedClient } from "../../../../checker/async/index.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { seedCount } from "../../../large.ts";
 import { startRedis } from "./real-redis.ts";
 import { findRefusal } from "./run-once.ts";
 
@@ -126,44 +126,46 @@ test("the random programs use every command", () => {
   ]);
 });
 
-test.each(["directly", "in a script", "under WATCH"])(
-  "random commands get the replies of real Redis, %s",
-  async (mode) => {
-    const toCall =
-      ([name, ...args]: string[]): Call =>
-      async (client) => {
-        if (mode === "in a script")
-          return stabilize(
-            name,
-            await client.eval("return redis.call(unpack(ARGV))", 0, name, ...args),
-          );
-        if (mode === "directly") return stabilize(name, await client[name](...args));
-        await client.watch("a");
-        await client[name](...args).catch(() => {});
-        return client.multi().exec();
-      };
-    // Mostly commands of one type, since the others would only answer WRONGTYPE.
-    const programs = fc
-      .constantFrom(/^h/, /^z/, /^(l|rp)/, /^s[acimr]/, /^[^hzlr]/)
-      .chain((family) => {
-        const related = toCommands(TEMPLATES.filter(([name]) => family.test(name)));
-        const command = fc.oneof(
-          { arbitrary: related, weight: 5 },
-          { arbitrary: toCommands(TEMPLATES), weight: 1 },
+// A script runs the same commands, so it needs the fewest programs.
+test.each([
+  ["directly", 25],
+  ["in a script", 5],
+  ["under WATCH", 12],
+])("random commands get the replies of real Redis, %s", async (mode, programCount) => {
+  const toCall =
+    ([name, ...args]: string[]): Call =>
+    async (client) => {
+      if (mode === "in a script")
+        return stabilize(
+          name,
+          await client.eval("return redis.call(unpack(ARGV))", 0, name, ...args),
         );
-        return fc.array(command, { maxLength: 80, size: "max" });
-      });
-    await fc.assert(
-      fc.asyncProperty(programs, (commands) =>
-        compare(
-          "ioredis",
-          commands.map((words) => [words.join(" "), toCall(words)]),
-        ),
+      if (mode === "directly") return stabilize(name, await client[name](...args));
+      await client.watch("a");
+      await client[name](...args).catch(() => {});
+      return client.multi().exec();
+    };
+  // Mostly commands of one type, since the others would only answer WRONGTYPE.
+  const programs = fc
+    .constantFrom(/^h/, /^z/, /^(l|rp)/, /^s[acimr]/, /^[^hzlr]/)
+    .chain((family) => {
+      const related = toCommands(TEMPLATES.filter(([name]) => family.test(name)));
+      const command = fc.oneof(
+        { arbitrary: related, weight: 5 },
+        { arbitrary: toCommands(TEMPLATES), weight: 1 },
+      );
+      return fc.array(command, { maxLength: 80, size: "max" });
+    });
+  await fc.assert(
+    fc.asyncProperty(programs, (commands) =>
+      compare(
+        "ioredis",
+        commands.map((words) => [words.join(" "), toCall(words)]),
       ),
-      { numRuns: isLarge ? seedCount(100) : 25, endOnFailure: true },
-    );
-  },
-);
+    ),
+    { numRuns: seedCount(programCount), endOnFailure: true },
+  );
+});
 
 test("WATCH treats a key that is set with a past expiry as real Redis does", () =>
   compare(

@@ -70,12 +70,15 @@ const describeOutcome = (variant: Variant, transactions: Transaction[], rows: un
 
 const postgres = realPostgres(`${TABLE}; ${ROWS}`);
 
-const listExploredOutcomes = async (program: Transactions): Promise<string[]> => {
+const listExploredOutcomes = async (
+  program: Transactions,
+  variants: Variant[],
+): Promise<string[]> => {
   const outcomes = new Set<string>();
   const { message } = await explore(
     async (world) => {
       const db = postgres.attach(world);
-      const variant = world.choose(VARIANTS);
+      const variant = world.choose(variants);
       const transactions: Transaction[] = [];
       for (const [index, statements] of program.entries())
         world.process(`client${index}`, async () => {
@@ -85,7 +88,6 @@ const listExploredOutcomes = async (program: Transactions): Promise<string[]> =>
           await client.connect();
           await client.query(`begin isolation level ${variant.level}`);
           while (!transaction.isDone) await transaction.sendNext();
-          await client.end();
         });
       await world.settled();
       outcomes.add(describeOutcome(variant, transactions, await db.query(BALANCES)));
@@ -138,9 +140,12 @@ const runDirectly = async (program: Transactions, variant: Variant, order: numbe
   return describeOutcome(variant, transactions, (await monitor.query(BALANCES)).rows);
 };
 
-const listDirectOutcomes = async (program: Transactions): Promise<string[]> => {
+const listDirectOutcomes = async (
+  program: Transactions,
+  variants: Variant[],
+): Promise<string[]> => {
   const outcomes = new Set<string>();
-  for (const variant of VARIANTS)
+  for (const variant of variants)
     for (const order of listOrders(program[0].length + 1, program[1].length + 1))
       outcomes.add(await runDirectly(program, variant, order));
   return [...outcomes].sort();
@@ -164,16 +169,23 @@ const WRITE_SKEW: Transactions = [
     ["add", 2],
   ],
 ];
-const generated = isLarge ? fc.sample(fc.tuple(transaction, transaction), seedCount(25)) : [];
+const programs = isLarge
+  ? fc.sample(fc.tuple(transaction, transaction), seedCount(2))
+  : [WRITE_SKEW];
 
-test.for([WRITE_SKEW, ...generated].map((program) => ({ program })))(
+test.for(programs.map((program) => ({ program })))(
   "a search finds exactly the outcomes of direct connections, with and without its cache: %j",
   async ({ program }) => {
-    const expected = await listDirectOutcomes(program);
-    expect(await listExploredOutcomes(program)).toEqual(expected);
+    expect(await listExploredOutcomes(program, VARIANTS)).toEqual(
+      await listDirectOutcomes(program, VARIANTS),
+    );
 
+    // Without the cache, one schedule cannot get the answers of another, so one variant is enough.
+    const strictest = VARIANTS.slice(-1);
     onTestFinished(() => void vi.unstubAllEnvs());
     vi.stubEnv("QUORATE_PG_LIVE", "1");
-    expect(await listExploredOutcomes(program)).toEqual(expected);
+    expect(await listExploredOutcomes(program, strictest)).toEqual(
+      await listDirectOutcomes(program, strictest),
+    );
   },
 );

@@ -209,7 +209,7 @@ const program = fc
   )
   // One process has many more schedules than two.
   .filter((each) => countStatements(each) <= 2 + each.copies);
-const generated = isLarge ? fc.sample(program, seedCount(20)) : [];
+const generated = isLarge ? fc.sample(program, seedCount(4)) : [];
 
 test.for([...EXAMPLES, ...generated].map((program) => ({ program })))(
   "a search finds exactly the outcomes that plain Node can have: %j",

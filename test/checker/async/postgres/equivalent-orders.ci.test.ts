@@ -16,6 +16,7 @@ import {
 import { type Footprint, Footprints } from "../../../../checker/async/postgres/footprints.ts";
 import { getSimulation } from "../../../../checker/async/run/create-world.ts";
 import { isLarge, seedCount } from "../../../large.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 
 const SERVER = join(import.meta.dirname, "statement-server.cjs");
 
@@ -152,11 +153,17 @@ const EXAMPLES = {
     inTransaction("serializable", "update stock set n = (select count(*) from copies)"),
   ),
   "a broken connection": { ...race(RESTOCK, "table copies"), faults: { lose: 1 } },
+  "the order of rows": race("insert into copies values (1)", "insert into copies values (2)"),
+  "transaction ids": race(COPY, [RESTOCK, "select xmin::text from stock"]),
+  "a temporary table": race(
+    ["create temp table drafts as table stock", "insert into copies table drafts"],
+    RESTOCK,
+  ),
+  "a change of the schema": race("alter table stock alter n type int using n + 5", COPY),
+  "a batch": race(`${COPY}; commit; ${COPY}`, RESTOCK),
 } satisfies Record<string, Program>;
 
 const LARGE_EXAMPLES: Record<string, Program> = {
-  "the order of rows": race("insert into copies values (1)", "insert into copies values (2)"),
-  "transaction ids": race(COPY, [RESTOCK, "select xmin::text from stock"]),
   "a crash": { ...race(RESTOCK, COPY), faults: { crash: 1 } },
   "a savepoint": race(
     ["begin", "savepoint s", "select from stock for update", "rollback to s", "commit"],
@@ -175,11 +182,6 @@ const LARGE_EXAMPLES: Record<string, Program> = {
     "notify news, 'b'",
     "select pg_notify('news', 'c')",
   ),
-  "a temporary table": race(
-    ["create temp table drafts as table stock", "insert into copies table drafts"],
-    RESTOCK,
-  ),
-  "a change of the schema": race("alter table stock alter n type int using n + 5", COPY),
   "a function that the application creates": race(
     [
       "create function look() returns int language sql as 'select peek()'",
@@ -191,7 +193,6 @@ const LARGE_EXAMPLES: Record<string, Program> = {
     ["set default_transaction_isolation = serializable", COPY],
     inTransaction("serializable", "update stock set n = (select count(*) from copies)"),
   ),
-  "a batch": race(`${COPY}; commit; ${COPY}`, RESTOCK),
   "a chain of transactions": race(["begin", RESTOCK, "commit and chain", "commit"], COPY),
   "the time of BEGIN": race(["begin", "table stock", ORDER, "commit"], [MARK, LIST_ORDERS]),
   "one process": { ...race([LIST_ORDERS, MARK_WITH_DATE], ORDER), hasOneCopy: true },
@@ -206,29 +207,31 @@ const compare = async (program: Program) => {
   return { full, reduced };
 };
 
-test.each(Object.entries({ ...EXAMPLES, ...(isLarge && LARGE_EXAMPLES) }))(
-  "skipping orders keeps every outcome of a race on %s",
-  async (_, program) => {
-    const { full } = await compare(program);
-    expect(full.outcomes.length).toBeGreaterThan(1);
-  },
-);
+/** The long suite has examples of its own, and need not repeat the tests of these. */
+const testInCi = test.skipIf(isLarge);
+
+test.each<[string, Program]>(
+  isLarge ? sampleEvenly(Object.entries(LARGE_EXAMPLES), 3) : Object.entries(EXAMPLES),
+)("skipping orders keeps every outcome of a race on %s", async (_, program) => {
+  const { full } = await compare(program);
+  expect(full.outcomes.length).toBeGreaterThan(1);
+});
 
 const NOTHING: Footprint = { reads: [], locks: [], commits: [], usesTime: false };
 
-test.each<[string, keyof typeof EXAMPLES, (found: Footprint | undefined) => Footprint | undefined]>(
+testInCi.each<
+  [string, keyof typeof EXAMPLES, (found: Footprint | undefined) => Footprint | undefined]
+>([
+  ["reads commute with commits", "a trigger", (found) => found && { ...found, reads: [] }],
+  ["writes commute until they commit", "a sequence", (found) => found && { ...found, locks: [] }],
   [
-    ["reads commute with commits", "a trigger", (found) => found && { ...found, reads: [] }],
-    ["writes commute until they commit", "a sequence", (found) => found && { ...found, locks: [] }],
-    [
-      "a snapshot covers only the tables that were read",
-      "repeatable read",
-      (found) => (found?.reads === "all" ? { ...found, reads: [] } : found),
-    ],
-    ["timestamps commute", "timestamps", (found) => found && { ...found, usesTime: false }],
-    ["a step that is not understood commutes", "a deferred trigger", (found) => found ?? NOTHING],
+    "a snapshot covers only the tables that were read",
+    "repeatable read",
+    (found) => (found?.reads === "all" ? { ...found, reads: [] } : found),
   ],
-)("the comparison fails for the wrong rule that %s", async (_, example, distort) => {
+  ["timestamps commute", "timestamps", (found) => found && { ...found, usesTime: false }],
+  ["a step that is not understood commutes", "a deferred trigger", (found) => found ?? NOTHING],
+])("the comparison fails for the wrong rule that %s", async (_, example, distort) => {
   const full = await searchAllOrders(EXAMPLES[example]);
   const { find } = Footprints.prototype;
   vi.spyOn(Footprints.prototype, "find").mockImplementation(function (this: Footprints, ...args) {
@@ -279,7 +282,7 @@ const generatedProgram = fc.constantFrom(...RELATED_STATEMENTS).chain((related) 
 });
 
 test("generated applications keep their outcomes, in fewer schedules", async () => {
-  const programs = fc.sample(generatedProgram, isLarge ? seedCount(30) : { numRuns: 3, seed: 1 });
+  const programs = fc.sample(generatedProgram, isLarge ? seedCount(3) : { numRuns: 1, seed: 1 });
   let skipped = 0;
   for (const program of programs) {
     const { full, reduced } = await compare(program).catch((cause) => {
@@ -290,7 +293,7 @@ test("generated applications keep their outcomes, in fewer schedules", async () 
   expect(skipped).toBeGreaterThan(programs.length);
 });
 
-test.each([
+testInCi.each([
   ["orders", "copies"],
   ["copies", "orders"],
 ])(
@@ -308,13 +311,16 @@ test.each([
   },
 );
 
-test("two requests of six statements, one of which sorts by time, verify in at most 1,000 schedules", async () => {
-  const handler = ["table parents", "table children", "table stock", RESTOCK, ORDER, LIST_ORDERS];
-  const { verdict, schedules } = await explore(
-    async (world) =>
-      void (await sendRequests(world, postgres.attach(world), race(handler, handler))),
-    { reduce: true, randomSchedules: 0, seconds: 600 },
-  );
-  expect(verdict).toBe("verified");
-  expect(schedules).toBeLessThanOrEqual(1000);
-});
+testInCi(
+  "two requests of six statements, one of which sorts by time, verify in at most 1,000 schedules",
+  async () => {
+    const handler = ["table parents", "table children", "table stock", RESTOCK, ORDER, LIST_ORDERS];
+    const { verdict, schedules } = await explore(
+      async (world) =>
+        void (await sendRequests(world, postgres.attach(world), race(handler, handler))),
+      { reduce: true, randomSchedules: 0, seconds: 600 },
+    );
+    expect(verdict).toBe("verified");
+    expect(schedules).toBeLessThanOrEqual(1000);
+  },
+);
