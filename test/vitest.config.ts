@@ -60,22 +60,32 @@ const isolated = [
 ];
 
 /**
- * Most fast tests in these folders take less time than starting a process, and do not disturb each
- * other. So they share one, except for those that replace modules or the platform.
+ * Most tests in these folders take less time than starting a process, and do not disturb each other.
+ * So they share one, except for those that replace modules or the platform.
  */
-const RUNTIME_FOLDERS = ["impl/cli", "impl/runtime/server", "impl/runtime/tcp", "impl/runtime/wal"];
+const RUNTIME_FOLDERS = [
+  "impl/cli",
+  "impl/processes",
+  "impl/runtime/server",
+  "impl/runtime/tcp",
+  "impl/runtime/wal",
+];
 const RUNTIME_EXCEPTIONS = ["large-records.test.ts", "lock.test.ts", "platforms.test.ts"];
 
 const listRuntimeTests = (folder: string): string[] =>
   readdirSync(join(import.meta.dirname, folder))
-    .filter((name) => /(?<!\.ci|\.large)\.test\.ts$/.test(name))
+    .filter((name) => (speed === "slow" ? /\.ci\.test\.ts$/ : /\.test\.ts$/).test(name))
     .filter((name) => !RUNTIME_EXCEPTIONS.includes(name))
     .map((name) => `test/${folder}/${name}`);
 
-const runtimeTests = isLarge || speed === "slow" ? [] : RUNTIME_FOLDERS.flatMap(listRuntimeTests);
+const runtimeTests = isLarge ? [] : RUNTIME_FOLDERS.flatMap(listRuntimeTests);
 
 /** These tests run nodes on a virtual clock, network and disk. */
 const VIRTUAL_FOLDER = "test/impl/services/cluster";
+/** These replace or reload further modules, so they cannot share a process with the others. */
+const ISOLATED_VIRTUAL_TESTS = ["ageing", "heap"].map(
+  (name) => `${VIRTUAL_FOLDER}/${name}.ci.test.ts`,
+);
 
 /** Most code here, including PGlite's, has finished before optimising it would pay off. */
 const LATE_OPTIMISATION = ["--interrupt-budget=1000000", "--wasm-tiering-budget=100000000"];
@@ -165,6 +175,7 @@ export default defineConfig({
         test: {
           name: "runtime",
           include: runtimeTests,
+          exclude: otherTiers,
           isolate: false,
           restoreMocks: true,
           ...WAITING,
@@ -175,6 +186,17 @@ export default defineConfig({
         test: {
           name: "virtual",
           include: selectTests(`${VIRTUAL_FOLDER}/**`),
+          exclude: [...ISOLATED_VIRTUAL_TESTS, ...otherTiers],
+          setupFiles: [`${VIRTUAL_FOLDER}/virtual.setup.ts`],
+          isolate: false,
+          ...WAITING,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "virtual-isolated",
+          include: ISOLATED_VIRTUAL_TESTS,
           exclude: otherTiers,
           setupFiles: [`${VIRTUAL_FOLDER}/virtual.setup.ts`],
           ...WAITING,

@@ -1,15 +1,35 @@
 import { execFileSync } from "node:child_process";
-import { symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { top } from "../../build.setup.ts";
 
-/** Compiles a commit of this repository into `folder`/dist, against today's dependencies. */
-export const buildRelease = (commit: string, folder: string): void => {
+/** Below node_modules, a release finds today's dependencies. */
+const CACHE = join(top, "node_modules/.cache/releases");
+
+const compile = (commit: string, folder: string): void => {
   const archive = join(folder, "release.tar");
   execFileSync("git", ["archive", "--output", archive, commit], { cwd: top });
   execFileSync("tar", ["-xf", archive], { cwd: folder });
-  symlinkSync(join(top, "node_modules"), join(folder, "node_modules"));
+  rmSync(archive);
   const tsc = join(top, "node_modules/typescript/bin/tsc");
   const flags = ["--project", "tsconfig.build.json", "--noCheck", "--declaration", "false"];
   execFileSync(process.execPath, [tsc, ...flags], { cwd: folder });
+};
+
+/** Compiles a commit of this repository, unless that is cached. Returns the folder that holds its `dist`. */
+export const buildRelease = (commit: string): string => {
+  const folder = join(CACHE, commit);
+  if (existsSync(folder)) return folder;
+  mkdirSync(CACHE, { recursive: true });
+  // The folder gets its name last, so that no test finds half of a build.
+  const unfinished = mkdtempSync(`${folder}-`);
+  try {
+    compile(commit, unfinished);
+    renameSync(unfinished, folder);
+  } catch (error) {
+    rmSync(unfinished, { recursive: true });
+    // Another test file may have finished the same build first.
+    if (!existsSync(folder)) throw error;
+  }
+  return folder;
 };

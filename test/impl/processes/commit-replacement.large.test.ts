@@ -12,12 +12,13 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import { connectCommit } from "../../../impl/entries/two-phase-commit.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { kill, type Process, spawnProcess } from "./processes.ts";
 import { runCommand, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 
 const program = built("test/impl/processes/commit-node.ts");
-const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000 });
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 120_000 });
 const EXIT = { success: 0, failure: 1, usage: 2, unknownOutcome: 3 };
 type Name = "till" | "bank" | "shop";
 
@@ -94,10 +95,9 @@ const startShop = async () => {
   };
 };
 
-test.each([
-  ["commit", 70],
-  ["abort", 100],
-])(
+const BALANCE_AFTER = { commit: 70, abort: 100 };
+
+test.each(sampleEvenly(Object.entries(BALANCE_AFTER), 1))(
   "a transaction whose coordinator lost its disk stays in doubt until the operator chooses %s",
   async (outcome, balance) => {
     const { nodes, at, start, run, buy, pay, balanceOfAnn, orders, hold } = await startShop();
@@ -151,7 +151,7 @@ test.each([
   },
 );
 
-test.each<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]])(
+test.each(sampleEvenly<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]], 1))(
   "a committed transaction completes after the disks of %j are lost",
   async (lost) => {
     const { nodes, at, start, till, buy, balanceOfAnn, orders, hold } = await startShop();
@@ -182,7 +182,7 @@ test.each<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]])(
   },
 );
 
-test.each<Name>(["till", "bank", "shop"])(
+test.each(sampleEvenly<Name>(["till", "bank", "shop"], 1))(
   "an older copy of %s stops, names --replace and undoes nothing",
   async (id) => {
     const { home, nodes, launch, start, run, buy, orders, hold } = await startShop();

@@ -7,11 +7,12 @@
 import { expect, test } from "vitest";
 import { PRESUMED, variants } from "../../../impl/commit/two-phase-commit/variants.ts";
 import { isLarge } from "../../large.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { bankClient, openBank, SITES } from "./bank.ts";
 import { startCrashingCluster } from "./crashing-cluster.ts";
 import { readDecisions } from "./decisions.ts";
 
-test.each(isLarge ? PRESUMED : PRESUMED.slice(0, 1))(
+test.each(isLarge ? sampleEvenly(PRESUMED.slice(1), 1) : PRESUMED.slice(0, 1))(
   "presumed %s: the stores abort without the coordinator if one of them never prepared",
   async (presumed) => {
     const cluster = await startCrashingCluster(SITES, presumed);
@@ -27,7 +28,7 @@ test.each(isLarge ? PRESUMED : PRESUMED.slice(0, 1))(
     const east = bankClient(cluster.addresses.east);
     const getBalance = { type: "balance", account: "alice" } as const;
     await expect
-      .poll(() => east.request(getBalance), { timeout: 20_000 })
+      .poll(() => east.request(getBalance), { timeout: 120_000 })
       .toEqual({ type: "locked" });
     await cluster.restart("west");
     // Waits until no account is locked any more.

@@ -62,7 +62,7 @@ export const startCrashingCluster = async <N extends NodeId>(
       (sent as ChildMessage[]).find((message) => field in message),
     );
   const ended = async (node: N): Promise<void> => {
-    const { signal, status } = await within(20_000, `the end of ${node}`, running[node].ended);
+    const { signal, status } = await within(120_000, `the end of ${node}`, running[node].ended);
     if (signal !== "SIGKILL")
       throw new Error(`${node} ended with ${status ?? signal}: ${running[node].stderr()}`);
   };

@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { kill } from "./processes.ts";
 import { runCommand, startCliCluster } from "./quorate-run.ts";
 
@@ -11,7 +12,7 @@ const machine = [
   resolve(import.meta.dirname, "../../../impl/transactions/lock-service.ts"),
 ];
 
-test.for(["zab", "primary-backup"])(
+test.for(sampleEvenly(["zab", "primary-backup"], 1))(
   "%s keeps a lock that was granted, whichever node is killed",
   async (protocol) => {
     const { nodes, addresses, start } = await startCliCluster(NAMES, protocol, ...machine);

@@ -9,7 +9,8 @@ import { connectStore } from "../../../impl/entries/quorum-store.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { seedCount } from "../../large.ts";
+import { listSeeds, seedCount } from "../../large.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { until } from "../../support/until.ts";
 import { type Fault, injectFault } from "./faults.ts";
 import { startProxiedCluster } from "./proxied-cluster.ts";
@@ -23,11 +24,13 @@ const services: Readonly<Record<string, (at: Address) => unknown>> = {
 };
 
 const FAULTS: readonly Fault[] = ["kill", "suspend", "cut", "freeze"];
-const FAULT_COUNT = seedCount(16);
+/** One short and one long round of all faults. */
+const FAULT_COUNT = seedCount(2 * FAULTS.length);
+const MIN_OPERATIONS = 1_000;
 /** Longer than the timeout after which peers disconnect a silent node. */
 const LONG_FAULT_MS = 7_000;
 
-test.each(Object.keys(services))(
+test.each(sampleEvenly(Object.keys(services), 1))(
   `%s stays linearizable through ${FAULT_COUNT} faults`,
   async (name) => {
     // Five nodes of Raft, with a change of members, are in raft.large.test.ts.
@@ -42,18 +45,20 @@ test.each(Object.keys(services))(
     const clients = startRegisterClients(
       addresses.map((address) => services[name](address) as Registers),
     );
-    for (let i = 0; i < FAULT_COUNT; i++) {
+    // The seed shifts which node gets which fault.
+    for (const i of listSeeds(FAULT_COUNT)) {
       const node = cluster.names[i % cluster.names.length];
       const isShortRound = Math.floor(i / FAULTS.length) % 2 === 0;
       const holdMs = isShortRound ? 0 : LONG_FAULT_MS;
       await injectFault(cluster, clients, FAULTS[i % FAULTS.length], node, holdMs);
     }
+    await until("enough operations", () => clients.done() > MIN_OPERATIONS, 300_000);
     const result = await clients.stopAndCheck();
     expect({ verdict: result.verdict, violations: result.violations }).toEqual({
       verdict: "holds",
       violations: [],
     });
-    expect(result.operations).toBeGreaterThan(1_000);
+    expect(result.operations).toBeGreaterThan(MIN_OPERATIONS);
   },
 );
 

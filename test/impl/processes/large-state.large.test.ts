@@ -9,6 +9,7 @@ import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { kill } from "./processes.ts";
 import { spawnQuorate, waitUntilReady } from "./quorate-run.ts";
@@ -16,11 +17,13 @@ import { spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 const KEYS = 1_000;
 const valueAt = (key: number) => String(key).padEnd(30_000, "x");
 
-test.for([
+const PROTOCOLS = [
   ["multi-paxos", multiPaxos, ["--keep", "100"]],
   ["zab", zab, ["--keep", "100"]],
   ["primary-backup", primaryBackup, []],
-] as const)(
+] as const;
+
+test.for(sampleEvenly(PROTOCOLS, 1))(
   "%s sends a state of 30 MB to a lagging node, and keeps it across restarts",
   async ([name, replicate, flags]) => {
     const root = temporaryFolder();

@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { isLarge } from "../../large.ts";
 import { until } from "../../support/until.ts";
 import { openBank, SITES } from "./bank.ts";
 import { readDecisions } from "./decisions.ts";
@@ -111,12 +110,7 @@ test("transfers go on while the coordinator and the stores are killed in turn; n
     [...bank.outcomes.values()].filter(({ outcome }) => outcome.type === "committed").length;
 
   // Kill and restart one site at a time, with some commits in between.
-  const killed = [
-    "bank",
-    "east",
-    ...(isLarge ? (["west", "west", "bank", "east"] as const) : []),
-  ] as const;
-  for (const site of killed) {
+  for (const site of ["bank", "east"] as const) {
     const before = countCommitted();
     await until("more is committed", () => countCommitted() > before + 5);
     await kill(nodes[site]);

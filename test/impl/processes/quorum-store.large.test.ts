@@ -8,7 +8,7 @@ import type { QuorumStore } from "../../../impl/replication/quorum-store/protoco
 import type { KeyCommand } from "../../../impl/replication/quorum-store/schema.ts";
 import type { Client } from "../../../impl/runtime/tcp/client.ts";
 import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
-import { isLarge } from "../../large.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { findNonLinearizableKey, type Operation } from "../replication/quorum-store/histories.ts";
 import { MOMENTS } from "./crash-point.ts";
 import { startCrashingCluster } from "./crashing-cluster.ts";
@@ -29,8 +29,8 @@ const ALL = (["a Started", "a Write", "a Copy", "b Copy"] as const).flatMap((whe
     return { node, record, moment };
   }),
 );
-/** The long suite takes every point. Otherwise each record gets one moment. */
-const POINTS = ALL.filter((_, i) => isLarge || i % (MOMENTS.length + 1) === 0);
+/** Each record gets one moment, which changes with the seed. */
+const POINTS = sampleEvenly(ALL, ALL.length / MOMENTS.length);
 
 test("an acknowledged put survives any crash, and so does an unacknowledged one once it has been read", async () => {
   const cluster = await startCrashingCluster(REPLICAS);

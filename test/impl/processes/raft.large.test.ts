@@ -1,20 +1,19 @@
 // Five Raft processes serve continuous load through each kind of fault.
 import { expect, test } from "vitest";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { listSeeds, seedCount } from "../../large.ts";
 import { startClients, startRaftCluster } from "./raft-cluster.ts";
 
 /** The sixth node, f, joins later. */
 const INITIAL_MEMBERS = 5;
 const CLIENT_COUNT = 8;
 
-test("Raft stays linearizable while nodes are killed, suspended, partitioned and replaced", {
-  timeout: 900_000,
-}, async () => {
+test("Raft stays linearizable while nodes are killed, suspended, partitioned and replaced", async () => {
   const names = ["a", "b", "c", "d", "e", "f"];
   const cluster = await startRaftCluster(names, INITIAL_MEMBERS);
   const clients = startClients(cluster, CLIENT_COUNT);
   await clients.waitForReplies(100);
-  for (let round = 0; round < 2; round++) {
+  for (const seed of listSeeds(seedCount(1))) {
     const killed = await cluster.leader();
     await cluster.kill(killed);
     await clients.waitForReplies(30);
@@ -33,7 +32,8 @@ test("Raft stays linearizable while nodes are killed, suspended, partitioned and
     await clients.waitForReplies(20);
 
     // Kill a majority. Service must resume once it is back.
-    const majority = names.slice(round, round + 3);
+    const first = seed % 3;
+    const majority = names.slice(first, first + 3);
     await cluster.kill(...majority);
     await Promise.all(majority.map((node) => cluster.start(node)));
     await clients.waitForReplies(30);

@@ -3,6 +3,7 @@
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";
 import { checkHistory, type HistoryEvent, historyText } from "../../../checker/index.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { until } from "../../support/until.ts";
 import { kill } from "./processes.ts";
 import { startCliCluster } from "./quorate-run.ts";
@@ -10,7 +11,7 @@ import { startCliCluster } from "./quorate-run.ts";
 const NAMES = ["a", "b", "c"] as const;
 const KEYS = ["x", "y", "z"];
 
-test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
+test.for(sampleEvenly(["raft", "multi-paxos", "zab", "primary-backup"], 1))(
   "%s is linearizable for Redis clients while each node is killed in turn",
   async (protocol) => {
     const { nodes, start } = await startCliCluster(NAMES, protocol, "--redis", "0");
@@ -58,10 +59,10 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
     const clients = [0, 1, 2, 0, 1, 2].map(runClient);
     for (const name of NAMES) {
       const before = answered();
-      await until("more is done", () => answered() > before + 100);
+      await until("more is done", () => answered() > before + 100, 120_000);
       await kill(nodes[name]);
       const afterKill = answered();
-      await until("the other two go on", () => answered() > afterKill + 100);
+      await until("the other two go on", () => answered() > afterKill + 100, 120_000);
       await start(name);
     }
     isOver = true;

@@ -14,8 +14,7 @@ export const NODES: readonly string[] = ["a", "b", "c"];
 
 /** Builds a commit, and imports one of its entry points, such as `database`. */
 export const importRelease = <Entry>(commit: string, entry: string): Promise<Entry> => {
-  const folder = temporaryFolder();
-  buildRelease(commit, folder);
+  const folder = buildRelease(commit);
   return import(pathToFileURL(join(folder, `dist/impl/entries/${entry}.js`)).href);
 };
 

@@ -1,6 +1,7 @@
 // The smaller services as an operator runs them: three processes, `quorate ask`, kill -9, and `quorate status`.
 import { expect, test } from "vitest";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { kill } from "./processes.ts";
 import { runCommand, spawnQuorate, startCliCluster } from "./quorate-run.ts";
 
@@ -115,7 +116,7 @@ const scenarios: Readonly<Record<string, (service: Service) => Promise<void>>> =
   },
 };
 
-test.each(Object.entries(scenarios))(
+test.each(sampleEvenly(Object.entries(scenarios), 4))(
   "quorate run %s serves requests after nodes are killed",
   async (command, scenario) => {
     const [protocol, ...flags] = command.split(" ");

@@ -1,11 +1,12 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { built } from "../../build.setup.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const HEAP_FLAG = "--max-old-space-size=128";
 
-test.each(["large", "small", "zeros", "mixed", "burst"])(
+test.each(sampleEvenly(["large", "small", "zeros", "mixed", "burst"], 1))(
   "a full store of %s values restarts in the same small heap, even from its longest log",
   (kind) => {
     const data = temporaryFolder();

@@ -1,5 +1,5 @@
-// Kills the coordinator and each store at every stage of writing each log record. Presumed abort
-// gets every crash point, and the other variants every fourth. Set `CRASHES=all` to run them all.
+// Kills the coordinator and each store at every stage of writing each log record. Each variant gets
+// a sample of the crash points, which shifts with the seed. Set `CRASHES=all` to run them all.
 //
 // A crash point is a type of log record and a moment of its write: requested, torn, written,
 // synced, or sent (the messages that waited for it have left). The site "bank" coordinates
@@ -12,6 +12,7 @@ import {
   type Presumed,
   variants,
 } from "../../../impl/commit/two-phase-commit/variants.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { type Bank, INITIAL_BALANCE, openBank, SITES, type Site } from "./bank.ts";
 import { type CrashPoint, MOMENTS } from "./crash-point.ts";
 import { type CrashingCluster, startCrashingCluster } from "./crashing-cluster.ts";
@@ -66,10 +67,12 @@ const DOUBLE_CRASHES: readonly CrashCase[] = (["east", "west"] as const).flatMap
   })),
 );
 
+const CASES_PER_VARIANT = 7;
+
 const selectCases = (presumed: Presumed): readonly CrashCase[] => {
   const all = [...singleCrashes(presumed), ...DOUBLE_CRASHES];
   if (process.env.CRASHES === "all") return all;
-  return all.filter((_, i) => presumed === "abort" || i % 4 === 0);
+  return sampleEvenly(all, CASES_PER_VARIANT);
 };
 
 const nameOf = ({ amount, at }: CrashCase): string => {
@@ -105,14 +108,14 @@ test("a crash point is reached although the first transfer misses a vote", async
   await cluster.kill("west");
   const at = [{ site: "bank", record: "end", moment: "written" } as const];
   const finished = runCase(cluster, bank, { amount: VALID_AMOUNT, at });
-  await expect.poll(() => bank.outcomes.size, { timeout: 20_000 }).toBeGreaterThan(0);
+  await expect.poll(() => bank.outcomes.size, { timeout: 120_000 }).toBeGreaterThan(0);
   await cluster.restart("west");
   await finished;
   const outcomes = [...bank.outcomes.values()].map(({ outcome }) => outcome.type);
   expect(outcomes[0]).toBe("aborted");
   expect(outcomes).toContain("committed");
   await bank.check();
-}, 60_000);
+});
 
 for (const presumed of PRESUMED) {
   const cases = selectCases(presumed);
@@ -125,6 +128,10 @@ for (const presumed of PRESUMED) {
       await runCase(cluster, bank, crashCase);
       await bank.check();
     }
+
+    // Each sampled crash may have aborted its transfer, but the cluster must still commit one.
+    for (let i = 0; (await bank.transfer(`last ${i}`, VALID_AMOUNT)).type !== "committed"; i++)
+      expect(i, "aborted transfers after the last crash").toBeLessThan(100);
 
     // The balances also survive killing all sites at once. Then each site exits with status 0.
     await cluster.killAll();
@@ -143,5 +150,5 @@ for (const presumed of PRESUMED) {
       committed.map(() => ({ bank: "commit", east: "commit", west: "commit" })),
     );
     expect(committed).toHaveLength(outcomes.filter((type) => type === "committed").length);
-  }, 3_600_000);
+  });
 }

@@ -8,7 +8,6 @@ import { connect } from "../../../impl/kit/client.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { buildRelease } from "./build-release.ts";
 import { runCommand } from "./quorate-run.ts";
@@ -28,8 +27,7 @@ const largeValue = (key: string) => key.padEnd(400_000, "x");
 
 /** Builds a commit, and starts all nodes with it. */
 const startReleasedCluster = async (commit: string) => {
-  const folder = temporaryFolder();
-  buildRelease(commit, folder);
+  const folder = buildRelease(commit);
   const command = join(folder, "dist/checker/cli/main.js");
   return { folder, cluster: await startRaftCluster(NODES, NODES.length, command, FLAGS) };
 };

@@ -12,55 +12,48 @@ import { createCommitWorkload } from "../commit/two-phase-commit/workloads.ts";
 import { withRules } from "../replication/quorum-store/bugs.ts";
 import { createStoreCore } from "../replication/quorum-store/test-node.ts";
 import { createStoreWorkload } from "../replication/quorum-store/workloads.ts";
-import { type Lifetime, recordLifetimes, replayOnEngine, type Wire } from "./node-lifetimes.ts";
+import { recordLifetimes, replayOnEngine, type Wire } from "./node-lifetimes.ts";
 
 const { timers, fireTimer } = await vi.hoisted(async () =>
   (await import("./manual-timers.ts")).createManualTimers(),
 );
 vi.mock("../../../impl/runtime/server/timers.ts", () => ({ createTimers: timers }));
 
-const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
+const INPUT_KINDS = ["boot", "durable", "message", "request", "timer"];
+const MIN_INPUTS_PER_KIND = 50;
+const MAX_RUNS = 24;
 
-/** Compares each lifetime in both hosts, and counts the inputs by kind. */
+/** Compares the lifetimes of random runs in both hosts, until each kind of input has been frequent. */
 const expectSameSteps = async <P extends Protocol>(
-  lifetimes: readonly Lifetime<P>[],
-  host: Pick<Simulation<P>, "core" | "nodes">,
+  createSimulation: (seed: number) => Simulation<P>,
   wire: Wire<P>,
-  reported: Map<string, number>,
 ): Promise<void> => {
-  for (const lifetime of lifetimes) {
-    const steps = await replayOnEngine(host, wire, lifetime, fireTimer);
-    expect(steps).toEqual(lifetime.steps);
-    for (const { input } of steps)
-      reported.set(input?.kind ?? "boot", (reported.get(input?.kind ?? "boot") ?? 0) + 1);
+  const kinds: string[] = [];
+  const listRareKinds = () =>
+    INPUT_KINDS.filter((kind) => kinds.filter((one) => one === kind).length <= MIN_INPUTS_PER_KIND);
+  for (let seed = 0; seed < MAX_RUNS && listRareKinds().length > 0; seed++) {
+    const host = createSimulation(seed);
+    for (const lifetime of recordLifetimes(createSimulation(seed), seed)) {
+      const steps = await replayOnEngine(host, wire, lifetime, fireTimer);
+      expect(steps).toEqual(lifetime.steps);
+      for (const { input } of steps) kinds.push(input?.kind ?? "boot");
+    }
   }
+  expect(listRareKinds()).toEqual([]);
 };
 
 describe("the server engine and the simulator produce the same effects in the same order", () => {
-  test("for the quorum store", async () => {
-    const reported = new Map<string, number>();
-    for (const seed of seeds(24)) {
-      const simulation = () => ({ ...createStoreWorkload(seed), core: createStoreCore() });
-      await expectSameSteps(recordLifetimes(simulation(), seed), simulation(), storeWire, reported);
-    }
-    expect([...reported.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
-    for (const count of reported.values()) expect(count).toBeGreaterThan(50);
-  });
+  test("for the quorum store", () =>
+    expectSameSteps(
+      (seed) => ({ ...createStoreWorkload(seed), core: createStoreCore() }),
+      storeWire,
+    ));
 
-  test("for two-phase commit", async () => {
-    const reported = new Map<string, number>();
-    for (const seed of seeds(24)) {
-      const simulation = () => ({ ...createCommitWorkload(seed), core: createCommitCore() });
-      await expectSameSteps(
-        recordLifetimes(simulation(), seed),
-        simulation(),
-        commitWire,
-        reported,
-      );
-    }
-    expect([...reported.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
-    for (const count of reported.values()) expect(count).toBeGreaterThan(50);
-  });
+  test("for two-phase commit", () =>
+    expectSameSteps(
+      (seed) => ({ ...createCommitWorkload(seed), core: createCommitCore() }),
+      commitWire,
+    ));
 });
 
 test("the comparison detects a different core and a missing input", async () => {

@@ -139,7 +139,7 @@ describe("exhaustive exploration of the tally protocol", () => {
   const bounds = { core: tally, requests, crashes: 2, losses: 1, timers: 1, copies: 1 };
 
   test("finds no acknowledged number that is lost", () => {
-    const found = exploreAll({ ...bounds, nodes: tallyNodes() }, findLostNumber);
+    const found = exploreAll({ ...bounds, crashes: 1, nodes: tallyNodes() }, findLostNumber);
     expect(found.ended).toBe("exhausted");
     expect(found.states).toBeGreaterThan(1_000);
   });

@@ -14,7 +14,7 @@ import { storeCommandNames } from "../../../impl/services/key-value/execute.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
 import { seedCount } from "../../large.ts";
-import type { Untyped } from "../kit/machine/clusters.ts";
+import type { Untyped } from "../kit/machine/logs.ts";
 
 // The values are few, so that commands meet each other's keys, locks and transactions.
 const NUMBERS = [0, 1, 2, 3, 20_000, 2 ** 32, Number.MAX_SAFE_INTEGER];

@@ -2,20 +2,13 @@
 import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
-import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
-import { primaryBackup } from "../../../../impl/consensus/primary-backup/primary-backup.ts";
-import { raft } from "../../../../impl/consensus/raft/raft.ts";
-import { zab } from "../../../../impl/consensus/zab/zab.ts";
 import { start } from "../../../../impl/kit/start.ts";
-import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { type LogName, logs, type Untyped } from "./logs.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: the tests run many machines on many protocols.
-export type Untyped = any;
+export { type LogName, logs, type Untyped };
 
-export const logs = { raft, multiPaxos, zab, primaryBackup, leaderFollower };
-export type LogName = keyof typeof logs;
 /** The protocols share the code under test, so `npm test` runs only one of them. */
 export const testedLogs: LogName[] = isLarge ? (Object.keys(logs) as LogName[]) : ["raft"];
 

@@ -23,7 +23,6 @@ import {
 import { writeFolder } from "../../../../impl/runtime/backup/write-folder.ts";
 import { BackupError } from "../../../../impl/runtime/backup-error.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { newBackupFile, startNode } from "./clusters.ts";
 
@@ -55,7 +54,7 @@ test("a truncation, a changed byte or an addition is refused wherever it is", as
   await writeBackupFile(file, { header, batches: batchesOf([{ type: "A" }], [{ type: "B" }]) });
   const whole = readFileSync(file);
   const damaged = [Buffer.concat([whole, Buffer.of(0)])];
-  for (let at = 0; at < whole.length; at += isLarge ? 1 : 7) {
+  for (let at = 0; at < whole.length; at++) {
     const changed = Buffer.from(whole);
     changed[at] ^= 1 << (at % 8);
     damaged.push(changed, whole.subarray(0, at));

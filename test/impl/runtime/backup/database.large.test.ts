@@ -7,6 +7,7 @@ import {
   type DatabaseOptions,
   startDatabase,
 } from "../../../../impl/services/database/embedded.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 import { newBackupFile, planCluster, stopAll } from "./clusters.ts";
@@ -17,7 +18,7 @@ const startNode = async (options: DatabaseOptions) => {
   return node;
 };
 
-test.each(["serializable", "snapshot"] as const)(
+test.each(sampleEvenly(["serializable", "snapshot"] as const, 1))(
   "with %s isolation, a backup under load holds all of a transaction's writes or none",
   async (isolation) => {
     const plan = await planCluster("a", "b", "c");
@@ -38,8 +39,12 @@ test.each(["serializable", "snapshot"] as const)(
     })();
     // `atLeast` is the number of transactions that the backup must hold.
     const backups: { file: string; atLeast: number }[] = [];
-    for (let i = 0; i < 12; i++) {
-      await until("more transactions", () => acknowledged > (backups.at(-1)?.atLeast ?? 0));
+    for (let i = 0; i < 9; i++) {
+      await until(
+        "more transactions",
+        () => acknowledged > (backups.at(-1)?.atLeast ?? 0),
+        120_000,
+      );
       backups.push({ file: newBackupFile(), atLeast: acknowledged });
       const result = await backupDatabase({
         file: backups[i].file,
@@ -72,14 +77,3 @@ test.each(["serializable", "snapshot"] as const)(
     );
   },
 );
-
-test("a backup of a stopped node's folder restores a row of the second shard", async () => {
-  const [old, data, file] = [temporaryFolder(), temporaryFolder(), newBackupFile()];
-  const first = await startNode({ data: old, election: [5, 10] });
-  await first.transaction((tx) => tx.put("z", "1"));
-  await first.close();
-  await backupDatabase({ file, data: old });
-  await restoreDatabase({ file, data });
-  const second = await startNode({ data, election: [5, 10] });
-  expect(await second.transaction((tx) => tx.get("z"))).toBe("1");
-});

@@ -1,9 +1,9 @@
-// What each protocol says about its own backups. backup.test.ts takes real ones, in CI only of Raft
+// The backup handlers of each protocol. backup.test.ts takes real ones, in CI only of Raft
 // and of a cluster at rest, so it reaches none of these cases.
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { type LogName, logs, type Untyped } from "../../kit/machine/clusters.ts";
+import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { timedCluster } from "../../kit/timed-cluster.ts";
 
 const NODES = ["a", "b", "c"];

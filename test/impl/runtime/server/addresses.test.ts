@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { planCluster, startCluster, stopAll } from "../backup/clusters.ts";
+import { planCluster, startCluster, startNode, stopAll } from "../backup/clusters.ts";
 
 const store = raft(keyValue);
 
@@ -29,4 +29,15 @@ test("a cluster moves to new addresses, or swaps them, after a membership change
     );
     await stopAll(moved);
   }
+});
+
+test("an address from add-member still holds when a node restarts with its old peers", async () => {
+  const plan = await planCluster("a", "b");
+  const [a, b] = await startCluster(store, plan);
+  const { b: address } = (await planCluster("b")).peers;
+  await a["add-member"]({ id: "b", address, force: true });
+  await stopAll([a, b]);
+  await startNode(store, { ...plan.optionsOf("b"), listen: address });
+  const restarted = await startNode(store, plan.optionsOf("a"));
+  expect(await restarted.put({ key: "k", value: "v" })).toMatchObject({ type: "value" });
 });

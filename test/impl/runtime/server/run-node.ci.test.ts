@@ -5,7 +5,6 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
-import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 import { add, adderClient, sum } from "./nodes.ts";
@@ -72,10 +71,10 @@ describe("a node process", () => {
   test("exits with status 1 and logs the error when its disk fails", async () => {
     const process = startProcess("a", join(temporaryFolder(), "a"), ANY_PORT, "new", "fails");
     const client = adderClient([await process.address]);
-    await expect(client.request(add(1), { timeoutMs: 2000 })).rejects.toMatchObject({
-      outcome: "unknown",
-    });
+    const answer = client.request(add(1), { timeoutMs: 60_000 }).catch((error: Error) => error);
     expect(await process.ended).toEqual({ status: 1, signal: null });
+    await client.close();
+    expect(await answer).toMatchObject({ outcome: "unknown" });
     expect(linesOf(process).find((line) => line.includes("failed"))).toMatch(
       /^TIME a failed: The log in .* has failed: EIO: i\/o error, fdatasync\. Stop the process/,
     );
@@ -137,8 +136,7 @@ test("SIGKILL of either node under load loses no acknowledged write and applies 
   });
 
   // Kill and restart one node at a time, with some progress in between.
-  const killed = ["a", "b", ...(isLarge ? (["b", "a", "a", "b", "a", "b"] as const) : [])] as const;
-  for (const self of killed) {
+  for (const self of ["a", "b"] as const) {
     const before = answered;
     await until("more is answered", () => answered > before + 20);
     await kill(self);

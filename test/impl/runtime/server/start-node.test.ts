@@ -235,10 +235,10 @@ describe("disk faults", () => {
       () => c.node.connected().length === 1 && b.node.connected().length === 1,
     );
     broken = true;
-    await expect(client.request(add(1), { timeoutMs: 1500 })).rejects.toMatchObject({
-      outcome: "unknown",
-    });
+    const answer = client.request(add(1), { timeoutMs: 60_000 }).catch((error: Error) => error);
     const error = await c.node.ended;
+    await client.close();
+    expect(await answer).toMatchObject({ outcome: "unknown" });
     expect(error).toMatchObject({
       code: "input-output",
       message: expect.stringContaining("Stop the process"),
@@ -252,7 +252,8 @@ describe("disk faults", () => {
     // On a slow disk, the adder's retry timer fires before the sync fails.
     expect(steps.filter((kind) => kind !== "timer")).toEqual(["request"]);
     expect(b.node.state.total).toBe(0);
-    await expect(client.request(add(2), { timeoutMs: 200 })).rejects.toMatchObject({
+    const later = adderClient([c.node.address]);
+    await expect(later.request(add(2), { timeoutMs: 200 })).rejects.toMatchObject({
       outcome: "not-sent",
     });
   });

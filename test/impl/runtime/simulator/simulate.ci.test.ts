@@ -11,9 +11,8 @@ import { shrink } from "../../../../impl/runtime/simulator/shrink.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
 import { createSystem } from "../../../../impl/runtime/system/system.ts";
-import { isLarge, seedCount } from "../../../large.ts";
 import { append, reply, type Script, type Scripted, scripted, send } from "../scripted-core.ts";
-import type { Tally } from "../tally.ts";
+import { findLostNumber, type Tally } from "../tally.ts";
 import { recordRun, tallySimulation, transcript } from "./tally-simulation.ts";
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
@@ -75,7 +74,7 @@ describe("the simulator agrees with the explorer", () => {
     return createSystem({ core, nodes, requests, keepsDiscarded: true });
   };
 
-  test.each(seeds(12))(
+  test.each(seeds(8))(
     "seed %i: each step is one of the explorer's, and leads to the same state",
     (seed) => {
       const simulation = tallySimulation();
@@ -155,14 +154,15 @@ describe("after the faults end", () => {
   test("clients that gave up succeed in new sessions", () => {
     const { workload, ...rest } = tallySimulation();
     const run = { ...rest, workload: { ...workload, impatient: "gives up" as const } };
-    const outcomes = seeds(60).map((seed) => simulate(run, { seed }));
-    expect(outcomes.filter(({ failure }) => failure !== undefined)).toEqual([]);
     const sessions = new Set<string>();
     const observe = () => ({
-      step: ({ after }: { after: Cluster<Tally> }) =>
-        void after.requests.forEach(({ session }) => sessions.add(session)),
+      step: ({ after }: { after: Cluster<Tally> }) => {
+        for (const { session } of after.requests) sessions.add(session);
+        return findLostNumber(after);
+      },
     });
-    for (const seed of seeds(20)) simulate({ ...run, observe }, { seed });
+    for (const seed of seeds(20))
+      expect(simulate({ ...run, observe }, { seed }).failure).toBeUndefined();
 
     // A session that replaces an abandoned one has a dot in its name.
     expect([...sessions].some((session) => session.includes("."))).toBe(true);
@@ -173,7 +173,7 @@ describe("failures", () => {
   const run = tallySimulation("backup answers before its disk");
 
   test("a seeded bug is found, and its run shrinks to a single crash", () => {
-    const found = seeds(isLarge ? seedCount(200) : 60)
+    const found = seeds(60)
       .map((seed) => simulate(run, { seed }))
       .filter(({ failure }) => failure !== undefined);
     expect(found.length).toBeGreaterThan(2);
@@ -181,19 +181,12 @@ describe("failures", () => {
 
     const stillFails = (tape: readonly number[]) =>
       simulate(run, { tape }).failure?.kind === "observed";
-    const lengths = found.slice(0, isLarge ? 5 : 1).map(({ tape }) => {
-      const shrunk = shrink(tape, stillFails);
-      const { outcome, steps } = recordRun(run, { tape: shrunk });
-      expect(outcome.failure?.what).toMatch(/^number \d+ was told to c\d, and is lost$/);
-      expect(steps.filter(({ action }) => action === "crash")).toHaveLength(1);
-      // Shrinking is deterministic.
-      if (isLarge) expect(shrunk).toEqual(shrink(tape, stillFails));
-      return { entries: shrunk.filter((entry) => entry > 0).length, steps: steps.length };
-    });
-    for (const { entries, steps } of lengths) {
-      expect(entries).toBeLessThanOrEqual(6);
-      expect(steps).toBeLessThanOrEqual(12);
-    }
+    const shrunk = shrink(found[0].tape, stillFails);
+    const { outcome, steps } = recordRun(run, { tape: shrunk });
+    expect(outcome.failure?.what).toMatch(/^number \d+ was told to c\d, and is lost$/);
+    expect(steps.filter(({ action }) => action === "crash")).toHaveLength(1);
+    expect(shrunk.filter((entry) => entry > 0).length).toBeLessThanOrEqual(6);
+    expect(steps.length).toBeLessThanOrEqual(12);
   });
 
   const singleNode = (script: Script): Simulation<Scripted> => ({

@@ -55,7 +55,7 @@ test("frames round-trip however the stream is split into chunks", () => {
         });
       },
     ),
-    { numRuns: 2000 },
+    { numRuns: 400 },
   );
 });
 

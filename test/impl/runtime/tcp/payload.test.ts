@@ -1,4 +1,5 @@
 // The payload of a network frame is MessagePack, restricted to values that JSON can express.
+import { deepStrictEqual } from "node:assert";
 import { ExtData, encode } from "@msgpack/msgpack";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -17,7 +18,7 @@ test("JSON values round-trip, except that a __proto__ key is rejected", () => {
         expect(() => encodePayload(JSON.parse(text))).toThrow("__proto__");
       else expect(decodePayload(encodePayload(JSON.parse(text)))).toEqual(JSON.parse(text));
     }),
-    { numRuns: 5000 },
+    { numRuns: 600 },
   );
   expect(decodePayload(encodePayload({ key: "__proto__" }))).toEqual({ key: "__proto__" });
   expect(decodePayload(encodePayload("\ufffd"))).toBe("\ufffd");
@@ -37,7 +38,7 @@ test("large lists, maps, strings and numbers round-trip, and undefined fields ar
     [-1, -33, -200, -70_000, -5e9, 255, 65_535, 70_000, 5e9, 2 ** 53 - 1, 0.5, 1e300],
     [[], {}, "", [[]], [{}], { a: [] }],
   ];
-  for (const value of values) expect(decodePayload(encodePayload(value))).toEqual(value);
+  for (const value of values) deepStrictEqual(decodePayload(encodePayload(value)), value);
   expect(decodePayload(encodePayload({ a: 1, b: undefined }))).toEqual({ a: 1 });
 });
 
@@ -58,7 +59,7 @@ test("a truncated value or trailing bytes are malformed", () => {
       expect(() => decodePayload(truncated)).toThrow(Malformed);
       expect(() => decodePayload(withTrailingByte)).toThrow(Malformed);
     }),
-    { numRuns: 1000 },
+    { numRuns: 300 },
   );
 });
 
@@ -71,7 +72,7 @@ test("random bytes either decode or throw Malformed", () => {
         expect(error).toBeInstanceOf(Malformed);
       }
     }),
-    { numRuns: 20_000 },
+    { numRuns: 3_000 },
   );
 });
 

@@ -1,7 +1,6 @@
 // Injects a crash or an I/O error at every call that changes the disk. The log must then reopen
 // with every record that it reported as durable, even if the recovery crashes too.
 import { describe, expect, test } from "vitest";
-import { isLarge } from "../../../large.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import { forEachChoiceSequence } from "./choices.ts";
 import { type Choose, FakeDisk, type Fault, type Faults } from "./fake-disk.ts";
@@ -62,8 +61,11 @@ export const expectRecovery = async (
   await openAndVerify(history, disk.powerFailed(choose));
 };
 
-/** Declares a test for each kind of fault and each of the named workloads. */
-export const testCrashPoints = (names: readonly string[]): void => {
+/**
+ * Declares a test for each kind of fault and each of the named workloads. `maxOutcomes` limits how
+ * many of the disks that a power failure can leave are tried at each call.
+ */
+export const testCrashPoints = (names: readonly string[], maxOutcomes: number): void => {
   const selected = names.map((name) => [name, workloads[name]] as const);
 
   describe("the log survives a power failure at any disk call", () => {
@@ -71,7 +73,7 @@ export const testCrashPoints = (names: readonly string[]): void => {
       test(name, async () => {
         const calls = await countDiskCalls(operations);
         for (let call = 0; call < calls; call++)
-          await forEachChoiceSequence(isLarge ? 100 : 20, async (choose) => {
+          await forEachChoiceSequence(maxOutcomes, async (choose) => {
             const history = new History();
             const disk = new FakeDisk(faultAt(call, "die"));
             expect(await runOperations(history, disk, operations)).toBe("died");
@@ -103,7 +105,7 @@ export const testCrashPoints = (names: readonly string[]): void => {
       test(name, async () => {
         const calls = await countDiskCalls(operations);
         for (let call = 0; call < calls; call++)
-          await forEachChoiceSequence(20, async (choose) => {
+          await forEachChoiceSequence(Math.min(20, maxOutcomes), async (choose) => {
             const history = new History();
             const disk = new FakeDisk(faultAt(call, "die"));
             expect(await runOperations(history, disk, operations)).toBe("died");
@@ -125,7 +127,7 @@ export const testCrashPoints = (names: readonly string[]): void => {
         test(name, async () => {
           const calls = await countDiskCalls(operations);
           for (let call = 0; call < calls; call++)
-            await forEachChoiceSequence(20, async (choose) => {
+            await forEachChoiceSequence(Math.min(20, maxOutcomes), async (choose) => {
               const history = new History();
               const disk = new FakeDisk(faultAt(call, { error }), choose);
               expect(await runOperations(history, disk, operations)).toMatchObject({

@@ -1,9 +1,10 @@
-// Crashes the log at every disk call of each workload, and at random calls of random workloads. The
+// Crashes the log at every disk call of a fixed workload, and at random calls of random workloads. The
 // write-ahead log must then reopen with every record that it had reported as durable, which
 // `History` tracks and `expectRecovery` asserts. The operation "meet" stores a peer's identity.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { seedCount } from "../../../large.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import {
   expectRecovery,
@@ -16,8 +17,8 @@ import {
 import { FakeDisk, type Fault } from "./fake-disk.ts";
 import { History, type Operation, runOperations } from "./workload.ts";
 
-// Declares a test for each fixed workload and each fault: power failures, kills and disk errors.
-testCrashPoints(Object.keys(workloads));
+// Declares a test for one fixed workload and each fault: power failures, kills and disk errors.
+testCrashPoints(sampleEvenly(Object.keys(workloads), 1), 100);
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(
   {
@@ -63,7 +64,7 @@ test("the log survives random sequences of operations, faults and restarts", asy
         await expectRecovery(history, disk.powerFailed(choose), choose);
       },
     ),
-    { numRuns: seedCount(1_500) },
+    { numRuns: seedCount(600) },
   );
   for (const count of Object.values(ends)) expect(count).toBeGreaterThan(100);
 });

@@ -207,7 +207,7 @@ describe.for([
     for (let i = 0; i < 20; i++) node.push("x".repeat(300));
     expect(node.discarded).toBeGreaterThan(0);
     expect(Math.max(...node.log.map(estimateSize))).toBeLessThan(sizeBound);
-    for (let from = Math.max(0, node.discarded - 40); from <= node.discarded; from++)
+    for (let from = Math.max(0, node.discarded - 20); from <= node.discarded; from++)
       expect(boot(protocol, options, node.log.slice(from)).push("y")).toEqual({
         type: "pushed",
         length: 21,

@@ -9,6 +9,7 @@ import { start } from "../../../../impl/kit/start.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { formatAddress } from "../../../../impl/runtime/tcp/address.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const MB = 1_000_000;
@@ -37,7 +38,10 @@ const ballast = replicated({
 
 const protocols = [raft(ballast), leaderFollower(ballast) as never];
 
-test.for(protocols)(
+/** Each case moves gigabytes, so they take turns. */
+const selected = sampleEvenly([...protocols, "new member"], 1);
+
+test.for(protocols.filter((protocol) => selected.includes(protocol)))(
   "$name restarts with more than 256 MiB of log after a snapshot that is too large for one string",
   async (protocol) => {
     const options = { data: temporaryFolder(), timeoutMs: 600_000 };
@@ -59,37 +63,40 @@ test.for(protocols)(
   },
 );
 
-test("Raft sends a new member a snapshot that is too large for one string", async () => {
-  const folder = temporaryFolder();
-  const [a, b] = [await findFreeAddress(), await findFreeAddress()];
-  const common = {
-    timeoutMs: 600_000,
-    config: { keep: 2, election: [20_000, 21_000] as [number, number] },
-  };
-  const first = await start(raft(ballast), {
-    ...common,
-    id: "a",
-    peers: { a },
-    data: join(folder, "a"),
-  });
-  onTestFinished(first.close);
-  await first.grow({ megabytes: STATE_MB });
+test.runIf(selected.includes("new member"))(
+  "Raft sends a new member a snapshot that is too large for one string",
+  async () => {
+    const folder = temporaryFolder();
+    const [a, b] = [await findFreeAddress(), await findFreeAddress()];
+    const common = {
+      timeoutMs: 600_000,
+      config: { keep: 2, election: [20_000, 21_000] as [number, number] },
+    };
+    const first = await start(raft(ballast), {
+      ...common,
+      id: "a",
+      peers: { a },
+      data: join(folder, "a"),
+    });
+    onTestFinished(first.close);
+    await first.grow({ megabytes: STATE_MB });
 
-  // With `keep: 2`, these entries push `grow` out of the log, so b needs a snapshot.
-  for (let i = 0; i < 10; i++) await first.pad({ text: "" });
-  const second = await start(raft(ballast), {
-    ...common,
-    id: "b",
-    peers: { a, b },
-    join: true,
-    data: join(folder, "b"),
-  });
-  onTestFinished(second.close);
-  await first.node.request(
-    { type: "add-member", id: "b", address: formatAddress(b) } as never,
-    600_000,
-  );
-  const { blocks, pads } = second.node.state.state.machine as ReturnType<typeof ballast.initial>;
-  expect(blocks.filter((block) => block === BLOCK).length).toBe(STATE_MB);
-  expect(pads).toBe(10);
-});
+    // With `keep: 2`, these entries push `grow` out of the log, so b needs a snapshot.
+    for (let i = 0; i < 10; i++) await first.pad({ text: "" });
+    const second = await start(raft(ballast), {
+      ...common,
+      id: "b",
+      peers: { a, b },
+      join: true,
+      data: join(folder, "b"),
+    });
+    onTestFinished(second.close);
+    await first.node.request(
+      { type: "add-member", id: "b", address: formatAddress(b) } as never,
+      600_000,
+    );
+    const { blocks, pads } = second.node.state.state.machine as ReturnType<typeof ballast.initial>;
+    expect(blocks.filter((block) => block === BLOCK).length).toBe(STATE_MB);
+    expect(pads).toBe(10);
+  },
+);

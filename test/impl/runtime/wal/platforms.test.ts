@@ -10,6 +10,7 @@ import { start } from "../../../../impl/kit/start.ts";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { fileDisks } from "../../../../impl/storage/disks.ts";
 import { replaceFile } from "../../../../impl/storage/shadow-copy.ts";
+import { built } from "../../../build.setup.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const pretendPlatform = (value: NodeJS.Platform): void => {
@@ -67,17 +68,14 @@ describe("on macOS, a lock whose socket refuses connections", () => {
   });
 });
 
-const sourceOf = (path: string): string =>
-  JSON.stringify(join(import.meta.dirname, "../../../../impl", path));
+const quoteBuilt = (path: string): string => JSON.stringify(built(join("impl", path)));
 
 /** Runs a module in a new process, after a command of the shell. */
 const runModule = async (folder: string, text: string, before = ":"): Promise<string> => {
   const file = join(folder, "main.mjs");
   writeFileSync(file, text);
-  const args = ["-c", `${before}; exec "$0" --import tsx "$1"`, process.execPath, file];
-  return (
-    await promisify(execFile)("bash", args, { env: { ...process.env, TSX_DISABLE_CACHE: "1" } })
-  ).stdout;
+  const args = ["-c", `${before}; exec "$0" "$1"`, process.execPath, file];
+  return (await promisify(execFile)("bash", args)).stdout;
 };
 
 test.runIf(process.platform === "linux")(
@@ -89,7 +87,7 @@ test.runIf(process.platform === "linux")(
       `import cluster from "node:cluster";
     if (cluster.isPrimary) cluster.fork();
     else {
-      const { lockDirectory } = await import(${sourceOf("runtime/wal/lock.ts")});
+      const { lockDirectory } = await import(${quoteBuilt("runtime/wal/lock.ts")});
       const lock = () => lockDirectory(${JSON.stringify(join(folder, "d".repeat(120)))}).then(() => "held", (error) => error.code);
       console.log(await lock(), await lock());
       cluster.worker.disconnect();
@@ -104,9 +102,9 @@ test("a short write is an error, and leaves the old file", async () => {
   const output = await runModule(
     folder,
     `import { existsSync, readFileSync } from "node:fs";
-    import { saveSettings } from ${sourceOf("runtime/server/settings.ts")};
-    import { fileDisks } from ${sourceOf("storage/disks.ts")};
-    import { replaceFile } from ${sourceOf("storage/shadow-copy.ts")};
+    import { saveSettings } from ${quoteBuilt("runtime/server/settings.ts")};
+    import { fileDisks } from ${quoteBuilt("storage/disks.ts")};
+    import { replaceFile } from ${quoteBuilt("storage/shadow-copy.ts")};
     process.on("SIGXFSZ", () => {});
     process.chdir(${JSON.stringify(folder)});
     const long = "x".repeat(5_000);

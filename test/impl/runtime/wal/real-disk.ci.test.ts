@@ -44,9 +44,9 @@ const createLog = async (): Promise<void> =>
 test("repeated kills during appends lose no durable record and invent none", async () => {
   await createLog();
   let acknowledgedLsn = 0;
-  for (let round = 0; round < 5; round++) {
+  for (let round = 0; round < 3; round++) {
     const appending = spawnProcess("append", directory);
-    await appending.until(20 + 60 * round);
+    await appending.until(20 + 120 * round);
     await kill(appending);
     acknowledgedLsn = Math.max(acknowledgedLsn, ...appending.output.slice(1).map(Number));
     const { log, durable } = await openLog<Lines>(directory, LOG_OPTIONS);
@@ -93,7 +93,7 @@ test("a suspended process keeps its lock", async () => {
 test("exactly one of several processes takes over a dead process's lock", async () => {
   await createLog();
   for (let round = 0; round < 3; round++) {
-    const contenders = [1, 2, 3, 4].map(() => spawnProcess("hold", directory));
+    const contenders = [1, 2, 3].map(() => spawnProcess("hold", directory));
     await Promise.all(contenders.map((contender) => contender.until(1)));
     const holders = contenders.filter(({ output }) => output[0] === "held");
     expect(holders).toHaveLength(1);

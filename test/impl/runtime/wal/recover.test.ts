@@ -93,8 +93,9 @@ const catchOpenError = (disk: FakeDisk, options: Partial<LogOptions> = {}): Prom
 test("a flipped bit is reported as corruption, except in the last frame, which counts as torn", async () => {
   const [, , lastFrame] = await frameOffsets(await copyTemplate());
   const found = { refused: 0, torn: 0 };
-  for (const path of [FIRST, MIDDLE, LAST])
-    for (let offset = 0; offset < (await sizeOf(await copyTemplate(), path)); offset++) {
+  for (const path of [FIRST, MIDDLE, LAST]) {
+    const size = await sizeOf(await copyTemplate(), path);
+    for (let offset = 0; offset < size; offset++) {
       const disk = await copyTemplate();
       disk.edit(path, flipBit(offset));
       const mayBeTorn = path === LAST && offset >= lastFrame;
@@ -106,6 +107,7 @@ test("a flipped bit is reported as corruption, except in the last frame, which c
         });
       else expect((await catchOpenError(disk)).code, `byte ${offset} of ${path}`).toBe("corrupt");
     }
+  }
 
   // Both cases were exercised.
   expect(found.torn).toBeGreaterThan(40);

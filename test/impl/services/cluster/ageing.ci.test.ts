@@ -14,7 +14,8 @@ import { retentionLimits } from "../../../../impl/kit/retention.ts";
 import { sizeLimits } from "../../../../impl/kit/size-limits.ts";
 import { estimateSize } from "../../../../impl/kit/values.ts";
 import { isLarge } from "../../../large.ts";
-import type { Untyped } from "../../kit/machine/clusters.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
+import type { Untyped } from "../../kit/machine/logs.ts";
 import { AgeingCluster, ageingCases, FIRST_NODES, type History, subjects } from "./ageing.ts";
 import { addressOf, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
@@ -47,7 +48,7 @@ const MAX_SESSIONS = 48;
 const KEEP = 20;
 const SESSION_BYTES = 160;
 
-const SCALE = isLarge ? 10 : 1;
+const SCALE = isLarge ? 5 : 1;
 const YOUNG_COUNTS: Record<History, number> = {
   writes: 30,
   keys: 15,
@@ -88,7 +89,7 @@ const measureNode = (folder: string, id: string) => {
 
 type Usage = ReturnType<typeof measureNode>;
 
-/** What has no limit of its own may grow only by the digits of its counters. */
+/** Anything without a limit of its own may grow only by the digits of its counters. */
 const computeLimits = (young: Usage): Usage => {
   // The limit leaves out the nodes' own sessions, and a batch that is not yet due.
   const sessions = 1.25 * MAX_SESSIONS;
@@ -109,7 +110,14 @@ const computeLimits = (young: Usage): Usage => {
   };
 };
 
-test.for(ageingCases)(
+/** The nodes keep these histories outside the state machine, so on plain Raft one machine suffices. */
+const HISTORIES_OF_NODES: readonly History[] = ["clients", "restarts", "members"];
+const distinctCases = ageingCases.filter(
+  ([subject, history]) =>
+    subject === "store" || subject === "database" || !HISTORIES_OF_NODES.includes(history),
+);
+
+test.for(isLarge ? sampleEvenly(distinctCases, 2) : distinctCases)(
   "%s stays within its limits with ten times the history of %s",
   ([subject, history]) =>
     withCluster("raft", async ({ folder }) => {
@@ -128,8 +136,11 @@ test.for(ageingCases)(
       };
       try {
         await cluster.start();
-        const young = await ageAndMeasure(SCALE * YOUNG_COUNTS[history]);
-        const old = await ageAndMeasure(9 * SCALE * YOUNG_COUNTS[history]);
+        // A transaction of the database takes several commands.
+        const commandsPerEvent = subject === "database" && history === "writes" ? 3 : 1;
+        const count = (SCALE * YOUNG_COUNTS[history]) / commandsPerEvent;
+        const young = await ageAndMeasure(count);
+        const old = await ageAndMeasure(9 * count);
         const excesses = FIRST_NODES.flatMap((id, i) =>
           Object.entries(computeLimits(young[i])).flatMap(([name, limit]) => {
             const used = old[i][name as keyof Usage];
@@ -156,7 +167,7 @@ interface FixedCluster {
   prepare?(nodes: Untyped[]): Promise<unknown>;
   /** Adds one event to the history. `n` is ever new. */
   age(nodes: Untyped[], n: number): Promise<void>;
-  /** What a node must remember of each event for good. */
+  /** The bytes that a node must remember of each event for good. */
   readonly bytesPerEvent: number;
 }
 
@@ -207,37 +218,41 @@ const fixedClusters: Record<string, FixedCluster> = {
   },
 };
 
-test.for(Object.keys(fixedClusters))("nodes stay within their limits with ten times %s", (name) =>
-  withCluster("raft", async ({ folder }) => {
-    const { start, prepare, age, bytesPerEvent } = fixedClusters[name];
-    const nodes = await Promise.all(
-      FIRST_NODES.map((id) => start({ id, peers, data: join(folder, id) })),
-    );
-    let events = 0;
-    const ageAndMeasure = async (total: number) => {
-      while (events < total) await age(nodes, events++);
-      await sleep(2_000);
-      return Promise.all(
-        nodes.map(async ({ node }) => ({
-          stateBytes: estimateSize(node.state),
-          logBytes: (await node.status()).log.bytes,
-        })),
+const fixedCases = Object.keys(fixedClusters);
+
+test.for(isLarge ? sampleEvenly(fixedCases, 1) : fixedCases)(
+  "nodes stay within their limits with ten times %s",
+  (name) =>
+    withCluster("raft", async ({ folder }) => {
+      const { start, prepare, age, bytesPerEvent } = fixedClusters[name];
+      const nodes = await Promise.all(
+        FIRST_NODES.map((id) => start({ id, peers, data: join(folder, id) })),
       );
-    };
-    try {
-      await sleep(1_000);
-      await prepare?.(nodes);
-      const young = await ageAndMeasure(20 * SCALE);
-      const old = await ageAndMeasure(200 * SCALE);
-      for (const [i, { stateBytes, logBytes }] of old.entries()) {
-        // Tables of recent requests hold between one and two generations.
-        const stateLimit = 1.5 * young[i].stateBytes + events * bytesPerEvent;
-        assert.ok(stateBytes <= stateLimit, `${FIRST_NODES[i]} has ${stateBytes} bytes of state`);
-        const logLimit = 3 * stateLimit + 3 * SEGMENT_BYTES;
-        assert.ok(logBytes <= logLimit, `${FIRST_NODES[i]} has ${logBytes} bytes of log`);
+      let events = 0;
+      const ageAndMeasure = async (total: number) => {
+        while (events < total) await age(nodes, events++);
+        await sleep(2_000);
+        return Promise.all(
+          nodes.map(async ({ node }) => ({
+            stateBytes: estimateSize(node.state),
+            logBytes: (await node.status()).log.bytes,
+          })),
+        );
+      };
+      try {
+        await sleep(1_000);
+        await prepare?.(nodes);
+        const young = await ageAndMeasure(20 * SCALE);
+        const old = await ageAndMeasure(200 * SCALE);
+        for (const [i, { stateBytes, logBytes }] of old.entries()) {
+          // Tables of recent requests hold between one and two generations.
+          const stateLimit = 1.5 * young[i].stateBytes + events * bytesPerEvent;
+          assert.ok(stateBytes <= stateLimit, `${FIRST_NODES[i]} has ${stateBytes} bytes of state`);
+          const logLimit = 3 * stateLimit + 3 * SEGMENT_BYTES;
+          assert.ok(logBytes <= logLimit, `${FIRST_NODES[i]} has ${logBytes} bytes of log`);
+        }
+      } finally {
+        await Promise.all(nodes.map((node) => node.close()));
       }
-    } finally {
-      await Promise.all(nodes.map((node) => node.close()));
-    }
-  }),
+    }),
 );

@@ -2,7 +2,7 @@
 // does so in virtual time, and `npm run bench` in real time, with any build of the package.
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import type { Untyped } from "../../kit/machine/clusters.ts";
+import type { Untyped } from "../../kit/machine/logs.ts";
 
 /** The exports of `quorate/kit`, `quorate/raft`, `quorate/lock-service` and `quorate/database`. */
 export type Api = Record<"kit" | "raft" | "locks" | "database", Untyped>;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { withoutRings } from "../../../../impl/kit/log/sessions.ts";
 import { MAX_SMALL_RESULT_SIZE, retentionLimits } from "../../../../impl/kit/retention.ts";
 import { estimateSize } from "../../../../impl/kit/values.ts";
-import type { LogName, Untyped } from "../../kit/machine/clusters.ts";
+import type { LogName, Untyped } from "../../kit/machine/logs.ts";
 import type { Model } from "./model.ts";
 import { eventually } from "./virtual-clock.ts";
 

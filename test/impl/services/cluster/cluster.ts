@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { backup, restore } from "../../../../impl/kit/backup.ts";
 import { connect } from "../../../../impl/kit/client.ts";
 import { start } from "../../../../impl/kit/start.ts";
-import { type LogName, logs, type Untyped } from "../../kit/machine/clusters.ts";
+import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { runInVirtualTime } from "./virtual-clock.ts";
 import { linkFaults, resetNetwork } from "./virtual-network.ts";
 

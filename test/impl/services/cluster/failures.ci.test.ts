@@ -1,4 +1,4 @@
-// What nodes say when they fail or are refused, and how an operator gets them back, in virtual time.
+// The messages of nodes that fail or are refused, and how an operator gets them back, in virtual time.
 import { existsSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { restore } from "../../../../impl/kit/backup.ts";
@@ -7,7 +7,7 @@ import { name, natural, z } from "../../../../impl/kit/fields.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { type LogName, logs, type Untyped } from "../../kit/machine/clusters.ts";
+import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { eventually, sleep } from "./virtual-clock.ts";
 

@@ -1,7 +1,7 @@
 // What an operator and the clients know about a cluster, and so may expect of it.
 import assert from "node:assert/strict";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
-import type { Untyped } from "../../kit/machine/clusters.ts";
+import type { Untyped } from "../../kit/machine/logs.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Service } from "./services.ts";
 import { linkFaults } from "./virtual-network.ts";

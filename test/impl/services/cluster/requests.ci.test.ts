@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { z } from "../../../../impl/kit/fields.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
-import { type LogName, logs, type Untyped } from "../../kit/machine/clusters.ts";
+import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
 import { linkFaults } from "./virtual-network.ts";

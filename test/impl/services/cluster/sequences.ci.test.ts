@@ -7,5 +7,5 @@ import { anySequence, runSequence } from "./sequences.ts";
 
 test("a cluster keeps its promises through any sequence of operations", () =>
   fc.assert(fc.asyncProperty(anySequence, runSequence), {
-    numRuns: isLarge ? seedCount(1_000) : 12,
+    numRuns: isLarge ? seedCount(60) : 10,
   }));

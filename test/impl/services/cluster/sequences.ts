@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { seededRandom } from "../../../support/seeded-random.ts";
-import { type LogName, logs } from "../../kit/machine/clusters.ts";
+import { type LogName, logs } from "../../kit/machine/logs.ts";
 import {
   checkAlarms,
   checkReplicas,

@@ -1,7 +1,7 @@
 // The two services of the model-based test. Each write has a unique id, which the service stores.
 import assert from "node:assert/strict";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import type { Untyped } from "../../kit/machine/clusters.ts";
+import type { Untyped } from "../../kit/machine/logs.ts";
 import { ledgerV1, ledgerV2 } from "./ledger.ts";
 
 export interface Service {

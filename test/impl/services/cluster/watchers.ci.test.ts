@@ -6,7 +6,7 @@ import {
 } from "../../../../impl/services/key-value/change-history.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { getKeys } from "../../../../impl/services/key-value/store.ts";
-import { type LogName, logs, type Untyped } from "../../kit/machine/clusters.ts";
+import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
 

@@ -1,7 +1,11 @@
 // Takes runs of the setups of the database's plan that use the real client, with and without bugs.
 import { expect, test } from "vitest";
 import { planText } from "../../../../checker/report/plan-text.ts";
-import { runPlan } from "../../../../checker/testing/protocol/run-plan.ts";
+import { type PlanOptions, runPlan } from "../../../../checker/testing/protocol/run-plan.ts";
+import type {
+  ConformancePlan,
+  ConformanceSetup,
+} from "../../../../impl/kit/conformance-plan.mapping.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
 import type {
   DirectoryAnswer,
@@ -11,18 +15,25 @@ import { openDatabase } from "../../../../impl/services/database/client/open.ts"
 import { createDatabasePlan } from "../../../../impl/services/database/conformance/database-plan.mapping.ts";
 import { database } from "../../../../impl/services/database/database.ts";
 import type { Isolation } from "../../../../impl/services/database/directory.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 
-const SIZES = isLarge ? [1, 2, 3, 4, 5] : [3];
-/** The second run is a swarm run. */
-const RUNS_PER_SIZE = isLarge ? seedCount(6) : 2;
+const SIZES = isLarge ? sampleEvenly([1, 2, 3, 4, 5], 1) : [3];
+/** Every second run is a swarm run. */
+const RUNS_PER_SIZE = isLarge ? seedCount(4) : 2;
+const [FIRST_SEED] = listSeeds(RUNS_PER_SIZE);
 const MAX_RUNS_PER_BUG = 30;
 
 test.each(["serializable", "snapshot"] as const)(
   "the client's %s transactions conform under faults",
   async (isolation) => {
     for (const nodes of SIZES) {
-      const options = { setup: `real client, ${isolation}`, nodes, runs: RUNS_PER_SIZE };
+      const options = {
+        setup: `real client, ${isolation}`,
+        nodes,
+        runs: RUNS_PER_SIZE,
+        seed: FIRST_SEED,
+      };
       const result = await runPlan(createDatabasePlan(), options);
       expect(result.verdict, planText(result)).toBe("conforms");
       expect(result.actions.commit).toBeGreaterThan(0);
@@ -116,11 +127,12 @@ const BUGS: Record<string, ClientBug> = {
   },
 };
 
+const createPlanWithBug = (seedBug: ClientBug["seedBug"]): ConformancePlan =>
+  createDatabasePlan(database, (groups, options) => openDatabase(seedBug(groups), options));
+
 /** These bugs need no replication, and a single node is much faster to simulate. */
-const runWithBug = async ({ isolation, seedBug }: Omit<ClientBug, "report">) => {
-  const plan = createDatabasePlan(database, (groups, options) =>
-    openDatabase(seedBug(groups), options),
-  );
+const runWithBug = async ({ isolation, seedBug }: ClientBug) => {
+  const plan = createPlanWithBug(seedBug);
   const setup = `real client, ${isolation}`;
   return { plan, result: await runPlan(plan, { setup, nodes: 1, runs: MAX_RUNS_PER_BUG }) };
 };
@@ -136,18 +148,31 @@ test.each(Object.entries(BUGS))(
   },
 );
 
+/** A stuck run lasts for the whole time that the cluster gets to heal, so this shortens that time. */
+const withShortHealing = (plan: ConformancePlan, name: string): ConformancePlan => {
+  const createSetup = (nodes: number): ConformanceSetup => {
+    const setup = plan.setups[name](nodes);
+    return { ...setup, simulation: (swarm) => ({ ...setup.simulation(swarm), healing: 40_000 }) };
+  };
+  return { ...plan, setups: { [name]: createSetup } };
+};
+
 test("the database makes no progress if no client aborts an abandoned transaction", async () => {
   let beat = 0;
-  const { result } = await runWithBug({
-    isolation: "serializable",
-    seedBug: (groups) => ({
-      ...groups,
-      shard: async (of, command) => {
-        const answer = await groups.shard(of, command);
-        return answer.type === "open" ? { ...answer, beat: beat++ } : answer;
-      },
-    }),
-  });
+  const faulty = createPlanWithBug((groups) => ({
+    ...groups,
+    shard: async (of, command) => {
+      const answer = await groups.shard(of, command);
+      return answer.type === "open" ? { ...answer, beat: beat++ } : answer;
+    },
+  }));
+  const run = (plan: ConformancePlan, options: PlanOptions) =>
+    runPlan(withShortHealing(plan, "real client, serializable"), { nodes: 1, ...options });
+  const result = await run(faulty, { runs: MAX_RUNS_PER_BUG });
   expect(result.verdict).toBe("inconclusive");
   expect(result.because).toContain("the real clients have not finished");
+
+  // Without the bug, the time suffices for the same seed.
+  const correct = await run(createDatabasePlan(), { seed: result.runs - 1, runs: 1 });
+  expect(correct.verdict).toBe("conforms");
 });

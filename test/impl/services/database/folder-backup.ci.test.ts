@@ -19,10 +19,11 @@ import { backupDatabase, restoreDatabase } from "../../../../impl/services/datab
 import { TransactionFailed } from "../../../../impl/services/database/client/errors.ts";
 import { database } from "../../../../impl/services/database/database.ts";
 import type { Isolation } from "../../../../impl/services/database/directory.ts";
-import { startDatabase } from "../../../../impl/services/database/embedded.ts";
+import { connectDatabase, startDatabase } from "../../../../impl/services/database/embedded.ts";
 import type { Shard } from "../../../../impl/services/database/shard-tables.ts";
 import { onKey } from "../../../../impl/transactions/lock-manager.ts";
 import { isLarge, seedCount } from "../../../large.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { newBackupFile, planCluster } from "../../runtime/backup/clusters.ts";
 import { moveRanges } from "./moving-ranges.ts";
@@ -192,7 +193,7 @@ const cases = [
   ["snapshot", "rare"],
 ] as const;
 
-test.each(isLarge ? cases : cases.slice(0, 1))(
+test.each(isLarge ? sampleEvenly(cases, 1) : cases.slice(0, 1))(
   "a backup from a lagging node is consistent: %s isolation, %s compaction",
   async (isolation, compaction) => {
     let [taken, refused, required] = [0, 0, 0];
@@ -240,4 +241,33 @@ test("the folder of an earlier release is backed up with a warning", async () =>
   const node = await startDatabase({ data: restored, election: [5, 10] });
   const rows = await node.transaction((tx) => tx.list()).finally(node.close);
   expect(rows.map(({ value }) => value).join(" ")).toBe("5 é😀 6 8 9 7");
+});
+
+test("a backup of a restored node includes the write of a client that also used the original", async () => {
+  const { optionsOf, at } = await planCluster("a");
+  const start = (data: string) => startDatabase({ ...optionsOf("a"), data, election: [5, 10] });
+  const [first, second, third] = [temporaryFolder(), temporaryFolder(), temporaryFolder()];
+  const copy = async (from: string, data: string) => {
+    const file = newBackupFile();
+    const { warning } = await backupDatabase({ file, data: from });
+    await restoreDatabase({ ...optionsOf("a"), file, data });
+    expect(warning).toBeUndefined();
+  };
+  const client = connectDatabase({ at });
+  const put = async (data: string, key: string) => {
+    const node = await start(data);
+    await client.transaction((tx) => tx.put(key, "1")).finally(node.close);
+  };
+  // The keys "ann" and "zed" are in different shards.
+  for (const key of ["ann", "zed"]) await put(first, key);
+  await copy(first, second);
+  // The client now sees log positions that the restored copy lacks. Its next write must not appear
+  // to depend on them, or the second backup would leave that write out.
+  for (const key of ["tom", "zoe"]) await put(first, key);
+  await put(second, "bob");
+  await client.close();
+  await copy(second, third);
+  const node = await start(third);
+  const rows = await node.transaction((tx) => tx.list()).finally(node.close);
+  expect(rows.map(({ key }) => key)).toEqual(["ann", "bob", "zed"]);
 });

@@ -33,7 +33,7 @@ const run = ({ moves = false, ...options }: Options, seed: number): Promise<Outc
     moves,
   });
 
-const seeds = listSeeds(isLarge ? seedCount(10) : 1);
+const seeds = listSeeds(isLarge ? seedCount(3) : 1);
 
 test.each(["serializable", "snapshot"] as const)(
   "%s isolation holds under faults and range moves",

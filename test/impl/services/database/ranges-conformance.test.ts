@@ -74,7 +74,9 @@ const createRangeSystem = (
     initial: () => [initialState()],
     key: (state) => JSON.stringify(state),
     *successors(before) {
-      const copy = (): State => structuredClone(before);
+      // Parsing is several times faster than `structuredClone`, and copies take most of the time.
+      const text = JSON.stringify(before);
+      const copy = (): State => JSON.parse(text);
       for (let key = 0; key < keys; key++) {
         // A range is split or merged at this key.
         for (const action of ["split", "merge"] as const) {

@@ -3,12 +3,13 @@
 // SnapshotPart records.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../../impl/services/database/database.ts";
 import { connectDatabase } from "../../../../impl/services/database/embedded.ts";
 import type { Shard } from "../../../../impl/services/database/shard-tables.ts";
-import { eventually } from "../../kit/machine/clusters.ts";
 import { planCluster, startNode } from "../../runtime/backup/clusters.ts";
+
+const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 120_000, interval: 20 });
 
 test("a shard of 2.4 MB is streamed to a node that lags, and survives its restart", async () => {
   const { optionsOf, at } = await planCluster("a", "b", "c");

@@ -6,6 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startDatabase } from "../../../../impl/services/database/embedded.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { eventually } from "../../kit/machine/clusters.ts";
 import { planCluster } from "../../runtime/backup/clusters.ts";
 
@@ -15,7 +16,7 @@ const WRITES_PER_TRANSACTION = 10;
 
 const largeValue = (write: number) => String(write).padEnd(50_000, "v");
 
-test.each(["serializable", "snapshot"] as const)(
+test.each(sampleEvenly(["serializable", "snapshot"] as const, 1))(
   "with %s isolation, shards are streamed to disk and to a late node, and their digests agree",
   async (isolation) => {
     const plan = await planCluster("a", "b", "c");

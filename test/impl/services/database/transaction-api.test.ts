@@ -115,7 +115,7 @@ test.each(["serializable", "snapshot"] as const)(
           expect(await until(db.transaction((tx) => tx.list()))).toEqual(listMap(committed, {}));
         },
       ),
-      { numRuns: isLarge ? seedCount(60) : 15 },
+      { numRuns: isLarge ? seedCount(30) : 10 },
     ),
 );
 

@@ -2,7 +2,7 @@
 // distributed-query.ts. A fragment is the subset of a table's rows and columns that one site
 // stores. The laws say that each value is in exactly one fragment. A strategy is a way to move rows
 // between sites for a join.
-import { PGlite } from "@electric-sql/pglite";
+import type { PGlite } from "@electric-sql/pglite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { getSiteSchema } from "../../../../impl/services/queries/sites.ts";
@@ -15,10 +15,12 @@ import {
   type Row,
 } from "../../../../specs/partitioning/fragments.ts";
 import { runJoin } from "../../../../specs/partitioning/run-join.ts";
+import { createPGlite } from "../../../support/pglite.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 
 let database: PGlite;
 beforeAll(async () => {
-  database = await PGlite.create();
+  database = await createPGlite();
 });
 afterAll(() => database.close());
 
@@ -92,8 +94,9 @@ test("each strategy returns the orders that it returns in the spec, wherever the
   const unitSizes = { customer: 1, id: 1, order: 1, filter: 1 };
   const ran = new Set<string>();
 
-  // Try every placement on sites a and b. "derived" stores each order with its customer.
-  for (const customersAtA of subsets(customers))
+  // The seed places the customers on sites a and b, and every placement of the orders is tried.
+  // "derived" stores each order with its customer.
+  for (const customersAtA of sampleEvenly(subsets(customers), 1))
     for (const placed of [...subsets(orders), "derived" as const]) {
       const ordersAtA =
         placed === "derived"

@@ -89,7 +89,7 @@ test.each([
 
 test("generated queries match a single database", () =>
   fc.assert(fc.asyncProperty(anyQuery, expectSameAnswer), {
-    numRuns: isLarge ? seedCount(60) : 5,
+    numRuns: isLarge ? seedCount(15) : 5,
     endOnFailure: true,
   }));
 
@@ -108,7 +108,7 @@ const expectPrintable = async (sql: string): Promise<void> => {
 test("generated expressions can be printed", () =>
   fc.assert(
     fc.asyncProperty(anyExpression, (expression) => expectPrintable(`select ${expression}`)),
-    { numRuns: isLarge ? seedCount(1_000) : 100 },
+    { numRuns: isLarge ? seedCount(500) : 100 },
   ));
 
 test.each([

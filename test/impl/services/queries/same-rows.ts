@@ -16,6 +16,7 @@ import {
 const querySingleDatabase = async (
   database: PGlite,
   rows: Readonly<Record<string, readonly object[]>>,
+  chosenQueries: readonly string[],
 ) => {
   await database.exec(
     "drop schema if exists one_site cascade; create schema one_site; set search_path to one_site",
@@ -29,7 +30,7 @@ const querySingleDatabase = async (
     );
   }
   const answers = new Map<string, readonly unknown[][]>();
-  for (const sql of queries)
+  for (const sql of chosenQueries)
     answers.set(sql, (await database.query<unknown[]>(sql, [], { rowMode: "array" })).rows);
   return answers;
 };
@@ -74,7 +75,11 @@ export const compareWithSingleDatabase = async (
           second === "derived"
             ? all.filter(({ customer }) => people.some(({ id }) => id === customer))
             : all;
-        const expected = await querySingleDatabase(database, { customers: people, orders: placed });
+        const expected = await querySingleDatabase(
+          database,
+          { customers: people, orders: placed },
+          chosenQueries,
+        );
         const tables = await openTables(
           {
             tables: {

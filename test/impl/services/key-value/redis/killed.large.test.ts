@@ -4,10 +4,11 @@ import { expect, test } from "vitest";
 import { until } from "../../../../support/until.ts";
 import { kill } from "../../../processes/processes.ts";
 import { startCliCluster } from "../../../processes/quorate-run.ts";
+import { sampleEvenly } from "../../../../support/sample-evenly.ts";
 
 const NAMES = ["a", "b", "c"] as const;
 
-test.for(["raft", "multi-paxos"])(
+test.for(sampleEvenly(["raft", "multi-paxos"], 1))(
   "%s loses no increment while each node is killed in turn",
   async (protocol) => {
     const { nodes, start } = await startCliCluster(NAMES, protocol, "--redis", "0");
@@ -40,10 +41,10 @@ test.for(["raft", "multi-paxos"])(
     const clients = [0, 1, 2, 0, 1, 2].map(count);
     for (const name of NAMES) {
       const before = counted;
-      await until("more is counted", () => counted > before + 50);
+      await until("more is counted", () => counted > before + 50, 120_000);
       await kill(nodes[name]);
       const then = counted;
-      await until("the other two go on", () => counted > then + 50);
+      await until("the other two go on", () => counted > then + 50, 120_000);
       await start(name);
     }
     isOver = true;

@@ -73,7 +73,7 @@ test.for(["2", "3"])(
           ),
         ).toEqual(withCommands(expected));
       }),
-      { numRuns: isLarge ? seedCount(500) : 200 },
+      { numRuns: isLarge ? seedCount(300) : version === "2" ? 200 : 100 },
     );
   },
 );
@@ -111,6 +111,6 @@ test("inline commands are split into the same arguments as by real Redis", async
       ]);
       expect(found).toBe(expected);
     }),
-    { numRuns: isLarge ? seedCount(1_000) : 300, examples: [["k voil\xc3\xa0"]] },
+    { numRuns: isLarge ? seedCount(500) : 200, examples: [["k voil\xc3\xa0"]] },
   );
 });

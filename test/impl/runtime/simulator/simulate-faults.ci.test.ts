@@ -32,7 +32,9 @@ describe("fault statistics", () => {
   test("every kind of fault occurs, and is counted", () => {
     const total: Partial<Record<FaultKind, number>> = {};
     const steps: Record<string, number> = {};
+    const hasEveryKind = () => Object.values(total).every((count) => count > 0);
     for (const seed of seeds(150)) {
+      if (seed >= 10 && hasEveryKind()) break;
       const { statistics, failure } = simulate({ ...crowded, replayProbability: 0.1 }, { seed });
       expect(failure).toBeUndefined();
       for (const [kind, count] of Object.entries(statistics.faults) as [FaultKind, number][])
@@ -49,6 +51,13 @@ describe("fault statistics", () => {
     expect(steps.lose).toBeGreaterThan((total.loss ?? 0) + (total.partition ?? 0));
   });
 
+  test("no fault occurs if no rate is set", () => {
+    for (const seed of seeds(10)) {
+      const { faults } = simulate({ ...crowded, faults: NO_FAULTS }, { seed }).statistics;
+      expect(Object.entries(faults).filter(([, count]) => count > 0)).toEqual([]);
+    }
+  });
+
   test.each<[FaultKind, object]>([
     ["loss", { loss: 0.5 }],
     ["duplication", { duplication: 0.5 }],
@@ -62,22 +71,19 @@ describe("fault statistics", () => {
     ["syncError", { syncErrors: 0.3 }],
     ["fullDisk", { fullDisks: 5 }],
     ["skew", { skew: 3 }],
-  ])("%s occurs when its rate is set, and not otherwise", (kind, rate) => {
-    const countFaults = (rates: object) => {
-      const simulation = { ...crowded, faults: { ...NO_FAULTS, ...rates } };
-      let count = 0;
-      for (const seed of seeds(40)) count += simulate(simulation, { seed }).statistics.faults[kind];
-      return count;
-    };
-    expect(countFaults(rate)).toBeGreaterThan(5);
-    expect(countFaults({})).toBe(0);
+  ])("%s occurs when its rate is set", (kind, rate) => {
+    const simulation = { ...crowded, faults: { ...NO_FAULTS, ...rate } };
+    let count = 0;
+    for (let seed = 0; seed < 40 && count <= 5; seed++)
+      count += simulate(simulation, { seed }).statistics.faults[kind];
+    expect(count).toBeGreaterThan(5);
   });
 });
 
 describe("effects of faults", () => {
-  /** The steps of 20 runs with only these faults. A step's `at` is its time in milliseconds. */
+  /** The steps of 10 runs with only these faults. A step's `at` is its time in milliseconds. */
   const stepsWith = (faults: object) =>
-    seeds(20).flatMap(
+    seeds(10).flatMap(
       (seed) =>
         recordRun({ ...tallySimulation(), faults: { ...NO_FAULTS, ...faults } }, { seed }).steps,
     );
