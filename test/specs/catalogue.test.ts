@@ -3,6 +3,7 @@
 // property must detect. Only declarations are read here. Each protocol's own test runs the checker.
 import { readdirSync } from "node:fs";
 import { basename, resolve, sep } from "node:path";
+import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { catalogue } from "../../specs/index.ts";
 import { protocolOf } from "./protocol-of.ts";
@@ -24,6 +25,56 @@ test("every protocol has a test of its own, in the folder of its family", () => 
   expect(filesIn(".", ".test.ts").map(toCatalogueKey)).toEqual(expect.arrayContaining(listed));
 });
 
+describe.each(catalogue)("$protocol", async ({ protocol, load }) => {
+  const { functions, instances, mutants } = protocolOf(await load());
+
+  test("one exported function builds the spec of every instance", () => {
+    expect(functions).toHaveLength(1);
+    for (const { constants, spec } of instances) {
+      expect(functions[0](constants)).toMatchObject({
+        name: protocol,
+        properties: spec.properties,
+      });
+    }
+  });
+
+  test("instances and mutants have unique names and record their module", () => {
+    expect(new Set(instances.map(({ target }) => target)).size).toBe(instances.length);
+    expect(new Set(mutants.map(({ mutant }) => mutant)).size).toBe(mutants.length);
+    for (const { target, address } of [...instances, ...mutants]) {
+      expect(target.startsWith(`${protocol}/`)).toBe(true);
+      expect(basename(fileURLToPath(address?.module ?? ""))).toBe(`${protocol}.instances.ts`);
+    }
+  });
+
+  test("all three counts of each instance are recorded", () => {
+    const counts = {
+      states: expect.any(Number),
+      generated: expect.any(Number),
+      depth: expect.any(Number),
+    };
+    for (const { target, options } of instances)
+      expect([target, options.expect]).toMatchObject([target, counts]);
+  });
+
+  test("every spec has a witness, and every property has a mutant that breaks it", () => {
+    for (const { spec } of instances) expect(Object.keys(spec.witnesses ?? {})).not.toEqual([]);
+    const properties = new Set(instances.flatMap(({ spec }) => spec.properties));
+    const broken = new Set(mutants.map(({ breaks }) => breaks));
+    broken.delete("deadlock");
+    expect([...broken].sort()).toEqual([...properties].sort());
+  });
+
+  test("each mutant declares its trace length, unless it breaks a witness", () => {
+    for (const { mutant, after, breaks, spec } of mutants) {
+      expect([mutant, after !== undefined]).toEqual([
+        mutant,
+        !Object.hasOwn(spec.witnesses ?? {}, breaks),
+      ]);
+    }
+  });
+});
+
 /** An instance within both limits takes about a second, so nothing is gained by skipping it. */
 const MAX_SMALL_STATES = 50_000;
 const MAX_SMALL_TRANSITIONS = 500_000;
@@ -41,7 +92,7 @@ test.each(catalogue)("$protocol checks all its small instances by default", asyn
 /** The mutants that no small instance kills, by protocol. */
 const NEED_A_LARGE_INSTANCE: Readonly<Record<string, readonly string[]>> = {};
 
-// `testProtocol` shows that a mutant is killed by the instance that it is made from.
+// The sweep of the catalogue shows that a mutant is killed by the instance that it is made from.
 test.each(catalogue)(
   "$protocol makes its mutants from default instances",
   async ({ protocol, load }) => {

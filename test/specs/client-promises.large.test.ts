@@ -1,5 +1,6 @@
 // The catalogue checks refinements on small instances. This test turns them on for the other
-// instances of the log protocols too, which include lagging disks and membership changes.
+// instances of the log protocols too, which include lagging disks and membership changes. Each
+// night checks a share of them.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import * as multiPaxos from "../../specs/consensus/multi-paxos-on-disk.instances.ts";
@@ -9,6 +10,7 @@ import * as zab from "../../specs/consensus/zab-on-disk.instances.ts";
 import { instance } from "../../specs/language/index.ts";
 import * as leaderFollower from "../../specs/replication/leader-follower-epochs.instances.ts";
 import { protocolOf } from "./protocol-of.ts";
+import { sampleByCost } from "./sample-by-cost.ts";
 
 const MAX_TRANSITIONS = 11_000_000;
 
@@ -22,13 +24,16 @@ const enableRefinement = (exported: object) => {
     // The first has no entries, and the second promises less than one log.
     const hasNoLog = one === raft.elections || one === leaderFollower.async;
     if (constants.refines || hasNoLog || isTooLarge) return [];
-    return instance(functions[0], { ...constants, refines: true }, options);
+    const refining = instance(functions[0], { ...constants, refines: true }, options);
+    return { target: one.target, refining, transitions: recorded!.generated! };
   });
 };
 
-test.each([raft, zab, multiPaxos, primaryBackup, leaderFollower].flatMap(enableRefinement))(
+const cases = [raft, zab, multiPaxos, primaryBackup, leaderFollower].flatMap(enableRefinement);
+
+test.each(sampleByCost(cases, ({ transitions }) => transitions))(
   "$target refines the replicated log",
-  async (refining) => {
+  async ({ refining }) => {
     const result = await check(refining, { properties: ["replicatedLog"] });
 
     expect(result).toMatchObject({ verdict: "verified", strength: { mappingsNeverChanged: [] } });

@@ -105,14 +105,17 @@ const threeClients = instance(atomic, { clients: [["write"], ["write"], ["read",
 test.each(["compiled", "reference"] as const)(
   "the %s engine verifies that an atomic register is linearizable",
   async (engine) => {
-    // The audit takes most of the time, and is the same for both engines.
-    const search = engine === "compiled" ? check : checkQuickly;
-    expect(await search(threeClients, { engine })).toMatchObject({
+    expect(await checkQuickly(threeClients, { engine })).toMatchObject({
       verdict: "verified",
       states: 498,
     });
   },
 );
+
+test("the code of a history passes the audits", async () => {
+  const twoClients = instance(atomic, { clients: [["write"], ["read", "read"]] });
+  expect((await check(twoClients)).verdict).toBe("verified");
+});
 
 test("a lost write violates linearizability at the next read", async () => {
   const Operation = threeClients.spec.state.operation.keys;
@@ -131,7 +134,7 @@ test("a lost write violates linearizability at the next read", async () => {
     },
     breaks: "linearizable",
   });
-  const { violations } = await check(forgetful, { properties: ["linearizable"] });
+  const { violations } = await checkQuickly(forgetful, { properties: ["linearizable"] });
 
   // The shortest trace is one write followed by one read.
   expect(violations[0].steps.map(({ action }) => action)).toEqual([

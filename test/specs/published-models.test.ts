@@ -5,6 +5,8 @@ import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { CheckOptions } from "../../checker/result.ts";
 import { isLarge } from "../large.ts";
+import { checkQuickly } from "../support/check-quickly.ts";
+import { sampleEvenly } from "../support/sample-evenly.ts";
 import type { AnyInstance } from "./protocol-of.ts";
 import { reliableBroadcast, simpleBroadcast } from "./published/atomic-commitment.ts";
 import { threeResourceManagers } from "./published/backup-manager.ts";
@@ -41,9 +43,12 @@ const large: Row[] = [
   ],
 ];
 
-test.each(isLarge ? [...models, ...large] : models)(
+/** The long suite also audits the models. */
+const search = isLarge ? check : checkQuickly;
+
+test.each(isLarge ? [...sampleEvenly(models, 1), ...sampleEvenly(large, 1)] : models)(
   "the model of %s has TLC's counts",
   async (_model, instance, counts, options) => {
-    expect(await check(instance, options)).toMatchObject({ verdict: "verified", ...counts });
+    expect(await search(instance, options)).toMatchObject({ verdict: "verified", ...counts });
   },
 );

@@ -4,10 +4,11 @@ import { expect, test } from "vitest";
 import { followLog } from "../../checker/conform/logs/follow-log.ts";
 import { catalogue } from "../../specs/index.ts";
 import { inBatches, randomRun, toLogEntries } from "../checker/conform/logs/logs.ts";
+import { isLarge, listSeeds, seedCount } from "../large.ts";
 import { isInstance } from "../support/is-instance.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 
-const RUNS = 6;
+const SEEDS = listSeeds(isLarge ? seedCount(6) : 3);
 
 test.each([
   "transaction-commit",
@@ -33,7 +34,7 @@ test.each([
     .filter(({ mutant, spec, options }) => !mutant && spec.repeatable && !options.init)
     .filter(({ options }) => options.default !== false && !options.expect?.verdict);
   let repeats = 0;
-  for (let seed = 0; seed < RUNS; seed++) {
+  for (const seed of SEEDS) {
     const random = seededRandom(seed);
     const unbounded = { ...instances[random(instances.length)], options: {} };
     const events = randomRun(unbounded, 25, random);

@@ -6,13 +6,13 @@
 import { expect, test } from "vitest";
 import type { CostConstants } from "../../../specs/commit/two-phase-commit-recovery/costs.ts";
 import { PRESUMED } from "../../../specs/commit/two-phase-commit-recovery/variants.ts";
-import { expectGolden } from "../../golden.ts";
+import { expectGoldenRows, sampleRows } from "../golden-table.ts";
 import { type CostRow, costRow, costTable } from "./two-phase-commit-recovery-costs.ts";
 
 type Row = Omit<CostConstants, "costs">;
 
 /** An aborted transaction needs at least one writing participant, which votes no. */
-const rows: Row[] = PRESUMED.flatMap((presumed) =>
+const allRows: Row[] = PRESUMED.flatMap((presumed) =>
   (["commit", "abort"] as const).flatMap((outcome) =>
     [1, 2, 3].flatMap((participants) =>
       [0, 1, 2, 3]
@@ -23,6 +23,7 @@ const rows: Row[] = PRESUMED.flatMap((presumed) =>
     ),
   ),
 );
+const rows = sampleRows(allRows, 9);
 
 const cache = new Map<Row, Promise<CostRow>>();
 const costOf = (row: Row): Promise<CostRow> => {
@@ -55,9 +56,7 @@ test.each(rows.map((row) => [titleOf(row), row] as const))(
   },
 );
 
-test("presumed nothing needs 4N messages with four participants too", {
-  timeout: 120_000,
-}, async () => {
+test("presumed nothing needs 4N messages with four participants too", async () => {
   expect(await costRow({ presumed: "nothing", outcome: "commit", participants: 4 })).toMatchObject({
     messages: 16,
   });
@@ -66,5 +65,5 @@ test("presumed nothing needs 4N messages with four participants too", {
 test("the cost table matches its golden file", async () => {
   const all: CostRow[] = [];
   for (const row of rows) all.push(await costOf(row));
-  expectGolden("two-phase-commit-recovery-costs", costTable(all));
+  expectGoldenRows("two-phase-commit-recovery-costs", costTable(all));
 });

@@ -5,6 +5,7 @@ import {
   type Costs,
   costInstance,
 } from "../../../specs/commit/two-phase-commit-recovery/costs.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 
 export interface CostRow extends Costs, Omit<CostConstants, "costs"> {}
 
@@ -12,7 +13,7 @@ const FIELDS = ["messages", "coordinatorWrites", "coordinatorForced", "writes", 
 
 /** Returns the cost of the shortest run, after verifying that all runs cost the same. */
 export const costRow = async (constants: Omit<CostConstants, "costs">): Promise<CostRow> => {
-  const run = await check(costInstance(constants), { properties: ["neverOver"] });
+  const run = await checkQuickly(costInstance(constants), { properties: ["neverOver"] });
   const target = JSON.stringify(constants);
   if (run.verdict !== "violated")
     throw new Error(`${target}: no run comes to its end: ${run.message ?? run.verdict}`);

@@ -5,6 +5,7 @@
 // `comesBack` lets crashed ones restart. "Presumed" nothing, abort or commit names the variant, by
 // what a coordinator assumes about a transaction that it has no record of.
 import { describe, expect, test } from "vitest";
+import { check } from "../../../checker/check/check.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
 import {
   type CoordinatorStanding,
@@ -17,10 +18,14 @@ import { PRESUMED } from "../../../specs/commit/two-phase-commit-recovery/varian
 import { expectGolden } from "../../golden.ts";
 import { isLarge } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
+
+/** The long suite also audits the exercise's own code. */
+const search = isLarge ? check : checkQuickly;
 
 /** Formats the shortest trace that violates the property. */
 const transcript = async (title: string, target: typeof nothingFails, property: string) => {
-  const { verdict, violations } = await checkQuickly(target, { properties: [property] });
+  const { verdict, violations } = await search(target, { properties: [property] });
   expect(verdict).toBe("violated");
   return [title, ...formatTrace(violations[0], target.spec), ""].join("\n");
 };
@@ -57,7 +62,7 @@ const findOutcomes = async (target: ReturnType<typeof situation>) => {
     "someoneCommits",
     "someoneAborts",
   ];
-  const { properties } = await checkQuickly(target, { properties: names });
+  const { properties } = await search(target, { properties: names });
   const [noDeadlock, back, blocked, decided, commit, abort] = names.map(
     (name) => properties[name].verdict === "verified",
   );
@@ -87,7 +92,9 @@ describe("without the coordinator, participants block only if all reachable ones
     [["prepared", "working"], eitherWay],
     [["prepared", "prepared", "working"], eitherWay],
   ];
-  test.each(table.filter(([standings]) => isLarge || standings.length < 3))(
+  const small = table.filter(([standings]) => standings.length < 3);
+  const large = table.filter(([standings]) => standings.length === 3);
+  test.each(isLarge ? sampleEvenly(large, 2) : small)(
     "participants in the states %j",
     async (standings, expected) => {
       expect(await findOutcomes(situation("down", standings, false))).toMatchObject(expected);
@@ -95,7 +102,7 @@ describe("without the coordinator, participants block only if all reachable ones
   );
 });
 
-const presumptions = isLarge ? PRESUMED : PRESUMED.slice(0, 1);
+const presumptions = isLarge ? sampleEvenly(PRESUMED.slice(1), 1) : PRESUMED.slice(0, 1);
 
 describe.each(presumptions.map((presumed) => ({ presumed })))(
   "presumed $presumed: sites crash and come back",

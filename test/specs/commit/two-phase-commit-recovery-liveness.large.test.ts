@@ -6,17 +6,18 @@
 // transaction, and that no participant waits forever after voting yes (`outOfDoubt`). Instances
 // whose names end in 1 have one participant.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
 import * as recovery from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
 import { expectGolden } from "../../golden.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 
 type Live = typeof recovery.liveAbort1;
 
 /** Returns the properties that are violated under this fairness. */
 const findViolated = async (instance: Live, fairness: object, properties: readonly string[]) => {
   const { expect: _counts, ...options } = instance.options;
-  const found = await check(
+  const found = await checkQuickly(
     { ...instance, spec: { ...instance.spec, fairness }, options },
     { properties: [...properties] },
   );
@@ -34,7 +35,7 @@ describe("if all sites eventually stay up", () => {
   const properties = ["decides", "forgets", "decidesWithoutCoordinator"];
   const { liveAbort1, liveAbort, liveReader } = recovery;
   const instances = { liveAbort1, liveAbort, liveReader };
-  test.each<[keyof typeof instances, string, string[]]>([
+  const cases: [keyof typeof instances, string, string[]][] = [
     ["liveAbort1", "participantPrepares", ["decides", "forgets", "decidesWithoutCoordinator"]],
     ["liveAbort1", "participantVotesYes", ["decides", "forgets"]],
     ["liveReader", "participantVotesReadOnly", ["decides", "forgets", "decidesWithoutCoordinator"]],
@@ -61,12 +62,19 @@ describe("if all sites eventually stay up", () => {
     ["liveAbort", "participantReceivesAnswer", ["decidesWithoutCoordinator"]],
     ["liveAbort1", "coordinatorFlushes", ["decides", "forgets"]],
     ["liveAbort1", "participantFlushes", ["decides", "forgets", "decidesWithoutCoordinator"]],
-  ])("%s without fairness for %s violates %j", async (name, action, expected) => {
-    const instance = instances[name];
-    expect(await findViolated(instance, fairnessWithout(instance, action), properties)).toEqual(
-      expected,
-    );
-  });
+  ];
+  // The instances with two participants are over fifty times as large.
+  const small = cases.filter(([name]) => name === "liveAbort1");
+  const large = cases.filter(([name]) => name !== "liveAbort1");
+  test.each([...small, ...sampleEvenly(large, 1)])(
+    "%s without fairness for %s violates %j",
+    async (name, action, expected) => {
+      const instance = instances[name];
+      expect(await findViolated(instance, fairnessWithout(instance, action), properties)).toEqual(
+        expected,
+      );
+    },
+  );
 });
 
 describe("if sites crash infinitely often", () => {
@@ -103,14 +111,14 @@ describe("if sites crash infinitely often", () => {
 
 test("both engines give the same liveness verdicts", async () => {
   for (const instance of [recovery.liveAbort1, recovery.despiteCommit1]) {
-    const { verdict, properties } = await check(instance);
+    const { verdict, properties } = await checkQuickly(instance);
     expect(verdict).toBe("verified");
-    expect((await check(instance, { engine: "reference" })).properties).toEqual(properties);
+    expect((await checkQuickly(instance, { engine: "reference" })).properties).toEqual(properties);
   }
 });
 
 test("two-phase commit blocks if the coordinator stays down after both votes", async () => {
-  const { verdict, violations } = await check(recovery.coordinatorStaysDown, {
+  const { verdict, violations } = await checkQuickly(recovery.coordinatorStaysDown, {
     properties: ["outOfDoubt"],
   });
   expect(verdict).toBe("violated");

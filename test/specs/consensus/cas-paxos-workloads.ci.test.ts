@@ -5,6 +5,7 @@ import { type CasPaxosOpen, casPaxosOpen } from "../../../specs/consensus/cas-pa
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge, listSeeds } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 
 type Workload = CasPaxosOpen["operations"];
 
@@ -20,11 +21,10 @@ const pairs = listWorkloads(2).map((operations) => ({ nodes: 3, operations, ball
 const triples = listWorkloads(3).map((operations) => ({ nodes: 2, operations, ballots: 3 }));
 const sample = listSeeds(2).map((seed) => pairs[seed % pairs.length]);
 
-test.each(isLarge ? [...pairs, ...triples] : sample)(
+test.each(isLarge ? [...sampleEvenly(pairs, 2), ...sampleEvenly(triples, 1)] : sample)(
   "$operations on $nodes nodes is linearizable",
   async (constants) => {
     const target = instance(casPaxosOpen, constants, { symmetry: true });
     expect((await checkQuickly(target, { properties: ["linearizable"] })).verdict).toBe("verified");
   },
-  120_000,
 );

@@ -53,9 +53,7 @@ const properties = [
   "committedNeverChanges",
 ];
 
-test("a joint change is safe even if it begins before the previous one is committed", {
-  timeout: 300_000,
-}, async () => {
+test("a joint change is safe even if it begins before the previous one is committed", async () => {
   const early = mutant(secondChange, "a change begins early", {
     actions: { beginChange: { guard: { settled: () => true } } },
     breaks: "leaderCompleteness",

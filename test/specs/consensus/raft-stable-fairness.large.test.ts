@@ -10,9 +10,12 @@ import { formatTrace } from "../../../checker/report/trace-text.ts";
 import * as numbered from "../../../specs/consensus/raft-stable/numbered-terms.ts";
 import * as stable from "../../../specs/consensus/raft-stable/raft-stable.instances.ts";
 import { expectGolden } from "../../golden.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 
 describe("the spec with numbered terms refines the spec with ranks", () => {
-  test.each([numbered.two, numbered.three, numbered.threeEntries])("$target", async (instance) => {
+  const instances = [numbered.two, numbered.three, numbered.threeEntries];
+  test.each(sampleEvenly(instances, 1))("$target", async (instance) => {
     expect(await check(instance)).toMatchObject({ verdict: "verified", mismatches: [], cut: {} });
   });
 
@@ -25,9 +28,9 @@ describe("the spec with numbered terms refines the spec with ranks", () => {
 });
 
 test("both engines give the same result", async () => {
-  const { verdict, states, cut, properties } = await check(stable.two);
+  const { verdict, states, cut, properties } = await checkQuickly(stable.two);
   expect({ verdict, cut }).toEqual({ verdict: "verified", cut: {} });
-  expect(await check(stable.two, { engine: "reference" })).toMatchObject({
+  expect(await checkQuickly(stable.two, { engine: "reference" })).toMatchObject({
     verdict,
     states,
     cut,
@@ -47,7 +50,7 @@ test.each([
   const { [action]: removed, ...fairness } = two.spec.fairness as Record<string, "weak">;
   expect(removed).toBeDefined();
   const { expect: _counts, ...options } = two.options;
-  const { properties } = await check(
+  const { properties } = await checkQuickly(
     { ...two, spec: { ...two.spec, fairness }, options },
     { properties: ["elected", "commits"] },
   );
@@ -56,9 +59,7 @@ test.each([
   );
 });
 
-test("servers that time out together can split the vote forever", {
-  timeout: 120_000,
-}, async () => {
+test("servers that time out together can split the vote forever", async () => {
   const { verdict, violations } = await check(stable.duel, { properties: ["elected"] });
   expect(verdict).toBe("violated");
   const title =

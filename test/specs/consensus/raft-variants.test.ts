@@ -1,11 +1,13 @@
 // Raft's variants are stacked on one another. These tests cover the combinations that no instance has.
 import { expect, test } from "vitest";
+import { check } from "../../../checker/check/check.ts";
 import { lateAppend } from "../../../specs/consensus/raft/raft.instances.ts";
 import { instance } from "../../../specs/consensus/raft/raft-instance.ts";
 import { raft } from "../../../specs/consensus/raft/raft-variants.ts";
 import { mutant } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 
 const size = { servers: 2, terms: 2, entries: 1, inFlight: 1, crashes: true };
 const short = { terms: 1, entries: 2 };
@@ -19,11 +21,13 @@ const combinations = [
   [{ snapshots: true, reads: "index", loss: true, copies: 2 }, 10_403, 63_531],
 ] as const;
 
-test.each(isLarge ? combinations : combinations.slice(0, 1))(
+const search = isLarge ? check : checkQuickly;
+
+test.each(isLarge ? sampleEvenly(combinations, 2) : combinations.slice(0, 1))(
   "the variants %j together have %i states",
   async (options, states, generated) => {
     const properties = ["stateMachineSafety"];
-    const result = await checkQuickly(instance({ ...size, ...options }), { properties });
+    const result = await search(instance({ ...size, ...options }), { properties });
     expect(result).toMatchObject({ verdict: "verified", states, generated });
   },
 );

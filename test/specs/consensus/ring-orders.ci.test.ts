@@ -4,6 +4,7 @@ import { ringElection } from "../../../specs/consensus/leader-election/ring.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge, listSeeds } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 
 const listPermutations = (size: number): number[][] =>
   size === 0
@@ -19,7 +20,7 @@ const listRings = (size: number): number[][] =>
 const rings = [2, 3, 4, 5].flatMap(listRings);
 const sample = listSeeds(2).map((seed) => rings.at(-1 - (seed % rings.length))!);
 
-test.each((isLarge ? rings : sample).map((order) => ({ order })))(
+test.each((isLarge ? sampleEvenly(rings, 11) : sample).map((order) => ({ order })))(
   "the ring $order elects its highest node",
   async ({ order }) => {
     const { verdict } = await checkQuickly(instance(ringElection, { algorithm: "ring", order }));

@@ -10,7 +10,6 @@ import { createSearch } from "../../../checker/check/engine.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as voting from "../../../specs/consensus/voting.instances.ts";
-import { isLarge } from "../../large.ts";
 import type { AnyInstance } from "../protocol-of.ts";
 
 interface Vote {
@@ -41,7 +40,7 @@ const listVoters = (byAcceptor: unknown) => Object.values(byAcceptor as Record<s
 
 const exploreAll = async (instance: AnyInstance) => {
   // The tests of these protocols audit their code.
-  const search = await createSearch("reference", { ...buildModel(instance), skipsAudits: true });
+  const search = await createSearch("compiled", { ...buildModel(instance), skipsAudits: true });
   expect(search.advance(900_000, { states: 10_000, bytes: 2 ** 30 })).toBe("exhausted");
   return { states: [...search.stored()], generated: search.generated, taken: search.taken };
 };
@@ -81,11 +80,10 @@ const waysToVote = (voters: readonly Voter[], ballots: number): number => {
   );
 };
 
-if (isLarge)
-  test("voting with 3 ballots generates TLC's 41,017 states", async () => {
-    const { states } = await exploreAll(voting.threeBallots);
-    expect(1 + sum(states.map(({ acceptor }) => waysToVote(listVoters(acceptor), 3)))).toBe(41_017);
-  });
+test("voting with 3 ballots generates TLC's 41,017 states", async () => {
+  const { states } = await exploreAll(voting.threeBallots);
+  expect(1 + sum(states.map(({ acceptor }) => waysToVote(listVoters(acceptor), 3)))).toBe(41_017);
+});
 
 const permutations = (size: number): number[][] =>
   size === 0

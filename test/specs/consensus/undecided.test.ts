@@ -5,7 +5,6 @@ import { describe, expect, test } from "vitest";
 import { paxos } from "../../../specs/consensus/paxos.ts";
 import { voting } from "../../../specs/consensus/voting.ts";
 import { instance } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 
 // Returns the length of the shortest run to a witness: a named state that the spec must reach.
@@ -22,7 +21,7 @@ const stepsToWitness = async (
 };
 
 describe("a run can use all ballots without a decision", () => {
-  test.each(isLarge ? [1, 2, 3, 4] : [1, 2, 3])(
+  test.each([1, 2, 3, 4])(
     "in voting with %i ballots, by one vote in each earlier ballot and three moves to the last",
     async (ballots) => {
       const target = instance(
@@ -37,9 +36,13 @@ describe("a run can use all ballots without a decision", () => {
   test.each([1, 2, 3])(
     "in Paxos with %i ballots, by one prepare and two promises in each",
     async (ballots) => {
-      expect(
-        await stepsToWitness(instance(paxos, { acceptors: 3, values: 2, ballots }), "duel"),
-      ).toBe(3 * ballots);
+      // The run needs no proposal or vote, and leaving them out makes the search much smaller.
+      const target = instance(
+        paxos,
+        { acceptors: 3, values: 2, ballots },
+        { allow: { firstPhase: (_before, _after, { name }) => name.startsWith("phase1") } },
+      );
+      expect(await stepsToWitness(target, "duel")).toBe(3 * ballots);
     },
   );
 });

@@ -5,5 +5,5 @@ import { testProtocol } from "../test-protocol.ts";
 
 // Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
 // and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
-// Outside the long suite, only the smallest of each are checked.
+// Only the smallest of each are checked here. The long suite checks all in turn.
 testProtocol(zabEpoch);

@@ -1,5 +1,5 @@
 // The instances of these specs have rings, moves and queries that were picked by hand. This test
-// checks all small ones in the long suite, and a seeded sample otherwise.
+// checks all small ones in turn in the long suite, and a seeded sample otherwise.
 import { expect, test } from "vitest";
 import { instance } from "../../../specs/language/index.ts";
 import { consistentHashing } from "../../../specs/partitioning/consistent-hashing.ts";
@@ -11,11 +11,14 @@ import { isLarge, listSeeds } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 import type { AnyInstance } from "../protocol-of.ts";
+import { sampleByCost } from "../sample-by-cost.ts";
 
 const SAMPLE_SIZE = 3;
 
 const sample = <T>(all: readonly T[]): readonly T[] =>
-  isLarge ? all : listSeeds(SAMPLE_SIZE).map((seed) => all[seededRandom(seed)(all.length)]);
+  isLarge
+    ? sampleByCost(all)
+    : listSeeds(SAMPLE_SIZE).map((seed) => all[seededRandom(seed)(all.length)]);
 
 /** Lists all sequences of the given length. */
 const listSequences = <T>(values: readonly T[], length: number): T[][] =>

@@ -1,4 +1,4 @@
-// Checks a few pairs of levels. The long suite checks every pair.
+// Checks a few pairs of levels. The long suite checks every pair in turn.
 //
 // A pair is the number of replicas that a write and a read wait for, such as ONE and ONE.
 import * as levels from "../../../specs/replication/consistency-levels.instances.ts";
@@ -10,7 +10,7 @@ const { tooEarly, forgets, localOnly, staysLocal } = levels;
 
 // Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
 // and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
-// Outside the long suite, only the smallest of each are checked.
+// Only the smallest of each are checked here.
 testProtocol({
   consistencyLevels,
   oneOne,

@@ -2,7 +2,7 @@
 // read quorums of R. `meets` says that the quorums intersect, `stale` is the length of the shortest
 // trace to a stale read, and `tolerated` is how many replicas may be down for each operation.
 import { expect, test } from "vitest";
-import { expectGolden } from "../../golden.ts";
+import { expectGoldenRows, sampleRows } from "../golden-table.ts";
 import { type QuorumRow, quorumRow, quorumTable, type Sizes } from "./quorum-register-table.ts";
 
 const allSizes = (replicas: number): Sizes[] => {
@@ -10,6 +10,7 @@ const allSizes = (replicas: number): Sizes[] => {
   return sizes.flatMap((write) => sizes.map((read) => ({ replicas, write, read })));
 };
 const all = [...[1, 2, 3, 4, 5].flatMap(allSizes), { replicas: 7, write: 4, read: 4 }];
+const selected = sampleRows(all, 4);
 
 const cache = new Map<Sizes, Promise<QuorumRow>>();
 const rowOf = (sizes: Sizes): Promise<QuorumRow> => {
@@ -18,7 +19,7 @@ const rowOf = (sizes: Sizes): Promise<QuorumRow> => {
   return row;
 };
 
-test.each(all)(
+test.each(selected)(
   "$replicas/$write/$read: quorums intersect and reads are fresh exactly if W + R > N",
   async (sizes) => {
     const { replicas, write, read } = sizes;
@@ -39,6 +40,6 @@ test.each(all)(
 
 test("the quorum table matches its golden file", async () => {
   const rows: QuorumRow[] = [];
-  for (const sizes of all) rows.push(await rowOf(sizes));
-  expectGolden("quorum-table", quorumTable(rows));
+  for (const sizes of selected) rows.push(await rowOf(sizes));
+  expectGoldenRows("quorum-table", quorumTable(rows));
 });

@@ -1,9 +1,10 @@
 // Uses the checker to find the guarantees and fault tolerance of each choice of N, W and R.
-import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { quorumOverlap } from "../../../specs/replication/quorum-overlap.ts";
 import type { QuorumRegister } from "../../../specs/replication/quorum-register-faults.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register-faults.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
+import type { AnyInstance } from "../protocol-of.ts";
 
 export interface Sizes {
   readonly replicas: number;
@@ -43,11 +44,8 @@ const workloadFor = ({ replicas }: Sizes): Omit<QuorumRegister, keyof Sizes> =>
       }
     : { clients: [["write"], ["read"]] };
 
-const checkConclusively = async (
-  target: Parameters<typeof check>[0],
-  properties: readonly string[],
-) => {
-  const result = await check(target, { properties });
+const checkConclusively = async (target: AnyInstance, properties: readonly string[]) => {
+  const result = await checkQuickly(target, { properties });
   if (
     result.verdict === "verified" ||
     result.verdict === "violated" ||

@@ -14,6 +14,7 @@ import { checkQuickly } from "../../support/check-quickly.ts";
 import { runsOfTable } from "../../table-runs.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 import type { AnyInstance } from "../protocol-of.ts";
+import { NIGHTS } from "../sample-by-cost.ts";
 import { listHistories } from "./histories.ts";
 import {
   describeSelection,
@@ -142,7 +143,7 @@ Do not choose a column by the name of your database's setting.
 ## What a "no" rests on
 
 The spec runs a few programs for each anomaly. So [a test](../../../test/specs/transactions/isolation-levels-table.ci.test.ts) also builds every
-history of other programs, which read, scan and write two keys, and compares what each level allows with this table. The long suite takes
+history of other programs, which read, scan and write two keys, and compares what each level allows with this table. Over ${NIGHTS} nights, the long suite takes
 all workloads of 2 transactions with up to 3 operations and of 3 transactions with up to 2, and samples those with one more transaction or
 operation. To the four transactions of the long fork, it adds any fifth with up to 3 operations. CI takes a sample.
 `;
@@ -234,8 +235,8 @@ test("the histories of all small workloads include each anomaly of two transacti
 // Except for the long fork, an anomaly needs at most three transactions of two operations.
 const SELECTIONS: readonly Selection[] = isLarge
   ? [
-      { transactions: 2, operations: 3 },
-      { transactions: 3, operations: 2 },
+      { transactions: 2, operations: 3, sample: "tonight's" },
+      { transactions: 3, operations: 2, sample: "tonight's" },
       { transactions: 3, operations: 3, sample: seedCount(10) },
       { transactions: 4, operations: 2, sample: seedCount(20) },
     ]
@@ -247,7 +248,7 @@ const SELECTIONS: readonly Selection[] = isLarge
 test('every "no" to the long fork holds with a fifth transaction', () => {
   const fork = ["w(x)", "w(y)", "r(x) r(y)", "s(x) s(y)"];
   const size = { transactions: 1, operations: 3 };
-  const fifths = selectWorkloads(ANY_OPERATIONS, isLarge ? size : { ...size, sample: 1 });
+  const fifths = selectWorkloads(ANY_OPERATIONS, { ...size, sample: isLarge ? "tonight's" : 1 });
   const workloads = fifths.map((fifth) => [...fork, ...fifth]);
   expect(findExample(workloads, "parallelSnapshotIsolation", ["longFork"])).toBeDefined();
   for (const [level, result] of results)

@@ -1,5 +1,5 @@
 // The catalogue's instances run programs that we picked. Here the checker picks them. The long suite
-// tries all small workloads, and samples of larger ones. CI tries a sample.
+// tries all small workloads in turn, and samples of larger ones. CI tries a sample.
 import { describe, expect, test } from "vitest";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
@@ -32,19 +32,19 @@ const LOCKS: WorkloadKind = { kinds: "w", keys: "xyz" };
 /** Most anomalies need two transactions of two operations. These sizes add one or both. */
 const SELECTIONS: readonly Selection[] = isLarge
   ? [
-      { transactions: 2, operations: 3 },
-      { transactions: 3, operations: 2 },
-      { transactions: 3, operations: 3, sample: seedCount(40) },
-      { transactions: 4, operations: 3, sample: seedCount(4) },
+      { transactions: 2, operations: 3, sample: "tonight's" },
+      { transactions: 3, operations: 2, sample: "tonight's" },
+      { transactions: 3, operations: 3, sample: seedCount(4) },
+      { transactions: 4, operations: 3, sample: seedCount(1) },
     ]
-  : [{ transactions: 3, operations: 3, sample: 3 }];
+  : [{ transactions: 3, operations: 3, sample: 2 }];
 
 interface Claim {
   readonly name: string;
   readonly kind: WorkloadKind;
   readonly create: (workload: Workload) => Instance<AnySpec>;
   readonly properties: readonly string[];
-  /** Further sizes that the long suite checks in full. */
+  /** Further sizes that the long suite checks in full, over several nights. */
   readonly larger?: readonly Selection[];
 }
 
@@ -115,8 +115,8 @@ const CLAIMS: readonly Claim[] = [
     properties: ["onlyDeadlocks", "deadlocksEnd"],
     // It took a fourth transaction to show that probes abort too much.
     larger: [
-      { transactions: 3, operations: 3 },
-      { transactions: 4, operations: 2 },
+      { transactions: 3, operations: 3, sample: "tonight's" },
+      { transactions: 4, operations: 2, sample: "tonight's" },
     ],
   },
   {

@@ -1,5 +1,6 @@
 // Lists or samples the small workloads of the transaction specs: one program for each transaction.
 import fc from "fast-check";
+import { sampleByCost } from "../sample-by-cost.ts";
 
 export type Programs = readonly string[];
 
@@ -74,15 +75,17 @@ const sampleWorkloads = (
   return fc.sample(workload, { numRuns: count, unbiased: true });
 };
 
-/** All workloads of a size, or a sample of that many. */
+/** The workloads of a size to check. */
 export interface Selection extends WorkloadSize {
-  readonly sample?: number;
+  /** A number of random ones, or tonight's share of them. Without it, all are checked. */
+  readonly sample?: number | "tonight's";
 }
 
-export const selectWorkloads = (kind: WorkloadKind, selection: Selection): Programs[] =>
-  selection.sample === undefined
-    ? listWorkloads(kind, selection)
-    : sampleWorkloads(kind, selection, selection.sample);
+export const selectWorkloads = (kind: WorkloadKind, { sample, ...size }: Selection): Programs[] => {
+  if (typeof sample === "number") return sampleWorkloads(kind, size, sample);
+  const all = listWorkloads(kind, size);
+  return sample === undefined ? all : sampleByCost(all);
+};
 
 export const describeSelection = ({ transactions, operations, sample }: Selection): string =>
   `${sample ?? "all"} workloads of ${transactions} transactions with up to ${operations} operations`;

@@ -1,0 +1,56 @@
+// The expected result of checking an instance of the catalogue.
+import { expect } from "vitest";
+import { isScenario } from "../../checker/model/definition/scenario.ts";
+import type { Result } from "../../checker/result.ts";
+import type { AnyInstance } from "./protocol-of.ts";
+
+/** These instances are too small for some action, which another default instance takes. */
+const TOO_SMALL_FOR_SOME_ACTION = [
+  // A single server never gets a request.
+  "raft-disk/alone",
+  "multi-paxos-on-disk/alone",
+  // Of two servers, a candidate never hears from a leader of its term, who would need its vote.
+  "raft/2-2-1-1-crashes",
+  "raft/2-2-1-1-preVote-crashes",
+  "raft/2-2-1-2-crashes",
+  "raft/2-2-1-2-crashes-loss-2",
+  "raft/pipelined",
+  "raft/requests",
+  "raft/strict-two-terms",
+  // With one term and one entry, no follower refuses an entry.
+  "raft/four-servers",
+  "raft/one-election",
+  "raft/strict-election",
+  // No follower installs a snapshot here, as one does in compaction-two.
+  "raft/compaction",
+];
+
+/** A scenario rules out steps on purpose. */
+const mustTakeEveryAction = (instance: AnyInstance): boolean =>
+  instance.options.default !== false &&
+  !isScenario(instance) &&
+  !TOO_SMALL_FOR_SOME_ACTION.includes(instance.target);
+
+/** These instances of compaction take every action but the listed ones. */
+const ACTIONS_NEVER_TAKEN: Readonly<Record<string, readonly string[]>> = {
+  "raft/compaction-two": ["returnToFollowerState", "dropStaleSnapshot"],
+  "raft/compaction-crashes": ["acknowledgeSnapshot"],
+};
+
+export const expectRecordedResult = (result: Result): void => {
+  expect(result, result.message).toMatchObject({ verdict: result.expected, mismatches: [] });
+};
+
+/** Expects that the search exercised every action, refinement mapping and premise. */
+export const expectCoverage = (instance: AnyInstance, { verdict, strength }: Result): void => {
+  // Coverage is meaningful only after a complete search.
+  if (verdict !== "verified") return;
+  const neverTaken = ACTIONS_NEVER_TAKEN[instance.target];
+  if (neverTaken !== undefined) expect(strength?.actionsNeverTaken).toEqual(neverTaken);
+  else if (mustTakeEveryAction(instance))
+    expect(strength).toMatchObject({
+      actionsNeverTaken: [],
+      mappingsNeverChanged: [],
+      premisesNeverHeld: [],
+    });
+};
