@@ -1,13 +1,13 @@
 // Tests which folders may import which. The rules are in import-rules.ts.
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, posix } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { analyzeImports } from "./analyze-imports.ts";
 import { findFileCycles } from "./file-cycles.ts";
 import { findFolderCycles } from "./folder-cycles.ts";
-import { importRules } from "./import-rules.ts";
-import { ROOT } from "./project-files.ts";
+import { BROWSER_RULE, findNodeImports, importRules } from "./import-rules.ts";
+import { listProjectFiles, ROOT, readProjectFile } from "./project-files.ts";
 
 const project = analyzeImports(ROOT);
 
@@ -22,6 +22,27 @@ test("files have no cycles", async () => {
   expect(findFileCycles((await project).imports)).toEqual([]);
 });
 
+test("tests have no cycles", () => {
+  const relativeImport = /^(?:import|export) [^;=]*? from "(\.[^"]+)";$/gm;
+  const imports = listProjectFiles()
+    .filter((file) => /^test\/.*\.ts$/.test(file))
+    .flatMap((from) =>
+      Array.from(readProjectFile(from).matchAll(relativeImport), ([, path]) => ({
+        from,
+        to: posix.join(posix.dirname(from), path),
+      })),
+    );
+  expect(imports.length).toBeGreaterThan(1000);
+  expect(findFileCycles(imports)).toEqual([]);
+});
+
+test("the core may not reach a module of Node through another file", () => {
+  const [core, helper] = ["checker/model/model.ts", "checker/loader/read.ts"];
+  const reads = { from: helper, to: "fs" };
+  expect(findNodeImports([reads])).toEqual([]);
+  expect(findNodeImports([{ from: core, to: helper }, reads])).toEqual([[core, helper, "fs"]]);
+});
+
 test("a cycle of files is found, but two ways to one file are none", () => {
   const toImports = (...pairs: string[]) => pairs.map(([from, to]) => ({ from, to }));
   expect(findFileCycles(toImports("ab", "ac", "bd", "cd"))).toEqual([]);
@@ -32,7 +53,7 @@ test("a cycle of files is found, but two ways to one file are none", () => {
 test("folders have no cycles", async () => {
   const { imports } = await project;
   expect(imports.length).toBeGreaterThan(1000);
-  expect(findFolderCycles(imports.filter(({ from }) => !from.startsWith("test/")))).toEqual([]);
+  expect(findFolderCycles(imports)).toEqual([]);
 });
 
 test("a cycle of folders is found although the files have none", () => {
@@ -95,7 +116,7 @@ describe("in a project with one import", () => {
 
   test("every rule has an example that it forbids", () => {
     expect(Object.keys(forbiddenImports).sort()).toEqual(
-      importRules.map(({ name }) => name).sort(),
+      [BROWSER_RULE, ...importRules.map(({ name }) => name)].sort(),
     );
   });
 

@@ -1,11 +1,8 @@
 // The import rules of the project. Each rule is named for what it guarantees.
-import { builtinModules } from "node:module";
-import type {
-  IForbiddenRuleType,
-  IReachabilityForbiddenRuleType,
-  IRegularForbiddenRuleType,
-} from "dependency-cruiser";
+import { isBuiltin } from "node:module";
+import type { IForbiddenRuleType, IRegularForbiddenRuleType } from "dependency-cruiser";
 import { BUNDLED_PACKAGES } from "../../.build/bundled-packages.js";
+import type { Import } from "./folder-cycles.ts";
 
 /** The language and the core of the checker, which must also run in a browser. */
 const core =
@@ -18,7 +15,7 @@ const libraries =
 const projectFiles = "^(specs|checker|impl|test)/";
 const mapping = "^impl/.*(^|[/.])mapping\\.ts$";
 
-type Rule = IRegularForbiddenRuleType | IReachabilityForbiddenRuleType;
+type Rule = IRegularForbiddenRuleType;
 
 const forbid = (name: string, from: Rule["from"], to: Rule["to"]): IForbiddenRuleType => ({
   name,
@@ -67,11 +64,6 @@ export const importRules: IForbiddenRuleType[] = [
   ),
   forbid("nothing-imports-tests", { path: "^(specs|checker|impl)/" }, { path: "^test/" }),
   forbid(
-    "the-core-runs-in-a-browser",
-    { path: [core, libraries], pathNot: nodeOnly },
-    { path: `^(node:|(${builtinModules.join("|")})$)`, reachable: true },
-  ),
-  forbid(
     "the-core-needs-only-immer-and-watr",
     { path: core, pathNot: nodeOnly },
     {
@@ -95,3 +87,26 @@ export const importRules: IForbiddenRuleType[] = [
   ),
   forbid("every-import-resolves", {}, { couldNotResolve: true }),
 ];
+
+export const BROWSER_RULE = "the-core-runs-in-a-browser";
+
+const runsInBrowser = (file: string): boolean =>
+  new RegExp(`${core}|${libraries}`).test(file) && !new RegExp(nodeOnly).test(file);
+
+/**
+ * Returns each chain of imports that leads from code for the browser to a module of Node. The
+ * `reachable` rule of dependency-cruiser would search the graph again for each file and module.
+ */
+export const findNodeImports = (imports: readonly Import[]): string[][] => {
+  const importsByFile = new Map<string, string[]>();
+  for (const { from, to } of imports)
+    importsByFile.set(from, [...(importsByFile.get(from) ?? []), to]);
+  const starts = [...importsByFile.keys()].filter(runsInBrowser);
+  const chains = new Map(starts.map((file) => [file, [file]]));
+  for (const [file, chain] of chains)
+    for (const next of importsByFile.get(file) ?? [])
+      if (!chains.has(next)) chains.set(next, [...chain, next]);
+  return [...chains]
+    .filter(([file]) => isBuiltin(file) || isBuiltin(`node:${file}`))
+    .map(([, chain]) => chain);
+};

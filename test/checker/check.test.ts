@@ -133,9 +133,9 @@ describe("a verdict", () => {
       );
       expect(properties.consistent).toEqual({ kind: "invariant", verdict: "incomplete" });
       expect(message).toMatch(/limit was reached|interrupted/);
-      return [verdict, stoppedBy, states <= 1_000];
+      return [verdict, stoppedBy, states <= (options.states ?? 1_000)];
     };
-    expect(await checkWithLimit({ states: 1_000 })).toEqual(["incomplete", "states", true]);
+    expect(await checkWithLimit({ states: 100 })).toEqual(["incomplete", "states", true]);
     expect(await checkWithLimit({ memory: 0.1 })).toEqual(["incomplete", "memory", true]);
     expect(await checkWithLimit({ seconds: 0.02 })).toEqual(["incomplete", "time", true]);
     expect(await checkWithLimit({ signal: AbortSignal.abort() })).toEqual([

@@ -3,7 +3,7 @@
 
 import { describe, expect, test } from "vitest";
 import { check, checkWithoutAudits } from "../../checker/check/check.ts";
-import type { CheckOptions, PropertyResult } from "../../checker/result.ts";
+import type { PropertyResult } from "../../checker/result.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";
 import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
 import * as voting from "../../specs/consensus/voting.instances.ts";
@@ -14,15 +14,14 @@ import { type AnyMutant, protocolOf } from "../specs/protocol-of.ts";
 /** The largest base instance to use. The tests of the catalogue cover the mutants of larger ones. */
 const MAX_STATES = 100;
 
-const checkSeparately = async (
-  mutant: AnyMutant,
-  names: readonly string[],
-  options: CheckOptions,
-) => {
+const checkSeparately = async (mutant: AnyMutant, names: readonly string[]) => {
   const results: Record<string, PropertyResult> = {};
   for (const name of names) {
     // The check with `keepGoing` has audited the same code.
-    const { properties } = await checkWithoutAudits(mutant, { ...options, properties: [name] });
+    const { properties } = await checkWithoutAudits(mutant, {
+      engine: "reference",
+      properties: [name],
+    });
     results[name] = properties[name];
   }
   return results;
@@ -32,21 +31,18 @@ const mutants = [transactionCommit, twoPhaseCommit, voting, quorumOverlap].flatM
   (each) => protocolOf(each).mutants,
 );
 
-describe.each(["compiled", "reference"] as const)(
-  "keepGoing matches a separate check of each property, with the %s engine",
-  (engine) => {
-    const small = mutants.filter(
-      ({ base }) => (base.options.expect?.states ?? Number.POSITIVE_INFINITY) <= MAX_STATES,
-    );
+describe("keepGoing matches a separate check of each property, with both engines", () => {
+  const small = mutants.filter(
+    ({ base }) => (base.options.expect?.states ?? Number.POSITIVE_INFINITY) <= MAX_STATES,
+  );
 
-    test.each(small)("$target: $mutant", async (mutant) => {
-      const { properties } = await check(mutant, { engine, keepGoing: true });
-      expect(properties).toEqual(
-        await checkSeparately(mutant, Object.keys(properties), { engine }),
-      );
-    });
-  },
-);
+  test.each(small)("$target: $mutant", async (mutant) => {
+    const { properties } = await check(mutant, { keepGoing: true });
+    expect(properties).toEqual(await checkSeparately(mutant, Object.keys(properties)));
+    const reference = await checkWithoutAudits(mutant, { engine: "reference", keepGoing: true });
+    expect(reference.properties).toEqual(properties);
+  });
+});
 
 describe.each(["compiled", "reference"] as const)(
   "keepGoing with several violations, with the %s engine",

@@ -13,6 +13,7 @@ import {
   tuple,
   unordered,
 } from "../../specs/language/index.ts";
+import { checkQuickly } from "../support/check-quickly.ts";
 
 const Node = ids("node", 3);
 const Position = optional(record({ node: Node, term: range(0, 2) }));
@@ -71,7 +72,9 @@ test.each([
 ] as const)(
   "a spec with optional records has the expected number of states, with %o",
   async (options, states) => {
-    expect(await check(instance(token, {}), { ...options, properties: ["told"] })).toMatchObject({
+    // The searches with symmetry audit the same code in fewer states.
+    const search = "symmetry" in options ? check : checkQuickly;
+    expect(await search(instance(token, {}), { ...options, properties: ["told"] })).toMatchObject({
       verdict: "verified",
       states,
     });

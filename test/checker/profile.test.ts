@@ -46,7 +46,7 @@ test("a profile gives the size of each variable", async () => {
 });
 
 test("a profile lists the costliest action first, and counts the memoized paths of each", async () => {
-  expect((await check(mixing)).profile).toBeUndefined();
+  expect((await check(mixing, { states: 10 })).profile).toBeUndefined();
   const result = await check(mixing, { profile: true });
   const [costliest] = result.profile!;
   // `of` is the action, `remembered` says that it is memoized, and `ways` counts its paths.
@@ -65,7 +65,7 @@ test("a profile divides all the time among kinds of work, including proofs of sy
   const total = Object.values(time).reduce((sum, seconds) => sum + seconds);
   expect(total).toBeCloseTo(result.seconds, 2);
   expect(resultText(result)).toMatch(/time +\d+\.\d\d s {2}proving symmetry/);
-  expect((await check(mixing, { profile: true })).time!.symmetryProofs).toBe(0);
+  expect((await check(mixing, { profile: true, states: 10 })).time!.symmetryProofs).toBe(0);
 });
 
 test.for([

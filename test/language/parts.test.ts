@@ -31,17 +31,12 @@ import {
   timers,
 } from "../../specs/language/index.ts";
 import { lockService } from "../../specs/transactions/lock-service.ts";
-import { isLarge } from "../large.ts";
-
-const run = (spec: AnySpec, options = {}) =>
-  check(
-    instance(() => spec, {}),
-    options,
-  );
+import { checkQuickly } from "../support/check-quickly.ts";
 
 /** Returns the names of the properties that do not hold. */
-const listBroken = async (spec: AnySpec): Promise<string[]> => {
-  const { verdict, message, properties } = await run(spec, { keepGoing: true });
+const listBroken = async (spec: AnySpec, search = checkQuickly): Promise<string[]> => {
+  const subject = instance(() => spec, {});
+  const { verdict, message, properties } = await search(subject, { keepGoing: true });
   expect(["verified", "violated", "unwitnessed"], message).toContain(verdict);
   return Object.keys(properties).filter((name) => properties[name].verdict !== "verified");
 };
@@ -90,13 +85,11 @@ describe("database", () => {
   };
 
   const ORDER = ["readUncommitted", "readCommitted", "snapshotIsolation", "serializable"] as const;
-  test.each(isLarge ? ORDER : ORDER.slice(2, 3))(
-    "%s satisfies its level and no stronger one",
-    async (isolation) => {
-      const stronger = ORDER.slice(ORDER.indexOf(isolation) + 1);
-      expect(await listBroken(anyTransactions(isolation, ORDER))).toEqual(stronger);
-    },
-  );
+  // test/checker/language/database.ci.test.ts audits the part.
+  test.each(ORDER)("%s satisfies its level and no stronger one", async (isolation) => {
+    const stronger = ORDER.slice(ORDER.indexOf(isolation) + 1);
+    expect(await listBroken(anyTransactions(isolation, ORDER))).toEqual(stronger);
+  });
 
   const locking = (isolation: Isolation) =>
     instance(
@@ -225,10 +218,12 @@ describe("queue", () => {
     [{ deduplicates: false, crashes: true }, ["noDuplication"]],
     [{ deduplicates: false, crashes: true, acksFirst: true }, ["reliableDelivery"]],
   ];
-  test.each(isLarge ? CASES : CASES.slice(0, 1))(
+  test.each(CASES)(
     "with %j, a perfect link's broken properties are %j",
     async (constants, broken) => {
-      const names = await listBroken(link(constants));
+      // One audit of the part is enough.
+      const search = constants === CASES[0][0] ? check : checkQuickly;
+      const names = await listBroken(link(constants), search);
       expect(names).toEqual(broken);
     },
   );
@@ -335,7 +330,7 @@ describe("timers", () => {
   ])(
     "a timeout of %d, with deadlines %s, breaks %j of a perfect detector",
     async (ticks, isTimely, broken) => {
-      expect(await listBroken(detector(ticks, isTimely))).toEqual(broken);
+      expect(await listBroken(detector(ticks, isTimely), check)).toEqual(broken);
     },
   );
 });
@@ -372,5 +367,7 @@ test("a process that is not among a part's clients cannot hold it", async () => 
     }),
     witnesses: { held: (s) => s.lock.holder !== null },
   });
-  expect((await run(spec)).message).toContain('the process p is not among the "by" of lock');
+  expect((await check(instance(() => spec, {}))).message).toContain(
+    'the process p is not among the "by" of lock',
+  );
 });

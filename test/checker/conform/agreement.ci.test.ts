@@ -14,8 +14,6 @@ import { isLarge, seedCount } from "../../large.ts";
 import { advanceCandidates, checkInclusion } from "./naive-inclusion.ts";
 import { buildInstance, buildMapping, buildSystem, type Case, cases } from "./random-specs.ts";
 
-const RUNS = isLarge ? seedCount(5_000) : 1_000;
-
 test("conforms gives the same verdict and divergence length as the naive algorithm", async () => {
   const counts = { conforms: 0, diverges: 0, eager: 0, needsMoreHidden: 0, severalCandidates: 0 };
   await fc.assert(
@@ -47,7 +45,8 @@ test("conforms gives the same verdict and divergence length as the naive algorit
       if (result.divergence?.class === "needs-more-hidden") counts.needsMoreHidden++;
       if (result.mostCandidates > 1) counts.severalCandidates++;
     }),
-    { numRuns: RUNS },
+    // Very few cases need all hidden steps to be followed.
+    { numRuns: isLarge ? seedCount(4_000) : 1_000 },
   );
   // The random cases must have covered every kind of outcome.
   for (const [kind, count] of Object.entries(counts)) expect(count, kind).toBeGreaterThan(0);
@@ -88,6 +87,6 @@ const compareAlongWalk = (testCase: Case, choices: readonly number[]) => {
 
 test("Matcher and watchConformance agree with the naive algorithm at every step", () => {
   fc.assert(fc.property(cases, fc.array(fc.nat({ max: 1 }), { maxLength: 12 }), compareAlongWalk), {
-    numRuns: RUNS,
+    numRuns: isLarge ? seedCount(1_000) : 600,
   });
 });

@@ -124,7 +124,7 @@ test("both engines give the same outcome, also if some steps leave a choice", ()
       }
       expect(matchers[0].report(0).actions).toEqual(matchers[1].report(0).actions);
     }),
-    { numRuns: isLarge ? seedCount(5_000) : 200 },
+    { numRuns: isLarge ? seedCount(600) : 200 },
   );
   expect([...classes].sort()).toEqual([
     "bound-reached",

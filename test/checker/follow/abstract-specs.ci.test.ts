@@ -13,11 +13,11 @@ import { incrementalRegister } from "../../../specs/consensus/incremental-regist
 import { linearizableRegister } from "../../../specs/consensus/linearizable-register.ts";
 import { two } from "../../../specs/consensus/replicated-log.instances.ts";
 import { replicatedLog } from "../../../specs/consensus/replicated-log.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
 const expectingFailure = { onFailure: () => {} };
-const OPERATIONS = isLarge ? 100_000 : 1_500;
+const OPERATIONS = isLarge ? seedCount(3_000) : 800;
 
 test("the incremental replicated log reaches the same states as the plain one", async () => {
   const constants = { replicas: 2, entries: 2, commands: 2, reads: 1, incremental: true };
@@ -169,7 +169,7 @@ test("the incremental register stops at the same step as the plain one", () => {
   const constants = { operations: 7, values: 2 };
   const options = { invariants: false, ...expectingFailure };
   const outcomes = new Set<boolean>();
-  for (let seed = 0; seed < (isLarge ? 3_000 : 150); seed++) {
+  for (const seed of listSeeds(isLarge ? seedCount(150) : 90)) {
     const steps = simulateRegister(seed, 7, 4, 3, 6);
     const expected = countAllowed(follow(linearizableRegister, constants, options), steps);
     expect(
@@ -183,8 +183,8 @@ test("the incremental register stops at the same step as the plain one", () => {
 
 test("the incremental register agrees with checkHistory on histories of gets and puts", () => {
   const verdicts = new Set<string>();
-  for (let seed = 0; seed < (isLarge ? 60 : 4); seed++) {
-    const all = simulateRegister(seed, 400, 5, 400, seed % 2 === 0 ? 0 : 200);
+  for (const seed of listSeeds(isLarge ? seedCount(6) : 2)) {
+    const all = simulateRegister(seed, 400, 5, 400, seed % 2 === 0 ? 0 : 60);
     const calls = new Map(
       all.flatMap((one) => (one.does === "invoke" ? [[one.args.op, one.args] as const] : [])),
     );

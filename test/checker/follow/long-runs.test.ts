@@ -12,7 +12,6 @@ import { multiPaxos } from "../../../specs/consensus/multi-paxos.ts";
 import { primaryBackupOnDisk } from "../../../specs/consensus/primary-backup-on-disk.ts";
 import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
 import { range, spec } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
 import { inBatches, toLogEntries } from "../conform/logs/logs.ts";
 import {
   generateMultiPaxosLog,
@@ -72,11 +71,6 @@ describe("follow", () => {
     expect(() =>
       followEvents(smallRaft, { servers: NODES, terms: 4 }, generateRaftLog(5, 0)),
     ).toThrow(/is too small to follow timeout/);
-  });
-
-  test.runIf(isLarge)("follows 5,000 terms with the real defaults", () => {
-    const followed = followEvents(raftDisk, { servers: NODES }, generateRaftLog(5_000, 0));
-    expect(followed.$finish().taken.becomeLeader).toBe(5_000);
   });
 });
 

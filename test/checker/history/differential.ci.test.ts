@@ -11,10 +11,10 @@ import {
   type HistoryEvent,
   type HistoryModel,
 } from "../../../checker/index.ts";
-import { isLarge, listSeeds } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
-const SEEDS = Number(process.env.SEEDS ?? (isLarge ? 3_000 : 100));
+const SEEDS = isLarge ? seedCount(400) : 100;
 
 // biome-ignore lint/suspicious/noExplicitAny: each reference model has its own states and values.
 type Any = any;

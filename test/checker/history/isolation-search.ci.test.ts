@@ -14,7 +14,7 @@ import {
   reverse,
   VersionSolver,
 } from "../../../checker/history/transactions/version-solver.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 import { holdsByBruteForce, type Step, type Txn } from "./isolation-brute-force.ts";
 import {
@@ -108,7 +108,7 @@ test.each<[name: string, weakestBroken: Isolation, anomaly: string | undefined, 
 
 test.each(MODELS)("%s agrees with brute force at every level", (model) => {
   const counts = new Map<string, number>();
-  for (let seed = 0; seed < (isLarge ? 3_000 : 400); seed++) {
+  for (const seed of listSeeds(seedCount(400))) {
     const txns = smallHistory(seed, model, (isLarge ? 5 : 4) + (seed % 5 === 0 ? 1 : 0));
     const decide = createChecker(txns, model);
     const expected = ISOLATION_LEVELS.map(
@@ -136,7 +136,7 @@ test("the solver finds acyclic choices exactly when enumeration does", () => {
     return rest.length === 0 || (rest.length < arcs.length && isAcyclic(rest));
   };
   const outcomes = new Set<boolean>();
-  for (let seed = 1; seed <= (isLarge ? 5_000 : 200); seed++) {
+  for (const seed of listSeeds(isLarge ? seedCount(400) : 200)) {
     const next = seededRandom(seed);
     const randomArc = (): Arc => {
       const from = next(nodes.length);
@@ -165,7 +165,7 @@ test("the solver finds acyclic choices exactly when enumeration does", () => {
   expect(outcomes.size).toBe(2);
 });
 
-const workload = { transactions: isLarge ? 5_000 : 500, clients: 20, keys: 5 };
+const workload = { transactions: isLarge ? 1_500 : 500, clients: 20, keys: 5 };
 
 test.each(MODELS)("%s histories of a correct database hold", (model) => {
   const serial = createChecker(

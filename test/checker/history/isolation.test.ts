@@ -8,10 +8,10 @@ import type { Operation } from "../../../checker/history/operation.ts";
 import { createIsolationCheck } from "../../../checker/history/transactions/isolation.ts";
 import type { TransactionHistory } from "../../../specs/histories/dependencies.ts";
 import { type IsolationLevel, LEVELS } from "../../../specs/histories/isolation.ts";
-import { listSeeds } from "../../large.ts";
+import { listSeeds, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
-const SEEDS = Number(process.env.SEEDS ?? 500);
+const SEEDS = seedCount(500);
 const KEYS = ["x", "y"];
 /** Converts `snapshot-isolation` to the specs' name, `snapshotIsolation`. */
 const toSpecName = (level: Isolation) =>

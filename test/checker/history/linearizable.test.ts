@@ -13,7 +13,7 @@ import { searchOrder } from "../../../checker/history/registers/register-search.
 import { Budget } from "../../../checker/history/search/budget.ts";
 import { type CustomModel, checkHistory, type Json } from "../../../checker/index.ts";
 import { linearizable } from "../../../specs/histories/consistency.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { randomHistory } from "./random-history.ts";
 
 type Call = { readonly f: string; readonly value: unknown };
@@ -96,7 +96,7 @@ test("the register's own search agrees with the general one on longer histories"
     isReadOnly: ({ f }) => f === "read",
   };
   const verdicts = new Set<string>();
-  for (let seed = 0; seed < Number(process.env.SEEDS ?? (isLarge ? 3_000 : 100)); seed++) {
+  for (const seed of listSeeds(isLarge ? seedCount(400) : 100)) {
     const history = randomHistory(seed, { unique: false, cas: true, clients: 5, operations: 30 });
     const { verdict } = checkOperations(history, { model, consistency: "linearizable" }, String);
     // This bypasses the shortcut for stale reads, which would decide most violations.

@@ -8,7 +8,7 @@ import {
   type HistoryModel,
   SpecError,
 } from "../../../checker/index.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 
 const OPERATIONS_BY_MODEL = {
   register: ["read", "write"],
@@ -74,7 +74,7 @@ test("random events of every model get a verdict or a SpecError", () => {
         if (!(error instanceof SpecError)) throw error;
       }
     }),
-    { numRuns: isLarge ? 100_000 : 1_000 },
+    { numRuns: isLarge ? seedCount(8_000) : 1_000 },
   );
 });
 

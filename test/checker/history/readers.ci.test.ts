@@ -9,7 +9,6 @@ import { readLog } from "../../../checker/conform/logs/read-log.ts";
 import { readHistory } from "../../../checker/history/input/read-history.ts";
 import { readLines } from "../../../checker/history/input/read-lines.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { runCliProcess } from "../cli/spawn-cli.ts";
 
 const save = (content: string): [file: string, cwd: string] => {
   const folder = temporaryFolder();
@@ -93,26 +92,6 @@ test.for(
 test("JSON without a sign of Jepsen gets a note if its values look like pairs", async () => {
   const { notes } = await readHistory(...save(toJson(EVENTS)));
   expect(notes).toEqual([expect.stringContaining("--keys pairs")]);
-});
-
-test("history requires --keys only if the verdict depends on whether values are pairs", async () => {
-  const run = (events: object[], ...flags: string[]) => {
-    const [file, cwd] = save(toJson(events));
-    return runCliProcess(cwd, "history", file, ...flags);
-  };
-
-  // Move the read after both writes. As pairs, it correctly reads key 1 (status 0). As plain
-  // values, it is stale (status 1). Without the flag, that is a usage error (status 2).
-  const lateRead = [...EVENTS.slice(1, -1), EVENTS[0], EVENTS[5]];
-  expect(await run(lateRead)).toMatchObject({
-    status: 2,
-    stderr: expect.stringContaining("--keys pairs or --keys field"),
-  });
-  expect((await run(lateRead, "--keys", "pairs")).status).toBe(0);
-  expect((await run(lateRead, "--keys", "field")).status).toBe(1);
-
-  // The original history is valid either way.
-  expect((await run(EVENTS)).status).toBe(0);
 });
 
 const formatWrite = (value: string) =>

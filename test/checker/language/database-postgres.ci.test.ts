@@ -6,7 +6,7 @@
 // selects for update, u updates, w upserts, i inserts and d deletes. The rows x and y exist at the
 // start, and z and q do not.
 import { test } from "vitest";
-import { generateScripts, usePostgresComparison } from "./postgres-outcomes.ts";
+import { generateScript, usePostgresComparison } from "./postgres-outcomes.ts";
 
 const compareWithPostgres = usePostgresComparison();
 
@@ -33,7 +33,7 @@ test.each([
   120_000,
 );
 
-test.each(generateScripts({ transactions: 2, statements: 2, count: 20, seed: 1 }))(
+test.each([1, 2, 3, 4, 5, 6].map((seed) => generateScript(seed, 2, 2)))(
   "the database part has PostgreSQL's outcomes for %s",
   (script) => compareWithPostgres(script),
   120_000,

@@ -6,14 +6,14 @@
 // selects for update, u updates, w upserts, i inserts and d deletes. The rows x and y exist at the
 // start, and z and q do not.
 import { test } from "vitest";
-import { seedCount } from "../../large.ts";
-import { generateScripts, usePostgresComparison } from "./postgres-outcomes.ts";
+import { listSeeds, seedCount } from "../../large.ts";
+import { generateScript, usePostgresComparison } from "./postgres-outcomes.ts";
 
 const compareWithPostgres = usePostgresComparison();
 
 test.each([
-  ...generateScripts({ transactions: 2, statements: 3, count: seedCount(100), seed: 2 }),
-  ...generateScripts({ transactions: 3, statements: 2, count: seedCount(10), seed: 3 }),
+  ...listSeeds(seedCount(8)).map((seed) => generateScript(seed, 2, 3)),
+  ...listSeeds(seedCount(1)).map((seed) => generateScript(seed, 3, 2)),
 ])(
   "the database part has PostgreSQL's outcomes for %s",
   (script) => compareWithPostgres(script),

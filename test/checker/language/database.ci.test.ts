@@ -21,6 +21,7 @@ import {
 } from "../../../specs/language/index.ts";
 import { lostUpdate } from "../../../specs/patterns/idempotency-keys.instances.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { QUICK_SYMBOLIC } from "../quick-symbolic.ts";
 import { checkWithAllEngines } from "./engines.ts";
 import { declareProgram, type Steps } from "./programs.ts";
 import { buildScript } from "./transaction-scripts.ts";
@@ -72,7 +73,7 @@ test.each([
   const of = declareTellers({ deposit: { guard, effect: deposit } }, Count, 0, isolation, {
     invariants,
   });
-  for (const options of [{}, { symmetry: true }, { engine: "symbolic" as const }]) {
+  for (const options of [{}, { symmetry: true }, QUICK_SYMBOLIC]) {
     const result = await check(of, options);
     expect(result.verdict, result.message).toBe(verdict);
     expect(resultText(result)).not.toMatch(/_internal|never taken/);
@@ -154,7 +155,7 @@ test("selectForUpdate does not wait for an uncommitted insert, but update does",
   expect(() => run.take("save", { self: 1 })).toThrow();
   const { verdict, states, generated } = await checkWithAllEngines(of);
   expect(verdict).toBe("verified");
-  expect(await check(of, { engine: "symbolic" })).toMatchObject({ verdict, states, generated });
+  expect(await check(of, QUICK_SYMBOLIC)).toMatchObject({ verdict, states, generated });
 });
 
 test.each([

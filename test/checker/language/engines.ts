@@ -23,15 +23,21 @@ export const summarize = (result: Result) => {
     : { verdict, message, states, generated, depth, cut, actions, properties };
 };
 
-/** Checks an instance with every engine, requires that they agree, and returns the result. */
+/**
+ * Checks an instance with several engines, requires that they agree, and returns the result. CI
+ * compares the compiled engine with the reference engine, and the long suite the symbolic one.
+ */
 export const checkWithAllEngines = async (instance: Instance<AnySpec>): Promise<Result> => {
   const reference = await check(instance, { engine: "reference" });
+  if (isLarge) {
+    await compareEngines(instance, { engine: "reference" });
+    return reference;
+  }
   for (const options of COMPILED) {
     // Once the spec has passed its audits with this engine, another tuning need not repeat them.
     const isAudited = options !== COMPILED[0] && reference.message === undefined;
     const result = await (isAudited ? checkQuickly : check)(instance, options);
     expect(summarize(result)).toEqual(summarize(reference));
   }
-  if (isLarge) await compareEngines(instance, { engine: "reference" });
   return reference;
 };

@@ -14,7 +14,8 @@ import {
   record,
   setOf,
 } from "../../../specs/language/index.ts";
-import { checkProgram, declareProgram, type Steps } from "./programs.ts";
+import { checkWithAllEngines } from "./engines.ts";
+import { declareProgram, type Steps } from "./programs.ts";
 
 const Tries = range(0, 2);
 const retry: Steps = {
@@ -25,7 +26,7 @@ const retry: Steps = {
 };
 
 test("a retry counter survives a goto to the first step, and the trace shows it", async () => {
-  const result = await checkProgram(
+  const result = await checkWithAllEngines(
     declareProgram(
       { client: { locals: { tries: optional(Tries) }, once: retry } },
       { invariants: { neverGivesUp: (s) => s.client.at !== "done" } },
@@ -54,7 +55,7 @@ test("a crash at the first step resets every kind of local, unless there is noth
       },
     },
   };
-  const result = await checkProgram(
+  const result = await checkWithAllEngines(
     declareProgram({ client: { locals, init, loop, crashes: true } }),
   );
   // Four locals are each changed or not. A crash is possible in all states but the initial one.
@@ -80,7 +81,7 @@ test("a local with an initial value is never null, and is kept after the last st
 });
 
 test("the result names the locals that the end of a loop clears", async () => {
-  const result = await checkProgram(
+  const result = await checkWithAllEngines(
     declareProgram({ client: { locals: { tries: optional(Tries) }, loop: retry } }),
   );
   expect(resultText(result)).toMatch(/assumes +client forgets tries at the end of its loop/);

@@ -14,7 +14,8 @@ import {
   queue,
   timers,
 } from "../../../specs/language/index.ts";
-import { checkProgram, declareProgram, type Steps } from "./programs.ts";
+import { checkWithAllEngines } from "./engines.ts";
+import { declareProgram, type Steps } from "./programs.ts";
 
 const Tenant = ids("tenant", 1);
 const createDatabase = () =>
@@ -49,20 +50,23 @@ describe("two kinds of process with the same ids", () => {
       { ack: (_, me) => me.part.ack() },
     ],
   ])("cannot share a %s by accident", async (_, part, api, cron) => {
-    expect((await checkProgram(declare(part, api, cron))).message).toContain(
+    expect((await checkWithAllEngines(declare(part, api, cron))).message).toContain(
       "are both the client tenant1 of part",
     );
   });
 
   test("are one client with shared: true", async () => {
     expect(
-      (await checkProgram(declare(lease({ by: Tenant, shared: true }), acquire, release))).verdict,
+      (await checkWithAllEngines(declare(lease({ by: Tenant, shared: true }), acquire, release)))
+        .verdict,
     ).toBe("verified");
   });
 
   test("add no states if only one uses the part", async () => {
     expect(
-      await checkProgram(declare(lease({ by: Tenant }), { ...acquire, ...release }, { idle: {} })),
+      await checkWithAllEngines(
+        declare(lease({ by: Tenant }), { ...acquire, ...release }, { idle: {} }),
+      ),
     ).toMatchObject({ verdict: "verified", states: 8 });
   });
 
@@ -77,12 +81,12 @@ describe("two kinds of process with the same ids", () => {
         invariants: { saved: (s) => s.api[0].at !== "done" || s.part.rows.x },
       },
     );
-    expect((await checkProgram(of)).verdict).toBe("verified");
+    expect((await checkWithAllEngines(of)).verdict).toBe("verified");
   });
 
   test("are named in the result if a custom part cannot tell them apart", async () => {
     const { isHeldBy: _, ...custom } = lease({ by: Tenant });
-    expect((await checkProgram(declare(custom, acquire, release))).assumptions).toEqual([
+    expect((await checkWithAllEngines(declare(custom, acquire, release))).assumptions).toEqual([
       "api and cron with the same id are one client of part",
     ]);
   });
@@ -111,7 +115,7 @@ describe("a process that ends with an open transaction", () => {
         invariants: { saved: (s) => s.api[0].at !== "done" || s.part.rows.x },
       },
     );
-    expect((await checkProgram(of)).verdict).toBe("violated");
+    expect((await checkWithAllEngines(of)).verdict).toBe("violated");
   });
 });
 
@@ -158,12 +162,14 @@ describe("a deadline", () => {
   );
 
   test("that is cancelled several steps later passes", async () => {
-    const { verdict, assumptions } = await checkProgram(declare({ work: {}, rest: {}, cancel }));
+    const { verdict, assumptions } = await checkWithAllEngines(
+      declare({ work: {}, rest: {}, cancel }),
+    );
     expect([verdict, assumptions]).toEqual(["verified", undefined]);
   });
 
   test("that only a crash cancels is named in the result", async () => {
-    const { assumptions } = await checkProgram(
+    const { assumptions } = await checkWithAllEngines(
       declare({ hang: { guard: () => false } }, { crashes: cancel }),
     );
     expect(assumptions).toEqual([expect.stringContaining("until a process crashes")]);

@@ -1,8 +1,8 @@
 // Compares the `database` part with a real PostgreSQL, on the scripts of transaction-scripts.ts.
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
 import type pg from "pg";
 import { afterAll, beforeAll, expect } from "vitest";
+import { seededRandom } from "../../support/seeded-random.ts";
 import { type RealPostgres, startPostgres } from "../async/fakes/real-postgres.ts";
 import {
   isSerializable,
@@ -45,25 +45,14 @@ const listSchedules = (counts: number[]): number[][] =>
           : listSchedules(counts.with(index, count - 1)).map((rest) => [index, ...rest]),
       );
 
-export const generateScripts = (options: {
-  transactions: number;
-  statements: number;
-  count: number;
-  seed: number;
-}): string[] => {
-  const { transactions, statements, count, seed } = options;
-  const scripts = fc.constantFrom("x", "z", "xy", "xz", "xz", "zq").chain((keys) => {
-    const statement = fc
-      .tuple(fc.constantFrom(..."rrluwid"), fc.constantFrom(...keys))
-      .map((letters) => letters.join(""));
-    const transaction = fc
-      .array(statement, { minLength: statements - 1, maxLength: statements })
-      .map((all) => all.join(" "));
-    return fc
-      .array(transaction, { minLength: transactions, maxLength: transactions })
-      .map((all) => all.join("|"));
-  });
-  return fc.sample(scripts, { numRuns: count, seed, unbiased: true });
+/** Generates a script whose transactions each have this number of statements, or one fewer. */
+export const generateScript = (seed: number, transactions: number, statements: number): string => {
+  const random = seededRandom(seed);
+  const pick = <T>(choices: ArrayLike<T>): T => choices[random(choices.length)];
+  const keys = pick(["x", "z", "xy", "xz", "xz", "zq"]);
+  const generateTransaction = () =>
+    Array.from({ length: statements - random(2) }, () => pick("rrluwid") + pick(keys)).join(" ");
+  return Array.from({ length: transactions }, generateTransaction).join("|");
 };
 
 /** The part reports a failure at the commit, so an aborted transaction may have more results. */
@@ -146,12 +135,11 @@ export const usePostgresComparison = (): ((script: string) => Promise<void>) => 
 
   const listRealOutcomes = async (script: string, level: Level): Promise<Outcome[]> => {
     const all = listSchedules(parseScript(script).map(({ length }) => length + 1));
+    const random = seededRandom(1);
     const schedules =
       all.length <= MAX_SCHEDULES
         ? all
-        : fc
-            .sample(fc.nat(all.length - 1), { numRuns: MAX_SCHEDULES, seed: 1, unbiased: true })
-            .map((i) => all[i]);
+        : Array.from({ length: MAX_SCHEDULES }, () => all[random(all.length)]);
     const outcomes = new Map<string, Outcome>();
     await monitor.query("TRUNCATE t");
     // The query plan decides which serializable transactions conflict.

@@ -1,9 +1,5 @@
-import { check } from "../../../checker/check/check.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import type { Result } from "../../../checker/result.ts";
 import { type AnySpec, type Instance, instance, program } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
-import { checkWithAllEngines } from "./engines.ts";
 
 type Callback = (s: Untyped, me: Untyped) => unknown;
 export type Steps = Record<
@@ -34,7 +30,3 @@ export const declareProgram = (
     {},
     options,
   );
-
-/** The long suite also compares the engines. */
-export const checkProgram = (of: Instance<AnySpec>): Promise<Result> =>
-  isLarge ? checkWithAllEngines(of) : check(of, { engine: "reference" });

@@ -23,6 +23,7 @@ import {
   spec,
 } from "../../../specs/language/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { QUICK_SYMBOLIC } from "../quick-symbolic.ts";
 
 const User = ids("user", 2);
 const Cents = range(0, 5_000);
@@ -76,7 +77,7 @@ describe("a wide optional record with a set and a list", () => {
   test.each([
     [{ engine: "compiled" }, 8],
     [{ engine: "reference" }, 8],
-    [{ engine: "symbolic" }, 8],
+    [QUICK_SYMBOLIC, 8],
     [{ engine: "compiled", symmetry: true }, 5],
     [{ engine: "reference", symmetry: true }, 5],
   ] as const)("is verified with %o", async (options, states) => {

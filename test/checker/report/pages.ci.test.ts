@@ -11,7 +11,6 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
 import {
   getInstancePath,
   getPort,
@@ -32,6 +31,7 @@ import { ownValue } from "../../../specs/consensus/paxos.instances.ts";
 import { olderTermCounted } from "../../../specs/consensus/raft/commitment.mutants.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
 import { builtCommand } from "../../build.setup.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { lock, server as lockServer, mapping } from "../conform/example/lock.ts";
 import { openBrowser, openPage } from "./browser.ts";
@@ -48,7 +48,7 @@ const savePage = (name: string, text: string): string => {
 const MARKUP_NAME = '</script><img src=x onerror="alert(1)">\u0007\u202eשלום é ';
 const withMarkup = instance(sending, { node: MARKUP_NAME, messages: 2 });
 const findTrace = async (target: Instance<AnySpec>, property: string): Promise<Trace> =>
-  (await check(target, { properties: [property] })).violations[0];
+  (await checkQuickly(target, { properties: [property] })).violations[0];
 
 /** Chooses steps by a fixed rule, so that the trace is the same each time. */
 const buildLongTrace = (target: Instance<AnySpec>, steps: number): Trace => {
@@ -213,7 +213,12 @@ describe("in Chromium", () => {
     const pages = [
       renderTracePage(run, withMarkup, NO_SOURCES, `quorate check "${MARKUP_NAME}"`),
       renderResultsPage(
-        [{ instance: withMarkup, result: await check(withMarkup, { properties: ["deadlock"] }) }],
+        [
+          {
+            instance: withMarkup,
+            result: await checkQuickly(withMarkup, { properties: ["deadlock"] }),
+          },
+        ],
         process.cwd(),
       ),
     ];
@@ -255,7 +260,7 @@ describe("in Chromium", () => {
       browser,
       savePage(
         "states.html",
-        renderResultsPage([{ instance: two, result: await check(two) }], process.cwd()),
+        renderResultsPage([{ instance: two, result: await checkQuickly(two) }], process.cwd()),
       ),
     );
     expect(await page.locator("h1").innerText()).toBe("Every property holds.");

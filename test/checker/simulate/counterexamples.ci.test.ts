@@ -35,9 +35,8 @@ describe("simulate finds a catalogue mutant, and shrinks the trace to the shorte
     "a follower acknowledges its whole log, not what it was sent",
     "a server votes though it has promised not to",
   ];
-  const everyThirdName = names.filter((_, i) => i % 3 === 0);
-
-  test.for(isLarge ? names : everyThirdName)("%s", async (name) => {
+  // CI takes every third, and the long suite all the others.
+  test.for(names.filter((_, i) => (i % 3 === 0) !== isLarge))("%s", async (name) => {
     const mutant = mutants.find((candidate) => candidate.mutant === name)!;
     const result = await simulate(mutant, { seed: 1, runs: 20_000, properties: [mutant.breaks] });
     expect(result).toMatchObject({ verdict: "violated", mutant: name });

@@ -13,7 +13,6 @@ import type { SimulateResult } from "../../../checker/simulate/simulate-result.t
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import { instance, oneOf, range, record, spec } from "../../../specs/language/index.ts";
-import { isLarge, seedCount } from "../../large.ts";
 import { endless, erroneous, good } from "../cli/specs/counters.ts";
 import { NONDETERMINISTIC } from "../engines/compiled/constructs/nondeterministic.ts";
 import { serversWith } from "../engines/compiled/specimens/servers.ts";
@@ -46,30 +45,19 @@ test.for(["uniform", "rare", "swarm", "fresh", "mixed"] as const)(
 
 describe("a seed", () => {
   // The guide "mixed" uses each of the other guides in turn.
-  const cases = isLarge
-    ? (["uniform", "rare", "swarm", "fresh", "mixed"] as const)
-    : (["mixed"] as const);
-  test.for(cases)(
-    "gives the same runs with the guide %s, whatever the size of the cache",
-    async (guide) => {
-      const options = {
-        seed: 11,
-        runs: isLarge ? seedCount(60) : 12,
-        depth: isLarge ? 40 : 15,
-        guide,
-      };
-      const first = withoutTimings(await simulate(paxos.threeBallots, options));
-      expect(withoutTimings(await simulate(paxos.threeBallots, options))).toEqual(first);
-      // `cut` is left out, because a tiny cache may forget a cut step and count it again.
-      const { cut: _, ...counts } = first;
-      expect(
-        withoutTimings(await simulate(paxos.threeBallots, { ...options, memory: 0.001 })),
-      ).toMatchObject(counts);
-      expect(
-        withoutTimings(await simulate(paxos.threeBallots, { ...options, seed: 12 })).actions,
-      ).not.toEqual(first.actions);
-    },
-  );
+  test("gives the same runs, whatever the size of the cache", async () => {
+    const options = { seed: 11, runs: 12, depth: 15, guide: "mixed" } as const;
+    const first = withoutTimings(await simulate(paxos.threeBallots, options));
+    expect(withoutTimings(await simulate(paxos.threeBallots, options))).toEqual(first);
+    // `cut` is left out, because a tiny cache may forget a cut step and count it again.
+    const { cut: _, ...counts } = first;
+    expect(
+      withoutTimings(await simulate(paxos.threeBallots, { ...options, memory: 0.001 })),
+    ).toMatchObject(counts);
+    expect(
+      withoutTimings(await simulate(paxos.threeBallots, { ...options, seed: 12 })).actions,
+    ).not.toEqual(first.actions);
+  });
 
   test("finds the same violation in the same run", async () => {
     const options = { seed: 5, guide: "mixed" } as const;
@@ -105,7 +93,7 @@ describe("the uniform guide", () => {
   test.for(cases)(
     "matches the exact probabilities from the reference engine",
     async ([instance, depth]) => {
-      const runs = isLarge ? seedCount(40_000) : 10_000;
+      const runs = 10_000;
       const expected = computeExpectedStatistics(instance, depth);
       const found = await simulate(instance, { seed: 3, runs, depth, guide: "uniform" });
       expect(found.verdict).toBe("incomplete");

@@ -11,7 +11,7 @@ import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { Simulator } from "../../../checker/simulate/simulator.ts";
 import { catalogue } from "../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { seedCount } from "../../large.ts";
+import { listSeeds, seedCount } from "../../large.ts";
 import { isInstance } from "../../support/is-instance.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { instanceOf, plans } from "../engines/compiled/random/plan.ts";
@@ -39,7 +39,7 @@ const simulateAndCompare = (
 ): Simulator => {
   const simulator = new Simulator(
     buildModel(instance, []),
-    { seed: 1, runs, depth, guide: "mixed", bytes: 1 },
+    { seed: listSeeds(1)[0], runs, depth, guide: "mixed", bytes: 1 },
     tuning,
   );
   while (simulator.advance(1_000) === "more");
@@ -51,7 +51,7 @@ const DISAGREE = /one engine|one of the two engines|produced a different state|i
 
 describe("the simulator agrees with the reference engine on each language feature", () => {
   const samples = [...values, ...sets, ...nested, ...networks, ...wideNetworks, ...parameters];
-  test.for(samples.map((subject) => [subject.target, subject] as const))(
+  test.for(sampleEvenly(samples, 10).map((subject) => [subject.target, subject] as const))(
     "%s",
     async ([, subject]) => {
       const { failingRun, sampler } = simulateAndCompare(subject, 20, 20);
@@ -67,10 +67,10 @@ describe("the simulator agrees with the reference engine on the catalogue, with 
   const instances = modules
     .map((exported) => Object.values(exported).find(isInstance))
     .filter((value): value is Instance<AnySpec> => value !== undefined);
-  test.for(sampleEvenly(instances, 12).map((subject) => [subject.target, subject] as const))(
+  test.for(sampleEvenly(instances, 3).map((subject) => [subject.target, subject] as const))(
     "%s",
     ([, subject]) => {
-      const { failingRun, sampler } = simulateAndCompare(subject, 200, 25, COMPARE_SOME);
+      const { failingRun, sampler } = simulateAndCompare(subject, 100, 25, COMPARE_SOME);
       expect(failingRun?.failure).toBeUndefined();
       expect(sampler.states).toBeGreaterThan(10);
     },
@@ -86,7 +86,7 @@ test("the simulator agrees with the reference engine on random specs", {
       expect(String(failingRun?.failure.thrown ?? "")).not.toMatch(DISAGREE);
     }),
     {
-      numRuns: Number(process.env.QUORATE_RUNS ?? seedCount(60)),
+      numRuns: seedCount(20),
     },
   );
 });

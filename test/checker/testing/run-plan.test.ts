@@ -26,23 +26,20 @@ test("checkpoints are not listed as unchecked if a run has written one", async (
   expect((await runPlan(plan, { runs: 2 })).notChecked).toBe(plan.notChecked);
 });
 
-test("a divergence is shrunk, names its rule, and is replayed from its code", async () => {
-  const { verdict, failed } = await runPlan(votesTwice);
+test("a divergence is announced, shrunk, names its rule, and is replayed from its code", async () => {
+  const progress: PlanProgress[] = [];
+  const onProgress = (update: PlanProgress) => progress.push(update);
+  const { verdict, failed } = await runPlan(votesTwice, { onProgress });
   expect(verdict).toBe("diverges");
+  expect(progress.at(-1)?.failed?.size).toEqual(failed?.shrunkFrom);
+  // Two votes of one node need two requests, and a sync for each at most.
+  expect(failed?.size.steps).toBeLessThanOrEqual(4);
   expect(failed?.size.steps).toBeLessThan(failed?.shrunkFrom?.steps ?? 0);
   expect(failed?.size.faults).toBe(0);
   const replayed = await runPlan(votesTwice, { replay: failed?.replay ?? "" });
   expect(replayed.failed?.divergence).toEqual(failed?.divergence);
   expect(planText(replayed)).toContain("is disabled: hasNotVoted");
   expect((await runPlan(right, { replay: failed?.replay ?? "" })).verdict).toBe("conforms");
-});
-
-test("a divergence is announced as it was found, and then shrunk to the steps that matter", async () => {
-  const progress: PlanProgress[] = [];
-  const { failed } = await runPlan(votesTwice, { onProgress: (update) => progress.push(update) });
-  expect(progress.at(-1)?.failed?.size).toEqual(failed?.shrunkFrom);
-  // Two votes of one node need two requests, and a sync for each at most.
-  expect(failed?.size.steps).toBeLessThanOrEqual(4);
 });
 
 // Runs of `votesTwice`: a tape of decisions, and a list of steps.

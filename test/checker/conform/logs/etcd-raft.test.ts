@@ -13,6 +13,7 @@ import type { EtcdEvent, EtcdMessage } from "../../../../checker/conform/logs/et
 import { raftDisk } from "../../../../specs/consensus/raft-disk.ts";
 import { isLarge } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const readTrace = (name: string): readonly EtcdEvent[] =>
@@ -78,24 +79,25 @@ function* listAlterations(event: EtcdEvent, isRestarting: boolean): Iterable<[st
     yield ["msg.commit", { msg: { ...msg, commit: msg.commit + 1 } }];
 }
 
-test("a changed term, vote or commit index is found at its line", {
-  timeout: 600_000,
-}, async () => {
+test("a changed term, vote or commit index is found at its line", async () => {
   const restarting = new Set<string>();
-  const missed: string[] = [];
-  let count = 0;
+  const alterations: { at: number; field: string; change: object }[] = [];
   for (const [at, event] of changingMembership.entries()) {
     if (event.name === "InitState" && event.log > 0) restarting.add(event.nid);
-    for (const [field, change] of listAlterations(event, restarting.has(event.nid))) {
-      // There are thousands of alterations, so only an evenly spaced sample is checked.
-      if (count++ % (isLarge ? 5 : 211) !== 0) continue;
-      const result = await follow(changingMembership.with(at, { ...event, ...change }));
-      if (result.verdict !== "diverges" || result.at?.line !== at + 1)
-        missed.push(`${field} in line ${at + 1}`);
-    }
+    for (const [field, change] of listAlterations(event, restarting.has(event.nid)))
+      alterations.push({ at, field, change });
     if (event.name === "BecomeFollower") restarting.delete(event.nid);
   }
-  expect(count).toBeGreaterThan(2_500);
+  expect(alterations.length).toBeGreaterThan(2_500);
+
+  const missed: string[] = [];
+  for (const { at, field, change } of sampleEvenly(alterations, isLarge ? 70 : 13)) {
+    const result = await follow(
+      changingMembership.with(at, { ...changingMembership[at], ...change }),
+    );
+    if (result.verdict !== "diverges" || result.at?.line !== at + 1)
+      missed.push(`${field} in line ${at + 1}`);
+  }
   expect(missed).toEqual([]);
 });
 

@@ -9,10 +9,11 @@ import { buildModel } from "../../../../checker/model/definition/build-model.ts"
 import { catalogue } from "../../../../specs/index.ts";
 import { isLarge } from "../../../large.ts";
 import { isInstance } from "../../../support/is-instance.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 
-const protocols = catalogue.filter(
-  ({ protocol }) => isLarge || ["two-phase-commit", "paxos"].includes(protocol),
-);
+const protocols = isLarge
+  ? sampleEvenly(catalogue, 8)
+  : catalogue.filter(({ protocol }) => ["two-phase-commit", "paxos"].includes(protocol));
 
 test.for(protocols)("$protocol has a digest, and a search does not change it", async ({ load }) => {
   const subject = Object.values(await load()).find(isInstance)!;

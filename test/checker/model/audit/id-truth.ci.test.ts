@@ -23,6 +23,7 @@ import {
   tuple,
   unordered,
 } from "../../../../specs/language/index.ts";
+import { QUICK_SYMBOLIC } from "../../quick-symbolic.ts";
 
 const Node = ids("node", 2);
 const [first] = Node.values;
@@ -133,12 +134,12 @@ const CORRECT: Record<string, Predicate> = {
   },
 };
 
-const ENGINES: Record<string, (subject: Untyped) => Promise<Untyped>> = {
+const ENGINES: Record<string, (subject: Untyped, depth?: number) => Promise<Untyped>> = {
   compiled: (subject) => check(subject),
   reference: (subject) => check(subject, { engine: "reference" }),
-  symbolic: (subject) => check(subject, { engine: "symbolic" }),
+  symbolic: (subject) => check(subject, QUICK_SYMBOLIC),
   "partial order": (subject) => check(subject, { partialOrder: true }),
-  simulate: (subject) => simulate(subject, { runs: 10, depth: 3_000, seed: 1 }),
+  simulate: (subject, depth = 50) => simulate(subject, { runs: 10, depth, seed: 1 }),
 };
 const REJECTED = {
   verdict: "error",
@@ -155,10 +156,12 @@ describe.each(Object.entries(ENGINES))("%s", (_, run) => {
 
   test("rejects a truth test that runs only in a late state", async () => {
     // `!s.owner` is evaluated at just one arbitrary tick, near the end.
-    const lastTick = 500;
-    const isFree = (s: Untyped) => s.tick !== 477 || !s.owner || !s.flag;
-    expect(await run(createLock({ invariants: { isFree } }, lastTick))).toMatchObject(REJECTED);
-    expect(await run(createLock(withGuard(isFree), lastTick))).toMatchObject(REJECTED);
+    const lastTick = 250;
+    const isFree = (s: Untyped) => s.tick !== 227 || !s.owner || !s.flag;
+    expect(await run(createLock({ invariants: { isFree } }, lastTick), 3_000)).toMatchObject(
+      REJECTED,
+    );
+    expect(await run(createLock(withGuard(isFree), lastTick), 3_000)).toMatchObject(REJECTED);
   });
 
   test("rejects a truth test of a local", async () => {

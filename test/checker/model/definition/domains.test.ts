@@ -64,14 +64,15 @@ const accounts = (constants: { readonly transfers: readonly Transfer[] }) =>
       },
       replace: {
         params: { log },
-        guard: (s, { log }) => log.length === 2 && s.word === "c",
+        guard: (s, { log }) =>
+          log.length === 2 && s.word === "c" && Node.every((n) => s.seen[n] === 0),
         effect: (s, args) => {
           s.log = [...args.log];
         },
       },
       see: {
         params: { seen: tuple(Node, range(0, 1)), who: record({ n: Node }) },
-        guard: (_s, { seen, who }) => seen[0] === who.n,
+        guard: (s, { seen, who }) => seen[0] === who.n && s.word === "a",
         effect: (s, { seen: [n, by] }) => {
           s.seen[expectType<Id<"node">>()(n)] = by;
         },

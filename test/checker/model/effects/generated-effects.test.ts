@@ -20,7 +20,7 @@ import {
   spec,
   variants,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 
 const Count = range(0, 3);
 const Row = record({ n: Count });
@@ -146,7 +146,7 @@ const toText = (data: unknown): string =>
   });
 
 test("generated effects compute what JavaScript does, and at most 2% are refused", async () => {
-  let seed = 1;
+  let seed = listSeeds(1)[0] + 1;
   const pick = <T>(choices: readonly T[]): T => {
     seed = (seed * 48_271) % 2_147_483_647;
     return choices[Math.floor((seed / 2_147_483_647) * choices.length)];
@@ -167,7 +167,7 @@ test("generated effects compute what JavaScript does, and at most 2% are refused
   );
   const model = buildModel(subject);
   const start = buildState(model.variables, model.initials[0], "init");
-  const count = isLarge ? 15_000 : 1_000;
+  const count = isLarge ? seedCount(3_000) : 1_000;
   const refused: string[] = [];
   const wrong: string[] = [];
   for (let i = 0; i < count; i++) {
@@ -194,7 +194,7 @@ test("generated effects compute what JavaScript does, and at most 2% are refused
     inPlace.apply(model.actions[0], {});
     if ([next, inPlace.snapshot()].some((one) => JSON.stringify(one) !== expected))
       wrong.push(body);
-    else if (i % 50 === 0)
+    else if (i % 100 === 0)
       expect((await check(subject, { workers: 1 })).verdict, body).toBe("verified");
   }
   expect(wrong).toEqual([]);

@@ -21,6 +21,7 @@ import {
   spec,
   type Write,
 } from "../../../../specs/language/index.ts";
+import { QUICK_SYMBOLIC } from "../../quick-symbolic.ts";
 
 const Node = ids("node", 2);
 const [a, b] = Node.values;
@@ -242,9 +243,13 @@ describe.each(Object.entries(UPDATES))("%s", (name, [effect, changes]) => {
     const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
     inPlace.apply(model.actions[0], {});
     expect(JSON.stringify(inPlace.snapshot())).toBe(expected);
-    for (const engine of ["reference", "compiled", "symbolic"] as const) {
-      const result = await check(subject, { engine });
-      expect(result.verdict, `${engine}: ${result.message}`).toBe("verified");
+    for (const options of [
+      { engine: "reference" },
+      { engine: "compiled" },
+      QUICK_SYMBOLIC,
+    ] as const) {
+      const result = await check(subject, options);
+      expect(result.verdict, `${options.engine}: ${result.message}`).toBe("verified");
     }
     expect((await simulate(subject, { runs: 1, seed: 1 })).message, name).toBeUndefined();
   });

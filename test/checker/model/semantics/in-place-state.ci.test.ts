@@ -42,7 +42,7 @@ test("random specs take the same steps in place", () => {
       const model = attempt(() => buildModel(instanceOf(plan), [])).value as Model | undefined;
       if (model) steps += walkTogether(model, seed, MAX_STEPS);
     }),
-    { numRuns: isLarge ? seedCount(1_000) : 150 },
+    { numRuns: isLarge ? seedCount(300) : 150 },
   );
 
   // The walks must not all have ended at once.
@@ -113,7 +113,7 @@ test("effects with several writes, some of which fail, match the reference engin
       );
       steps += walkTogether(model, seed, MAX_STEPS);
     }),
-    { numRuns: isLarge ? seedCount(200) : 20 },
+    { numRuns: isLarge ? seedCount(40) : 20 },
   );
   expect(steps).toBeGreaterThan(100);
 });

@@ -5,18 +5,21 @@
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { catalogue } from "../../../../specs/index.ts";
+import { listSeeds } from "../../../large.ts";
 import { isSymbolic } from "../../../specs/protocol-of.ts";
 import { isInstance } from "../../../support/is-instance.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { walkTogether } from "./walk-together.ts";
 
-test.each(catalogue)(
+test.each(sampleEvenly(catalogue, 9))(
   "$protocol takes the same steps in place as in the reference engine",
   async (entry) => {
     const instances = Object.values(await entry.load())
       .filter(isInstance)
       .filter((candidate) => !candidate.mutant && !isSymbolic(candidate));
-    const steps = instances.map((candidate, seed) =>
-      walkTogether(buildModel(candidate, [], false), seed, 60),
+    const seeds = listSeeds(instances.length);
+    const steps = instances.map((candidate, i) =>
+      walkTogether(buildModel(candidate, [], false), seeds[i], 60),
     );
     expect(Math.max(...steps)).toBeGreaterThan(0);
   },

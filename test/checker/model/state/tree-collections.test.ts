@@ -130,7 +130,7 @@ test.each(Object.entries(KINDS))(
   (_, { create, pick }) => {
     const errors = new Set<string>();
     let largest = 0;
-    for (const seed of listSeeds(isLarge ? seedCount(10) : 1)) {
+    for (const seed of listSeeds(isLarge ? seedCount(3) : 1)) {
       const tape = new Tape({ seed });
       const start = create();
       // Make a writable copy.

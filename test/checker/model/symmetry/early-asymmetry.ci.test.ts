@@ -143,10 +143,13 @@ test.each([0, 1, 2, 3, 4, 5, 6])(
       verdict: "error",
       message: expect.stringContaining("crowd: notTwo is not symmetric: "),
     });
-    expect(await check(createGroup(undefined), { symmetry: true })).toMatchObject({
-      verdict: "verified",
-      // One state for each size of the set, from 0 to 7.
-      states: 8,
-    });
   },
 );
+
+test("a group is verified if its invariant favors no id", async () => {
+  expect(await check(createGroup(undefined), { symmetry: true })).toMatchObject({
+    verdict: "verified",
+    // One state for each size of the set, from 0 to 7.
+    states: 8,
+  });
+});

@@ -3,12 +3,12 @@
 //
 // `createLateAsymmetry(bias, favoredIndex)` is a spec, "late", in which three nodes count and then
 // choose a leader. Only then does the part named by `bias` favor a node. If none is favored, it has
-// 1,773 states up to symmetry.
+// 167 states up to symmetry.
 
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type AnySpec, ids, instance, range, spec } from "../../../../specs/language/index.ts";
-import { type Bias, createLateAsymmetry } from "./late-asymmetry.ts";
+import { type Bias, createLateAsymmetry, EARLY_SYMMETRY } from "./late-asymmetry.ts";
 
 const EXPECTED_ERRORS: Readonly<Record<Bias, string>> = {
   guard: "late.work() is not symmetric: when",
@@ -28,13 +28,13 @@ describe("symmetry that breaks only late in the search", () => {
       [0, 1, 2].map((favoredIndex) => [bias, favoredIndex, message] as const),
     ),
   )("is reported if the %s favors id %i", async (bias, favoredIndex, message) => {
-    const result = await check(createLateAsymmetry(bias, favoredIndex), { symmetry: true });
+    const result = await check(createLateAsymmetry(bias, favoredIndex), EARLY_SYMMETRY);
     expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
   });
   test.each(biases)("is not reported if the %s favors no id", async (bias) => {
-    expect(await check(createLateAsymmetry(bias, undefined), { symmetry: true })).toMatchObject({
+    expect(await check(createLateAsymmetry(bias, undefined), EARLY_SYMMETRY)).toMatchObject({
       verdict: "verified",
-      states: 1_773,
+      states: 167,
     });
   });
 });

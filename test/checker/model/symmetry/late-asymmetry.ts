@@ -1,4 +1,5 @@
 // A spec that is symmetric until every node has finished counting and a leader is chosen.
+import { type EngineOptions, TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import {
   type AnySpec,
   type Instance,
@@ -10,6 +11,12 @@ import {
   range,
   spec,
 } from "../../../../specs/language/index.ts";
+
+/** With these options, the search has stopped comparing steps and has compiled them by state 100. */
+export const EARLY_SYMMETRY: EngineOptions = {
+  symmetry: true,
+  [TUNING_OPTION]: { comparedSteps: 100, compileFrom: 50 },
+};
 
 export type Bias =
   | "guard"
@@ -34,7 +41,7 @@ export const createLateAsymmetry = (
   const Node = ids("node", 3);
   const favorite = favoredIndex === undefined ? undefined : Node.values[favoredIndex];
   const isFavored = (node: unknown, part: Bias) => bias === part && node === favorite;
-  const MAX_COUNT = 20;
+  const MAX_COUNT = 8;
   const definition = spec({
     name: "late",
     symmetric: [Node],

@@ -3,7 +3,7 @@
 //
 // A refinement maps each state of a spec to a state of a more abstract spec, which must allow the
 // mapped steps. Here the mapping, or the abstract ("other") spec, favors an id only after every
-// node has counted to 20.
+// node has counted to 8.
 
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
@@ -19,7 +19,8 @@ import {
   refinement,
   spec,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
+import { EARLY_SYMMETRY } from "./late-asymmetry.ts";
 
 /** Where an id is favored: in the mapping, in the abstract spec, or nowhere. */
 type Bias = "mapping" | "other" | "none";
@@ -56,7 +57,7 @@ const createInstance = (bias: Bias, favoredIndex: number): Instance<AnySpec> =>
     const { actions } = abstractSpec("none", 0)();
     const isSpecialCase = (s: { leader: unknown; mood: string }) =>
       bias === "mapping" && s.leader === Node.values[favoredIndex] && s.mood === "busy";
-    const MAX_COUNT = 20;
+    const MAX_COUNT = 8;
     return spec({
       name: "late",
       symmetric: [Node],
@@ -94,15 +95,14 @@ const createInstance = (bias: Bias, favoredIndex: number): Instance<AnySpec> =>
     }) as unknown as AnySpec;
   }, {});
 
-const favoredIndexes = isLarge ? [0, 1, 2] : [1];
 const cases = (["mapping", "other"] as const).flatMap((bias) =>
-  favoredIndexes.map((favoredIndex) => [bias, favoredIndex] as const),
+  [0, 1, 2].map((favoredIndex) => [bias, favoredIndex] as const),
 );
 
 test.each(cases)(
   "symmetry is rejected if a refinement (%s) favors id %i in a late state",
   async (bias, favoredIndex) => {
-    const result = await check(createInstance(bias, favoredIndex), { symmetry: true });
+    const result = await check(createInstance(bias, favoredIndex), EARLY_SYMMETRY);
     const message = {
       mapping: "late: the mapping of leading is not symmetric",
       other: "leading.work",
@@ -110,14 +110,14 @@ test.each(cases)(
     expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
 
     // Without symmetry, the search finds the violation that the reduction could have hidden.
-    expect((await check(createInstance(bias, favoredIndex))).verdict).toBe("violated");
+    expect((await checkQuickly(createInstance(bias, favoredIndex))).verdict).toBe("violated");
   },
 );
 
 test("a refinement that favors no id is verified with symmetry", async () => {
-  expect(await check(createInstance("none", 0), { symmetry: true })).toMatchObject({
+  expect(await check(createInstance("none", 0), EARLY_SYMMETRY)).toMatchObject({
     verdict: "verified",
-    // 1,771 unordered triples of counts from 0 to 20, then an idle and a busy leader.
-    states: 1_773,
+    // 165 unordered triples of counts from 0 to 8, then an idle and a busy leader.
+    states: 167,
   });
 });

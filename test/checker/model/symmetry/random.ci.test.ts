@@ -171,7 +171,7 @@ test("with symmetry, both engines count one state for each orbit of a random spe
       if (counts.orbits * 2 < counts.states) totals.reduced++;
     }),
     {
-      numRuns: Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(100) : 6)),
+      numRuns: isLarge ? seedCount(16) : 3,
     },
   );
   // Make sure that the specs are useful: symmetry must halve the states of most of them.

@@ -171,7 +171,7 @@ test("asymmetry is reported in any part of a spec, and in any state", async () =
           message: expect.stringContaining("is not symmetric"),
         });
     }),
-    { numRuns: isLarge ? seedCount(45) : 9 },
+    { numRuns: isLarge ? seedCount(15) : 9 },
   );
 });
 

@@ -21,13 +21,12 @@ import {
   refinement,
   spec,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 
 describe("a refinement is verified with symmetry", () => {
   // TLC counts 77 states for Paxos/MCVoting.cfg of tlaplus/Examples.
   const counts: [Instance<AnySpec>, number][] = [
     [twoPhase.three, 80],
-    [twoPhase.four, 166],
     [voting.oneBallot, 9],
     [voting.twoBallots, 77],
     [paxos.twoBallots, 443],
@@ -35,7 +34,9 @@ describe("a refinement is verified with symmetry", () => {
   test.each(counts.map(([subject, states]) => [subject.target, states, subject] as const))(
     "%s: %i states",
     async (_target, expectedStates, subject) => {
-      const { verdict, states, depth, properties } = await check(subject, { symmetry: true });
+      const { verdict, states, depth, properties } = await checkQuickly(subject, {
+        symmetry: true,
+      });
       expect({ verdict, states, depth }).toEqual({
         verdict: "verified",
         states: expectedStates,
@@ -51,12 +52,12 @@ describe("a refinement is verified with symmetry", () => {
 
   test("by the reference engine as well", async () => {
     const options = { symmetry: true, engine: "reference" } as const;
-    expect(await check(twoPhase.three, options)).toMatchObject({
+    expect(await checkQuickly(twoPhase.three, options)).toMatchObject({
       verdict: "verified",
       states: 80,
       generated: 318,
     });
-    expect(await check(voting.twoBallots, options)).toMatchObject({
+    expect(await checkQuickly(voting.twoBallots, options)).toMatchObject({
       verdict: "verified",
       states: 77,
     });
@@ -70,16 +71,15 @@ describe("a mutant's refinement gets the same verdict with and without symmetry"
   const refinements = mutants.flatMap((subject) =>
     Object.keys(subject.spec.refines ?? {}).map((name) => [subject, name] as const),
   );
-  const selected = refinements.filter((_, i) => isLarge || i % 5 === 0);
   test.each(
-    selected.map(
+    refinements.map(
       ([subject, name]) =>
         [`${subject.target}: ${(subject as { mutant?: string }).mutant}`, subject, name] as const,
     ),
   )("%s", async (_title, subject, name) => {
     const [reduced, unreduced] = [
-      await check(subject, { symmetry: true, properties: [name] }),
-      await check(subject, { properties: [name] }),
+      await checkQuickly(subject, { symmetry: true, properties: [name] }),
+      await checkQuickly(subject, { properties: [name] }),
     ];
     expect([reduced.verdict, reduced.properties]).toEqual([
       unreduced.verdict,

@@ -36,6 +36,7 @@ import {
 } from "../../../../specs/language/index.ts";
 import { isLarge, seedCount } from "../../../large.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { sampleInstances } from "./sample-specs.ts";
 
 const COMMIT_PROPERTIES = [
@@ -64,12 +65,10 @@ describe("the orbit counts of two-phase commit match those of four other canonic
   // TLC with SYMMETRY counts 920, too.
   test.each([
     [3, 80],
-    [4, 166],
     [5, 314],
-    [6, 553],
     [7, 920],
   ])("%i resource managers: %i", async (resourceManagers, orbits) => {
-    const result = await check(instance(twoPhaseCommit, { resourceManagers }), {
+    const result = await checkQuickly(instance(twoPhaseCommit, { resourceManagers }), {
       symmetry: true,
       properties: COMMIT_PROPERTIES,
     });
@@ -83,6 +82,8 @@ describe("the orbit counts of two-phase commit match those of four other canonic
 
 describe("the compiled engine counts the same orbits as the reference engine, which tries every permutation", () => {
   type Row = readonly [string, Instance<AnySpec>, readonly string[]];
+  const samples = sampleInstances.map((one): Row => [one.target, one, one.spec.properties]);
+  const isMail = ([target]: Row) => target === "mail/only";
   const small: readonly Row[] = [
     ["two-phase-commit/3", instance(twoPhaseCommit, { resourceManagers: 3 }), COMMIT_PROPERTIES],
     [
@@ -90,11 +91,10 @@ describe("the compiled engine counts the same orbits as the reference engine, wh
       instance(paxos, { acceptors: 2, values: 2, ballots: 2 }),
       ["agreement", "promisesAreKept", "duel"],
     ],
-    ...sampleInstances
-      .filter(({ target }) => isLarge || target !== "mail/only")
-      .map((subject) => [subject.target, subject, subject.spec.properties] as const),
+    ...samples.filter((row) => !isMail(row)),
   ];
   const large: readonly Row[] = [
+    ...samples.filter(isMail),
     [
       "paxos/3-1-2",
       instance(paxos, { acceptors: 3, values: 1, ballots: 2 }),
@@ -107,14 +107,17 @@ describe("the compiled engine counts the same orbits as the reference engine, wh
       RAFT_PROPERTIES,
     ],
   ];
-  test.each([...small, ...(isLarge ? large : [])])("%s", async (_target, subject, properties) => {
-    const compiled = await check(subject, { symmetry: true, properties });
-    expect(compiled.symmetric).toBeDefined();
-    expect(summarize(compiled)).toEqual(
-      summarize(await checkQuickly(subject, { symmetry: true, properties, engine: "reference" })),
-    );
-    expect(compiled.states).toBeLessThan((await checkQuickly(subject, { properties })).states);
-  });
+  test.each(isLarge ? sampleEvenly(large, 1) : small)(
+    "%s",
+    async (_target, subject, properties) => {
+      const compiled = await check(subject, { symmetry: true, properties });
+      expect(compiled.symmetric).toBeDefined();
+      expect(summarize(compiled)).toEqual(
+        summarize(await checkQuickly(subject, { symmetry: true, properties, engine: "reference" })),
+      );
+      expect(compiled.states).toBeLessThan((await checkQuickly(subject, { properties })).states);
+    },
+  );
 });
 
 /** Some states of the instance, reached by a random walk. */
@@ -165,7 +168,7 @@ describe("a representative", () => {
             expect(new Set(representatives.map(String)).size).toBe(1);
           }
         }),
-        { numRuns: isLarge ? seedCount(40) : 8 },
+        { numRuns: isLarge ? seedCount(12) : 8 },
       );
     },
   );

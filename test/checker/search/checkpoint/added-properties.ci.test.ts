@@ -3,6 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import type { Result } from "../../../../checker/result.ts";
 import { implies, instance, range, refinement, spec } from "../../../../specs/language/index.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 type Point = { readonly x: number; readonly y: number };
@@ -48,7 +49,7 @@ const refineLine = (start: number) => ({
 
 const saveCheckpoint = async (states: number, size?: number) => {
   const checkpoint = temporaryFolder();
-  await check(createGrid({}, size), { checkpoint, states });
+  await checkQuickly(createGrid({}, size), { checkpoint, states });
   return checkpoint;
 };
 
@@ -83,18 +84,20 @@ test.for([
   ["a step property", { steps: { safe: (_: Point, s: Point) => s.x !== 30 || s.y !== 1 } }],
   ["a refinement, in the initial state", refineLine(1)],
 ] as const)("a stored violation of %s gets its shortest trace", async ([, added]) => {
-  const resumed = await check(createGrid(added), { checkpoint: await saveCheckpoint(1_000) });
+  const resumed = await checkQuickly(createGrid(added), {
+    checkpoint: await saveCheckpoint(1_000),
+  });
   expect(resumed.verdict).toBe("violated");
   expect(resumed.checkpoint!.restarted).toContain("violates a property that was added");
-  expect(summarize(resumed)).toEqual(summarize(await check(createGrid(added))));
+  expect(summarize(resumed)).toEqual(summarize(await checkQuickly(createGrid(added))));
 });
 
 test("a checkpoint survives a wrong property that is removed again", async () => {
   const checkpoint = await saveCheckpoint(1_000);
-  await check(createGrid({ invariants: { wrong: (s: Point) => s.x < 5 } }), {
+  await checkQuickly(createGrid({ invariants: { wrong: (s: Point) => s.x < 5 } }), {
     checkpoint,
   });
-  const resumed = await check(createGrid(), { checkpoint });
+  const resumed = await checkQuickly(createGrid(), { checkpoint });
   expect(resumed.checkpoint).toEqual({ from: expect.any(Number) });
 });
 
@@ -105,11 +108,11 @@ test("a checkpoint survives a wrong property that fails beyond its states", asyn
   const checkpoint = await saveCheckpoint(1_000);
   const below = (limit: number) =>
     createGrid({ invariants: { below: (s: Point) => s.x + s.y < limit } });
-  expect(await check(below(46), { checkpoint })).toMatchObject({
+  expect(await checkQuickly(below(46), { checkpoint })).toMatchObject({
     verdict: "violated",
     checkpoint: { from: expect.any(Number) },
   });
-  expect(await check(below(119), { checkpoint })).toMatchObject({
+  expect(await checkQuickly(below(119), { checkpoint })).toMatchObject({
     verdict: "verified",
     checkpoint: { from: expect.any(Number) },
   });
@@ -117,27 +120,29 @@ test("a checkpoint survives a wrong property that fails beyond its states", asyn
 
 test("a complete checkpoint survives a property that fails in its last state, and is corrected", async () => {
   const checkpoint = temporaryFolder();
-  await check(createGrid(), { checkpoint });
+  await checkQuickly(createGrid(), { checkpoint });
   const below = (limit: number) =>
     createGrid({ invariants: { below: (s: Point) => s.x + s.y < limit } });
-  expect((await check(below(118), { checkpoint })).verdict).toBe("violated");
-  expect(await check(below(119), { checkpoint })).toMatchObject({
+  expect((await checkQuickly(below(118), { checkpoint })).verdict).toBe("violated");
+  expect(await checkQuickly(below(119), { checkpoint })).toMatchObject({
     verdict: "verified",
     checkpoint: { from: 3_600 },
   });
 });
 
 test("the check of added properties continues after an interruption", async () => {
-  const checkpoint = await saveCheckpoint(300_000, 600);
-  const grid = createGrid({ invariants: { safe: (s: Point) => s.x !== 500 || s.y !== 9 } }, 600);
-  const stopped = await check(grid, { checkpoint, signal: AbortSignal.abort() });
+  const checkpoint = await saveCheckpoint(12_000, 120);
+  const grid = createGrid({ invariants: { safe: (s: Point) => s.x !== 110 || s.y !== 9 } }, 120);
+  const stopped = await checkQuickly(grid, { checkpoint, signal: AbortSignal.abort() });
   expect(stopped.checkpoint!.unauditedStates).toBeGreaterThan(0);
-  expect(summarize(await check(grid, { checkpoint }))).toEqual(summarize(await check(grid)));
+  expect(summarize(await checkQuickly(grid, { checkpoint }))).toEqual(
+    summarize(await checkQuickly(grid)),
+  );
 });
 
 test("a checkpoint is rejected after a property was removed", async () => {
   const checkpoint = temporaryFolder();
-  await check(createGrid({ invariants: { safe: () => true } }), { checkpoint });
-  const { message } = await check(createGrid(), { checkpoint });
+  await checkQuickly(createGrid({ invariants: { safe: () => true } }), { checkpoint });
+  const { message } = await checkQuickly(createGrid(), { checkpoint });
   expect(message).toContain("the list of properties and bounds differs");
 });

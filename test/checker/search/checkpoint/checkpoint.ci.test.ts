@@ -8,6 +8,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Model } from "../../../../checker/model/definition/model.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
 import { four } from "../../../../specs/commit/two-phase-commit.instances.ts";
 import {
@@ -19,7 +20,6 @@ import {
   range,
   spec,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { runToEnd, summarizeSearch, UNLIMITED } from "../../engines/compiled/summary.ts";
 import { InProcessPool } from "../../engines/compiled/threads/in-process-pool.ts";
@@ -34,8 +34,7 @@ beforeEach(() => {
  * Runs a search in stages, each of which resumes from the checkpoint of the one before. Returns the
  * final summary, and how many stages found new states and were then interrupted.
  */
-const searchInStages = (subject: Instance<AnySpec>, threads: number) => {
-  const model = buildModel(subject);
+const searchInStages = (model: Model, threads: number) => {
   const createSearch = () =>
     createCompiledSearch(
       model,
@@ -71,22 +70,21 @@ const searchInStages = (subject: Instance<AnySpec>, threads: number) => {
 };
 
 describe("a search that resumes from checkpoints gives the same result as an uninterrupted one", () => {
-  const cases = {
-    "two-phase-commit/4": four,
-    "a counterexample": grids.violated,
-    "symmetric states": withSymmetry(four),
-  };
-  for (const [name, subject] of Object.entries(cases)) {
-    // Two threads take the same code path, and are slower to set up.
-    test.for(isLarge ? [1, 2] : [1])(`${name}, with %i threads`, (threads) => {
-      const model = buildModel(subject);
-      const search = createCompiledSearch(model);
-      const complete = summarizeSearch(model, search, runToEnd(search));
-      const { interruptions, summary } = searchInStages(subject, threads);
-      expect(summary).toEqual(complete);
-      expect(interruptions).toBeGreaterThan(1);
-    });
-  }
+  test.for([
+    ["two-phase-commit/4", 1, four],
+    ["a counterexample", 1, grids.violated],
+    ["a counterexample", 2, grids.violated],
+    ["symmetric states", 1, withSymmetry(four)],
+    ["symmetric states", 2, withSymmetry(four)],
+  ] as const)("%s, with %i threads", ([, threads, subject]) => {
+    // Every stage would repeat the audits.
+    const model: Model = { ...buildModel(subject), skipsAudits: true };
+    const search = createCompiledSearch(model);
+    const complete = summarizeSearch(model, search, runToEnd(search));
+    const { interruptions, summary } = searchInStages(model, threads);
+    expect(summary).toEqual(complete);
+    expect(interruptions).toBeGreaterThan(1);
+  });
 });
 
 function withSymmetry(subject: Instance<AnySpec>): Instance<AnySpec> {
@@ -94,7 +92,7 @@ function withSymmetry(subject: Instance<AnySpec>): Instance<AnySpec> {
 }
 
 /** The step size is captured by a helper, so it does not appear in the text of the effect. */
-const createCounters = (by: { step: number }, max = 30) => {
+const createCounters = (by: { step: number }, max = 12) => {
   const Counter = ids("counter", 2);
   const next = (n: number) => (n + by.step) % (max + 1);
   return instance(
@@ -117,26 +115,26 @@ const createCounters = (by: { step: number }, max = 30) => {
 };
 
 describe("a checkpoint", () => {
-  // Each of the two counters reaches all 31 values.
+  // Each of the two counters reaches all 13 values.
   const counters = createCounters({ step: 3 });
   const fileIn = (name: string) => join(folder, readdirSync(folder)[0], name);
 
   test("resumes a stopped search, and repeats the result of a finished one", async () => {
-    const stopped = await check(counters, { checkpoint: folder, states: 500 });
+    const stopped = await check(counters, { checkpoint: folder, states: 80 });
     expect(stopped).toMatchObject({ verdict: "incomplete", checkpoint: {} });
     const complete = await check(counters, { checkpoint: folder });
     expect(complete).toMatchObject({
       verdict: "verified",
-      states: 31 ** 2,
-      generated: 2 * 31 ** 2 + 1,
+      states: 13 ** 2,
+      generated: 2 * 13 ** 2 + 1,
     });
     expect(complete.checkpoint?.from).toBeGreaterThan(0);
     const repeated = await check(counters, { checkpoint: folder });
     expect(repeated).toMatchObject({
       verdict: "verified",
-      states: 31 ** 2,
+      states: 13 ** 2,
       depth: complete.depth,
-      checkpoint: { from: 31 ** 2 },
+      checkpoint: { from: 13 ** 2 },
     });
   });
 
@@ -164,7 +162,7 @@ describe("a checkpoint", () => {
   test("is rejected if it belongs to another search, with the difference named", async () => {
     await check(counters, { checkpoint: folder });
     const messageOf = async (...args: Parameters<typeof check>) => (await check(...args)).message;
-    expect(await messageOf(createCounters({ step: 3 }, 32), { checkpoint: folder })).toMatch(
+    expect(await messageOf(createCounters({ step: 3 }, 16), { checkpoint: folder })).toMatch(
       /^the checkpoint in .* belongs to a different search: the layout of a state differs\./,
     );
     expect(await messageOf(createCounters({ step: 2 }), { checkpoint: folder })).toMatch(

@@ -220,7 +220,7 @@ test.for([{}, { compress: true }, { symmetry: true }])(
   "a checkpoint resumes twice after the actions were reordered, with %j",
   async (options) => {
     // The large size also reaches WebAssembly.
-    const resourceManagers = isLarge ? 6 : 3;
+    const resourceManagers = isLarge ? 5 : 3;
     const target = instance(twoPhaseCommit, { resourceManagers });
     const fresh = await checkQuickly(target, options);
     const [third, half] = [Math.floor(fresh.states / 3), fresh.states >> 1];
@@ -273,7 +273,7 @@ test("an audit keeps its place and its counts when it is rolled back, saved and 
 });
 
 test("a random edit to a random graph gives the result of a fresh search", async () => {
-  for (const seed of listSeeds(isLarge ? seedCount(40) : 2)) {
+  for (const seed of listSeeds(isLarge ? seedCount(8) : 2)) {
     const random = seededRandom(seed);
     const pick = () => random(LAST + 1);
     const jumps = Array.from({ length: LAST }, (_, x) => Math.min(LAST, x + random(4)));

@@ -7,8 +7,7 @@
 
 import { cpSync, existsSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { beforeAll, expect, test } from "vitest";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import {
   ids,
@@ -20,7 +19,7 @@ import {
   spec,
   when,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const base = temporaryFolder("suite");
@@ -143,37 +142,41 @@ const EDITS: { part: string; edit: Partial<typeof ORIGINAL>; verdict: string }[]
   { part: "the type of the state", edit: { top: 550 }, verdict: "error" },
 ];
 
-describe.for(isLarge ? [{}, { symmetry: true }, { compress: true }] : [{}])(
-  "with %o",
-  (options) => {
-    const original = newFolder();
-    beforeAll(async () => {
-      expect((await check(gauge(), { ...options, checkpoint: original })).verdict).toBe("verified");
-    });
+const original = newFolder();
+beforeAll(async () => {
+  expect((await checkQuickly(gauge(), { checkpoint: original })).verdict).toBe("verified");
+});
 
-    test.for(EDITS)(
-      "an edit that reaches $part gets the verdict of the edited spec",
-      async ({ part, edit, verdict }) => {
-        const checkpoint = newFolder();
-        cpSync(original, checkpoint, { recursive: true });
-        expect(await check(gauge(edit), { ...options, checkpoint })).toMatchObject({
-          verdict,
-          checkpoint: { restarted: `${part}, or something that it uses, has changed` },
-        });
-      },
-    );
+test.for(EDITS)(
+  "an edit that reaches $part gets the verdict of the edited spec",
+  async ({ part, edit, verdict }) => {
+    const checkpoint = newFolder();
+    cpSync(original, checkpoint, { recursive: true });
+    expect(await checkQuickly(gauge(edit), { checkpoint })).toMatchObject({
+      verdict,
+      checkpoint: { restarted: `${part}, or something that it uses, has changed` },
+    });
   },
 );
 
+test("an edit is also noticed if the states are compressed", async () => {
+  const options = { checkpoint: newFolder(), compress: true };
+  await checkQuickly(gauge(), options);
+  expect(await checkQuickly(gauge({ limit: 500 }), options)).toMatchObject({
+    verdict: "violated",
+    checkpoint: { restarted: expect.stringContaining("the invariant limited") },
+  });
+});
+
 test("an unfinished checkpoint survives a restart that ends early, and resumes when the edit is undone", async () => {
   const checkpoint = newFolder();
-  await check(gauge(), { checkpoint, states: 550, symmetry: true });
+  await checkQuickly(gauge(), { checkpoint, states: 550, symmetry: true });
 
   // The edited spec fails at x = 401, before it gets as far as the 550 saved states.
-  const edited = await check(gauge({ limit: 400 }), { checkpoint, symmetry: true });
+  const edited = await checkQuickly(gauge({ limit: 400 }), { checkpoint, symmetry: true });
   expect(edited).toMatchObject({ verdict: "violated", checkpoint: { staleStates: 550 } });
   expect(resultText(edited)).toContain("not used, so the search restarted: the invariant limited");
-  expect(await check(gauge(), { checkpoint, symmetry: true })).toMatchObject({
+  expect(await checkQuickly(gauge(), { checkpoint, symmetry: true })).toMatchObject({
     verdict: "verified",
     checkpoint: { from: 550 },
   });
@@ -181,11 +184,11 @@ test("an unfinished checkpoint survives a restart that ends early, and resumes w
 
 test("a restart that gets further replaces the checkpoint", async () => {
   const checkpoint = newFolder();
-  await check(gauge(), { checkpoint, states: 300 });
+  await checkQuickly(gauge(), { checkpoint, states: 300 });
 
   // The edited spec restarts, and passes the 300 saved states. The third run resumes from it.
-  await check(gauge({ limit: 700 }), { checkpoint, states: 400 });
-  const result = await check(gauge({ limit: 700 }), { checkpoint });
+  await checkQuickly(gauge({ limit: 700 }), { checkpoint, states: 400 });
+  const result = await checkQuickly(gauge({ limit: 700 }), { checkpoint });
   expect(result).toMatchObject({ verdict: "verified", states: LAST + 1 });
   expect(result.checkpoint).toEqual({ from: 400 });
 });
@@ -195,10 +198,10 @@ test("a spec that reads outside state never resumes, and the first result says s
 
   // `existsSync` reads the file system, which could change between runs.
   const reading = () => gauge({ isSafe: (x) => x !== 500 || existsSync(base) });
-  expect(resultText(await check(reading(), { checkpoint }))).toContain(
+  expect(resultText(await checkQuickly(reading(), { checkpoint }))).toContain(
     "cannot be resumed, because the invariant safe uses",
   );
-  const again = await check(reading(), { checkpoint });
+  const again = await checkQuickly(reading(), { checkpoint });
   expect(again.checkpoint?.from).toBeUndefined();
   expect(again.checkpoint?.restarted).toMatch(/^edits cannot be ruled out/);
 });

@@ -52,6 +52,13 @@ test.for([
   expect(result.states).toBe(states);
 });
 
+// Each holds 51 of the 108 states. If the language has been edited since, they are audited first.
+test.for(["format-1", "format-2", "format-3"])("a checkpoint in %s resumes", async (format) => {
+  const { verdict, states, checkpoint } = await createProject(format).check("./relay.mjs");
+  expect({ verdict, states }).toEqual({ verdict: "verified", states: 108 });
+  expect(checkpoint).toEqual({ from: 51 });
+});
+
 test("a released checkpoint of an instance that refines the replicated log resumes", async () => {
   const result = await createProject("11b5da1a").check("zab-on-disk/refined");
   expect(result.checkpoint).toEqual({ from: expect.any(Number) });

@@ -5,6 +5,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { boolean, instance, range, spec } from "../../../../specs/language/index.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const createCounter = (isSafe: (n: number) => boolean) =>
@@ -49,10 +50,10 @@ test.for(
   }),
 )("a search restarts after an edit to %s", async ([, createPredicate]) => {
   const checkpoint = temporaryFolder();
-  expect((await check(createCounter(createPredicate(500)), { checkpoint })).verdict).toBe(
+  expect((await checkQuickly(createCounter(createPredicate(500)), { checkpoint })).verdict).toBe(
     "verified",
   );
-  expect(await check(createCounter(createPredicate(390)), { checkpoint })).toMatchObject({
+  expect(await checkQuickly(createCounter(createPredicate(390)), { checkpoint })).toMatchObject({
     verdict: "violated",
     checkpoint: { restarted: expect.stringContaining("has changed") },
   });

@@ -14,7 +14,6 @@ import {
   range,
   spec,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
@@ -34,10 +33,14 @@ const writeOldCheckpoint = async (
 
 const Node = ids("node", 1);
 type State = { readonly x: number; readonly y: number; readonly owner: unknown };
-const isRare = (s: State) => s.x === 41 && s.y === 37;
+const isRare = (s: State) => s.x === 13 && s.y === 11;
+
+/** A grid of this size is searched with WebAssembly. */
+const WIDE = 80;
+const isLate = (s: State) => s.x === 41 && s.y === 37;
 
 const createGrid = ({
-  size = 80,
+  size = 24,
   isSafe = (_: State): boolean => true,
   canTake = (_: State): boolean => false,
 }) =>
@@ -65,10 +68,10 @@ const createGrid = ({
 test.for([{}, { compress: true }, { symmetry: true }])(
   "an unchanged spec resumes to the counts of a fresh search with %j",
   async (options) => {
-    const target = instance(twoPhaseCommit, { resourceManagers: isLarge ? 6 : 5 });
+    const target = instance(twoPhaseCommit, { resourceManagers: 5 });
     const { states, generated, depth, actions } = await checkQuickly(target, options);
     const checkpoint = await writeOldCheckpoint(target, { ...options, states: states >> 1 });
-    const result = await check(target, { ...options, checkpoint });
+    const result = await checkQuickly(target, { ...options, checkpoint });
     expect(result).toMatchObject({ verdict: "verified", states, generated, depth, actions });
     expect(result.checkpoint).toEqual({ from: expect.any(Number) });
   },
@@ -88,7 +91,7 @@ test("every result that builds on a checkpoint without a digest says what could 
 
 test("the audit of a large checkpoint obeys limits, reports progress and keeps its place", async () => {
   // The audit must outlast the first report of progress, which comes after a tenth of a second.
-  const size = isLarge ? 1_500 : 500;
+  const size = 500;
   const grid = createGrid({ size });
   const checkpoint = await writeOldCheckpoint(grid);
   const first = await check(grid, { checkpoint, seconds: 0.001 });
@@ -107,8 +110,8 @@ test("the audit of a large checkpoint obeys limits, reports progress and keeps i
 });
 
 test("the audit finds a truth test in one stored state, also after an interruption", async () => {
-  const checkpoint = await writeOldCheckpoint(createGrid({ canTake: isRare }));
-  const grid = createGrid({ canTake: isRare, isSafe: (s) => !isRare(s) || !s.owner });
+  const checkpoint = await writeOldCheckpoint(createGrid({ size: WIDE, canTake: isLate }));
+  const grid = createGrid({ size: WIDE, canTake: isLate, isSafe: (s) => !isLate(s) || !s.owner });
   await check(grid, { checkpoint, signal: AbortSignal.abort() });
   expect((await check(grid, { checkpoint })).message).toContain("is used as a truth value");
 });
@@ -116,7 +119,7 @@ test("the audit finds a truth test in one stored state, also after an interrupti
 const isUnowned = (s: State) => s.owner === null;
 
 test.for([
-  ["has a new successor", {}, { canTake: isRare, isSafe: isUnowned }],
+  ["has a new successor", { size: WIDE }, { size: WIDE, canTake: isLate, isSafe: isUnowned }],
   ["is no longer reachable", { canTake: isRare }, {}],
   ["now violates an invariant", {}, { isSafe: (s: State) => !isRare(s) }],
   [
@@ -155,7 +158,7 @@ test("a stored violation that still occurs is reported without a restart", async
 });
 
 test("a violation beyond the checkpoint does not wait for the audit", async () => {
-  const grid = createGrid({ isSafe: (s) => !isRare(s) });
+  const grid = createGrid({ size: WIDE, isSafe: (s) => !isLate(s) });
   const checkpoint = await writeOldCheckpoint(grid, { states: 2_000 });
   const result = await check(grid, { checkpoint });
   expect(result.verdict).toBe("violated");

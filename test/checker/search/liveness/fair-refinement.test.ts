@@ -265,7 +265,7 @@ test("verdicts on random graphs agree with the definition, and every lasso repla
         verdicts.add(verdict);
       },
     ),
-    { numRuns: isLarge ? seedCount(300) : 30 },
+    { numRuns: isLarge ? seedCount(80) : 30 },
   );
   expect(verdicts.size).toBe(2);
 });

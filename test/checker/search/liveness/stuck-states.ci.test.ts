@@ -12,7 +12,7 @@ import {
   range,
   spec,
 } from "../../../../specs/language/index.ts";
-import { isLarge, listSeeds, seedCount } from "../../../large.ts";
+import { listSeeds, seedCount } from "../../../large.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 
 const NODES = 2;
@@ -127,7 +127,7 @@ const MODES: readonly EngineOptions[] = [
 
 test("both checks agree with a plain fixpoint, under every kind of bound", async () => {
   const seen = new Set<string>();
-  for (const [i, seed] of listSeeds(seedCount(isLarge ? 180 : 30)).entries()) {
+  for (const [i, seed] of listSeeds(seedCount(30)).entries()) {
     const design = generateDesign(seed, BOUNDS[i % BOUNDS.length]);
     const options = MODES[i % MODES.length];
     const { verdict, depth } = solve(design);
