@@ -30,6 +30,8 @@ const MAX_CHUNKS = 2_048;
 export const POLL_SLICE_MS = 10;
 /** A shared index has room for this many states, so that an uneven hash cannot fill a region. */
 const MIN_SHARED_STATES = 2 ** 15;
+/** An index of that size has two slots for each state, and a slot takes at most two words. */
+const MAX_SHARED_INDEX_BYTES = MIN_SHARED_STATES * 2 * 8;
 
 /** The state of a search after one of its slices. */
 export interface SliceReport {
@@ -188,7 +190,11 @@ export class ParallelSearch implements Workers {
       if (one.fingerprint !== fingerprint) throw createModelMismatchError(model);
     }
     const dimensions = this.#computeDimensions();
-    if (controlBlockBytes(dimensions) > bytesLeft) return this.#abandon({ why: "memory" });
+    const indexBytes = kernel.window!.needsLargerIndex(MIN_SHARED_STATES)
+      ? MAX_SHARED_INDEX_BYTES
+      : 0;
+    if (controlBlockBytes(dimensions) + indexBytes > bytesLeft)
+      return this.#abandon({ why: "memory" });
     this.#dimensions = dimensions;
     enlargeIndex(kernel);
     const { head } = kernel;
