@@ -4,28 +4,14 @@
 
 import { describe, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { expectSameGraph } from "./graph.ts";
-import { nested } from "./specimens/maps.ts";
-import { networks } from "./specimens/networks.ts";
-import { parameters } from "./specimens/parameters.ts";
-import { sets } from "./specimens/sets.ts";
-import { values } from "./specimens/values.ts";
-import { wideNetworks } from "./specimens/wide-networks.ts";
+import { features } from "./specimens/features.ts";
+import { withoutAudits } from "./summary.ts";
 
 const MAX_STATES = 100;
 
 describe("both engines build the same graph for each language feature", () => {
-  const specimens: readonly Instance<AnySpec>[] = [
-    ...values,
-    ...sets,
-    ...nested,
-    ...networks,
-    ...wideNetworks,
-    ...parameters,
-  ];
-  test.for(specimens.map((instance) => [instance.target, instance] as const))(
-    "%s",
-    ([, instance]) => expectSameGraph(buildModel(instance, []), MAX_STATES),
+  test.for(features.map((instance) => [instance.target, instance] as const))("%s", ([, instance]) =>
+    expectSameGraph(withoutAudits(buildModel(instance, [])), MAX_STATES),
   );
 });

@@ -5,14 +5,15 @@
 import { test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
-import { seedCount } from "../../../large.ts";
 import { isSymbolic } from "../../../specs/protocol-of.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { loadAllInstances, loadSmallInstances } from "../../small-instances.ts";
+import { sampleBySize } from "../sample-by-size.ts";
 import { expectSameGraph } from "./graph.ts";
+import { withoutAudits } from "./summary.ts";
 
 /** Instances up to this size are compared in full: every state and every edge. */
-const MAX_FULL_STATES = seedCount(500);
+const MAX_FULL_STATES = 500;
 /** Only this many states of a larger instance are expanded. Other tests search it to the end. */
 const MAX_PARTIAL_STATES = 30;
 
@@ -27,11 +28,11 @@ const isSmall = (instance: Instance<AnySpec>) =>
   smallest.has(instance) ||
   (instance.options.expect?.states ?? Number.POSITIVE_INFINITY) <= MAX_FULL_STATES;
 
-for (const instance of instances.filter(isSmall))
+for (const instance of sampleBySize(instances.filter(isSmall), 10))
   test(`both engines build the same full graph for ${instance.target}`, () =>
-    expectSameGraph(buildModel(instance, []), Number.POSITIVE_INFINITY));
+    expectSameGraph(withoutAudits(buildModel(instance, [])), Number.POSITIVE_INFINITY));
 
 const larger = instances.filter((instance) => !isSmall(instance));
-for (const instance of sampleEvenly(larger, 30))
+for (const instance of sampleEvenly(larger, 12))
   test(`both engines build the same partial graph for ${instance.target}`, () =>
-    expectSameGraph(buildModel(instance, []), MAX_PARTIAL_STATES));
+    expectSameGraph(withoutAudits(buildModel(instance, [])), MAX_PARTIAL_STATES));

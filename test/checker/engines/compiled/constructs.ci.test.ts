@@ -8,7 +8,6 @@
 
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { isLarge } from "../../../large.ts";
 import { COMPILED_ONLY } from "./constructs/compiled-only.ts";
 import { INVALID_ASSIGNMENTS, INVALID_GUARDS } from "./constructs/in-place.ts";
 import { INVALID_READS } from "./constructs/invalid-reads.ts";
@@ -21,19 +20,22 @@ import { DETERMINISTIC, NONDETERMINISTIC } from "./constructs/nondeterministic.t
 import { SUPPORTED } from "./constructs/supported.ts";
 import { compiledGraph, referenceGraph, STEP_MODES, toComparable } from "./graph.ts";
 import { type Construct, serversWith } from "./specimens/servers.ts";
-import { runCompiled, runReference } from "./summary.ts";
+import { runCompiled, runReference, withoutAudits } from "./summary.ts";
 
-const MAX_STATES = isLarge ? 60 : 25;
+const MAX_STATES = 25;
 const limits = { states: MAX_STATES, bytes: Number.POSITIVE_INFINITY };
 const modelWith = (construct: Construct) => buildModel(serversWith(construct));
 
 describe("both engines give the same graph and result for", () => {
   test.for(Object.entries(SUPPORTED))("%s", ([, construct]) => {
     const model = modelWith(construct);
-    const reference = referenceGraph(model, MAX_STATES);
+    const reference = referenceGraph(withoutAudits(model), MAX_STATES);
     expect(reference.failure).toBeUndefined();
     for (const mode of STEP_MODES) {
-      expect({ mode, ...toComparable(compiledGraph(model, mode, MAX_STATES), mode) }).toEqual({
+      expect({
+        mode,
+        ...toComparable(compiledGraph(withoutAudits(model), mode, MAX_STATES), mode),
+      }).toEqual({
         mode,
         ...toComparable(reference, mode),
       });

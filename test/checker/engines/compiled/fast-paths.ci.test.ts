@@ -22,8 +22,16 @@ import { multiPaxos } from "../../../bench/multi-paxos.ts";
 import { payouts } from "../../../bench/realistic/payouts.ts";
 import { viewstamped } from "../../../bench/realistic/viewstamped.ts";
 import { isLarge } from "../../../large.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { LIMITED_MEMOS } from "./memo/limited-memos.ts";
-import { BATCHED, runReference, runToEnd, summarizeSearch, UNLIMITED } from "./summary.ts";
+import {
+  BATCHED,
+  runReference,
+  runToEnd,
+  summarizeSearch,
+  UNLIMITED,
+  withoutAudits,
+} from "./summary.ts";
 import { EAGER_POOL, InProcessPool } from "./threads/in-process-pool.ts";
 
 /**
@@ -97,7 +105,7 @@ const ALL_TUNINGS = Object.keys(TUNINGS) as (keyof typeof TUNINGS)[];
 interface SearchCase {
   readonly model: Model;
   readonly states?: number;
-  /** The tunings that matter most for it. The long suite uses them all. */
+  /** The tunings that matter most for it. The long suite uses the others in turn. */
   readonly tunings: typeof ALL_TUNINGS;
 }
 
@@ -136,14 +144,17 @@ const selectComparable = (model: Model, summary: object) => {
 
 describe.for(Object.entries(SEARCHES))("a search of %s", ([, { model, states, tunings }]) => {
   const limits = { ...UNLIMITED, states: states ?? UNLIMITED.states };
+  const unaudited = withoutAudits(model);
   let expected: object | undefined;
   const expectSameResult = (search: Search) => {
-    expected ??= selectComparable(model, runReference(model, limits));
+    expected ??= selectComparable(model, runReference(unaudited, limits));
     const summary = summarizeSearch(model, search, runToEnd(search, limits, 0));
     expect(selectComparable(model, summary)).toEqual(expected);
   };
 
-  describe.for(isLarge ? ALL_TUNINGS : tunings)("with %s", (tuningName) => {
+  const others = ALL_TUNINGS.filter((name) => !tunings.includes(name));
+
+  describe.for(isLarge ? sampleEvenly(others, 1) : tunings)("with %s", (tuningName) => {
     const tuning = TUNINGS[tuningName];
 
     test("matches the reference engine, and uses WebAssembly", () => {
@@ -153,14 +164,14 @@ describe.for(Object.entries(SEARCHES))("a search of %s", ([, { model, states, tu
     });
 
     test("matches it with two workers", () => {
-      const pool = new InProcessPool(model, 2, EAGER_POOL, tuning);
-      expectSameResult(createCompiledSearch(model, tuning, pool));
+      const pool = new InProcessPool(unaudited, 2, EAGER_POOL, tuning);
+      expectSameResult(createCompiledSearch(unaudited, tuning, pool));
     });
 
     test("matches it from a checkpoint", () => {
-      const interrupted = createCompiledSearch(model, tuning);
+      const interrupted = createCompiledSearch(unaudited, tuning);
       expect(runToEnd(interrupted, { ...UNLIMITED, states: 20 }, 0)).toBe("states");
-      const resumed = createCompiledSearch(model, tuning);
+      const resumed = createCompiledSearch(unaudited, tuning);
       resumed.restoreCheckpoint!(interrupted.checkpoint!()!);
       expectSameResult(resumed);
     });
@@ -193,7 +204,9 @@ test("assigning a set does not depend on its old members", () => {
 
 test("a crash depends on the owners of locks, and not on the locked rows", () => {
   // Reading whole locks takes 482 paths.
-  expect(runSearch(PAYOUTS, BATCHED.batched).getCost("workerCrashes").learnt).toBeLessThan(120);
+  expect(
+    runSearch(withoutAudits(PAYOUTS), BATCHED.batched).getCost("workerCrashes").learnt,
+  ).toBeLessThan(120);
 });
 
 describe("memos count towards the memory limit", () => {

@@ -26,7 +26,7 @@ const createInstance = (guardCalls: { times: number }) =>
               return s.x === 0;
             },
             byOther: (_, { n }) => n !== first,
-            few: (_, { to }) => to % 500 === 0,
+            few: (_, { to }) => to % 1_000 === 0,
             once: (_, { again }) => again === 0,
           },
           effect: (s, { n, to }) => {
@@ -56,7 +56,7 @@ test("the compiled engine matches the reference engine with fewer guard evaluati
 
   const { states, generated, depth, actions, strength, stateHash } = reference;
   expect(compiled).toMatchObject({ states, generated, depth, actions, strength, stateHash });
-  // The initial state, and 2 nodes × 10 values of `to`, each before and after `end`.
-  expect(states).toBe(41);
+  // The initial state, and 2 nodes × 5 values of `to`, each before and after `end`.
+  expect(states).toBe(21);
   expect(compiledCalls.times).toBeLessThan(referenceCalls.times);
 });

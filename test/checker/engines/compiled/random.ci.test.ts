@@ -13,9 +13,9 @@ import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge, seedCount } from "../../../large.ts";
 import { compiledGraph, referenceGraph, STEP_MODES, toComparable } from "./graph.ts";
 import { instanceOf, plans } from "./random/plan.ts";
-import { runCompiled, runReference, TUNINGS } from "./summary.ts";
+import { ALL_TUNINGS, runCompiled, runReference, TUNINGS } from "./summary.ts";
 
-const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(80) : 16));
+const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(20) : 16));
 const MAX_STATES = 40;
 
 test("both engines build the same graph for random specs", () => {
@@ -43,7 +43,7 @@ test("both engines give the same search result for random specs", () => {
   ): readonly string[] => {
     const model = buildModel(instance, properties);
     const reference = runReference(model, limits);
-    for (const [tuningName, tuning] of Object.entries(TUNINGS)) {
+    for (const [tuningName, tuning] of Object.entries(isLarge ? ALL_TUNINGS : TUNINGS)) {
       expect({ tuningName, ...runCompiled(model, tuning, limits) }).toEqual({
         tuningName,
         ...reference,

@@ -4,32 +4,17 @@
 // that each exercise one feature of the spec language.
 
 import { describe, test } from "vitest";
-import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { expectSameSearch } from "./compare-searches.ts";
-import { nested } from "./specimens/maps.ts";
-import { networks } from "./specimens/networks.ts";
-import { parameters } from "./specimens/parameters.ts";
+import { features } from "./specimens/features.ts";
 import { refinements } from "./specimens/refinements.ts";
-import { sets } from "./specimens/sets.ts";
-import { values } from "./specimens/values.ts";
 import { violations } from "./specimens/violations.ts";
-import { wideNetworks } from "./specimens/wide-networks.ts";
 import { UNLIMITED } from "./summary.ts";
 
 const LIMITS = { ...UNLIMITED, states: 60 };
 
 describe("both engines give the same search result for each language feature", () => {
-  const specimens: readonly Instance<AnySpec>[] = [
-    ...values,
-    ...sets,
-    ...nested,
-    ...networks,
-    ...wideNetworks,
-    ...parameters,
-  ];
-  test.for(specimens.map((instance) => [instance.target, instance] as const))(
-    "%s",
-    ([, instance]) => expectSameSearch(instance, undefined, LIMITS),
+  test.for(features.map((instance) => [instance.target, instance] as const))("%s", ([, instance]) =>
+    expectSameSearch(instance, undefined, LIMITS),
   );
 });
 

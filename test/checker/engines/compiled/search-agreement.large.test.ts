@@ -1,19 +1,30 @@
-// Compares two engines on a sample of the catalogue's mutants (instances with a deliberate bug).
-// The compiled engine is the fast default, and the reference engine is a simple interpreter.
-// `expectSameSearch(instance, properties, limits)` asserts that they give the same counts,
-// violations, traces and coverage. Undefined selects all properties.
+// Compares searches in WebAssembly with those of the reference engine, a simple interpreter.
+// `expectSameSearch(instance, properties, limits, tunings)` asserts that they give the same counts,
+// violations, traces and coverage. Undefined selects all properties. A mutant is an instance with a
+// deliberate bug.
 
-import { test } from "vitest";
+import { describe, test } from "vitest";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { loadAllInstances } from "../../small-instances.ts";
 import { expectSameSearch } from "./compare-searches.ts";
-import { UNLIMITED } from "./summary.ts";
-
-/** The tests of each protocol search its mutants to the end. */
-const LIMITS = { ...UNLIMITED, states: 30 };
+import { features } from "./specimens/features.ts";
+import { refinements } from "./specimens/refinements.ts";
+import { violations } from "./specimens/violations.ts";
+import { BATCHED, UNLIMITED } from "./summary.ts";
 
 const mutants = (await loadAllInstances()).filter(({ mutant }) => mutant !== undefined);
 
-for (const instance of sampleEvenly(mutants, 35))
-  test(`both engines give the same search result for ${instance.target}: ${instance.mutant}`, () =>
-    expectSameSearch(instance, undefined, LIMITS));
+describe("WebAssembly gives the reference engine's search result", () => {
+  test.for(sampleEvenly(features, 14))("for the language feature $target", (instance) =>
+    expectSameSearch(instance, undefined, { ...UNLIMITED, states: 60 }, BATCHED),
+  );
+
+  test.for([...violations, ...refinements])("for %s", ([, instance, properties]) =>
+    expectSameSearch(instance, properties, UNLIMITED, BATCHED),
+  );
+
+  // The tests of each protocol search its mutants to the end.
+  test.for(sampleEvenly(mutants, 14))("for $target: $mutant", (instance) =>
+    expectSameSearch(instance, undefined, { ...UNLIMITED, states: 30 }, BATCHED),
+  );
+});

@@ -2,8 +2,8 @@
 // successors, and the limits of memoization.
 //
 // States are packed into 32-bit words, and memos cache the results of the spec's functions.
-// `runCompiled` and `runReference` search with the default engine and with the simple reference
-// interpreter, and summarize the status, counts and traces. A tuning sets when the compiled engine
+// `expectSameSearch` searches with the default engine and with the simple reference
+// interpreter, and compares the status, counts and traces. A tuning sets when the compiled engine
 // starts each optimization, and how often it cross-checks its steps. It must not affect results.
 
 import { describe, expect, test } from "vitest";
@@ -20,7 +20,8 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { runCompiled, runReference, runToEnd, TUNINGS } from "./summary.ts";
+import { expectSameSearch } from "./compare-searches.ts";
+import { runToEnd, TUNINGS, UNLIMITED, withoutAudits } from "./summary.ts";
 
 /** A bit set whose first, middle and last bits are toggled. */
 const bits = (constants: { bits: number }) => {
@@ -119,24 +120,30 @@ describe("the engines agree at the boundary size", () => {
   const instances = [
     // Around the ends of the first two words, and the largest bit set.
     ...[1, 2, 31, 32, 33, 63, 64, 65, 512].map((n) => instance(bits, { bits: n })),
-    ...[255, 256, 257, 1_100].map((n) => instance(fan, { wide: n })),
+    ...[255, 256, 257].map((n) => instance(fan, { wide: n })),
     instance(chain, { long: 300 }),
     instance(emptyDomain, {}),
     instance(list, { most: 600 }),
   ];
   test.for(instances.map((subject) => [subject.target, subject] as const))("%s", ([, subject]) => {
-    const model = buildModel(subject);
-    const reference = runReference(model);
-    for (const [tuningName, tuning] of Object.entries(TUNINGS))
-      expect({ tuningName, ...runCompiled(model, tuning) }).toEqual({ tuningName, ...reference });
+    expectSameSearch(subject, undefined, UNLIMITED);
   });
 });
 
+// The reference engine would try each of the choices in each of the states, which takes seconds.
+test.for(["default", "never compared"])("1,100 successors are stored in order: %s", (tuning) => {
+  const search = createCompiledSearch(buildModel(instance(fan, { wide: 1_100 })), TUNINGS[tuning]);
+  expect([runToEnd(search), search.generated, search.depth]).toEqual(["exhausted", 1_102, 2]);
+  expect([...search.stored()].map(({ at, done }) => [at, done])).toEqual(
+    Array.from({ length: 1_101 }, (_, at) => [at, at % 2 === 1]),
+  );
+});
+
 test("a search stays correct when it outgrows its memos", () => {
-  const steps = 60_000;
+  const steps = 52_000;
   const states = steps + 1;
   const search = createCompiledSearch(
-    buildModel(instance(chain, { long: steps })),
+    withoutAudits(buildModel(instance(chain, { long: steps }))),
     TUNINGS["never compared"],
   );
   expect(runToEnd(search)).toBe("exhausted");

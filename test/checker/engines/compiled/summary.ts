@@ -7,7 +7,6 @@ import type { Model } from "../../../../checker/model/definition/model.ts";
 import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
 import { getStateKey, hashStateKeys } from "../../../../checker/model/state/state-key.ts";
 import type { Search } from "../../../../checker/search/search.ts";
-import { isLarge } from "../../../large.ts";
 
 export const UNLIMITED = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };
 
@@ -68,7 +67,7 @@ export const UNCOMPARED: Tuning = {
 };
 
 /** Uses WebAssembly from the first state on, with enough memory for the memos of a small spec. */
-export const EARLY_WASM = { wasmFrom: 0, ...(!isLarge && { wasmHeapBytes: 8 * 2 ** 20 }) };
+export const EARLY_WASM = { wasmFrom: 0, wasmHeapBytes: 8 * 2 ** 20 };
 
 /**
  * Tunings that expand batches in WebAssembly from the first state on: cross-checked at every state,
@@ -89,8 +88,13 @@ export const TUNINGS: Readonly<Record<string, Tuning | undefined>> = {
   default: undefined,
   "always compared": COMPARED,
   "never compared": UNCOMPARED,
-  ...(isLarge ? BATCHED : {}),
 };
+
+/** The long suite also uses WebAssembly where CI has only `TUNINGS`. */
+export const ALL_TUNINGS: typeof TUNINGS = { ...TUNINGS, ...BATCHED };
+
+/** Audits take about half of a small search's time, so a valid spec gets them in only one search. */
+export const withoutAudits = (model: Model): Model => ({ ...model, skipsAudits: true });
 
 export const runReference = (model: Model, limits = UNLIMITED) => {
   const search = createReferenceSearch(model);

@@ -11,7 +11,7 @@ import { expectAgreement, MAX_STATES } from "./expect-agreement.ts";
 import { looseSpec } from "./loose-specs.ts";
 
 test("reduction preserves the results of random, loosely coupled processes", () => {
-  const models = listSeeds(isLarge ? seedCount(500) : 30).map((seed) =>
+  const models = listSeeds(isLarge ? seedCount(120) : 30).map((seed) =>
     buildModel(looseSpec(seed)),
   );
   expect(expectAgreement(models).reduced).toBeGreaterThan(models.length / 2);

@@ -21,6 +21,7 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
+import { createCounters } from "../compiled/many-initial-states.ts";
 
 type State = Record<"a" | "b" | "c", number>;
 const N = range(0, 2);
@@ -188,9 +189,9 @@ describe("the independence proof", () => {
       invariants: { sum: (s: State) => s.a + s.b + s.c < 300 },
     });
     const [reduced, half, whole] = [
-      await check(large, { partialOrder: true, memory: 8 }),
-      await check(large, { memory: 4 }),
-      await check(large, { memory: 8 }),
+      await check(large, { partialOrder: true, memory: 3 }),
+      await check(large, { memory: 1.5 }),
+      await check(large, { memory: 3 }),
     ];
     expect([reduced.verdict, reduced.partialOrder?.skipped]).toEqual(["incomplete", 0]);
     expect(reduced.states).toBe(half.states);
@@ -221,11 +222,11 @@ test("the seconds of a result include those of the proof", async () => {
   // No run has a = 1 and b = 0, so only the proof waits here.
   const slow = ({ a, b }: State) => {
     if (a === b || hasWaited) return true;
-    for (const until = performance.now() + 500; performance.now() < until; );
+    for (const until = performance.now() + 250; performance.now() < until; );
     return (hasWaited = true);
   };
   const { seconds } = await checkReduced(counters({ actions: { both }, invariants: { slow } }));
-  expect(seconds).toBeGreaterThanOrEqual(0.5);
+  expect(seconds).toBeGreaterThanOrEqual(0.25);
 });
 
 test("a few cases that each read many bits also exhaust the proof's budget", () => {
@@ -238,6 +239,10 @@ test("a few cases that each read many bits also exhaust the proof's budget", () 
   expect(createReducedSearch(buildModel(counters(parts)), {}, 100).reduction().unused).toContain(
     "few has the most",
   );
+});
+
+test("a violation is found from lazily listed initial states", async () => {
+  expect((await checkReduced(createCounters({ forbidden: 20 }))).verdict).toBe("violated");
 });
 
 test("an invalid initial state gives the same error as without reduction", async () => {

@@ -7,29 +7,24 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { isLarge, listSeeds } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";
-import { nested } from "../compiled/specimens/maps.ts";
-import { networks } from "../compiled/specimens/networks.ts";
-import { parameters } from "../compiled/specimens/parameters.ts";
-import { sets } from "../compiled/specimens/sets.ts";
-import { values } from "../compiled/specimens/values.ts";
-import { wideNetworks } from "../compiled/specimens/wide-networks.ts";
+import { features } from "../compiled/specimens/features.ts";
 import { looseSpec } from "../reduction/loose-specs.ts";
 import { compareIfFinished, compareUpToLimit } from "./compare.ts";
 
-const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? 100 : 2));
+const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(4) : 2));
 const REFERENCE = { engine: "reference", states: isLarge ? 1_000 : 100 } as const;
 
 test("the engines agree on random specs that use every type", async () => {
-  let compared = 0;
+  // A spec that an engine does not finish is replaced, and too many of those fail the test.
   await fc.assert(
     fc.asyncProperty(plans, fc.boolean(), async (plan, keepGoing) => {
-      if (await compareIfFinished(instanceOf(plan), REFERENCE, { keepGoing })) compared++;
+      fc.pre((await compareIfFinished(instanceOf(plan), REFERENCE, { keepGoing })) !== undefined);
     }),
-    { numRuns, endOnFailure: true },
+    { numRuns, maxSkipsPerRun: 2, endOnFailure: true },
   );
-  expect(compared).toBeGreaterThanOrEqual(numRuns / 2);
 });
 
 test("the engines agree on random specs of loosely coupled processes", async () => {
@@ -41,17 +36,23 @@ test("the engines agree on random specs of loosely coupled processes", async () 
   expect(compared).toBeGreaterThan(numRuns);
 });
 
-describe("the engines agree on specs that use every construct of the language", () => {
-  const specimens = [...values, ...nested, ...sets, ...networks, ...wideNetworks, ...parameters];
-  const limit = { states: isLarge ? 20_000 : 250 };
+describe.skipIf(isLarge)("the engines agree on small searches of every construct", () => {
+  /** Each tuning takes about a second to learn the actions of these specs, so they get only one. */
+  const SLOW_TO_LEARN = ["slots", "full", "wide", "many", "sparse"];
   let compared = 0;
 
-  test.for(specimens)("$target", async (instance) => {
-    if (await compareIfFinished(instance, limit)) compared++;
-    else await compareUpToLimit(instance, limit);
+  test.for(features)("$target", async (instance) => {
+    const maxTunings = SLOW_TO_LEARN.includes(instance.spec.name) ? 1 : undefined;
+    if (await compareUpToLimit(instance, { states: 250 }, maxTunings)) compared++;
   });
 
   test("both engines finish more than half of the specs", () => {
-    expect(compared).toBeGreaterThan(specimens.length / 2);
+    expect(compared).toBeGreaterThan(features.length / 2);
+  });
+});
+
+describe.runIf(isLarge)("the engines agree on large searches of every construct", () => {
+  test.for(sampleEvenly(features, 3))("$target", async (instance) => {
+    await compareUpToLimit(instance, { states: 20_000 });
   });
 });

@@ -7,7 +7,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { boolean, instance, range, spec } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { compareEngines } from "./compare.ts";
 
 const LAST_TIME = 7;
@@ -64,7 +64,7 @@ test("the engines agree on deadlocks of random clocks whose ticks can go out of 
     const { verdict } = await compareEngines(bounded, { engine: "reference" });
     verdicts.add(verdict);
   });
-  await fc.assert(property, { numRuns: isLarge ? 100 : 10, endOnFailure: true });
+  await fc.assert(property, { numRuns: isLarge ? seedCount(40) : 10, endOnFailure: true });
 
   // The random specs must have included both outcomes.
   expect([...verdicts].sort()).toEqual(["deadlocked", "verified"]);

@@ -1,10 +1,9 @@
 // Compares a check by the symbolic engine with one by an explicit engine.
 import { expect } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { check, checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import type { CheckOptions, Result } from "../../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
-import { checkQuickly } from "../../../support/check-quickly.ts";
 import { listSafetyProperties } from "./safety-properties.ts";
 
 /** A small spec would otherwise be decided by the first breadth-first levels, under one order. */
@@ -71,6 +70,55 @@ export const hasGivenUp = ({ message = "" }: Result): boolean =>
 /** A limit on work gives the same result on every machine, as one on time would not. */
 const MAX_WORK = 2_000_000;
 
+/** A search that has not finished may leave a property open, but must not decide it differently. */
+const expectNoContradiction = (symbolic: Result, explicit: Result): void => {
+  for (const [name, { verdict }] of Object.entries(explicit.properties))
+    if (verdict !== "incomplete")
+      expect([verdict, "incomplete"], name).toContain(symbolic.properties[name].verdict);
+};
+
+const withTuning = (options: CheckOptions, tuning: EngineOptions): EngineOptions => ({
+  ...options,
+  engine: "symbolic",
+  [SYMBOLIC_TUNING_OPTION]: { ...tuning[SYMBOLIC_TUNING_OPTION], maxWork: MAX_WORK },
+});
+
+/** Behind an early violation or error, the state space may be of any size. */
+const chooseTunings = async (
+  instance: Instance<AnySpec>,
+  explicit: Result,
+  explicitOptions: CheckOptions,
+): Promise<EngineOptions[]> => {
+  const whole =
+    explicit.verdict === "verified"
+      ? explicit
+      : await checkWithoutAudits(instance, { ...explicitOptions, properties: [], symmetry: false });
+  return whole.verdict === "verified"
+    ? [{}, SATURATION_FIRST, SUMS_FIRST]
+    : [BREADTH_FIRST, BREADTH_FIRST_WITH_SUMS];
+};
+
+/** Compares a finished explicit search with symbolic ones. Returns false if one gives up. */
+const compareTunings = async (
+  instance: Instance<AnySpec>,
+  explicit: Result,
+  options: CheckOptions,
+  tunings: readonly EngineOptions[],
+): Promise<boolean> => {
+  for (const tuning of tunings) {
+    // Once a spec has passed its audits with this engine, another tuning need not repeat them.
+    const isAudited = tuning !== tunings[0] && explicit.message === undefined;
+    const run = isAudited ? checkWithoutAudits : check;
+    const symbolic = await run(instance, withTuning(options, tuning));
+    if (hasGivenUp(symbolic)) {
+      expectNoContradiction(symbolic, explicit);
+      return false;
+    }
+    expectSameResult(symbolic, explicit);
+  }
+  return true;
+};
+
 /** Returns the explicit result, or undefined if an engine does not finish. */
 export const compareIfFinished = async (
   instance: Instance<AnySpec>,
@@ -80,53 +128,33 @@ export const compareIfFinished = async (
   const options = { properties: listSafetyProperties(instance), all: true, ...common };
   const explicit = await check(instance, { ...options, ...explicitOptions, symmetry: false });
   if (explicit.stoppedBy !== undefined) return undefined;
-  // Behind an early violation or error, the state space may be of any size.
-  const whole =
-    explicit.verdict === "verified"
-      ? explicit
-      : await check(instance, { ...explicitOptions, properties: [], symmetry: false });
-  const tunings: EngineOptions[] =
-    whole.verdict === "verified"
-      ? [{}, SATURATION_FIRST, SUMS_FIRST]
-      : [BREADTH_FIRST, BREADTH_FIRST_WITH_SUMS];
-  for (const tuning of tunings) {
-    const symbolicOptions: EngineOptions = {
-      ...options,
-      engine: "symbolic",
-      [SYMBOLIC_TUNING_OPTION]: { ...tuning[SYMBOLIC_TUNING_OPTION], maxWork: MAX_WORK },
-    };
-    // Once a spec has passed its audits with this engine, another tuning need not repeat them.
-    const isAudited = tuning !== tunings[0] && explicit.message === undefined;
-    const symbolic = await (isAudited ? checkQuickly : check)(instance, symbolicOptions);
-    if (hasGivenUp(symbolic)) return undefined;
-    expectSameResult(symbolic, explicit);
-  }
-  return explicit;
+  const tunings = await chooseTunings(instance, explicit, explicitOptions);
+  return (await compareTunings(instance, explicit, options, tunings)) ? explicit : undefined;
 };
 
 /**
- * For a spec that an engine does not finish: the symbolic search must finish or stop at a limit
- * without an error, and whatever both engines have decided by then must agree.
+ * Compares the engines as far as they get, and returns whether both finished. If the explicit one
+ * reaches the limit, the symbolic one must finish or stop at a limit without an error, and whatever
+ * both have decided by then must agree.
  */
 export const compareUpToLimit = async (
   instance: Instance<AnySpec>,
   limit: CheckOptions,
-): Promise<void> => {
-  const options = { properties: listSafetyProperties(instance), all: true, ...limit };
-  const explicit = await check(instance, { ...options, symmetry: false });
-  const symbolicOptions: EngineOptions = {
-    ...options,
-    engine: "symbolic",
-    [SYMBOLIC_TUNING_OPTION]: { maxWork: MAX_WORK },
-  };
-  const symbolic = await check(instance, symbolicOptions);
+  maxTunings = Number.POSITIVE_INFINITY,
+): Promise<boolean> => {
+  const options = { properties: listSafetyProperties(instance), all: true };
+  const explicit = await checkWithoutAudits(instance, { ...options, ...limit, symmetry: false });
+  if (explicit.stoppedBy === undefined) {
+    const tunings = await chooseTunings(instance, explicit, limit);
+    return compareTunings(instance, explicit, options, tunings.slice(0, maxTunings));
+  }
+  const symbolic = await check(instance, withTuning({ ...options, ...limit }, {}));
   // The limit is tested between slices of time, so a fast search may finish beyond it.
   const hasFinished = !["error", "incomplete"].includes(symbolic.verdict);
   if (!hasGivenUp(symbolic) && !hasFinished)
     expect(symbolic.stoppedBy, symbolic.message).toBe("states");
-  for (const [name, { verdict }] of Object.entries(explicit.properties))
-    if (verdict !== "incomplete")
-      expect([verdict, "incomplete"], name).toContain(symbolic.properties[name].verdict);
+  expectNoContradiction(symbolic, explicit);
+  return false;
 };
 
 /** Like `compareIfFinished`, but both engines must finish. */

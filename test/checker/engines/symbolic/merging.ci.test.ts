@@ -68,7 +68,8 @@ test("the guard of a step keeps its side effects", async () => {
 });
 
 test("an incomplete result quotes the side effect that made it slow", async () => {
-  const { message } = await check(createVote(24, countWithSideEffect), LIMITED);
+  const options: EngineOptions = { ...LIMITED, [SYMBOLIC_TUNING_OPTION]: { maxWork: 250_000 } };
+  const { message } = await check(createVote(24, countWithSideEffect), options);
   expect(message).toContain(
     "in the action commit are slow, because `++votes` may have a side effect",
   );

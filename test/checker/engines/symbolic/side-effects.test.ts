@@ -8,7 +8,7 @@
 // agree, and returns the result.
 
 import { describe, expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { check, checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { SideEffectCheck } from "../../../../checker/engines/symbolic/source/side-effects.ts";
 import { equal, ids, implies, range, setOf } from "../../../../specs/language/index.ts";
 import { quorumsOf } from "../../../../specs/quorums.ts";
@@ -226,7 +226,8 @@ test.for(Object.entries(invariants))(
     // These settings make a small spec use the methods meant for large ones. The violation is at
     // depth 7: the initial state, and a step for each switch.
     for (const tuning of [SATURATION_FIRST, SUMS_FIRST]) {
-      const result = await check(subject, { engine: "symbolic", ...tuning });
+      const run = tuning === SATURATION_FIRST ? check : checkWithoutAudits;
+      const result = await run(subject, { engine: "symbolic", ...tuning });
       expect(result.properties.holds, result.message).toMatchObject({
         verdict: "violated",
         depth: 7,

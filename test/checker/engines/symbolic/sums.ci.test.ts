@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { listOf, range, setOf } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import type { Loose } from "../compiled/specimens/servers.ts";
 import { expectSameResult, SUMS_FIRST } from "./compare.ts";
 import { switches } from "./switches.ts";
@@ -131,7 +131,7 @@ test("merged sums agree with the compiled engine on random arithmetic", async ()
     );
   };
   await fc.assert(fc.asyncProperty(fc.array(statement, { minLength: 1, maxLength: 3 }), compare), {
-    numRuns: isLarge ? 40 : 2,
+    numRuns: isLarge ? seedCount(12) : 2,
     endOnFailure: true,
   });
 });

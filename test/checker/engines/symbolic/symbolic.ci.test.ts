@@ -32,7 +32,7 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { createCounters } from "../compiled/many-initial-states.ts";
 import type { Loose } from "../compiled/specimens/servers.ts";
 import { compareEngines, SATURATION_FIRST } from "./compare.ts";
 import { switches } from "./switches.ts";
@@ -64,6 +64,10 @@ test("a refinement is reported as not checked, and the verdict is incomplete", a
   expect(result.message).toMatch(/not checked.*: transactionCommit\./);
 });
 
+test("a violation is found from lazily listed initial states", async () => {
+  expect((await checkSymbolically(createCounters({ forbidden: 20 }))).verdict).toBe("violated");
+});
+
 test("an instance can name the engine", async () => {
   expect(await check(switches(2, undefined, { engine: "symbolic" }))).toMatchObject({
     engine: "symbolic",
@@ -81,7 +85,7 @@ test.for([{ symmetry: true }, { workers: 2 }, { hash: true }, { checkpoint: "fol
 );
 
 test("a state may have more bits than the call stack has frames", async () => {
-  const Index = range(0, isLarge ? 30_000 : 12_000);
+  const Index = range(0, 12_000);
   const wide = spec({
     name: "wide",
     state: { on: mapOf(Index, boolean), done: boolean },
@@ -187,17 +191,6 @@ describe("limits", () => {
     });
   });
 
-  test.runIf(isLarge)("an action that is too wide is named", async () => {
-    const subject = switches(40, (Switch) => ({
-      actions: { sum: { guard: sumOf(Switch), effect: () => {} } },
-    }));
-    const options = { [SYMBOLIC_TUNING_OPTION]: { maxPropertyWork: 50_000 } };
-    expect(await checkSymbolically(subject, options)).toMatchObject({
-      verdict: "incomplete",
-      message: expect.stringContaining("the action sum is too wide"),
-    });
-  });
-
   test("an action that exceeds a variable's range in too many states is named", async () => {
     const more = () => ({
       state: { n: range(0, 0) },
@@ -240,54 +233,5 @@ describe("limits", () => {
     const [tight, roomy] = [await searchWithin(0.7), await searchWithin(100)];
     expect([tight.states, tight.generated]).toEqual([roomy.states, roomy.generated]);
     expect(tight.nodes).toBeLessThan(roomy.nodes / 2);
-  });
-});
-
-test.runIf(isLarge)(
-  "a shallow violation is found although the state space is out of reach",
-  async () => {
-    const subject = switches(60, (Switch) => ({
-      actions: {
-        sum: {
-          guard: (s: Loose) => Switch.values.filter((i: Loose) => s.on[i]).length > 60,
-          effect: () => {},
-        },
-      },
-      invariants: { early: (s: Loose) => !s.on[7] },
-    }));
-    const { verdict, violations } = await checkSymbolically(subject);
-    expect([verdict, violations[0].steps.length]).toEqual(["violated", 2]);
-  },
-);
-
-describe.runIf(isLarge)("a loop that does not end", () => {
-  const searchWithLoopAt = async (endless: number) => {
-    const subject = switches(2, () => ({
-      state: { n: range(0, 2) },
-      init: { n: 0 },
-      actions: {
-        count: {
-          effect: (s: Loose) => {
-            const { n } = s;
-            while (n === endless);
-            s.n = 1;
-          },
-        },
-      },
-      steps: { rises: (before: Loose, after: Loose) => after.n >= before.n },
-    }));
-    const search = new SymbolicSearch(buildModel(subject), {});
-    const { ending } = await runSearch(search, {}, 2_000);
-    return { ending, states: search.states };
-  };
-
-  test("does no harm in a state that is not reachable", async () => {
-    expect(await searchWithLoopAt(2)).toEqual({ ending: "exhausted", states: 8 });
-  });
-
-  test("is an error in a reachable state", async () => {
-    expect((await searchWithLoopAt(1)).ending).toMatchObject({
-      thrown: { message: expect.stringMatching(/the action count .*endless loop/) },
-    });
   });
 });

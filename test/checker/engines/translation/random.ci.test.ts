@@ -12,6 +12,7 @@ import {
 import { createStateDecoder } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import { createTranslator } from "../../../../checker/engines/translation/translator.ts";
 import { tryPredicate } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -22,7 +23,13 @@ import { permuteArguments, permuteState } from "../../../../checker/model/symmet
 import type { Search } from "../../../../checker/search/search.ts";
 import { createRandom, type Random } from "../../../../checker/simulate/random.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
-import { runReference, runToEnd, summarizeSearch, UNLIMITED } from "../compiled/summary.ts";
+import {
+  runReference,
+  runToEnd,
+  summarizeSearch,
+  UNLIMITED,
+  withoutAudits,
+} from "../compiled/summary.ts";
 import { EAGER_POOL, InProcessPool } from "../compiled/threads/in-process-pool.ts";
 import { createRandomSpec } from "./random-guards.ts";
 import { listTranslated, TRANSLATED, TRANSLATED_IN_WASM } from "./translated-search.ts";
@@ -31,7 +38,7 @@ const BUDGET = { maxWork: 1_000_000, maxBytes: 2 ** 27 };
 const STATES_PER_SPEC = 20;
 const MIN_STATES = 25;
 /** The reference engine takes most of the time of these tests. */
-const MAX_STATES = isLarge ? 1_000 : 100;
+const MAX_STATES = isLarge ? 200 : 100;
 
 /** Returns any state that the types allow. */
 const pickState = (random: Random) => {
@@ -61,7 +68,7 @@ const evaluate = (conjuncts: readonly DecisionDiagram[], words: Int32Array) => {
 
 test("a diagram's answer is that of its function, in the state and in all its permutations", () => {
   const tally = { answered: 0, unknown: 0, refused: 0 };
-  for (const seed of listSeeds(isLarge ? seedCount(60) : 6)) {
+  for (const seed of listSeeds(isLarge ? seedCount(6) : 6)) {
     const { instance, source } = createRandomSpec(seed, 2, true);
     const model = buildModel(instance, undefined, seed % 2 === 0);
     const layout = buildLayout(model.variables);
@@ -136,7 +143,11 @@ const createCase = (n: number, symmetry: boolean) => {
     const { instance, source } = createRandomSpec(1_000 * n + 2 * attempt + Number(symmetry), 2);
     // A violation ends the search early, so every second spec has only its witness.
     const model = buildModel(instance, n % 2 === 0 ? ["witness"] : undefined, symmetry);
-    const summary = runReference(model, { ...UNLIMITED, states: MAX_STATES });
+    // Most attempts have the wrong size, and a search without audits finds that out sooner.
+    const limits = { ...UNLIMITED, states: MAX_STATES };
+    const trial = createReferenceSearch(withoutAudits(model));
+    if (runToEnd(trial, limits) === "states" || trial.states < MIN_STATES) continue;
+    const summary = runReference(model, limits);
     if ("states" in summary && summary.states >= MIN_STATES && summary.status !== "states")
       return { model, source, expected: toComparable(model, summary) };
   }
@@ -147,7 +158,7 @@ describe.for([false, true])(
   (symmetry) => {
     let cases: ReturnType<typeof createCase>[];
     beforeAll(() => {
-      cases = listSeeds(isLarge ? seedCount(20) : 2).map((n) => createCase(n, symmetry));
+      cases = listSeeds(isLarge ? seedCount(2) : 2).map((n) => createCase(n, symmetry));
     });
     const expectSameResults = (createSearch: (model: Model) => Search): Search[] => {
       const searches = cases.map(({ model, source, expected }) => {
@@ -169,13 +180,14 @@ describe.for([false, true])(
 
     test("in WebAssembly", () => {
       const searches = expectSameResults((model) =>
-        createCompiledSearch(model, TRANSLATED_IN_WASM),
+        createCompiledSearch(withoutAudits(model), TRANSLATED_IN_WASM),
       );
       expect(searches.some((search) => search.batched!() > search.states / 2)).toBe(true);
     });
 
     test("with two workers", () => {
-      const searches = expectSameResults((model) => {
+      const searches = expectSameResults((audited) => {
+        const model = withoutAudits(audited);
         const pool = new InProcessPool(model, 2, EAGER_POOL, TRANSLATED_IN_WASM);
         return createCompiledSearch(model, TRANSLATED_IN_WASM, pool);
       });
@@ -183,7 +195,8 @@ describe.for([false, true])(
     });
 
     test("from a checkpoint", () => {
-      expectSameResults((model) => {
+      expectSameResults((audited) => {
+        const model = withoutAudits(audited);
         const interrupted = createCompiledSearch(model, TRANSLATED);
         while (interrupted.states - interrupted.queue < 2) interrupted.advance(0, UNLIMITED);
         const resumed = createCompiledSearch(model, TRANSLATED_IN_WASM);

@@ -4,7 +4,7 @@
 // reference engine skips nothing, so it gives the expected results.
 
 import { expect, test } from "vitest";
-import { check } from "../../../../../checker/check/check.ts";
+import { checkWithoutAudits } from "../../../../../checker/check/check.ts";
 import {
   type AnySpec,
   boolean,
@@ -135,7 +135,10 @@ const checkWith = async (
   properties: readonly string[],
   engine: "compiled" | "reference",
 ) => {
-  const { verdict, states, generated, cut } = await check(subject, { engine, properties });
+  const { verdict, states, generated, cut } = await checkWithoutAudits(subject, {
+    engine,
+    properties,
+  });
   return { verdict, states, generated, cut };
 };
 

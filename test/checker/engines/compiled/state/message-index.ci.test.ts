@@ -28,23 +28,25 @@ import {
 } from "../../../../../specs/language/index.ts";
 import { oneSentSet } from "../../../../bench/styles.specs.ts";
 import { isLarge } from "../../../../large.ts";
+import { sampleEvenly } from "../../../../support/sample-evenly.ts";
 import {
+  ALL_TUNINGS,
   BATCHED,
   runCompiled,
   runReference,
   runToEnd,
-  TUNINGS,
   UNCOMPARED,
   UNLIMITED,
+  withoutAudits,
 } from "../summary.ts";
 
 const TUNINGS_TO_COMPARE = isLarge
-  ? TUNINGS
+  ? Object.fromEntries(sampleEvenly(Object.entries(ALL_TUNINGS), 2))
   : { "never compared": UNCOMPARED, batched: BATCHED.batched };
 
 const expectAgreement = (subject: Parameters<typeof buildModel>[0], limits = UNLIMITED) => {
   const model = buildModel(subject);
-  const reference = runReference(model, limits);
+  const reference = runReference(withoutAudits(model), limits);
   for (const [tuningName, tuning] of Object.entries(TUNINGS_TO_COMPARE))
     expect({ tuningName, ...runCompiled(model, tuning, limits) }).toEqual({
       tuningName,

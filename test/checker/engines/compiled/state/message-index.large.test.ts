@@ -7,11 +7,20 @@ import { expect, test } from "vitest";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import { instance } from "../../../../../specs/language/index.ts";
 import { hugeSentSet, oneSentSet } from "../../../../bench/styles.specs.ts";
+import { sampleEvenly } from "../../../../support/sample-evenly.ts";
 import { expectSameSearch } from "../compare-searches.ts";
-import { runCompiled, runReference, UNCOMPARED, UNLIMITED } from "../summary.ts";
+import {
+  ALL_TUNINGS,
+  runCompiled,
+  runReference,
+  UNCOMPARED,
+  UNLIMITED,
+  withoutAudits,
+} from "../summary.ts";
 
 test("the engines agree on Multi-Paxos with 12,215 possible messages", () => {
-  expectSameSearch(hugeSentSet, undefined, { ...UNLIMITED, states: 3_000 });
+  const tunings = Object.fromEntries(sampleEvenly(Object.entries(ALL_TUNINGS), 2));
+  expectSameSearch(hugeSentSet, undefined, { ...UNLIMITED, states: 1_500 }, tunings);
 });
 
 test("the engines agree on Multi-Paxos with symmetry", () => {
@@ -26,11 +35,12 @@ test("the engines agree on Multi-Paxos with symmetry", () => {
       },
     ),
   );
-  const [reference, compiled] = [runReference(model), runCompiled(model, UNCOMPARED)].map(
-    (summary) => {
-      const { status, states, depth, generated } = summary as Record<string, unknown>;
-      return { status, states, depth, generated };
-    },
-  );
+  const [reference, compiled] = [
+    runReference(withoutAudits(model)),
+    runCompiled(model, UNCOMPARED),
+  ].map((summary) => {
+    const { status, states, depth, generated } = summary as Record<string, unknown>;
+    return { status, states, depth, generated };
+  });
   expect(compiled).toEqual({ ...reference, status: "exhausted" });
 });

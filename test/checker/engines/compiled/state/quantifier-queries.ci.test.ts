@@ -18,7 +18,14 @@ import {
 } from "../../../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../../../large.ts";
 import { seededRandom } from "../../../../support/seeded-random.ts";
-import { BATCHED, runCompiled, runReference, runToEnd, UNCOMPARED } from "../summary.ts";
+import {
+  BATCHED,
+  runCompiled,
+  runReference,
+  runToEnd,
+  UNCOMPARED,
+  withoutAudits,
+} from "../summary.ts";
 
 const Node = ids("node", 2);
 const Term = range(0, 1);
@@ -138,14 +145,14 @@ describe.for([
   ["slots", 599],
   ["a bitset", 1],
 ] as const)("generated quantifiers over %s", ([, maxLoad]) => {
-  const seeds = listSeeds(isLarge ? seedCount(100) : 4);
+  const seeds = listSeeds(isLarge ? seedCount(5) : 4);
 
   test("give the reference engine's graph", () => {
     for (const seed of seeds) {
       const { model, sources } = generateSpec(seed, maxLoad, false);
       const tuning = seed % 3 === 0 ? BATCHED.batched : UNCOMPARED;
       expect(runCompiled(model, tuning), `seed ${seed}\n${sources.join("\n")}`).toEqual({
-        ...runReference(model),
+        ...runReference(withoutAudits(model)),
         status: "exhausted",
       });
     }
@@ -154,7 +161,7 @@ describe.for([
   test("give the reference engine's counts with symmetry, which is proved", () => {
     for (const seed of seeds) {
       const { model, sources } = generateSpec(seed, maxLoad, true);
-      const { states, generated, taken, cut } = runReference(model) as Untyped;
+      const { states, generated, taken, cut } = runReference(withoutAudits(model)) as Untyped;
       const search = createCompiledSearch(model, UNCOMPARED);
       const context = `seed ${seed}\n${sources.join("\n")}`;
       expect(runToEnd(search), context).toBe("exhausted");

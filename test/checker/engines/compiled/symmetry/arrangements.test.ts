@@ -11,7 +11,7 @@ import { SymmetryReduction } from "../../../../../checker/engines/compiled/symme
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import { listOrderings } from "../../../../../checker/model/symmetry/permutation.ts";
 import { ids, instance, mapOf, range, spec } from "../../../../../specs/language/index.ts";
-import { seedCount } from "../../../../large.ts";
+import { listSeeds, seedCount } from "../../../../large.ts";
 
 const Node = ids("node", 4);
 const model = buildModel(
@@ -54,7 +54,7 @@ test("a proof succeeds exactly if all permutations agree, in all states that sha
     return CURRENT[0];
   });
   const outcomes = new Set<boolean>();
-  for (let seed = 0; seed < seedCount(60); seed++) {
+  for (const seed of listSeeds(seedCount(60))) {
     const holds = createPredicate(seed);
     const isSymmetric = ALL_ROWS.map((rows) =>
       ORDERINGS.every((order) => holds(order.map((id) => rows[id])) === holds(rows)),

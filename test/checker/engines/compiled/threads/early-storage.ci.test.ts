@@ -16,7 +16,7 @@ import { buildLayout } from "../../../../../checker/engines/compiled/state/encod
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
-import { EARLY_WASM, runToEnd, summarizeSearch, UNLIMITED } from "../summary.ts";
+import { EARLY_WASM, runToEnd, summarizeSearch, UNLIMITED, withoutAudits } from "../summary.ts";
 import { EAGER_POOL, InProcessPool } from "./in-process-pool.ts";
 
 const Counter = ids("counter", 5);
@@ -96,6 +96,9 @@ describe.each([
   { words: 2, padding: 2 ** 10, slotWords: 2 },
   { words: 3, padding: 2 ** 16, slotWords: 1 },
 ])("with early storage, states of $words 32-bit words", ({ words, padding, slotWords }) => {
+  /** The results of a single thread, which both kinds of expansion share. */
+  const expectedByCase = new Map<string, object>();
+
   describe.each([
     ["JavaScript", { ...RARELY_COMPARED, wasmFrom: Number.POSITIVE_INFINITY }],
     ["WebAssembly", { ...RARELY_COMPARED, ...EARLY_WASM, wasmFrom: 1 }],
@@ -105,7 +108,10 @@ describe.each([
       expect(buildLayout(model.variables).words).toBe(words);
       const pool = new InProcessPool(model, THREADS, POOL_TUNING, tuning, WORKER_SHARE);
       const summary = runAndSummarize(model, tuning, pool, limits);
-      expect(summary).toEqual(runAndSummarize(model, tuning, undefined, limits));
+      const key = `${forbidden} ${limits.states}`;
+      if (!expectedByCase.has(key))
+        expectedByCase.set(key, runAndSummarize(withoutAudits(model), tuning, undefined, limits));
+      expect(summary).toEqual(expectedByCase.get(key));
       // Make sure that early storage was really used.
       expect(pool.storedEarly).toBeGreaterThan(summary.order.length / 3);
       // A slot of the hash table has `slotWords` words, and is in use if the last is not zero.

@@ -130,6 +130,7 @@ test.for([
 });
 
 const model = build();
+const resultOfOneThread = await runCheck(model);
 
 test.for<[string, Partial<WorkerSupply>, Partial<typeof UNLIMITED>]>([
   ["the search is small", { tuning: DEFAULT_POOL_TUNING }, {}],
@@ -177,7 +178,7 @@ test("workers leave when memory gets short, and the search goes on", async () =>
     return { ...PLENTY, freeBytes: 0 };
   };
   const result = await runCheck(model, { ...supplyPool(pool), measureResources });
-  expect(result).toEqual(await runCheck(model));
+  expect(result).toEqual(resultOfOneThread);
   // At most the open window is finished, which has four phases.
   expect(pool.phases - phasesBeforeShortage!).toBeLessThan(4);
   expect(pool.hasEnded).toBe(true);
@@ -198,6 +199,6 @@ test.for<[string, (pool: ObservedPool) => Partial<InProcessPool>]>([
 ])("the result is that of one thread if a worker %s", async ([, createFault]) => {
   const pool = new ObservedPool(model, 3);
   Object.assign(pool, createFault(pool));
-  expect(await runCheck(model, supplyPool(pool))).toEqual(await runCheck(model));
+  expect(await runCheck(model, supplyPool(pool))).toEqual(resultOfOneThread);
   expect(pool.hasEnded).toBe(true);
 });

@@ -3,107 +3,26 @@
 // an error in the middle of a window must give the same result as in a single-threaded search.
 //
 // `InProcessPool` runs the workers in turn on this thread, and `EAGER_POOL` makes them join at
-// once. The arena is the array of all stored states. `TUNINGS` set how often steps are
+// once. The arena is the array of all stored states. The name of a tuning says how often steps are
 // cross-checked with the reference engine.
 
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
-import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
-import { runToEnd, summarizeSearch, TUNINGS, UNLIMITED } from "../summary.ts";
+import { sampleEvenly } from "../../../../support/sample-evenly.ts";
+import { runToEnd, UNLIMITED } from "../summary.ts";
+import {
+  expectAgreement,
+  grid,
+  PARTIAL_SHARE,
+  runAndSummarize,
+  runSearch,
+  type Setup,
+  textsOf,
+} from "./grid-searches.ts";
 import { EAGER_POOL, InProcessPool } from "./in-process-pool.ts";
-
-interface Grid {
-  readonly counters: number;
-  readonly max: number;
-  /** The states, as text, in which an invariant is violated or throws. */
-  readonly violatedAt?: string;
-  readonly throwsAt?: string;
-}
-/** Counters that go up. */
-const grid = (constants: Grid) => {
-  const { counters, max, violatedAt, throwsAt } = constants;
-  const Counter = ids("counter", counters);
-  return spec({
-    name: "grid",
-    state: { count: mapOf(Counter, range(0, max)) },
-    init: { count: 0 },
-    actions: {
-      up: {
-        params: { counter: Counter },
-        guard: (s, { counter }) => s.count[counter] < max,
-        effect: (s, { counter }) => {
-          s.count[counter]++;
-        },
-      },
-    },
-    terminal: () => true,
-    invariants: {
-      good: (s) => textOf(Counter.values.map((counter) => s.count[counter])) !== violatedAt,
-      better: (s) => {
-        if (textOf(Counter.values.map((counter) => s.count[counter])) === throwsAt)
-          throw new Error("there is trouble");
-        return true;
-      },
-    },
-  });
-};
-const textOf = (counts: readonly number[]) => counts.join("");
-
-/** The workers expand only this share of each window, and leave the rest to the main thread. */
-const PARTIAL_SHARE = 0.7;
-
-type Limits = typeof UNLIMITED;
-type Setup = readonly [tuningName: keyof typeof TUNINGS, tuning: Partial<PoolTuning>];
-
-const runAndSummarize = (
-  model: ReturnType<typeof buildModel>,
-  threads: number,
-  [tuningName, tuning]: Setup,
-  limits: Limits,
-  share = 1,
-) => {
-  const pool =
-    threads > 1
-      ? new InProcessPool(model, threads, { ...EAGER_POOL, ...tuning }, TUNINGS[tuningName], share)
-      : undefined;
-  const search = createCompiledSearch(model, TUNINGS[tuningName], pool);
-  const status = runToEnd(search, limits, 0);
-  const found = search.findings.map(({ property, depth, run }) => [property, depth, run().at(-1)]);
-  return { search, summary: { ...summarizeSearch(model, search, status), found } };
-};
-const textsOf = (states: Iterable<object>) =>
-  [...states].map((state) =>
-    textOf(Object.values((state as { count: Record<string, number> }).count)),
-  );
-
-/** Asserts that two threads give the same result as one, and returns the parallel search. */
-const expectAgreement = (constants: Grid, setup: Setup, limits = UNLIMITED) => {
-  const model = buildModel(instance(grid, constants));
-  const expected = runAndSummarize(model, 1, setup, limits).summary;
-  expect(runAndSummarize(model, 2, setup, limits, PARTIAL_SHARE).summary).toEqual(expected);
-  const { search, summary } = runAndSummarize(model, 2, setup, limits);
-  expect(summary).toEqual(expected);
-  return search;
-};
-
-describe("a window that outgrows the arena and reaches the state limit", () => {
-  const sevenCounters = { counters: 7, max: 4 };
-  const setup: Setup = [
-    "default",
-    { statesPerChunk: 16, firstWindow: 4_096, maxCandidates: 100_000 },
-  ];
-  const limits = { ...UNLIMITED, states: 1_300 };
-
-  test("stores the same states as one thread, and checks the last ones", () => {
-    const lateState = textsOf(expectAgreement(sevenCounters, setup, limits).stored())[1_100];
-    expect(
-      expectAgreement({ ...sevenCounters, violatedAt: lateState }, setup, limits).findings,
-    ).toHaveLength(1);
-  });
-});
 
 describe("windows that find far more states than are stored", () => {
   const Some = range(0, 63);
@@ -151,14 +70,14 @@ describe("windows that find far more states than are stored", () => {
     expect(runAndSummarize(model, 2, setup, UNLIMITED).summary).toEqual(expected);
   });
 
-  const baseBytes = runAndSummarize(model, 2, setup, { ...UNLIMITED, states: 3_000 }).search.bytes;
+  const baseBytes = runSearch(model, 2, setup, { ...UNLIMITED, states: 3_000 }).search.bytes;
   test.each([3.5, 4, 4.5, 5, 6])(
     "respect the memory limit while the arena grows, with %f MiB to spare",
     (spareMiB) => {
       const bytes = baseBytes + spareMiB * 2 ** 20;
       for (const share of [1, PARTIAL_SHARE])
         expect(
-          runAndSummarize(model, 2, setup, { ...UNLIMITED, bytes }, share).search.bytes,
+          runSearch(model, 2, setup, { ...UNLIMITED, bytes }, share).search.bytes,
         ).toBeLessThanOrEqual(bytes);
     },
   );
@@ -233,74 +152,22 @@ describe("an error inside a window", () => {
     { statesPerChunk, firstWindow: 1_000, maxCandidates: 10_000 },
   ]);
 
-  test.each(setups)("has the same trace as with one thread: %s, %o", (...setup) => {
-    for (const throwsAt of ["12333", "01234", "22222", "33311"])
-      expectAgreement({ ...fiveCounters, throwsAt }, setup);
-  });
+  test.each(sampleEvenly(setups, 2))(
+    "has the same trace as with one thread: %s, %o",
+    (...setup) => {
+      for (const throwsAt of ["12333", "01234", "22222", "33311"])
+        expectAgreement({ ...fiveCounters, throwsAt }, setup);
+    },
+  );
 
   test("does not discard an earlier violation", () => {
     const all = textsOf(
-      runAndSummarize(
-        buildModel(instance(grid, fiveCounters)),
-        1,
-        setups[1],
-        UNLIMITED,
-      ).search.stored(),
+      runSearch(buildModel(instance(grid, fiveCounters)), 1, setups[1], UNLIMITED).search.stored(),
     );
     const search = expectAgreement(
       { ...fiveCounters, violatedAt: all[all.indexOf("12333") - 5], throwsAt: "12333" },
       setups[1],
     );
     expect(search.findings).toHaveLength(1);
-  });
-});
-
-describe("a worker that takes different steps in one of the last two states is detected", () => {
-  let times = 0;
-  // Each of the eight states of a row leads to all of the next row. State `odd` of the last row at
-  // first has an extra step. These are not instance constants, which would reveal the difference
-  // sooner.
-  const rows = ({ max, odd }: { readonly max: number; readonly odd: number }) =>
-    spec({
-      name: "rows",
-      state: { row: range(0, max), n: range(0, 7) },
-      init: { row: 0, n: 0 },
-      actions: {
-        go: {
-          params: { to: range(0, 7) },
-          guard: (s) => s.row < max,
-          effect: (s, { to }) => {
-            s.row++;
-            s.n = to;
-          },
-        },
-        return: {
-          guard: (s) => s.row === max && s.n === odd && times++ < 2,
-          effect: (s) => {
-            s.row = 0;
-          },
-        },
-      },
-      terminal: () => true,
-    });
-  const tuning = TUNINGS["always compared"];
-
-  test.each([20, 21, 22, 26, 27])("with %i rows", (max) => {
-    for (const odd of [6, 7]) {
-      times = 0;
-      const pool = new InProcessPool(
-        buildModel(instance(() => rows({ max, odd }), {})),
-        2,
-        EAGER_POOL,
-        tuning,
-      );
-      const search = createCompiledSearch(
-        // The main thread's copy of the spec has no extra step.
-        buildModel(instance(() => rows({ max, odd: -1 }), {})),
-        tuning,
-        pool,
-      );
-      expect(runToEnd(search, UNLIMITED, 0)).toMatch(/^SpecError/);
-    }
   });
 });

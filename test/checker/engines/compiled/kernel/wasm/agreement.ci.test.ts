@@ -20,7 +20,6 @@ import { buildModel } from "../../../../../../checker/model/definition/build-mod
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { implies, instance, range, spec } from "../../../../../../specs/language/index.ts";
-import { isLarge } from "../../../../../large.ts";
 import { networks } from "../../specimens/networks.ts";
 import {
   BATCHED,
@@ -30,6 +29,7 @@ import {
   summarizeSearch,
   UNCOMPARED,
   UNLIMITED,
+  withoutAudits,
 } from "../../summary.ts";
 import { EAGER_POOL, InProcessPool } from "../../threads/in-process-pool.ts";
 import { runAndSummarize } from "./run-and-summarize.ts";
@@ -93,18 +93,20 @@ const GRIDS = {
   }),
 };
 
-describe.for(Object.entries(GRIDS))("WebAssembly on a grid with %s", ([, model]) => {
+describe.for(Object.entries(GRIDS))("WebAssembly on a grid with %s", ([, audited]) => {
+  let expected: object | undefined;
+
   test.for([
     [1, "batched"],
     [2, "batched"],
     [1, "batched by trees"],
   ] as const)("matches the reference engine with %i threads, %s", ([threads, tuningName]) => {
+    const model = threads === 1 && tuningName === "batched" ? audited : withoutAudits(audited);
     const pool =
       threads > 1 ? new InProcessPool(model, threads, EAGER_POOL, BATCHED[tuningName]) : undefined;
     const search = createCompiledSearch(model, BATCHED[tuningName], pool);
-    expect(summarizeSearch(model, search, runToEnd(search, UNLIMITED, 0))).toEqual(
-      runReference(model),
-    );
+    expected ??= runReference(withoutAudits(model));
+    expect(summarizeSearch(model, search, runToEnd(search, UNLIMITED, 0))).toEqual(expected);
     if (threads === 1) expect(search.batched!()).toBeGreaterThan(50);
   });
 });
@@ -114,7 +116,7 @@ test.for(networks.map((subject) => [subject.target, subject] as const))(
   ([, subject]) => {
     const limits = { ...UNLIMITED, states: 40 };
     expect(runCompiled(buildModel(subject), BATCHED["batched and compared"], limits)).toEqual(
-      runReference(buildModel(subject), limits),
+      runReference(withoutAudits(buildModel(subject)), limits),
     );
   },
 );
@@ -218,7 +220,9 @@ test("WebAssembly begins once enough states are stored, though fewer are expande
   const status = runToEnd(search, limits);
   expect(search.states - search.queue).toBeLessThan(1_030);
   expect(search.batched!()).toBeGreaterThan(0);
-  expect(summarizeSearch(model, search, status)).toEqual(runReference(model, limits));
+  expect(summarizeSearch(model, search, status)).toEqual(
+    runReference(withoutAudits(model), limits),
+  );
 });
 
 test("WebAssembly resumes right after the hash table has grown", () => {
@@ -237,40 +241,43 @@ test("memos that outgrow their share of the memory are dropped, and the search i
     {},
     2_000,
   );
-  const limits = { states: isLarge ? 200_000 : 20_000, bytes: 12 * 2 ** 20 };
+  const limits = { states: 20_000, bytes: 12 * 2 ** 20 };
   const { search, summary } = runAndSummarize(model, BATCHED.batched, limits);
   expect(search.bytes).toBeLessThanOrEqual(limits.bytes);
   expect(search.batched!()).toBeGreaterThan(10_000);
-  expect(summary).toEqual(runAndSummarize(model, UNCOMPARED, limits).summary);
+  expect(summary).toEqual(runAndSummarize(withoutAudits(model), UNCOMPARED, limits).summary);
 });
 
-test.for(["invariants", "steps"])(
-  "a property under %s is still checked if it has too many cases for a decision tree",
-  (kind) => {
-    // The property reads both coordinates, and fails only at (300, 301).
-    const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 300_301 } }, {}, 400);
-    const { summary } = runAndSummarize(model, BATCHED.batched);
-    expect(summary.status).toBe("violated");
-    expect(summary).toEqual(runAndSummarize(model, UNCOMPARED).summary);
-  },
-);
+// A property that reads both coordinates has a path for each of the 53,361 states. Its decision
+// tree counts as large from 50,000 nodes on, and the property fails only after that.
+describe.for(["invariants", "steps"])("a property under %s with a large decision tree", (kind) => {
+  const TOP = 230;
+  const isLate = (s: Point) => s.x * 1_000 + s.y === 228_229;
 
-test.for(["invariants", "steps"])(
-  "a large memo under %s is kept only while learning it is cheap, and the search is the same",
-  (kind) => {
-    // A step property must read both states, or it is learned from the steps that change nothing.
-    const broad = (s: Point, t: Point = s) => s.x + s.y <= t.x + t.y;
-    const model = grid({ [kind]: { broad } }, {}, 240);
+  /** `learningShare` is the share of the time that learning the memo seems to take. */
+  const expectLateViolation = (broad: object, tuning: Tuning, learningShare: number) => {
     const share = vi.spyOn(CostMeter.prototype, "learningShare", "get");
     onTestFinished(() => share.mockRestore());
-    const [kept, dropped] = [0, 1].map((value) => {
-      share.mockReturnValue(value);
-      const search = createCompiledSearch(model, UNCOMPARED);
-      const summary = summarizeSearch(model, search, runToEnd(search));
-      const { isRemembered } = search.costs!().find(({ of }) => of.includes("broad"))!;
-      return { summary, isRemembered };
-    });
+    share.mockReturnValue(learningShare);
+    const model = withoutAudits(grid({ [kind]: { broad } }, {}, TOP));
+    const { search, summary } = runAndSummarize(model, tuning);
+    // A step property fails on the step that leaves the late state.
+    const depth = 228 + 229 + (kind === "steps" ? 2 : 1);
+    expect(search.findings).toMatchObject([{ property: "broad", depth }]);
+    const { isRemembered } = search.costs!().find(({ of }) => of.includes("broad"))!;
+    return { summary, isRemembered };
+  };
+
+  test("is still checked by WebAssembly after its memo is dropped", () => {
+    const broad = (s: Point) => !isLate(s);
+    expect(expectLateViolation(broad, BATCHED.batched, 1).isRemembered).toBe(false);
+  });
+
+  test("keeps its memo only while learning it is cheap, and the search is the same", () => {
+    // A step property must read both states, or it is learned from the steps that change nothing.
+    const broad = (s: Point, t: Point = s) => s.x + s.y <= t.x + t.y && !isLate(s);
+    const [kept, dropped] = [0, 1].map((share) => expectLateViolation(broad, UNCOMPARED, share));
     expect([kept.isRemembered, dropped.isRemembered]).toEqual([true, false]);
     expect(kept.summary).toEqual(dropped.summary);
-  },
-);
+  });
+});

@@ -11,39 +11,12 @@ import { WasmExpander } from "../../../../../../checker/engines/compiled/kernel/
 import { createReferenceSearch } from "../../../../../../checker/engines/reference/reference-search.ts";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
-import { formatStep } from "../../../../../../checker/model/semantics/step.ts";
-import type { Search } from "../../../../../../checker/search/search.ts";
 import { eventually, instance, range, spec } from "../../../../../../specs/language/index.ts";
-import { isLarge, seedCount } from "../../../../../large.ts";
 import { loadSmallInstances } from "../../../../small-instances.ts";
 import { LIMITED_MEMOS } from "../../memo/limited-memos.ts";
-import { BATCHED, runToEnd, UNLIMITED } from "../../summary.ts";
+import { BATCHED, withoutAudits } from "../../summary.ts";
 import { EAGER_POOL, InProcessPool } from "../../threads/in-process-pool.ts";
-
-/** Labels each step with its full text, so that different steps cannot compare equal. */
-const searchAndBuildGraph = (model: Model, search: Search, onPause = () => {}) => {
-  // Explore all states, even past violations.
-  while (runToEnd(search, UNLIMITED, 0) === "violated" && search.queue > 0)
-    search.continueAfterViolation();
-  const batchedBefore = search.batched?.() ?? 0;
-  const stepTexts: string[] = [];
-  const building = search.buildGraph(
-    (action, args) => stepTexts.push(formatStep(model, model.actions[action], args)) - 1,
-  );
-  // `buildGraph` is a generator, which pauses regularly and finally returns the graph's builder.
-  let progress = building.next();
-  for (; !progress.done; progress = building.next()) onPause();
-  const { initial, offsets, targets, labels } = progress.value.build();
-  return {
-    graph: {
-      initial,
-      offsets: offsets.join(),
-      targets: targets.join(),
-      labels: Array.from(labels, (label) => stepTexts[label]).join(),
-    },
-    shareBatched: ((search.batched?.() ?? 0) - batchedBefore) / search.states,
-  };
-};
+import { expectSameLivenessGraph, hasLiveness, searchAndBuildGraph } from "./liveness-graph.ts";
 
 const TOP = 16;
 const walk = (maxStride: number, properties: object = {}): Model =>
@@ -81,11 +54,13 @@ const WALKS = {
   }),
 };
 
-describe.for(Object.entries(WALKS))("the liveness graph of a spec with %s", ([, model]) => {
+describe.for(Object.entries(WALKS))("the liveness graph of a spec with %s", ([, audited]) => {
+  const model = withoutAudits(audited);
+
   test("matches the reference engine with one thread, two, compression and a dropped memo", () => {
     const expected = searchAndBuildGraph(model, createReferenceSearch(model)).graph;
     for (const search of [
-      createCompiledSearch(model, BATCHED.batched),
+      createCompiledSearch(audited, BATCHED.batched),
       createCompiledSearch(model, { ...BATCHED.batched, isCompressed: true }),
       createCompiledSearch(model, LIMITED_MEMOS["dropped memos"]),
       createCompiledSearch(
@@ -130,19 +105,16 @@ test("edges keep their labels if the cache of steps is cleared while the graph i
     createCompiledSearch(model, BATCHED.batched),
     clearCache,
   );
-  expect(graph).toEqual(searchAndBuildGraph(model, createReferenceSearch(model)).graph);
+  expect(graph).toEqual(
+    searchAndBuildGraph(model, createReferenceSearch(withoutAudits(model))).graph,
+  );
 });
 
-const modelsWithLiveness = (await loadSmallInstances(isLarge ? seedCount(1_000) : 120))
-  .flatMap(({ instances }) => instances)
-  .map((subject) => buildModel(subject))
-  .filter(({ liveness }) => liveness.length > 0);
+/** The smallest instance with liveness of each protocol. The long suite samples the others. */
+const smallest = (await loadSmallInstances(120)).flatMap(
+  ({ instances }) => instances.find(hasLiveness) ?? [],
+);
 
-test.for(modelsWithLiveness.map((model) => [model.target, model] as const))(
-  "the liveness graph of %s matches the reference engine",
-  ([, model]) => {
-    expect(searchAndBuildGraph(model, createCompiledSearch(model, BATCHED.batched)).graph).toEqual(
-      searchAndBuildGraph(model, createReferenceSearch(model)).graph,
-    );
-  },
+test.for(smallest)("the liveness graph of $target matches the reference engine", (subject) =>
+  expectSameLivenessGraph(subject),
 );

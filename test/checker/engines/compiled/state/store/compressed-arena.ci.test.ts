@@ -3,7 +3,7 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { check } from "../../../../../../checker/check/check.ts";
+import { check, checkWithoutAudits } from "../../../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import {
   packBlock,
@@ -55,8 +55,8 @@ test("a compressed search stores the same states with the same parents, in less 
 });
 
 test("check accepts compress, except with several workers", async () => {
-  const plain = await check(fiveManagers, { hash: true });
-  const compressed = await check(fiveManagers, { hash: true, compress: true });
+  const plain = await checkWithoutAudits(fiveManagers, { hash: true });
+  const compressed = await checkWithoutAudits(fiveManagers, { hash: true, compress: true });
   expect(compressed).toMatchObject({
     verdict: "verified",
     states: 8_832,

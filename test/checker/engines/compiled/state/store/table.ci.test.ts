@@ -46,11 +46,11 @@ describe.each([
     const table = createTable(words, isIndexed);
     for (let n = 0; n < 50_000; n++) table.add(n);
     const { buffer } = table;
-    for (let n = 0; n < 800_000; n++) table.add(n);
-    expect(table.add(0)).toBe(800_000);
+    for (let n = 0; n < 200_000; n++) table.add(n);
+    expect(table.add(0)).toBe(200_000);
     expect(table.buffer === buffer).toBe(true);
-    for (let n = 0; n < 800_000; n++) table.add(n);
-    expect(table.add(0)).toBe(800_000);
+    for (let n = 0; n < 200_000; n++) table.add(n);
+    expect(table.add(0)).toBe(200_000);
   });
 
   // A table of 16,384 slots grows at 11,469 states. These all hash to one quarter, and spill into

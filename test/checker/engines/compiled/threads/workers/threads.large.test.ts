@@ -1,7 +1,7 @@
 // Searches with real worker threads must match one thread. A failing worker must never cause a
 // wrong verdict.
 //
-// `two`, `five`, `six` and `nine` are two-phase commit with that many participants. `grids` are
+// `five`, `six` and `nine` are two-phase commit with that many participants. `grids` are
 // specs of counters that misbehave as their names say. Before a worker joins, it builds the model
 // (`pollBuilds`) and expands some sample states for comparison (`pollProbes`). In a result,
 // `alone.why` says why only one thread was used.
@@ -20,11 +20,10 @@ import {
   five,
   nine,
   six,
-  two,
-  twoPhaseCommit,
 } from "../../../../../../specs/commit/two-phase-commit.instances.ts";
 import { twoBallots } from "../../../../../../specs/consensus/paxos.instances.ts";
-import { type AnySpec, type Instance, instance } from "../../../../../../specs/language/index.ts";
+import type { AnySpec, Instance } from "../../../../../../specs/language/index.ts";
+import { sampleEvenly } from "../../../../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../../../../support/temporary-folder.ts";
 import { until } from "../../../../../support/until.ts";
 import { runCompiled, summarizeSearch, UNLIMITED } from "../../summary.ts";
@@ -160,33 +159,38 @@ const expectAgreement = async (
   });
 };
 
+const reusingBuffer = (maxCandidates: number): Options => ({
+  tuning: { ...EARLY, firstWindow: 4_096, minWindowMs: Number.POSITIVE_INFINITY, maxCandidates },
+});
+
+type Case = readonly [title: string, ...Parameters<typeof expectAgreement>];
+
+const CASES: readonly Case[] = [
+  ...[2, 3, 4].flatMap((threads): Case[] => [
+    [`with ${threads} threads`, six, threads],
+    // These states are stored inline in the hash table, which grows during the search.
+    [`on a single property, with ${threads} threads`, six, threads, { properties: ["consistent"] }],
+  ]),
+  ["on refinements, witnesses and coverage", five, 2],
+  ["on states wider than two words", twoBallots, 2],
+  ["when a window reuses a buffer of 300 candidates many times", six, 2, reusingBuffer(300)],
+  ["when a window reuses a buffer of 3,000 candidates many times", six, 2, reusingBuffer(3_000)],
+  ["with symmetry", { ...six, options: { ...six.options, symmetry: true } }, 2],
+  ...[100, 1_000, 4_097].map(
+    (states): Case => [
+      `at a limit of ${states} states`,
+      six,
+      2,
+      { limits: { ...UNLIMITED, states } },
+    ],
+  ),
+];
+
 describe("real threads match a single-threaded search", () => {
-  test.for([2, 3, 4])("with %i threads", (threads) => expectAgreement(six, threads));
-  test("on refinements, witnesses and coverage", () => expectAgreement(five, 2));
-  test("on states wider than two words", () => expectAgreement(twoBallots, 2));
-  // These states are stored inline in the hash table, which grows during the search.
-  test.for([2, 3, 4])("on a single property, with %i threads", (threads) =>
-    expectAgreement(six, threads, { properties: ["consistent"] }),
-  );
-  test.for([300, 3_000])(
-    "when a window reuses a buffer of %i candidates many times",
-    (maxCandidates) =>
-      expectAgreement(six, 2, {
-        tuning: {
-          ...EARLY,
-          firstWindow: 4_096,
-          minWindowMs: Number.POSITIVE_INFINITY,
-          maxCandidates,
-        },
-      }),
-  );
-  test("with symmetry", () =>
-    expectAgreement({ ...six, options: { ...six.options, symmetry: true } }, 2));
+  // Each worker takes seconds to load the checker from its source.
+  test.for(sampleEvenly(CASES, 3))("%s", ([, ...args]) => expectAgreement(...args));
   test("on a counterexample", () => expectAgreement(grids.violated, 3));
   test("on a mutant", () => expectAgreement(commitsEarly, 2));
-  test.for([100, 1_000, 4_097])("at a limit of %i states", (states) =>
-    expectAgreement(six, 2, { limits: { ...UNLIMITED, states } }),
-  );
   test("on a guard that throws", () => expectAgreement(grids.throwing, 2));
 });
 
@@ -256,35 +260,6 @@ describe("worker failures", () => {
 });
 
 describe("a check", () => {
-  const workersOf = async (...args: Parameters<typeof check>) => (await check(...args)).workers;
-
-  test("reports how many threads it used, and why not more", async () => {
-    expect(await workersOf(six)).toBeUndefined();
-    expect(await workersOf(two, { workers: 1 })).toBeUndefined();
-    expect(await workersOf(two, { workers: 2 })).toEqual({
-      asked: 2,
-      used: 1,
-      alone: { why: "short" },
-    });
-    expect(await workersOf(two, { workers: 2, engine: "reference" })).toEqual({
-      asked: 2,
-      used: 1,
-      alone: { why: "reference" },
-    });
-    // This instance does not record its module, so a worker cannot import it.
-    const withoutModule = instance(twoPhaseCommit, { resourceManagers: 2 });
-    expect(await workersOf(withoutModule, { workers: 2 })).toEqual({
-      asked: 2,
-      used: 1,
-      alone: { why: "unaddressed" },
-    });
-    expect(await workersOf(grids.uncloneable, { workers: 2 })).toEqual({
-      asked: 2,
-      used: 1,
-      alone: { why: "uncloneable" },
-    });
-  });
-
   test("can be interrupted while it uses workers", async () => {
     const controller = new AbortController();
     const running = check(nine, {

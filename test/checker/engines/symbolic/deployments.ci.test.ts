@@ -4,13 +4,21 @@
 
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
+import { isLarge } from "../../../large.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { DEPLOYMENTS } from "./deployments.ts";
 
+/** These take about a second. The others take up to minutes, so each night checks one of them. */
+const QUICK = ["byzantine-broadcast/13-4-lyingSender", "paxos-commit/5-3-2"];
+
+const quick = DEPLOYMENTS.filter(({ instance }) => QUICK.includes(instance.target));
+const slow = DEPLOYMENTS.filter((deployment) => !quick.includes(deployment));
+
 test("the catalogue has six deployment-size instances", () => {
-  expect(DEPLOYMENTS).toHaveLength(6);
+  expect([quick.length, slow.length]).toEqual([2, 4]);
 });
 
-test.for(DEPLOYMENTS)(
+test.for(isLarge ? sampleEvenly(slow, 1) : quick)(
   "$instance.target is verified with the recorded counts",
   async ({ instance, properties }) => {
     const result = await check(instance, { properties, memory: 4_096 });
