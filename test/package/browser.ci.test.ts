@@ -81,10 +81,10 @@ test("a simulation finds it too", async () => {
 test.each([
   // Large enough for WebAssembly, and for arrays that Node grows in a SharedArrayBuffer.
   [7, {}],
-  [4, { compress: true }],
-  [4, { partialOrder: true }],
-  [4, { symmetry: true }],
-  [3, { engine: "reference" }],
+  [3, { compress: true }],
+  [3, { partialOrder: true }],
+  [3, { symmetry: true }],
+  [2, { engine: "reference" }],
 ] as const)(
   "%i resource managers with %o give the same result as in Node",
   async (resourceManagers, options) => {

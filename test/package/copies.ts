@@ -6,6 +6,18 @@ export const copiesTsconfig = JSON.stringify({
   include: ["protocols"],
 });
 
+/**
+ * Returns a plan.ts whose runs have faults for only one virtual second. A copy differs from its
+ * original only in its imports, and test/impl/ makes long runs of the originals.
+ */
+export const shortenPlan = (text: string): string => `${text}
+for (const [name, createSetup] of Object.entries(plan.setups))
+  plan.setups[name] = (nodes) => {
+    const setup = createSetup(nodes);
+    return { ...setup, simulation: (draw) => ({ ...setup.simulation(draw), faulty: 1_000 }) };
+  };
+`;
+
 /** For each copy that its arguments name, prints the verdict of one run, and the reply of a real node to one request. */
 export const copiesScript = `import { once } from "node:events";
 import { createServer } from "node:net";

@@ -35,9 +35,3 @@ const build = (folder: string): void => {
 /** Returns the repository's `dist` if it is up to date, and otherwise that of a fresh build. */
 export const packageDist = (): string =>
   join(isCurrent(join(top, "dist")) ? top : getSharedFolder("package", SOURCES, build), "dist");
-
-/** Copies the sources and their build into the folder. */
-export const buildCopy = (folder: string): void => {
-  copySources(folder);
-  copyFolder(packageDist(), join(folder, "dist"));
-};

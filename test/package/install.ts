@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { SOURCES } from "../build.setup.ts";
 import { copyFolder, packageDist } from "./dist.ts";
 import { getSharedFolder } from "./shared-folder.ts";
@@ -46,7 +46,7 @@ const runOrThrow = (folder: string, command: string, ...args: readonly string[])
 const PACKED_SOURCES = [...SOURCES, "README.md", "LICENSE"];
 
 /** Packs a copy of the package, because other tests use `dist` meanwhile. */
-const packAndInstall = (folder: string): void => {
+const packCopy = (folder: string): void => {
   const copy = join(folder, "copy");
   for (const name of ["package.json", "specs", "README.md", "LICENSE"])
     cpSync(join(root, name), join(copy, name), { recursive: true });
@@ -54,29 +54,26 @@ const packAndInstall = (folder: string): void => {
   // The script `prepare` would build it again.
   runOrThrow(copy, "npm", "pack", "--ignore-scripts", "--pack-destination", folder);
   rmSync(copy, { recursive: true });
-  const project = join(folder, "project");
-  mkdirSync(project);
-  writeFileSync(
-    join(project, "package.json"),
-    JSON.stringify({ name: "project", private: true, type: "module" }),
-  );
-  const tarball = join(folder, findTarball(folder));
-  runOrThrow(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", tarball);
 };
-
-const findTarball = (folder: string): string =>
-  readdirSync(folder).find((name) => name.endsWith(".tgz"))!;
-
-/** The folder has the tarball, and a project that has installed it. Tests use copies of these. */
-const getInstalledFolder = (): string =>
-  getSharedFolder("installed", PACKED_SOURCES, packAndInstall);
 
 /** Puts the packed package into the folder, and returns its path. */
 export const pack = (folder: string): string => {
-  const installed = getInstalledFolder();
-  const name = findTarball(installed);
-  cpSync(join(installed, name), join(folder, name));
+  const packed = getSharedFolder("packed", PACKED_SOURCES, packCopy);
+  const [name] = readdirSync(packed);
+  cpSync(join(packed, name), join(folder, name));
   return join(folder, name);
+};
+
+const install = (folder: string): void => {
+  const project = join(folder, "project");
+  mkdirSync(project);
+  // Given only the tarball's path, npm would unpack it once more, to learn the package's name.
+  const dependencies = { quorate: `file:../${basename(pack(folder))}` };
+  writeFileSync(
+    join(project, "package.json"),
+    JSON.stringify({ name: "project", private: true, type: "module", dependencies }),
+  );
+  runOrThrow(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund");
 };
 
 export interface Installation {
@@ -92,7 +89,7 @@ export interface Installation {
  * for all test files. The caller gets a copy, which it may change, and must remove its `folder`.
  */
 export const installPackage = (): Installation => {
-  const installed = getInstalledFolder();
+  const installed = getSharedFolder("installed", PACKED_SOURCES, install);
   const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
   copyFolder(installed, folder);
   const project = join(folder, "project");

@@ -1,9 +1,9 @@
 // Runs `quorate init` in each layout of layouts.ts, and then the steps of the job that it writes.
 // Each project has a violated spec, which the job must find.
 //
-// To keep this cheap, npm links the packages. Only Yarn installs the tarball.
+// To keep this cheap, npm links the packages. Only Yarn installs a tarball.
 import { readdirSync, readFileSync, rmSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { top } from "../build.setup.ts";
 import { writeFiles } from "../checker/cli/create-project.ts";
@@ -62,8 +62,11 @@ const listLinks = (protocol: string) => ({
   "@types/node": `${protocol}:${join(top, "node_modules/@types/node")}`,
 });
 
-/** Every step must pass, except for the check, which must find the violation. */
-const runJob = (root: string, shell: Shell): void => {
+/**
+ * Every step must pass, except for the check, which must find the violation. `quorate mutants` loads
+ * specs as the check does, so one job is enough for it.
+ */
+const runJob = (root: string, shell: Shell, { runsMutants = false } = {}): void => {
   const workflows = join(root, ".github/workflows");
   const job = readFileSync(join(workflows, readdirSync(workflows)[0]), "utf8");
   expect(job).toMatch(/tsc -p .*quorate check .*quorate mutants /s);
@@ -75,8 +78,9 @@ const runJob = (root: string, shell: Shell): void => {
     const command = text
       .replace("corepack enable && ", "")
       .replace(/tsc -p \S+/, `$& ${CHEAP_TSC_FLAGS.join(" ")}`);
-    // The types do not depend on the version of Node, and `mutants` loads specs as `check` does.
-    if (FIRST_NODE !== undefined && /tsc -p |quorate mutants /.test(command)) continue;
+    // The types do not depend on the version of Node.
+    if (FIRST_NODE !== undefined && /tsc -p /.test(command)) continue;
+    if (!runsMutants && command.includes("quorate mutants")) continue;
     const result = shell(join(root, folder), name ? `${name}=${value} ${command}` : command);
     if (command.includes("quorate check")) expectViolation(result);
     else expectSuccess(result);
@@ -98,14 +102,25 @@ test.for(Object.keys(LAYOUTS))("with %s, the job of init finds a violation", (na
   runJob(root, shell);
 });
 
+/**
+ * Yarn needs seconds for each thousand files, both to store a package and to unpack it. So it gets
+ * the package without the implementations' declarations, the old import paths and the sources.
+ */
+const packSmaller = (): string => {
+  const tarball = join(installation.folder, "smaller.tgz");
+  const omitted = ["dist/impl/*.d.ts", "dist/paths", "dist/sources", "specs", "node_modules"];
+  const flags = omitted.map((path) => `--exclude=quorate/${path}`);
+  expectSuccess(run(dirname(installation.package), "tar", "-czf", tarball, ...flags, "quorate"));
+  return tarball;
+};
+
 test("with Yarn's Plug'n'Play, specs load, and the job of init finds a violation", () => {
   const root = temporaryFolder();
-  const tarball = readdirSync(installation.folder).find((name) => name.endsWith(".tgz"))!;
   writeProject(root, YARN_LAYOUT, {
     // Yarn does not offer the commands of a linked package.
     scripts: { tsc },
     devDependencies: {
-      quorate: `file:${join(installation.folder, tarball)}`,
+      quorate: `file:${packSmaller()}`,
       "@shop/models": "workspace:*",
       ...listLinks("link"),
     },
@@ -126,5 +141,6 @@ test("with Yarn's Plug'n'Play, specs load, and the job of init finds a violation
   expect(shell(root, "yarn quorate init").output).toContain("nodeLinker node-modules");
   // The first file imports only Quorate, so on Node 20 it could take the loader's shortcut.
   expectViolation(shell(root, "yarn quorate check specs/lock.ts ./specs/dial"));
-  runJob(root, shell);
+  // The job turns Plug'n'Play off, so on another Node it would only repeat the layouts above.
+  if (FIRST_NODE === undefined) runJob(root, shell, { runsMutants: true });
 });

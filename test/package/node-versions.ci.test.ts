@@ -74,7 +74,8 @@ test.for([
 
 test.for([
   ["booking.ts", 4, "violated"],
-  ["two-phase-commit/3", 100, "verified"],
+  // Without the prefix, the command would first load the project's specs to look for this name.
+  ["catalogue/two-phase-commit/3", 100, "verified"],
 ] as const)(
   "a checkpoint of %s from the first Node resumes on this one",
   ([target, states, verdict]) => {

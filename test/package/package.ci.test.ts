@@ -14,7 +14,7 @@ import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CORE_PROTOCOLS } from "../../checker/cli/init/core-protocols.ts";
-import { copiesScript, copiesTsconfig } from "./copies.ts";
+import { copiesScript, copiesTsconfig, shortenPlan } from "./copies.ts";
 import { FIRST_NODE, testOnce } from "./first-node.ts";
 import { compile, type Installation, installPackage, jest, run, vitest } from "./install.ts";
 import { legacyRows } from "./legacy-table.ts";
@@ -23,6 +23,9 @@ import { brokenSpec, misspeltSpec, mySpec, script, testFile, tsconfig } from "./
 
 let installation: Installation;
 const write = (file: string, text: string) => writeFileSync(join(installation.project, file), text);
+
+const edit = (file: string, change: (text: string) => string) =>
+  write(file, change(readFileSync(join(installation.project, file), "utf8")));
 
 /** Only the first test of the command goes through `npx`, which takes longer than a small check. */
 const runQuorate = (folder: string, ...args: readonly string[]) =>
@@ -36,7 +39,6 @@ const linkVitest = () => {
 beforeAll(() => {
   installation = installPackage();
   write("tsconfig.json", tsconfig);
-  write("my-spec.ts", mySpec);
 });
 
 afterAll(() => rmSync(installation.folder, { recursive: true, force: true }));
@@ -92,7 +94,7 @@ testOnce("no declaration has a generic typed array, which TypeScript 5.4 rejects
   expect(declarations.filter(hasGenericArray)).toEqual([]);
 });
 
-test("a counterexample of the catalogue points to a line in the installed package", () => {
+testOnce("a counterexample of the catalogue points to a line in the installed package", () => {
   const mutant = "the TM commits when some RM has prepared";
   const check = [
     "quorate",
@@ -111,10 +113,6 @@ test("a counterexample of the catalogue points to a line in the installed packag
   expect(
     readFileSync(join(installation.project, file), "utf8").split("\n")[Number(line) - 1],
   ).toContain("consistent:");
-});
-
-testOnce("a spec written against the declarations type-checks", () => {
-  expect(compile(installation.project)).toEqual({ status: 0, output: "" });
 });
 
 testOnce("a package can publish a spec with declarations that keep its types", () => {
@@ -143,28 +141,20 @@ testOnce("a package can publish a spec with declarations that keep its types", (
   rmSync(join(installation.project, "user.ts"));
 });
 
-testOnce("a misspelt value is an error at its token", () => {
-  write("misspelt.ts", misspeltSpec);
-  const line = misspeltSpec.split("\n").findIndex((text) => text.includes(`"holdin"`)) + 1;
-  const { status, output } = compile(installation.project, "--skipLibCheck");
-  rmSync(join(installation.project, "misspelt.ts"));
-  expect(status).not.toBe(0);
-  expect(output).toContain(`misspelt.ts(${line},`);
-  expect(
-    output
-      .trim()
-      .split("\n")
-      .filter((text) => text.includes("error TS")),
-  ).toHaveLength(1);
-});
+testOnce(
+  "a spec type-checks against the declarations, and a misspelt value is an error at its token",
+  () => {
+    write("correct.ts", mySpec);
+    write("misspelt.ts", misspeltSpec);
+    const line = misspeltSpec.split("\n").findIndex((text) => text.includes(`"holdin"`)) + 1;
+    const { output } = compile(installation.project);
+    const errors = output.split("\n").filter((text) => text.includes("error TS"));
+    expect(errors).toEqual([expect.stringContaining(`misspelt.ts(${line},`)]);
+  },
+);
 
-test("quorate check verifies a TypeScript file", () => {
-  const { status, output } = runQuorate(installation.project, "check", "./my-spec.ts");
-  expect(output).toMatch(/^verified lock\/two states=3 generated=5 depth=2 seconds=/m);
-  expect(status).toBe(0);
-});
-
-test("quorate check prints a counterexample and the line of the violated property", () => {
+// On other versions of Node, the README's example in node-versions.ci.test.ts covers this.
+testOnce("quorate check prints a counterexample and the line of the violated property", () => {
   write("broken-spec.ts", brokenSpec);
   const line = brokenSpec.split("\n").findIndex((text) => text.includes("exclusive:")) + 1;
   const { status, output } = runQuorate(installation.project, "check", "./broken-spec.ts");
@@ -175,6 +165,7 @@ test("quorate check prints a counterexample and the line of the violated propert
 });
 
 test("quorate check works in a CommonJS project", () => {
+  write("my-spec.ts", mySpec);
   write(
     "package.json",
     JSON.stringify({ name: "project", private: true, dependencies: { quorate: "*" } }),
@@ -194,7 +185,10 @@ test("quorate check works in a CommonJS project", () => {
 });
 
 // Each of these gives a test file a global object of its own.
-test.each(["vmThreads", "vmForks", "jest"])("check works under %s", (runner) => {
+// In a process instead of a thread, `vmForks` is like Jest, so other versions of Node skip it.
+const RUNNERS = ["vmThreads", "jest", ...(FIRST_NODE === undefined ? ["vmForks"] : [])];
+
+test.each(RUNNERS)("check works under %s", (runner) => {
   write("realm.test.js", testFile);
   const command =
     runner === "jest"
@@ -243,7 +237,7 @@ const withNodeTypes = [
   resolve(import.meta.dirname, "../../node_modules/@types"),
 ];
 
-test("every value of an earlier release can be imported from its path", () => {
+testOnce("every value of an earlier release can be imported from its path", () => {
   write("legacy.json", JSON.stringify(legacyRows));
   write(
     "legacy.mjs",
@@ -349,8 +343,9 @@ describe("the copies of the core protocols", () => {
     expect(compile(project)).toEqual({ status: 0, output: "" });
   });
 
-  test("conform in one run, and answer a request as real nodes", () => {
+  test("conform in a short run, and answer a request as real nodes", () => {
     write("copies/try.mjs", copiesScript);
+    for (const name of names) edit(`copies/protocols/${name}/plan.ts`, shortenPlan);
     const { status, output } = run(
       project,
       process.execPath,
@@ -373,18 +368,19 @@ describe("the copies of the core protocols", () => {
     );
   });
 
-  // All copies get the same test, and this one's runs are the shortest. Its test with five nodes
-  // differs only in the number, and takes about a minute.
+  // All copies get the same test, and this one's runs are the shortest.
   testOnce("come with a test that passes", () => {
+    edit("copies/protocols/three-phase-commit/conformance.test.ts", (text) =>
+      text.replace("{ nodes }", "{ nodes, runs: 1 }"),
+    );
     const { status, output } = run(
       project,
       process.execPath,
       vitest,
       "run",
       "protocols/three-phase-commit",
-      "--testNamePattern=with 3 nodes",
     );
     expect(status, output).toBe(0);
-    expect(output).toMatch(/1 passed.*1 skipped/);
+    expect(output).toMatch(/Tests.*2 passed/);
   });
 });

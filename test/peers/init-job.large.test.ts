@@ -1,11 +1,13 @@
 // Installs the package as the README says, runs `quorate init`, and commits the result. It then
-// runs the steps of the generated job in a fresh clone, with an empty cache.
+// runs the steps of the generated job in a fresh clone, with an empty cache. Each setup takes about
+// a minute, so a night has one of them.
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { type ProjectFiles, writeFiles } from "../checker/cli/create-project.ts";
 import { type CommandResult, pack, run } from "../package/install.ts";
+import { sampleEvenly } from "../support/sample-evenly.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const TIMEOUT_MS = 1_200_000;
@@ -110,7 +112,7 @@ const readSteps = (root: string): { command: string; folder: string }[] => {
   );
 };
 
-test.for(Object.keys(SETUPS))(
+test.for(sampleEvenly(Object.keys(SETUPS), 1))(
   "with %s, the job passes in a fresh clone, and fails once the spec is broken",
   { timeout: TIMEOUT_MS },
   (name) => {

@@ -1,5 +1,5 @@
-// Installs the oldest and the newest version of each peer dependency, and runs the feature that
-// needs it. The newest ones may need a later Node, which comes from micromamba.
+// Installs the oldest or the newest version of each peer dependency, on alternate nights, and runs
+// the feature that needs it. The newest ones may need a later Node, which comes from micromamba.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -8,21 +8,12 @@ import { delimiter, dirname, join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { top } from "../build.setup.ts";
 import { realServer, startRealServer } from "../impl/services/key-value/redis/real-server.ts";
-import { buildCopy } from "../package/dist.ts";
-import { run, tsc } from "../package/install.ts";
+import { pack, run, tsc } from "../package/install.ts";
 import { mySpec, tsconfig } from "../package/user-project.ts";
+import { sampleEvenly } from "../support/sample-evenly.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 
-const { scripts, devDependencies, ...manifest } = JSON.parse(
-  readFileSync(join(top, "package.json"), "utf8"),
-);
-const copy = temporaryFolder("suite");
-
-beforeAll(() => {
-  // Not the cached build: below node_modules, the compiler writes other import paths for some types.
-  buildCopy(copy);
-  writeFileSync(join(copy, "package.json"), JSON.stringify(manifest));
-});
+const manifest = JSON.parse(readFileSync(join(top, "package.json"), "utf8"));
 
 const getLowerBound = (range: string): string => {
   expect(range, "a range starts with an exact lower bound").toMatch(/^>=\d+\.\d+\.\d+\S*$/);
@@ -38,7 +29,7 @@ const installNewestNode = (folder: string): string => {
   return join(prefix, "bin/node");
 };
 
-describe.for(["oldest", "newest"])("with the %s peers", (edge) => {
+describe.for(sampleEvenly(["oldest", "newest"], 1))("with the %s peers", (edge) => {
   const folder = temporaryFolder("suite");
   const project = join(folder, "project");
   const main = join(project, "node_modules/quorate", manifest.bin.quorate);
@@ -77,8 +68,8 @@ describe.for(["oldest", "newest"])("with the %s peers", (edge) => {
       join(project, "package.json"),
       JSON.stringify({ name: "project", private: true, type: "module" }),
     );
-    const flags = ["--no-audit", "--no-fund", "--install-links", "--save-exact"];
-    succeed("npm", "install", ...flags, copy, types, ...peers);
+    const flags = ["--no-audit", "--no-fund", "--save-exact"];
+    succeed("npm", "install", ...flags, `quorate@file:${pack(folder)}`, types, ...peers);
     writeFileSync(join(project, "lock.ts"), mySpec);
   });
 
