@@ -15,6 +15,9 @@ import {
 import { runsOfTable } from "../table-runs.ts";
 import { expectTable, markdownTable } from "../tables.ts";
 import { answer, answerOfMutant } from "./answer.ts";
+import { isSampled } from "./nightly-pages.ts";
+
+const PAGE = "docs/explanation/tables/atomic-commit.md";
 
 const term = (count: number, unit: string) => (count === 1 ? unit : `${count}${unit}`);
 
@@ -35,36 +38,38 @@ const costRow = async (name: string, costsOf: (participants: number) => Promise<
   ];
 };
 
-const costs = [
-  await costRow("two-phase commit", twoPhaseCosts),
-  await costRow("three-phase commit", threePhaseCosts),
-  await costRow("Paxos Commit, F = 0", (participants) => paxosCosts(participants, 0)),
-  await costRow("Paxos Commit, F = 1", (participants) => paxosCosts(participants, 1)),
-];
-
 const runs = runsOfTable("atomic-commit");
-const answers = [
-  [
-    "If the coordinator crashes, do all other sites reach a decision?",
-    await answer(runs, paxosCommit.inDoubt, "decides"),
-    await answer(runs, threePhase.liveThree, "decides"),
-    `${await answer(runs, paxosCommit.leaderCrashes, "decides")}, once a new leader is left to finish`,
-  ],
-  [
-    "If the network partitions, do all sites that decide agree?",
-    await answer(runs, twoPhase.liveAbort, "atomicity"),
-    await answer(runs, threePhase.partition, "consistent"),
-    await answer(runs, paxosCommit.published, "consistent"),
-  ],
-  [
-    "Can a participant that voted yes safely decide alone after a timeout?",
-    await answerOfMutant(runs, twoPhase.abortsAlone),
-    await answer(runs, threePhase.alone, "consistent"),
-    await answerOfMutant(runs, paxosCommit.decidesAlone),
-  ],
-];
 
-const page = `# Atomic commit protocols compared
+test.runIf(isSampled(PAGE))(`${PAGE} matches the checker's results`, async () => {
+  const costs = [
+    await costRow("two-phase commit", twoPhaseCosts),
+    await costRow("three-phase commit", threePhaseCosts),
+    await costRow("Paxos Commit, F = 0", (participants) => paxosCosts(participants, 0)),
+    await costRow("Paxos Commit, F = 1", (participants) => paxosCosts(participants, 1)),
+  ];
+
+  const answers = [
+    [
+      "If the coordinator crashes, do all other sites reach a decision?",
+      await answer(runs, paxosCommit.inDoubt, "decides"),
+      await answer(runs, threePhase.liveThree, "decides"),
+      `${await answer(runs, paxosCommit.leaderCrashes, "decides")}, once a new leader is left to finish`,
+    ],
+    [
+      "If the network partitions, do all sites that decide agree?",
+      await answer(runs, twoPhase.liveAbort, "atomicity"),
+      await answer(runs, threePhase.partition, "consistent"),
+      await answer(runs, paxosCommit.published, "consistent"),
+    ],
+    [
+      "Can a participant that voted yes safely decide alone after a timeout?",
+      await answerOfMutant(runs, twoPhase.abortsAlone),
+      await answer(runs, threePhase.alone, "consistent"),
+      await answerOfMutant(runs, paxosCommit.decidesAlone),
+    ],
+  ];
+
+  const page = `# Atomic commit protocols compared
 
 A transaction has done its work at N sites, which must now all commit or all abort it. This page compares two-phase commit, three-phase commit and Paxos Commit. It is generated from the checker's results by \`npm run docs\`.
 
@@ -85,11 +90,8 @@ Three-phase commit blocks no site that stays up, but it is correct only if every
 Paxos Commit decides only when some leader stays up and is not interrupted by another. In \`paxos-commit/leader-crashes\`, any one acceptor may crash with the first coordinator, and the next leader may crash too. The leader after that is assumed to finish. That instance has one participant. \`paxos-commit/one-fault-2\` has two, and one new leader.
 `;
 
-test("atomic-commit.md matches the checker's results", () => {
   expectTable("atomic-commit", page);
   runs.expectPage();
-});
-
-test("two-phase commit costs 4N messages, and three-phase commit 6N", () => {
+  // Two-phase commit costs 4N messages, and three-phase commit 6N.
   expect(costs.map(([, messages]) => messages).slice(0, 2)).toEqual(["4N", "6N"]);
 });

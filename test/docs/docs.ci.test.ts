@@ -1,36 +1,47 @@
 // Runs the examples of the README and the manual, and compares their output with the pages. `npm
 // run docs` updates the pages.
 //
-// A draft is an earlier version of a file that a tutorial goes on to edit. Large mode is the long
-// test suite.
+// A draft is an earlier version of a file that a tutorial goes on to edit. CI runs the quick
+// commands, and the long suite the others, for a sample of the pages.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { normalised } from "../golden.ts";
 import { isLarge } from "../large.ts";
 import { CHEAP_TSC_FLAGS } from "../package/install.ts";
+import { isQuick, isSampled } from "./nightly-pages.ts";
 import { blocks, blocksOf, type PageBlock, pages, rewrite, TOP, textOf } from "./pages.ts";
 import { createProject, runLine } from "./project.ts";
 import { formatTranscript, isSame, parseTranscript } from "./transcript.ts";
 
 const isUpdate = Boolean(process.env.UPDATE_GOLDEN);
 
+/** The long suite does not repeat what CI runs, except to update the pages. */
+const runsQuickExamples = !isLarge || isUpdate;
+
 const COMPILE = `npx tsc ${CHEAP_TSC_FLAGS.join(" ")}`;
 
 const all = pages.map(textOf).join("\n");
 
+const LOG_FILE = /\.ndjson\b/;
+
 let project: string;
+/** Has only the logs and the ports. To find a spec by its name, a command reads all modules nearby. */
+let logProject: string;
 beforeAll(() => {
   project = createProject(blocksOf("file"));
+  logProject = createProject(blocksOf("file").filter(({ name }) => LOG_FILE.test(name)));
 });
-afterAll(() => rmSync(dirname(project), { recursive: true, force: true }));
+afterAll(() => {
+  for (const each of [project, logProject]) rmSync(dirname(each), { recursive: true, force: true });
+});
 
 /** Runs a command with the files as they are at this block of its page. */
 const runAt = ({ drafts }: PageBlock, command: string): string => {
   const finals = blocksOf("file").filter(({ name }) => drafts.some((draft) => draft.name === name));
   for (const { name, text } of drafts) writeFileSync(join(project, name), text);
   try {
-    return runLine(project, command).output;
+    return runLine(LOG_FILE.test(command) ? logProject : project, command).output;
   } finally {
     for (const { name, text } of finals) writeFileSync(join(project, name), text);
   }
@@ -41,20 +52,14 @@ test("every code block is of a known kind", () => {
   expect(all.match(/^ *(```|~~~)/gm)).toHaveLength(2 * blocks.length);
 });
 
-/**
- * These commands start clusters or databases. Except for `store.sh`, they run only in large mode.
- */
-const SLOW =
-  /^\$ (sh (?!store\.sh)|rm -rf |npx quorate query |npx tsx (accounts|redis|tours|watch)\.mts)/;
-/** So do the commands on the early drafts of a tutorial's file, and the many on the protocols' pages. */
-const isQuick = ({ name, drafts, page }: PageBlock) =>
-  !SLOW.test(name) && drafts.length === 0 && !page.startsWith("docs/protocols/");
-const transcripts = blocksOf("console").filter((block) => isLarge || isQuick(block));
+const transcripts = blocksOf("console").filter((block) =>
+  isQuick(block) ? runsQuickExamples : isSampled(block.page),
+);
 
 const listReplays = (text: string): string[] =>
   [...text.matchAll(/^ +(quorate replay \S+)$/gm)].map(([, command]) => command);
 
-// `-t PAGE` runs the commands of one page.
+// `-t PAGE` selects one page.
 for (const block of transcripts)
   test(`${block.page} shows the output of ${block.name}`, () => {
     const { text } = block;
@@ -71,60 +76,59 @@ for (const block of transcripts)
   });
 
 test("the outputs include replay commands to confirm", () => {
-  expect(transcripts.flatMap(({ text }) => listReplays(text))).not.toEqual([]);
+  expect(
+    blocksOf("console")
+      .filter(isQuick)
+      .flatMap(({ text }) => listReplays(text)),
+  ).not.toEqual([]);
 });
 
-test("the example files compile, and their tests pass", () => {
-  for (const [index, { name, text }] of blocksOf("draft").entries())
-    writeFileSync(join(project, `draft-${index}-${name}`), text);
-  expect(runLine(project, COMPILE)).toEqual({ status: 0, output: "" });
+/** Each renames an action in only one of the places where lock-server.ts names it. */
+const RENAMINGS = {
+  "renamed-in-mapping.ts": ["serve: ({ type }, before", "served: ({ type }, before"],
+  "renamed-in-server.ts": ['yield { action: "serve",', 'yield { action: "served",'],
+  "renamed-in-spec.ts": ['enter: () => "enter"', 'enter: () => "enters"'],
+};
+
+test.runIf(runsQuickExamples)("the example files compile, unless an action is renamed", () => {
+  const server = readFileSync(join(project, "lock-server.ts"), "utf8");
+  const files = [
+    ...blocksOf("draft").map(({ name, text }, index) => [`draft-${index}-${name}`, text]),
+    ...Object.entries(RENAMINGS).map(([name, [from, to]]) => [name, server.replace(from, to)]),
+  ];
+  for (const [name, text] of files) writeFileSync(join(project, name), text);
+  const { output } = runLine(project, COMPILE);
+  for (const [name] of files) rmSync(join(project, name));
+  // An error starts with its file, and its further lines are indented.
+  const rejected = new Set(output.match(/^[^\s(]+/gm));
+  expect([...rejected].sort(), output).toEqual(Object.keys(RENAMINGS));
+});
+
+test.runIf(runsQuickExamples)("the tests among the examples pass", () => {
   const { status, output } = runLine(project, "npx vitest run");
   expect(status, output).toBe(0);
 });
 
-// Each case runs the compiler, so only large mode has all three.
-test.each(
-  [
-    ["renamed in the server", 'yield { action: "serve",', 'yield { action: "served",'],
-    ["renamed in the mapping", "serve: ({ type }, before", "served: ({ type }, before"],
-    ["renamed in the spec", 'enter: () => "enter"', 'enter: () => "enters"'],
-  ].slice(isLarge ? 0 : 2),
-)("an action that is %s does not compile", (_, from, to) => {
-  const file = join(project, "lock-server.ts");
+// This test needs the project above, so it cannot move to a large file.
+test.runIf(isLarge)("the examples also work in a CommonJS package", () => {
+  const file = join(project, "package.json");
   const original = readFileSync(file, "utf8");
-  expect(original).toContain(from);
-  writeFileSync(file, original.replace(from, to));
+  writeFileSync(file, original.replace('"type":"module"', '"type":"commonjs"'));
   try {
-    expect(runLine(project, COMPILE)).toMatchObject({
-      status: 1,
-      output: expect.stringContaining("lock-server.ts"),
-    });
+    expect(runLine(project, COMPILE)).toEqual({ status: 0, output: "" });
+    expect(runLine(project, "npx quorate check ./lock.ts#two").output).toMatch(
+      /^verified lock\/2 /m,
+    );
+    expect(runLine(project, "npx tsx conform.mts").output).toMatch(/^conforms lock\/2 /m);
+    expect(runLine(project, "sh store.sh").output).toMatch(/^green$/m);
+    expect(runLine(project, "npx quorate check ./hotel.scenario.js").output).toMatch(
+      /^verified hotel\/booking /m,
+    );
+    expect(runLine(project, "npx vitest run").status).toBe(0);
   } finally {
     writeFileSync(file, original);
   }
 });
-
-// This test needs the project above, so it cannot move to a large file.
-if (isLarge)
-  test("the examples also work in a CommonJS package, and on a second run", () => {
-    const file = join(project, "package.json");
-    const original = readFileSync(file, "utf8");
-    writeFileSync(file, original.replace('"type":"module"', '"type":"commonjs"'));
-    try {
-      expect(runLine(project, COMPILE)).toEqual({ status: 0, output: "" });
-      expect(runLine(project, "npx quorate check ./lock.ts#two").output).toMatch(
-        /^verified lock\/2 /m,
-      );
-      expect(runLine(project, "npx tsx conform.mts").output).toMatch(/^conforms lock\/2 /m);
-      expect(runLine(project, "sh store.sh").output).toMatch(/^green$/m);
-      expect(runLine(project, "npx quorate check ./hotel.scenario.js").output).toMatch(
-        /^verified hotel\/booking /m,
-      );
-      expect(runLine(project, "npx vitest run").status).toBe(0);
-    } finally {
-      writeFileSync(file, original);
-    }
-  });
 
 test.each(["store", "bank"])("%s.sh fails with a message if quorate is not installed", (name) => {
   const elsewhere = join(project, `no-${name}`);

@@ -7,9 +7,10 @@ import { check } from "../../checker/check/check.ts";
 import { classifyExports } from "../../checker/cli/targets/module-exports.ts";
 import { resultText } from "../../checker/report/result-text.ts";
 import { catalogue } from "../../specs/index.ts";
-import { TOP } from "./pages.ts";
+import { isSampled } from "./nightly-pages.ts";
+import { TOP, textOf } from "./pages.ts";
 
-const PAGE = join(TOP, "docs/explanation/lessons.md");
+const PAGE = "docs/explanation/lessons.md";
 
 const OPENING = `# Lessons
 
@@ -81,10 +82,10 @@ The fixed version, \`${fixed.target}\`, is verified in all ${verified.states.toL
 `;
 };
 
-test("docs/explanation/lessons.md shows every lesson with its counterexample", async () => {
+test.runIf(isSampled(PAGE))(`${PAGE} shows every lesson with its counterexample`, async () => {
   const sections: string[] = [];
   for (const lesson of lessons) sections.push(await renderLesson(lesson));
   const page = [OPENING, ...sections].join("\n");
-  if (process.env.UPDATE_GOLDEN) writeFileSync(PAGE, page);
-  else expect(readFileSync(PAGE, "utf8")).toBe(page);
+  if (process.env.UPDATE_GOLDEN) writeFileSync(join(TOP, PAGE), page);
+  else expect(textOf(PAGE)).toBe(page);
 });

@@ -6,7 +6,6 @@ import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { runCli } from "../checker/cli/run-cli.ts";
 import type { CliResult } from "../checker/cli/spawn-cli.ts";
-import { isLarge } from "../large.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const PORTS_FOLDER = resolve(import.meta.dirname, "../../docs/ports");
@@ -18,15 +17,16 @@ interface Port {
   readonly constants: object;
   /** Further flags for `quorate conform`. */
   readonly flags?: readonly string[];
-  /** The port's arguments for each run that must conform. The long suite takes them all, and CI the first. */
-  readonly runs: readonly string[];
-  /** What the report of each such run must say, so that the run is known to cover the protocol. */
+  /** The length of a run, unless a bug's arguments give another. */
+  readonly steps: number;
+  /** The seeds of the runs that must conform. */
+  readonly seeds: readonly number[];
+  /** The report of each such run must match this, so that the run is known to cover the protocol. */
   readonly coverage: RegExp;
   /** The reason in the report, by the name of a bug and any further arguments. */
   readonly bugs: Readonly<Record<string, RegExp>>;
 }
 
-const THREE_SEEDS = ["--seed 1", "--seed 2", "--seed 3"];
 const BY_TRANSACTION = ["--split-by", "txn", "--complete"];
 const CITIES = ["athens", "corinth", "sparta"];
 
@@ -36,7 +36,8 @@ const PORTS: readonly Port[] = [
     spec: "two-phase-commit-recovery",
     constants: { participants: ["p1", "p2", "p3"] },
     flags: BY_TRANSACTION,
-    runs: THREE_SEEDS,
+    steps: 3_750,
+    seeds: [1, 2, 3],
     coverage: /never taken +coordinatorTellsClient, coordinatorPresumes\n/,
     bugs: {
       "count-twice": /coordinatorDecidesCommit\(\) is disabled: everyoneVoted/,
@@ -49,7 +50,8 @@ const PORTS: readonly Port[] = [
     spec: "three-phase-commit-recovery",
     constants: { sites: ["c", "p1", "p2", "p3"], textbook: true },
     flags: BY_TRANSACTION,
-    runs: THREE_SEEDS,
+    steps: 5_000,
+    seeds: [1, 2, 3],
     coverage: /never taken +recover\n/,
     bugs: {
       "commit-at-once": /commit\(p\d\) is disabled: sentPreCommit/,
@@ -62,7 +64,8 @@ const PORTS: readonly Port[] = [
     file: "paxos.py",
     spec: "paxos",
     constants: { acceptors: CITIES, learners: CITIES },
-    runs: THREE_SEEDS,
+    steps: 1_000,
+    seeds: [1, 2, 3],
     coverage: /never taken +phase2bWithoutPromise\n/,
     bugs: {
       "own-value": /phase2a\(.*\) is disabled: valueSafe/,
@@ -74,7 +77,8 @@ const PORTS: readonly Port[] = [
     file: "multi_paxos.py",
     spec: "multi-paxos",
     constants: { nodes: CITIES },
-    runs: THREE_SEEDS,
+    steps: 2_000,
+    seeds: [1, 2, 3],
     coverage: /never taken +acceptWithoutPromise\n/,
     bugs: {
       "first-report --seed 14": /propose\(.*\) is disabled: safe/,
@@ -86,7 +90,8 @@ const PORTS: readonly Port[] = [
     file: "raft.py",
     spec: "raft-disk",
     constants: { servers: ["n1", "n2", "n3"] },
-    runs: ["--seed 3 --steps 3000", "--seed 4 --steps 3000"],
+    steps: 3_000,
+    seeds: [3, 4],
     // It takes every freedom. It does not log `lowerCommitIndex`, which is inferred.
     coverage: /never taken +beginRead, confirmLeader, answerRead\n/,
     bugs: {
@@ -99,20 +104,22 @@ const PORTS: readonly Port[] = [
     file: "quorum_register.py",
     spec: "quorum-cas",
     constants: { replicas: ["n1", "n2", "n3"], read: 2, write: 2 },
-    runs: ["--seed 1 --steps 8000", "--seed 2 --steps 8000"],
+    steps: 8_000,
+    seeds: [1, 2],
     // With more than 200 operations, the port has reused their numbers.
     coverage: /coordinatorReplies\s+(20[1-9]|2[1-9]\d|[3-9]\d\d|\d{4,})\b/,
     bugs: {
-      "no-write-back": /is disabled: accepted/,
-      "store-always": /(is disabled|also false): newer\b/,
-      "count-duplicates": /is disabled: (accepted|fresh|newerThanQuorum)/,
+      "no-write-back --steps 2000": /is disabled: accepted/,
+      "store-always --steps 2000": /(is disabled|also false): newer\b/,
+      "count-duplicates --steps 2000": /is disabled: (accepted|fresh|newerThanQuorum)/,
     },
   },
   {
     file: "primary_backup.py",
     spec: "primary-backup-on-disk",
     constants: { servers: ["s1", "s2", "s3"] },
-    runs: THREE_SEEDS,
+    steps: 5_000,
+    seeds: [1, 2, 3],
     coverage: /never taken +restart\n/,
     bugs: {
       "read-alone": /execute\(.*\) is disabled: accepted/,
@@ -125,7 +132,7 @@ const PORTS: readonly Port[] = [
 /** Runs the port with these arguments, and returns what `quorate conform` says about its log. */
 const followPort = (port: Port, args: string): Promise<CliResult> => {
   const cwd = temporaryFolder();
-  const program = [join(PORTS_FOLDER, port.file), ...args.split(" ")];
+  const program = [join(PORTS_FOLDER, port.file), `--steps=${port.steps}`, ...args.split(" ")];
   const log = execFileSync("python3", program, { maxBuffer: MAX_LOG_BYTES });
   writeFileSync(join(cwd, "run.ndjson"), log);
   const flags = ["--constants", JSON.stringify(port.constants), ...(port.flags ?? [])];
@@ -133,8 +140,8 @@ const followPort = (port: Port, args: string): Promise<CliResult> => {
 };
 
 describe.each(PORTS)("the port $file", (port) => {
-  test.each(isLarge ? port.runs : port.runs.slice(0, 1))("conforms with %s", async (args) => {
-    const { status, stdout } = await followPort(port, args);
+  test.each(port.seeds)("conforms with --seed %i", async (seed) => {
+    const { status, stdout } = await followPort(port, `--seed ${seed}`);
     expect(stdout).toMatch(port.coverage);
     expect(stdout).toMatch(/^conforms /m);
     expect(status).toBe(0);

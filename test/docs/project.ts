@@ -23,6 +23,10 @@ export interface CommandResult {
   readonly output: string;
 }
 
+/** On a busy machine, a search, a random run or an application's start prints lines of progress. */
+const PROGRESS =
+  /^((starting\b.*|.*, busy for) \d+ s {2}|\d\S*( [kM])? states, .*, \d+ s( \(.*\))? {2}|[\w-]+: run \d+ of ).*\n/gm;
+
 /** Runs a shell command, with `npx` limited to installed tools. It merges stderr into stdout. */
 export const runLine = (folder: string, line: string): CommandResult => {
   const command = `${line.replace(/^npx /, "node_modules/.bin/")} 2>&1`;
@@ -32,11 +36,7 @@ export const runLine = (folder: string, line: string): CommandResult => {
     encoding: "utf8",
   });
   if (error) throw error;
-  // On a busy machine, an application takes long enough to start for a line of progress.
-  return {
-    status,
-    output: stdout.replace(/^(starting\b.*|.*, busy for) \d+ s {2}.*\n/gm, "").trimEnd(),
-  };
+  return { status, output: stdout.replace(PROGRESS, "").trimEnd() };
 };
 
 const install = (folder: string): void => {

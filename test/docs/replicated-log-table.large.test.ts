@@ -12,6 +12,9 @@ import type { Costs } from "../specs/costs.ts";
 import { runsOfTable } from "../table-runs.ts";
 import { expectTable, markdownTable } from "../tables.ts";
 import { answer, answerOfMutant } from "./answer.ts";
+import { isSampled } from "./nightly-pages.ts";
+
+const PAGE = "docs/explanation/tables/replicated-log.md";
 
 const COUNTED = ["roundTrips", "messages", "forced"] as const;
 
@@ -22,12 +25,6 @@ const costRow = async (name: string, costsOf: (commands: number) => Promise<Cost
   expect(COUNTED.map((field) => three[field] - two[field])).toEqual(each);
   return { name, leader: COUNTED.map((field, i) => one[field] - each[i]), each };
 };
-
-const costs = [
-  await costRow("Multi-Paxos", multiPaxosCosts),
-  await costRow("Raft", raftCosts),
-  await costRow("Zab", zabCosts),
-];
 
 type MultiPaxosState = Read<typeof multiPaxos.twoLeaders.spec.state>;
 
@@ -47,42 +44,51 @@ const listVotes = (s: MultiPaxosState, slot: number) =>
   s.messages.where({ type: "2b", bal: 0, slot });
 
 const runs = runsOfTable("replicated-log");
-const answers = [
-  [
-    "Leader: can a server that lacks committed entries become the leader?",
-    // A command is chosen, and the next leader's quorum has an acceptor that knows nothing of it.
-    await reachesSafely(
-      (s) =>
-        listVotes(s, 1).length === 2 &&
-        s.messages
-          .where({ type: "1b", bal: 1, slot: 1 })
-          .map((m) => m.mbal)
-          .toSorted()
-          .join() === "-1,0" &&
-        s.messages.where({ type: "2a", bal: 1 }).length > 0,
-    ),
-    await answerOfMutant(runs, raft.anyLogWillDo),
-    await answerOfMutant(runs, zab.anyHistory),
-  ],
-  [
-    "Gaps: can a command be chosen before the previous one?",
-    await reachesSafely(
-      (s) => listVotes(s, 2).length === 2 && s.messages.where({ type: "2b", slot: 1 }).length === 0,
-    ),
-    await answerOfMutant(runs, raft.previousUnchecked),
-    await answerOfMutant(runs, zab.outOfOrder),
-  ],
-  [
-    "Reconfiguration: can servers be replaced while the log grows?",
-    await answer(runs, multiPaxos.replacement, "logAgreement", "replaced"),
-    await answer(runs, raft.replacement, "leaderCompleteness", "membershipChanged"),
-    "yes (not checked)",
-  ],
-];
 
-const withNewServers = await answerOfMutant(runs, zab.newServers);
+test.runIf(isSampled(PAGE))(`${PAGE} matches the checker's results`, async () => {
+  const costs = [
+    await costRow("Multi-Paxos", multiPaxosCosts),
+    await costRow("Raft", raftCosts),
+    await costRow("Zab", zabCosts),
+  ];
 
-const page = `# Replicated logs compared
+  const answers = [
+    [
+      "Leader: can a server that lacks committed entries become the leader?",
+      // A command is chosen, and the next leader's quorum has an acceptor that knows nothing of it.
+      await reachesSafely(
+        (s) =>
+          listVotes(s, 1).length === 2 &&
+          s.messages
+            .where({ type: "1b", bal: 1, slot: 1 })
+            .map((m) => m.mbal)
+            .toSorted()
+            .join() === "-1,0" &&
+          s.messages.where({ type: "2a", bal: 1 }).length > 0,
+      ),
+      await answerOfMutant(runs, raft.anyLogWillDo),
+      await answerOfMutant(runs, zab.anyHistory),
+    ],
+    [
+      "Gaps: can a command be chosen before the previous one?",
+      await reachesSafely(
+        (s) =>
+          listVotes(s, 2).length === 2 && s.messages.where({ type: "2b", slot: 1 }).length === 0,
+      ),
+      await answerOfMutant(runs, raft.previousUnchecked),
+      await answerOfMutant(runs, zab.outOfOrder),
+    ],
+    [
+      "Reconfiguration: can servers be replaced while the log grows?",
+      await answer(runs, multiPaxos.replacement, "logAgreement", "replaced"),
+      await answer(runs, raft.replacement, "leaderCompleteness", "membershipChanged"),
+      "yes (not checked)",
+    ],
+  ];
+
+  const withNewServers = await answerOfMutant(runs, zab.newServers);
+
+  const page = `# Replicated logs compared
 
 Multi-Paxos, Raft and Zab all make servers execute the same commands in the same order, under one leader at a time. Zab means here the protocol as ZooKeeper runs it. This page is generated from the checker's results by \`npm run docs\`.
 
@@ -114,15 +120,10 @@ A Multi-Paxos leader learns the missing commands from a majority, slot by slot, 
 Multi-Paxos and Raft replace servers by a command in the log. In Multi-Paxos the change takes effect some slots later, and a leader proposes no further ahead than that. During Raft's joint consensus, a majority of the old servers and a majority of the new ones must both agree. ZooKeeper has had [dynamic reconfiguration](https://zookeeper.apache.org/doc/current/zookeeperReconfig.html) since version 3.5.0. The Zab paper and our specs have a fixed set of servers. Letting the next leader ask a different set is not enough: ${withNewServers.replace("no: ", "it loses a transaction in ")}.
 `;
 
-test("replicated-log.md matches the checker's results", () => {
   expectTable("replicated-log", page);
   runs.expectPage();
-});
-
-test("a Zab leader cannot simply ask a new set of servers", () => {
+  // A Zab leader cannot simply ask a new set of servers.
   expect(withNewServers).toMatch(/^no: /);
-});
-
-test("with a stable leader, each protocol needs one round trip per command", () => {
+  // With a stable leader, each protocol needs one round trip per command.
   expect(costs.map(({ each: [roundTrips] }) => roundTrips)).toEqual([1, 1, 1]);
 });

@@ -1,0 +1,33 @@
+// Divides the manual's examples between CI and the long suite, which takes a sample of the pages
+// each night.
+import { isLarge } from "../large.ts";
+import { sampleEvenly } from "../support/sample-evenly.ts";
+import { blocksOf, COPY_GUIDE, type PageBlock } from "./pages.ts";
+
+const PAGES_PER_NIGHT = 10;
+
+/** These commands start clusters or databases. CI runs only `store.sh` of that kind. */
+const SLOW =
+  /^\$ (sh (?!store\.sh)|rm -rf |npx quorate query |npx tsx (accounts|redis|tours|watch)\.mts)/;
+
+/** CI also leaves out the commands on a tutorial's drafts, and the many on the protocols' pages. */
+export const isQuick = ({ name, drafts, page }: PageBlock): boolean =>
+  !SLOW.test(name) && drafts.length === 0 && !page.startsWith("docs/protocols/");
+
+/** Each has its own test, which takes a minute or two. As neighbors, they get different nights. */
+const COSTLY_PAGES = [
+  COPY_GUIDE,
+  "docs/explanation/lessons.md",
+  "docs/explanation/tables/atomic-commit.md",
+  "docs/explanation/tables/replicated-log.md",
+];
+
+const slowBlocks = blocksOf("console").filter((block) => !isQuick(block));
+const slowPages = [...new Set(slowBlocks.map(({ page }) => page)), ...COSTLY_PAGES];
+const sample = process.env.UPDATE_GOLDEN ? slowPages : sampleEvenly(slowPages, PAGES_PER_NIGHT);
+
+/** Whether this run takes the page's slow examples. `SEED_FACTOR=10` selects every page. */
+export const isSampled = (page: string): boolean => {
+  if (!slowPages.includes(page)) throw new Error(`${page} has no slow examples. List it here.`);
+  return isLarge && sample.includes(page);
+};
