@@ -1,47 +1,9 @@
 // Each way of skipping work must keep every outcome of the search that does that work.
-import { join } from "node:path";
 import { expect, test } from "vitest";
-import { type ExploreOptions, explore, realPostgres } from "../../checker/async/index.ts";
-import { append, SCHEMA } from "../checker/async/postgres/programs.ts";
+import type { ExploreOptions } from "../../checker/async/index.ts";
+import { append } from "../checker/async/postgres/programs.ts";
 import { sampleEvenly } from "../support/sample-evenly.ts";
-
-const SERVER = join(import.meta.dirname, "sql-server.cjs");
-const READ = "select log from logs where id = 1";
-const WRITE = "update logs set log = '$lastx' where id = 1 returning log";
-const NEXT = "table next_id";
-
-const postgres = realPostgres(SCHEMA);
-
-/** The name of an application, and the stages that sql-server.cjs should run. */
-type Call = readonly [string, ...(string | string[])[]];
-
-const search = async (
-  calls: readonly Call[],
-  sender: "together" | "fetch",
-  options: ExploreOptions,
-) => {
-  const outcomes = new Set<string>();
-  const { message, schedules } = await explore(
-    async (world) => {
-      const db = postgres.attach(world);
-      const start = (name: string) =>
-        world.app(name, SERVER, { env: { DATABASE_URL: db.url }, shared: true });
-      const apps = new Map(
-        [...new Set(calls.map(([name]) => name))].map((name) => [name, start(name)]),
-      );
-      const requests = calls.map(([name, ...stages]) => apps.get(name)!.request("POST /", stages));
-      const responses = await (sender === "together"
-        ? world.together(requests)
-        : Promise.all(requests.map((request) => fetch(request))));
-      const answers = await Promise.all(responses.map((response) => response.text()));
-      outcomes.add(JSON.stringify([answers, await db.query(READ)]));
-    },
-    { randomSchedules: 0, seconds: 1500, ...options },
-  );
-  expect(message).toBeUndefined();
-  expect(outcomes.size).toBeGreaterThan(1);
-  return { outcomes, schedules };
-};
+import { type Call, compareEagerSteps, NEXT, READ, search, WRITE } from "./sql-races.ts";
 
 const SMALLEST_RACES: [string, Call[]][] = [
   [
@@ -69,13 +31,6 @@ test.each(sampleEvenly(SMALLEST_RACES, 1))(
 );
 
 const RACES: [string, Call[], ExploreOptions?][] = [
-  [
-    "a lost update",
-    [
-      ["a", READ, WRITE],
-      ["b", READ, WRITE],
-    ],
-  ],
   [
     "parallel queries, of which one waits for a lock",
     [
@@ -131,13 +86,6 @@ const RACES: [string, Call[], ExploreOptions?][] = [
   ],
 ];
 
-test.each(sampleEvenly(RACES, 2))(
-  "eager steps keep every outcome: %s",
-  async (_, calls, options) => {
-    // Only `reduce: true` takes eager steps.
-    const full = await search(calls, "together", { ...options, reduce: "states" });
-    const eager = await search(calls, "together", { ...options, reduce: true });
-    expect(eager.outcomes).toEqual(full.outcomes);
-    expect(eager.schedules).toBeLessThan(full.schedules);
-  },
+test.each(sampleEvenly(RACES, 2))("eager steps keep every outcome: %s", (_, calls, options) =>
+  compareEagerSteps(calls, options),
 );

@@ -170,7 +170,7 @@ const EXAMPLES: Program[] = [
   toProgram(1, "count mail count", "count"),
   toProgram(2, "version swap", "version swap"),
   toProgram(2, "count stamp", "stamp"),
-  ...(isLarge ? [toProgram(1, "read sleep write", "write read")] : []),
+  ...(isLarge ? [toProgram(1, "read sleep write", "write")] : []),
 ];
 
 const operations = fc.oneof(

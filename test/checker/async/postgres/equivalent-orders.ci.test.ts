@@ -282,15 +282,19 @@ const generatedProgram = fc.constantFrom(...RELATED_STATEMENTS).chain((related) 
 });
 
 test("generated applications keep their outcomes, in fewer schedules", async () => {
-  const programs = fc.sample(generatedProgram, isLarge ? seedCount(3) : { numRuns: 1, seed: 1 });
+  const count = isLarge ? seedCount(3) : 1;
+  // In some programs no steps commute, so the test goes on until it has seen orders skipped.
+  const numRuns = 10 * count;
+  const programs = fc.sample(generatedProgram, isLarge ? { numRuns } : { numRuns, seed: 1 });
   let skipped = 0;
-  for (const program of programs) {
+  for (const [index, program] of programs.entries()) {
+    if (index >= count && skipped > count) break;
     const { full, reduced } = await compare(program).catch((cause) => {
       throw new Error(`the searches differ for ${JSON.stringify(program)}`, { cause });
     });
     skipped += full.schedules - reduced.schedules;
   }
-  expect(skipped).toBeGreaterThan(programs.length);
+  expect(skipped).toBeGreaterThan(count);
 });
 
 testInCi.each([
