@@ -116,7 +116,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["cas-paxos"],
     part: "lost disks",
-    test: "impl/consensus/cas-paxos-replacement.large.test.ts",
+    test: "impl/consensus/cas-paxos-replacement.test.ts",
     record: "cas-paxos-replacement",
     runs: "random",
     size: "3",
@@ -299,7 +299,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["orSet"],
-    test: "impl/replication/crdts/or-set-conformance.large.test.ts",
+    test: "impl/replication/crdts/or-set-conformance.ci.test.ts",
     spec: "crdt-set",
     runs: ALL_RUNS,
     size: "2 replicas, 4 updates",

@@ -10,8 +10,8 @@
 //   the given nodes.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
 //   messages without waiting for the disk.
-// A request is [node, command]. The model `noObject` accepts any replies. Entries marked `large`
-// run only in the long suite.
+// A request is [node, command]. The model `noObject` accepts any replies.
+// A mutant's `seed` is that of a random run which is known to detect it.
 
 import { type LamportMutexState, lamportMutex } from "../../../impl/clocks/lamport-mutex.ts";
 import { testTable } from "../kit/conformance.ts";
@@ -48,7 +48,6 @@ testTable({
         [1, acquire],
       ],
       states: 763,
-      large: true,
     },
   },
   simulated: {
@@ -100,12 +99,12 @@ testTable({
     "lost letters are not sent again": {
       mistake: { expire: { again: () => {} } },
       foundBy: "simulated",
-      large: true,
+      seed: 8,
     },
     "letters leave before they are on disk": {
       mistake: { early: ["Letters", "Confirmed"] },
       foundBy: "simulated",
-      large: true,
+      seed: 16,
     },
   },
 });

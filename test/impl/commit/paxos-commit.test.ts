@@ -26,71 +26,76 @@ const prepare = { type: "prepare", transaction } as const;
 const abort = { type: "abort", transaction } as const;
 const { receive } = paxosCommit;
 
-conformance(paxosCommit, {
-  config: { patience: [500, 1_000] },
-  // An outcome depends on later votes, so no sequential model predicts it. Only the invariant is checked.
-  model: {
-    initial: null,
-    apply: () => ({ state: null, result: prepare }),
-    open: ["committed", "aborted"],
-    partOf: () => "",
-  },
-  findViolation,
-  explored: {
-    "2 sites, one aborts": {
-      nodes: 2,
-      states: 869,
-      requests: [
-        [0, prepare],
-        [1, abort],
-      ],
+conformance(
+  paxosCommit,
+  {
+    config: { patience: [500, 1_000] },
+    // An outcome depends on later votes, so no sequential model predicts it. Only the invariant is checked.
+    model: {
+      initial: null,
+      apply: () => ({ state: null, result: prepare }),
+      open: ["committed", "aborted"],
+      partOf: () => "",
     },
-    "2 sites, one times out": {
-      nodes: 2,
-      timers: 1,
-      states: 27_192,
-      large: true,
-      requests: [
-        [0, prepare],
-        [1, prepare],
-      ],
-    },
-  },
-  simulated: {
-    nodes: 3,
-    seeds: 20,
-    next: (draw, count) => {
-      // Nine commands in a row concern the same transaction. One command in ten is an abort.
-      const transaction = `t${Math.floor(count / 9)}`;
-      return { type: draw.choose(10) === 0 ? "abort" : "prepare", transaction };
-    },
-  },
-  mutants: {
-    "a leader ignores the votes that the acceptors report": {
-      mistake: {
-        receive: {
-          Phase1b: (node, message, from) =>
-            receive.Phase1b(node, { ...message, reports: {} }, from),
-        },
+    findViolation,
+    explored: {
+      "2 sites, one aborts": {
+        nodes: 2,
+        states: 869,
+        requests: [
+          [0, prepare],
+          [1, abort],
+        ],
       },
-      foundBy: "simulated",
-      large: true,
+      "2 sites, one times out": {
+        nodes: 2,
+        timers: 1,
+        states: 27_192,
+        large: true,
+        requests: [
+          [0, prepare],
+          [1, prepare],
+        ],
+      },
     },
-    "an acceptor forgets its promise": {
-      mistake: { apply: { Promised: () => {} } },
-      foundBy: "simulated",
+    simulated: {
+      nodes: 3,
+      seeds: 10,
+      next: (draw, count) => {
+        // Nine commands in a row concern the same transaction. One command in ten is an abort.
+        const transaction = `t${Math.floor(count / 9)}`;
+        return { type: draw.choose(10) === 0 ? "abort" : "prepare", transaction };
+      },
     },
-    "one site's vote is enough": {
-      mistake: {
-        receive: {
-          Phase2b: (node, message, from) => {
-            const [firstVote] = Object.values(message.values);
-            const values = Object.fromEntries(node.config.nodes.map((site) => [site, firstVote]));
-            receive.Phase2b(node, { ...message, values }, from);
+    mutants: {
+      "a leader ignores the votes that the acceptors report": {
+        mistake: {
+          receive: {
+            Phase1b: (node, message, from) =>
+              receive.Phase1b(node, { ...message, reports: {} }, from),
           },
         },
+        foundBy: "simulated",
+        seed: 347,
       },
-      foundBy: "2 sites, one aborts",
+      "an acceptor forgets its promise": {
+        mistake: { apply: { Promised: () => {} } },
+        foundBy: "simulated",
+        seed: 26,
+      },
+      "one site's vote is enough": {
+        mistake: {
+          receive: {
+            Phase2b: (node, message, from) => {
+              const [firstVote] = Object.values(message.values);
+              const values = Object.fromEntries(node.config.nodes.map((site) => [site, firstVote]));
+              receive.Phase2b(node, { ...message, values }, from);
+            },
+          },
+        },
+        foundBy: "2 sites, one aborts",
+      },
     },
   },
-});
+  { turn: "paxos-commit" },
+);

@@ -2,6 +2,7 @@
 // may crash at any call. Each step is compared with the spec of two-phase commit. As in the spec,
 // `rm` is a resource manager and `tm` the coordinator. A `Tape` is a seeded source of random
 // choices.
+
 import { setImmediate } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { watchConformance } from "../../../checker/conform/watch.ts";
@@ -20,6 +21,7 @@ import { instance, unobserved } from "../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../spec-coverage.ts";
 import { conformance } from "../kit/conformance.ts";
+import { listFixedSeeds } from "../kit/fixed-seeds.ts";
 
 // A crash is a call that never returns, and its time limit must not outlive these tests.
 beforeAll(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] }));
@@ -139,11 +141,12 @@ const simulateTransaction = async (
 };
 
 const collectOutcomes = async (
+  seeds: readonly number[],
   apply?: Partial<typeof coordinator.apply>,
   reports?: CoverageReport[],
 ): Promise<string[]> => {
   const outcomes = new Set<string>();
-  for (const seed of listSeeds(isLarge ? seedCount(200) : 20))
+  for (const seed of seeds)
     outcomes.add(
       await simulateTransaction(seed, { ...coordinator.apply, ...apply } as never, reports),
     );
@@ -152,7 +155,8 @@ const collectOutcomes = async (
 
 test("the coordinator conforms to the spec, and a crashed client blocks no transaction", async () => {
   const reports: CoverageReport[] = [];
-  expect(await collectOutcomes({}, reports)).toEqual([
+  const seeds = isLarge ? listSeeds(seedCount(200)) : listFixedSeeds(20);
+  expect(await collectOutcomes(seeds, {}, reports)).toEqual([
     "aborted",
     "aborted without its client",
     "committed",
@@ -161,18 +165,20 @@ test("the coordinator conforms to the spec, and a crashed client blocks no trans
   if (!isLarge) expectCoverage("commit-coordinator", target, reports);
 });
 
-if (isLarge)
-  test("a run diverges if the first acknowledgement makes the coordinator forget", async () => {
-    const acknowledge: typeof coordinator.apply.acknowledge = (state, { transaction }) => {
-      delete state.transactions[transaction];
-      return { type: "forgotten" };
-    };
-    expect(await collectOutcomes({ acknowledge })).toContain("diverges");
-  });
+test("a run diverges if the first acknowledgement makes the coordinator forget", async () => {
+  const acknowledge: typeof coordinator.apply.acknowledge = (state, { transaction }) => {
+    delete state.transactions[transaction];
+    return { type: "forgotten" };
+  };
+  const apply = { ...coordinator.apply, acknowledge };
+  for (const seed of listFixedSeeds(200, 20))
+    if ((await simulateTransaction(seed, apply as never)) === "diverges") return;
+  expect.fail("No run detects the bug.");
+});
 
 test("a transaction blocks if the coordinator has no deadline", async () => {
   expect(
-    await collectOutcomes({
+    await collectOutcomes(listFixedSeeds(20), {
       outcome: (state, command) => coordinator.apply.outcome(state, { ...command, now: 0 }),
     }),
   ).toContain("blocked");

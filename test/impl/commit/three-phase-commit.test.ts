@@ -103,7 +103,7 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
   },
   simulated: {
     nodes: 3,
-    seeds: 20,
+    seeds: 8,
     faults: onlyCrashes,
     next: (draw, count) => ({
       type: draw.choose(10) === 0 ? "abort" : "prepare",

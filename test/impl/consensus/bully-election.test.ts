@@ -39,60 +39,66 @@ const withFaults = {
   allows: recordByRecord,
 } as const;
 
-recordedConformance("bully-election", {
-  protocol: bullyElection,
-  spec,
-  mapping: (target, { nodes }) => bullyMapping(target, nodes),
-  // The leader changes without requests, so the model accepts any reply. `findViolation` checks
-  // safety, and a run ends only when all nodes follow the highest.
-  model: {
-    initial: null,
-    apply: () => ({ state: null, result: getLeader }),
-    open: ["leader"],
-    partOf: () => "",
-  },
-  findViolation,
-  unsettled: (states) =>
-    states.every(({ leader }) => leader === "c") ? undefined : "the highest node does not lead",
-  explored: { "2 nodes": { nodes: 2, timers: 3, states: 859, requests: [[0, getLeader]] } },
-  followed: {
-    "3 nodes": { ...withFaults, walks: 3, takes: ["claim", "follow", "lead"] },
-    "3 nodes, many runs": { ...withFaults, walks: 300, takes: ["catchUp"], large: true },
-  },
-  simulated: { nodes: 3, seeds: 20, next: () => getLeader },
-  mutants: {
-    "a node says that it follows before that is on disk": {
-      mistake: { early: ["Follows"] },
-      foundBy: "followed",
+recordedConformance(
+  "bully-election",
+  {
+    protocol: bullyElection,
+    spec,
+    mapping: (target, { nodes }) => bullyMapping(target, nodes),
+    // The leader changes without requests, so the model accepts any reply. `findViolation` checks
+    // safety, and a run ends only when all nodes follow the highest.
+    model: {
+      initial: null,
+      apply: () => ({ state: null, result: getLeader }),
+      open: ["leader"],
+      partOf: () => "",
     },
-    "a node leads without a majority": {
-      mistake: {
-        receive: {
-          Follows: (node, message) => {
-            // Count one follower as if all nodes followed.
-            for (const from of node.config.nodes) receive.Follows(node, message, from);
+    findViolation,
+    unsettled: (states) =>
+      states.every(({ leader }) => leader === "c") ? undefined : "the highest node does not lead",
+    explored: { "2 nodes": { nodes: 2, timers: 3, states: 859, requests: [[0, getLeader]] } },
+    followed: {
+      "3 nodes": { ...withFaults, walks: 3, takes: ["claim", "follow", "lead"] },
+      "3 nodes, many runs": { ...withFaults, walks: 300, takes: ["catchUp"], large: true },
+    },
+    simulated: { nodes: 3, seeds: 8, next: () => getLeader },
+    mutants: {
+      "a node says that it follows before that is on disk": {
+        mistake: { early: ["Follows"] },
+        foundBy: "followed",
+      },
+      "a node leads without a majority": {
+        mistake: {
+          receive: {
+            Follows: (node, message) => {
+              // Count one follower as if all nodes followed.
+              for (const from of node.config.nodes) receive.Follows(node, message, from);
+            },
           },
         },
+        foundBy: "followed",
       },
-      foundBy: "followed",
-    },
-    "a node follows several in a term": {
-      mistake: {
-        receive: {
-          Follow: (node, message, from) => {
-            if (message.term === node.state.term)
-              node.send(from, { type: "Follows", term: message.term });
-            else receive.Follow(node, message, from);
+      "a node follows several in a term": {
+        mistake: {
+          receive: {
+            Follow: (node, message, from) => {
+              if (message.term === node.state.term)
+                node.send(from, { type: "Follows", term: message.term });
+              else receive.Follow(node, message, from);
+            },
           },
         },
+        foundBy: "simulated",
+        seed: 3,
       },
-      foundBy: "simulated",
-    },
-    "a node forgets whom it has followed": {
-      mistake: {
-        apply: { Followed: (state, record) => apply.Followed(state, { ...record, term: 1 }) },
+      "a node forgets whom it has followed": {
+        mistake: {
+          apply: { Followed: (state, record) => apply.Followed(state, { ...record, term: 1 }) },
+        },
+        foundBy: "simulated",
+        seed: 2,
       },
-      foundBy: "simulated",
     },
   },
-});
+  { turn: "bully-election" },
+);

@@ -71,7 +71,7 @@ conformance(withLiar, {
   },
   simulated: {
     nodes: 4,
-    seeds: 20,
+    seeds: 6,
     // A third of the commands are reads. Six commands in a row use the same broadcast name.
     next: (draw, count) =>
       draw.choose(3) === 0
@@ -90,6 +90,7 @@ conformance(withLiar, {
         },
       },
       foundBy: "simulated",
+      seed: 0,
     },
     "a node is ready as soon as another is": {
       mistake: {
@@ -103,6 +104,7 @@ conformance(withLiar, {
         },
       },
       foundBy: "simulated",
+      seed: 0,
     },
   },
 });

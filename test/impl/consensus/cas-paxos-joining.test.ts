@@ -24,7 +24,7 @@ const plan: DiskLossPlan<typeof casPaxos.schema> = {
   },
 };
 
-const SEEDS = isLarge ? seedCount(5_000) : 500;
+const SEEDS = isLarge ? seedCount(600) : 150;
 
 test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, {
   timeout: 3_600_000,

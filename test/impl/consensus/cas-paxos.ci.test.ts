@@ -29,43 +29,46 @@ const race = (nodes: number) =>
   }) as const;
 const module = new URL("./cas-paxos.mutants.ts", import.meta.url);
 
-testTable({
-  protocol: casPaxos,
-  spec,
-  mapping: (target, { nodes }) => casPaxosMapping(nodes, ["a", "b"], plan)(target),
-  model: register,
-  findViolation: (states) => {
-    const valueByBallot = new Map<string, unknown>();
-    for (const { registers } of states) {
-      for (const [key, { accepted, value }] of Object.entries(registers)) {
-        const ballot = `${key} ${accepted.round} ${accepted.proposer}`;
-        if (valueByBallot.has(ballot) && valueByBallot.get(ballot) !== value)
-          return "two values were accepted in one ballot";
-        valueByBallot.set(ballot, value);
+testTable(
+  {
+    protocol: casPaxos,
+    spec,
+    mapping: (target, { nodes }) => casPaxosMapping(nodes, ["a", "b"], plan)(target),
+    model: register,
+    findViolation: (states) => {
+      const valueByBallot = new Map<string, unknown>();
+      for (const { registers } of states) {
+        for (const [key, { accepted, value }] of Object.entries(registers)) {
+          const ballot = `${key} ${accepted.round} ${accepted.proposer}`;
+          if (valueByBallot.has(ballot) && valueByBallot.get(ballot) !== value)
+            return "two values were accepted in one ballot";
+          valueByBallot.set(ballot, value);
+        }
       }
-    }
-    return undefined;
+      return undefined;
+    },
+    explored: {
+      "2 nodes": { ...race(2), states: 567 },
+      "2 nodes, one crash": { ...race(2), crashes: 1, states: 4_199 },
+    },
+    toured: {
+      "2 nodes": { ...race(2), steps: [161, 174] },
+      "3 nodes, one crash": { ...race(3), crashes: 1, steps: [6_139, 10_337], large: true },
+    },
+    simulated: {
+      nodes: 3,
+      seeds: 25,
+      // Move on to a fresh key after every six commands.
+      next: (draw, count) => registerCommand(draw, count, `k${Math.floor(count / 6)}`),
+    },
+    // Real processes load the protocol from `module`. Their commands cycle through eight keys.
+    processes: {
+      module,
+      nodes: 3,
+      next: (draw, count) => registerCommand(draw, count, `k${count % 8}`),
+      large: true,
+    },
+    mutants,
   },
-  explored: {
-    "2 nodes": { ...race(2), states: 567 },
-    "2 nodes, one crash": { ...race(2), crashes: 1, states: 4_199 },
-  },
-  toured: {
-    "2 nodes": { ...race(2), steps: [161, 174] },
-    "3 nodes, one crash": { ...race(3), crashes: 1, steps: [6_139, 10_337], large: true },
-  },
-  simulated: {
-    nodes: 3,
-    seeds: 100,
-    // Move on to a fresh key after every six commands.
-    next: (draw, count) => registerCommand(draw, count, `k${Math.floor(count / 6)}`),
-  },
-  // Real processes load the protocol from `module`. Their commands cycle through eight keys.
-  processes: {
-    module,
-    nodes: 3,
-    next: (draw, count) => registerCommand(draw, count, `k${count % 8}`),
-    large: true,
-  },
-  mutants,
-});
+  { turn: "cas-paxos" },
+);

@@ -1,5 +1,6 @@
 // Three nodes run over TCP under load while one has a disk fault. The others must keep serving, and
 // each request must be applied exactly once.
+
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
@@ -12,6 +13,7 @@ import { replicated } from "../../../impl/kit/state-machine.ts";
 import { startNode } from "../../../impl/runtime/server/start-node.ts";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
 import { realEnvironment } from "../../../impl/runtime/wal/open-log.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 
@@ -115,8 +117,12 @@ const startCluster = async (protocol: Log, role: string) => {
 
 const logs = { raft: raft(counter) as unknown as Log, "multi-paxos": multiPaxos(counter) };
 
-for (const [name, protocol] of Object.entries(logs))
-  describe.for(["leader", "follower"])(`${name}: a %s`, (role) => {
+const victims = Object.entries(logs).flatMap(([name, protocol]) =>
+  ["leader", "follower"].map((role) => ({ name, protocol, role })),
+);
+
+for (const { name, protocol, role } of sampleEvenly(victims, 1))
+  describe(`${name}: a ${role}`, () => {
     test("stops when its disk is full, and catches up under load after a restart", async () => {
       const cluster = await startCluster(protocol, role);
       await cluster.add(100);

@@ -1,4 +1,5 @@
 // A Multi-Paxos node loses its disk and rejoins. Writes that it helped to acknowledge must survive.
+
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -15,6 +16,7 @@ import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { type DiskLossPlan, simulateDiskLoss } from "../kit/disk-loss-simulation.ts";
+import { listFixedSeeds } from "../kit/fixed-seeds.ts";
 
 const protocol = multiPaxos(keyValue);
 const model = modelOfMachine(keyValue);
@@ -27,7 +29,7 @@ const plan: DiskLossPlan<typeof protocol.schema> = {
       : { type: "cas", key: "k", expected: null, value: `${count}` },
 };
 
-const SEEDS = isLarge ? seedCount(2_000) : 300;
+const SEEDS = isLarge ? seedCount(300) : 100;
 
 test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, {
   timeout: 3_600_000,
@@ -44,23 +46,25 @@ test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, 
 });
 
 const { receive } = protocol;
-const mutations: Readonly<
-  Record<string, Parameters<typeof mutate<typeof protocol.schema, MultiPaxosState>>[1]>
-> = {
-  "the replacement votes before it has caught up": { apply: { Joining: () => {} } },
-  "the promise of one other node is enough": {
-    receive: {
-      Promise: (node, message, from) => {
-        if (node.state.joining !== null)
-          for (const id of ["a", "c"]) receive.Promise(node, { ...message, votes: [] }, id);
-        else receive.Promise(node, message, from);
+type Mutation = Parameters<typeof mutate<typeof protocol.schema, MultiPaxosState>>[1];
+test.each<[bug: string, knownSeed: number, mutation: Mutation]>([
+  ["the replacement votes before it has caught up", 253, { apply: { Joining: () => {} } }],
+  [
+    "the promise of one other node is enough",
+    6,
+    {
+      receive: {
+        Promise: (node, message, from) => {
+          if (node.state.joining !== null)
+            for (const id of ["a", "c"]) receive.Promise(node, { ...message, votes: [] }, id);
+          else receive.Promise(node, message, from);
+        },
       },
     },
-  },
-};
-test.each(Object.entries(mutations))("linearizability breaks if %s", (_, mutation) => {
+  ],
+])("linearizability breaks if %s", (_, knownSeed, mutation) => {
   const mutant = mutate(protocol, mutation);
-  const seeds = Array.from({ length: 5_000 }, (_each, seed) => seed);
+  const seeds = listFixedSeeds(5_000, knownSeed);
   expect(
     seeds.some((seed) => !isLinearizable(simulateDiskLoss(mutant, seed, plan).history, model)),
   ).toBe(true);

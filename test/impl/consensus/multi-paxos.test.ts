@@ -8,8 +8,8 @@
 //   delivers all messages among the given nodes.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
 //   messages without waiting for the disk.
-// A request is [node, command]. `timers` limits the timeouts in a run. Entries marked `large` run
-// only in the long suite.
+// A request is [node, command]. `timers` limits the timeouts in a run.
+// A mutant's `seed` is that of a random run which is known to detect it.
 
 import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import type { Ballot } from "../../../impl/consensus/ballot.ts";
@@ -76,11 +76,11 @@ conformance(protocol, {
     },
   },
   alsoSimulated: {
-    "requests that arrive together": { nodes: 3, seeds: 10, gathers: true, next: anyCommand },
+    "requests that arrive together": { nodes: 3, seeds: 4, gathers: true, next: anyCommand },
   },
   simulated: {
     nodes: 3,
-    seeds: 20,
+    seeds: 6,
     next: anyCommand,
   },
   scripted: {
@@ -133,6 +133,7 @@ conformance(protocol, {
         },
       },
       foundBy: "simulated",
+      seed: 5,
     },
     "a node that restarts has forgotten its votes": {
       mistake: {
@@ -142,6 +143,7 @@ conformance(protocol, {
         },
       },
       foundBy: "simulated",
+      seed: 12,
     },
     "a node executes what an earlier leader proposed to it": {
       mistake: {
@@ -156,7 +158,7 @@ conformance(protocol, {
         },
       },
       foundBy: "simulated",
-      large: true,
+      seed: 4,
     },
     "a node that catches up ignores the snapshot's state": {
       mistake: {
@@ -168,6 +170,7 @@ conformance(protocol, {
         },
       },
       foundBy: "simulated",
+      seed: 2,
     },
     "AcceptedAll is sent before it is on disk": {
       mistake: { early: ["AcceptedAll"] },
@@ -176,7 +179,7 @@ conformance(protocol, {
     "Accepted is sent before it is on disk": {
       mistake: { early: ["Accepted"] },
       foundBy: "simulated",
-      large: true,
+      seed: 29,
     },
   },
 });

@@ -3,12 +3,12 @@
 // Each entry of a conformance table becomes a test:
 // - `explored` tries every interleaving, and expects that number of `states`.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
-// A request is [node, command]. Entries marked `large` run only in the long suite.
+// A request is [node, command].
 
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Model, Tagged } from "../../../checker/testing/protocol/histories.ts";
 import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
 import { paxos } from "../../../impl/consensus/paxos.ts";
-import { testTable } from "../kit/conformance.ts";
 
 type Command = Tagged & { readonly name: string; readonly value?: string };
 
@@ -35,12 +35,12 @@ const race = [
   [1, proposeOne],
 ] as const;
 
-testTable({
+conformance({
   protocol: paxos,
   model: writeOnceRegister,
   explored: {
     "2 proposers": { nodes: 2, requests: race, states: 383 },
-    "2 proposers, one crash": { nodes: 2, requests: race, crashes: 1, states: 2_770, large: true },
+    "2 proposers, one crash": { nodes: 2, requests: race, crashes: 1, states: 2_770 },
   },
   mutants: {
     "a proposer ignores the votes that are reported": {

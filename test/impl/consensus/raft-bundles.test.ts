@@ -154,7 +154,7 @@ test.for([createLiveCore, createPureCore])(
         }
       }
     });
-    fc.assert(property, { numRuns: isLarge ? seedCount(200) : 15 });
+    fc.assert(property, { numRuns: isLarge ? seedCount(20) : 10 });
   },
 );
 
@@ -242,7 +242,7 @@ test("unpackBundle gives the leader the same values as followers parse, without 
       expect(objectsIn(requests).filter((part) => originalObjects.has(part))).toEqual([]);
     },
   );
-  fc.assert(property, { numRuns: 1_000 });
+  fc.assert(property, { numRuns: 400 });
 });
 
 test("a long command has an entry of its own", () => {

@@ -96,6 +96,8 @@ export const bugs: Readonly<Record<string, Bug>> = {
         original(node, { ...message, success: true } as never, from),
     }),
     foundBy: "simulated",
+    seed: 7,
+    // The run fails only after a minute of virtual time, in which the nodes are busy.
     large: true,
   },
   "a late message truncates the log without a conflict": {
@@ -178,6 +180,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
       },
     }),
     foundBy: "simulated",
+    seed: 10,
   },
   "entries are acknowledged before they are on disk": {
     source: "etcd #14370: a single node answers before it syncs",

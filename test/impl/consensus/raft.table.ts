@@ -66,13 +66,13 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
   },
   simulated: {
     nodes: 3,
-    seeds: 10,
+    seeds: 4,
     next: anyCommand,
   },
   alsoSimulated: {
     "leaders that change all the time": {
       nodes: 3,
-      seeds: 3,
+      seeds: 2,
       gathers: true,
       next: anyCommand,
       requests: 12,
@@ -89,7 +89,7 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
     "changes of the members": {
       nodes: 4,
       joining: 1,
-      seeds: 10,
+      seeds: 6,
       next: (draw, count) => {
         const id = nodes[draw.choose(4)];
         const commands = [

@@ -27,58 +27,62 @@ const allNodesElect = (nodes: readonly string[]) => ({
   takes: ["start", "forward", "replace", "drop", "win", "learn"],
 });
 
-recordedConformance("ring-election", {
-  protocol: ringElection,
-  spec,
-  mapping: (target, { nodes }) => ringMapping(target, nodes),
-  // Every election among a, b and c must return the highest name.
-  model: {
-    initial: null,
-    apply: () => ({ state: null, result: { type: "leader", node: "c" } }),
-    open: [],
-    partOf: () => "",
-  },
-  findViolation,
-  explored: {
-    "3 nodes, all ask": {
-      nodes: 3,
-      states: 406,
-      requests: [
-        [0, elect],
-        [1, elect],
-        [2, elect],
-      ],
+recordedConformance(
+  "ring-election",
+  {
+    protocol: ringElection,
+    spec,
+    mapping: (target, { nodes }) => ringMapping(target, nodes),
+    // Every election among a, b and c must return the highest name.
+    model: {
+      initial: null,
+      apply: () => ({ state: null, result: { type: "leader", node: "c" } }),
+      open: [],
+      partOf: () => "",
     },
-  },
-  followed: {
-    "3 nodes": allNodesElect([..."abc"]),
-    "4 nodes, one loss": { ...allNodesElect([..."abcd"]), losses: 1, large: true },
-  },
-  simulated: { nodes: 3, seeds: 10, next: () => elect },
-  mutants: {
-    "a node sends its own name again for every lower one": {
-      mistake: {
-        receive: {
-          Election: (node, message, from) => {
-            if (message.highest < node.self && node.state.leader === null)
-              node.state.passedOn = null;
-            receive.Election(node, message, from);
+    findViolation,
+    explored: {
+      "3 nodes, all ask": {
+        nodes: 3,
+        states: 406,
+        requests: [
+          [0, elect],
+          [1, elect],
+          [2, elect],
+        ],
+      },
+    },
+    followed: {
+      "3 nodes": allNodesElect([..."abc"]),
+      "4 nodes, one loss": { ...allNodesElect([..."abcd"]), losses: 1, large: true },
+    },
+    simulated: { nodes: 3, seeds: 10, next: () => elect },
+    mutants: {
+      "a node sends its own name again for every lower one": {
+        mistake: {
+          receive: {
+            Election: (node, message, from) => {
+              if (message.highest < node.self && node.state.leader === null)
+                node.state.passedOn = null;
+              receive.Election(node, message, from);
+            },
           },
         },
+        foundBy: "followed",
       },
-      foundBy: "followed",
-    },
-    "a node that is asked itself takes its own name for the highest": {
-      mistake: {
-        receive: {
-          Election: (node, message, from) => {
-            const hasWaitingClient = node.state.waiting.length > 0;
-            const highest = hasWaitingClient ? node.self : message.highest;
-            receive.Election(node, { ...message, highest }, from);
+      "a node that is asked itself takes its own name for the highest": {
+        mistake: {
+          receive: {
+            Election: (node, message, from) => {
+              const hasWaitingClient = node.state.waiting.length > 0;
+              const highest = hasWaitingClient ? node.self : message.highest;
+              receive.Election(node, { ...message, highest }, from);
+            },
           },
         },
+        foundBy: "3 nodes, all ask",
       },
-      foundBy: "3 nodes, all ask",
     },
   },
-});
+  { turn: "ring-election" },
+);

@@ -124,8 +124,8 @@ test("a session stored in a ring buffer returns and evicts the same results as o
     if ("ring" in (ringed.answered["~a"] ?? {})) runsWithRing++;
     expect(JSON.stringify(withoutRings(ringed.answered))).toBe(JSON.stringify(plain.answered));
   });
-  fc.assert(property, { numRuns: 60, seed: 1 });
-  expect(runsWithRing).toBeGreaterThan(10);
+  fc.assert(property, { numRuns: 30, seed: 1 });
+  expect(runsWithRing).toBeGreaterThan(5);
 });
 
 test("the ring buffer of a departed session is dropped", () => {

@@ -6,8 +6,8 @@
 // - `scripted` takes fixed steps.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect. `early` sends those
 //   messages without waiting for the disk.
-// A request is [node, command]. `timers` limits the timeouts in a run. Entries marked `large` run
-// only in the long suite.
+// A request is [node, command]. `timers` limits the timeouts in a run.
+// A mutant's `seed` is that of a random run which is known to detect it.
 
 import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
@@ -80,7 +80,7 @@ conformance(protocol, {
   },
   simulated: {
     nodes: 3,
-    seeds: 10,
+    seeds: 5,
     next: anyCommand,
   },
   scripted: scripts,
@@ -120,6 +120,7 @@ conformance(protocol, {
         },
       },
       foundBy: "simulated",
+      seed: 3,
     },
     "a node that restarts has forgotten its history": {
       mistake: {
@@ -129,6 +130,7 @@ conformance(protocol, {
         },
       },
       foundBy: "simulated",
+      seed: 3,
     },
     "a node keeps what follows the leader's history": {
       mistake: {
@@ -157,11 +159,12 @@ conformance(protocol, {
         },
       },
       foundBy: "simulated",
+      seed: 0,
     },
     "Ack is sent before it is on disk": {
       mistake: { early: ["Ack"] },
       foundBy: "simulated",
-      large: true,
+      seed: 50,
     },
   },
 });

@@ -4,6 +4,7 @@
 // nodes, and compares `view` with the spec's state. The timer "period" sends a ping, "patience" an
 // indirect ping, "silence" raises a suspicion, and "suspicion" declares the member dead. A member
 // refutes a suspicion by raising its incarnation number.
+
 import { expect, test } from "vitest";
 import { replayTours } from "../../../checker/conform/tours/replay-tours.ts";
 import { tours } from "../../../checker/conform/tours/tours.ts";
@@ -18,8 +19,12 @@ import { type Id, instance, unobserved } from "../../../specs/language/index.ts"
 import { isLarge } from "../../large.ts";
 import { expectCoverage, trackViews } from "../../spec-coverage.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
+import { hasTurn } from "../kit/turns.ts";
 
-const target = instance(spec, isLarge ? { observers: 3, delays: 2 } : { observers: 2, delays: 1 });
+const sizes = hasTurn("gossip-membership")
+  ? { observers: 3, delays: 2 }
+  : { observers: 2, delays: 1 };
+const target = instance(spec, sizes);
 const specTours = tours(target);
 const ids = target.spec.state.observer.keys.values;
 const nameOf = (id: Id<"observer">) => "abc"[ids.indexOf(id)];

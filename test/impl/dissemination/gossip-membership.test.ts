@@ -90,6 +90,7 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
         },
       },
       foundBy: "simulated",
+      seed: 9,
     },
     "another node increases a member's incarnation": {
       mistake: {

@@ -7,8 +7,8 @@
 // - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
 //   delivers all messages among the given nodes.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
-// A request is [node, command]. The model `noObject` accepts any replies. Entries marked `large`
-// run only in the long suite.
+// A request is [node, command]. The model `noObject` accepts any replies.
+// A mutant's `seed` is that of a random run which is known to detect it.
 
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import { type GossipState, getItem, gossip } from "../../../impl/dissemination/gossip.ts";
@@ -98,7 +98,7 @@ testTable({
     "anti-entropy never runs": {
       mistake: { expire: { compare: () => {} } },
       foundBy: "simulated",
-      large: true,
+      seed: 2,
     },
     "a pull request is ignored": {
       mistake: { receive: { Want: () => {} } },

@@ -1,13 +1,37 @@
-// Wraps `quorate/conformance`, so that the long suite controls the number of random runs.
-import { conformance as declareTests } from "../../../checker/testing/protocol/conformance.ts";
+// Declares the tests of a conformance table, as `quorate/conformance` does, and divides them between
+// CI and the long suite.
+//
+// CI runs the rows and mutants that are not marked `large`. The long suite does not repeat them. It
+// runs the simulated rows with the night's seeds, a sample of the large rows, and every mutant that
+// CI leaves out.
+
+import { expect, test } from "vitest";
+import { type AnyTable, listRows } from "../../../checker/testing/protocol/rows.ts";
 import type { ConformanceTable, ProtocolMutant } from "../../../checker/testing/protocol/table.ts";
-import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
-import type { Protocol } from "../../../impl/kit/protocol.ts";
+import { buildTableTests, type TableTest } from "../../../checker/testing/protocol/table-tests.ts";
+import { createTrials, type SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
+import { mutate, type Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
-import { isLarge, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
+import { listFixedSeeds } from "./fixed-seeds.ts";
+import { hasTurn, type LargeSearch } from "./turns.ts";
 
-export type Mutant<W extends Schema, S> = ProtocolMutant<W, S> & { readonly foundBy: string };
+export interface SeededMutant<W extends Schema, S> extends ProtocolMutant<W, S> {
+  /**
+   * A seed whose run in the first simulated row fails. The search starts there. If a change to the
+   * protocol makes that run pass, it goes on, and annotates the test with the seed to record.
+   */
+  readonly seed?: number;
+}
+
+export type Mutant<W extends Schema, S> = SeededMutant<W, S> & { readonly foundBy: string };
+
+export type Table<W extends Schema, S, State, C = never, D extends AnySpec = AnySpec> = Omit<
+  ConformanceTable<W, S, State, C, D>,
+  "mutants"
+> & { readonly mutants?: NoInfer<Readonly<Record<string, SeededMutant<W, S>>>> };
 
 export type Conformance<W extends Schema, S, State> = Omit<
   ConformanceTable<W, S, State>,
@@ -18,29 +42,85 @@ export type Conformance<W extends Schema, S, State> = Omit<
   readonly mutants: Readonly<Record<string, Mutant<W, S>>>;
 };
 
-/**
- * In the long suite, `quorate/conformance` runs 50 times a row's seeds. This reduces that to about
- * 10 times, which `SEED_FACTOR` raises. The search for a mutant keeps its own, higher limit.
- */
-const scaleSeeds = <W extends Schema>(row: SimulatedRow<W>): SimulatedRow<W> =>
-  isLarge ? { ...row, seeds: seedCount(Math.ceil(row.seeds / 5)) } : row;
+export interface NightlyOptions {
+  /** How many of the large rows run in one night (default: all). */
+  readonly largeRows?: number;
+  /** The large rows run only in the nights on which this search has its turn. */
+  readonly turn?: LargeSearch;
+}
 
-/** Declares a test for each row and each mutant of the table. */
-export const testTable = <W extends Schema, S, State, C, D extends AnySpec>(
-  table: ConformanceTable<W, S, State, C, D>,
-): void => {
-  const { simulated, alsoSimulated = {} } = table;
-  declareTests({
-    ...table,
-    ...(simulated && { simulated: scaleSeeds(simulated) }),
-    alsoSimulated: Object.fromEntries(
-      Object.entries(alsoSimulated).map(([name, row]) => [name, scaleSeeds(row)]),
-    ),
+/** The long suite takes this many times the runs of a simulated row. */
+const NIGHTLY_SEED_FACTOR = 2;
+const MAX_SEEDS_PER_MUTANT = 2_000;
+
+const listSimulatedRows = ({ simulated, alsoSimulated }: AnyTable) =>
+  Object.entries({ ...(simulated && { simulated }), ...alsoSimulated });
+
+const testKnownSeed = (
+  table: AnyTable,
+  name: string,
+  { mistake, seed: knownSeed = 0 }: SeededMutant<Schema, unknown>,
+): void =>
+  test(`simulated finds the mistake: ${name}`, async ({ annotate }) => {
+    const { simulateSeed } = createTrials(table);
+    const [[, row]] = listSimulatedRows(table);
+    const mutant = mutate(table.protocol, mistake);
+    const found = listFixedSeeds(MAX_SEEDS_PER_MUTANT, knownSeed).find(
+      (seed) => simulateSeed(mutant, seed, row) !== undefined,
+    );
+    expect(found, "a seed whose run fails").toBeDefined();
+    if (found !== knownSeed) await annotate(`To save the search, record seed ${found}.`);
   });
+
+const testNewSeeds = (table: AnyTable): void => {
+  for (const [name, row] of listSimulatedRows(table))
+    test(name === "simulated" ? name : `simulated: ${name}`, () => {
+      const { simulateSeed } = createTrials(table);
+      for (const seed of listSeeds(seedCount(NIGHTLY_SEED_FACTOR * row.seeds)))
+        expect(simulateSeed(table.protocol, seed, row), `seed ${seed}`).toBeUndefined();
+    });
+};
+
+const listLargeTests = (table: AnyTable, options: NightlyOptions): TableTest[] => {
+  const { largeRows = Number.POSITIVE_INFINITY, turn } = options;
+  const namesInCi = new Set(buildTableTests(table, false).map(({ name }) => name));
+  const isNew = ({ name }: TableTest) => !namesInCi.has(name);
+  // A test of what real processes "may find" passes either way.
+  const canFail = ({ name }: TableTest) => !name.startsWith("processes may find");
+
+  // The tests of the rows come first, and those of the mutants after them.
+  const tests = buildTableTests(table, true);
+  const rowCount = listRows(table).length;
+  const rowTests = turn === undefined || hasTurn(turn) ? tests.slice(0, rowCount) : [];
+  return [
+    ...sampleEvenly(rowTests.filter(isNew), largeRows),
+    ...tests.slice(rowCount).filter(isNew).filter(canFail),
+  ];
+};
+
+/** Declares the tests of a table for the current tier. */
+export const testTable = <W extends Schema, S, State, C, D extends AnySpec>(
+  typedTable: Table<W, S, State, C, D>,
+  options: NightlyOptions = {},
+): void => {
+  const mutants = Object.entries<SeededMutant<Schema, unknown>>(
+    (typedTable as unknown as AnyTable).mutants ?? {},
+  );
+  const table = {
+    ...(typedTable as unknown as AnyTable),
+    mutants: Object.fromEntries(mutants.filter(([, { seed }]) => seed === undefined)),
+  };
+  const tests = isLarge ? listLargeTests(table, options) : buildTableTests(table, false);
+  for (const { name, run } of tests) test(name, run);
+  if (isLarge) testNewSeeds(table);
+  for (const [name, mutant] of mutants)
+    if (mutant.seed !== undefined && isLarge === (mutant.large ?? false))
+      testKnownSeed(table, name, mutant);
 };
 
 /** `testTable` for a table that must have a model, a simulation and mutants. */
 export const conformance = <W extends Schema, S, State>(
   protocol: Protocol<W, S>,
   table: Conformance<W, S, State>,
-): void => testTable({ protocol, ...table });
+  options: NightlyOptions = {},
+): void => testTable({ protocol, ...table }, options);

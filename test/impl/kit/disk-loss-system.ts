@@ -37,19 +37,25 @@ export const createDiskLossSystem = <P extends Protocol>(options: SystemOptions<
   };
 };
 
-/**
- * Checks each step of random runs against the spec. Returns the first divergence as `wrong`, or
- * else the spec actions that no run took as `never`.
- */
+interface WalkResult {
+  /** The verdict and the seed of the first run that does not conform. */
+  readonly wrong?: string;
+  /** Builds the report of that run, which can take seconds. */
+  readonly explain?: () => string;
+  /** If all runs conform, the spec's actions that none of them took. */
+  readonly never?: readonly string[];
+}
+
+/** Checks each step of random runs against the spec. */
 export const followRandomWalks = <P extends Protocol, D extends AnySpec>(
   target: Instance<D>,
   system: System<P>,
   mapping: Mapping<D, Cluster<P>, ClusterEvent<P>>,
-  seeds: number,
+  seeds: readonly number[],
   reports: CoverageReport[] = [],
-): { readonly wrong?: string; readonly never?: readonly string[] } => {
+): WalkResult => {
   let never = Object.keys(target.spec.actions);
-  for (let seed = 0; seed < seeds; seed++) {
+  for (const seed of seeds) {
     const draw = new Tape({ seed });
     const watcher = watchConformance(target, mapping);
     let [state] = system.initial();
@@ -66,7 +72,10 @@ export const followRandomWalks = <P extends Protocol, D extends AnySpec>(
       state = step.state;
       const { verdict } = watcher.step(step, state);
       if (verdict !== "conforms")
-        return { wrong: `${verdict} with seed ${seed}: ${runText(target, watcher.report(0))}` };
+        return {
+          wrong: `${verdict} with seed ${seed}`,
+          explain: () => runText(target, watcher.report(0)),
+        };
     }
     const { neverMatched, unseen } = watcher.report(0);
     reports.push({ neverMatched, unseen });

@@ -2,17 +2,15 @@
 import { expect, test } from "vitest";
 import { buildClientScene, followInSpec } from "../../../checker/testing/protocol/followed.ts";
 import type { AnyTable } from "../../../checker/testing/protocol/rows.ts";
-import type { ConformanceTable } from "../../../checker/testing/protocol/table.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { type AnySpec, instance } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
 import {
   type CoverageRecord,
   expectRecord,
   summarizeCoverage,
   trackViews,
 } from "../../spec-coverage.ts";
-import { testTable } from "./conformance.ts";
+import { type NightlyOptions, type Table, testTable } from "./conformance.ts";
 
 /** Here `neverTaken` has the actions that no row requires. Runs may still take them. */
 export interface FollowedRecord extends CoverageRecord {
@@ -34,13 +32,12 @@ const WALKS = 3;
 
 export const recordedConformance = <W extends Schema, S, State, C, D extends AnySpec>(
   name: string,
-  table: ConformanceTable<W, S, State, C, D>,
+  table: Table<W, S, State, C, D>,
+  options: NightlyOptions = {},
 ): void => {
-  testTable(table);
-  // Most followed rows are marked `large`, so their record is checked along with them.
-  if (isLarge)
-    test(`${name}: the manual's conformance table matches the followed rows`, async () =>
-      expectRecord(name, await describeFollowedRows(table as unknown as AnyTable)));
+  testTable(table, options);
+  test(`${name}: the manual's conformance table matches the followed rows`, async () =>
+    expectRecord(name, await describeFollowedRows(table as unknown as AnyTable)));
 };
 
 const describeFollowedRows = async (table: AnyTable): Promise<FollowedRecord> => {

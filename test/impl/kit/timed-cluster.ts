@@ -14,7 +14,7 @@ import { systemEnvironment } from "../../../impl/kit/system-environment.ts";
 import { estimateSize } from "../../../impl/kit/values.ts";
 import type { Envelope } from "../../../impl/runtime/cluster.ts";
 import type { Core, Input, Step } from "../../../impl/runtime/core.ts";
-import type { Untyped } from "./machine/clusters.ts";
+import type { Untyped } from "./machine/logs.ts";
 
 const MAX_WAIT_MS = 100_000;
 

@@ -48,38 +48,41 @@ const register: Model<string | null> = {
   isClusterCommand: ({ type }) => type === "move",
 };
 
-testTable({
-  protocol: hashPartitioning,
-  model: register,
-  explored: {
-    "a move, one crash": {
-      nodes: 2,
-      crashes: 1,
-      requests: [
-        [0, put(x, "1")],
-        [0, move("b")],
-        [1, get(x)],
-      ],
-      states: 36_828,
-      large: true,
-    },
-  },
-  mutants: {
-    "a key arrives without its rows": {
-      mistake: {
-        receive: {
-          Key: (node, message, from) =>
-            receive.Key(
-              node,
-              { ...message, partition: message.partition && { ...message.partition, rows: [] } },
-              from,
-            ),
-        },
+testTable(
+  {
+    protocol: hashPartitioning,
+    model: register,
+    explored: {
+      "a move, one crash": {
+        nodes: 2,
+        crashes: 1,
+        requests: [
+          [0, put(x, "1")],
+          [0, move("b")],
+          [1, get(x)],
+        ],
+        states: 36_828,
+        large: true,
       },
-      foundBy: "a move, one crash",
+    },
+    mutants: {
+      "a key arrives without its rows": {
+        mistake: {
+          receive: {
+            Key: (node, message, from) =>
+              receive.Key(
+                node,
+                { ...message, partition: message.partition && { ...message.partition, rows: [] } },
+                from,
+              ),
+          },
+        },
+        foundBy: "a move, one crash",
+      },
     },
   },
-});
+  { turn: "hash-partitioning" },
+);
 
 test("a router finds rows written during a move, and reports invalid moves and a full key", async () => {
   const folder = temporaryFolder();

@@ -61,11 +61,11 @@ conformance<Schema, LeaderFollowerState, unknown>(protocol, {
     "1 node, one crash": { nodes: 1, timers: 1, crashes: 1, states: 266, requests: [[0, put]] },
     "2 nodes": { nodes: 2, timers: 0, states: 920, requests: [[0, put]] },
   },
-  simulated: { nodes: 3, seeds: 10, next: drawCommandOrPromote },
+  simulated: { nodes: 3, seeds: 5, next: drawCommandOrPromote },
   alsoSimulated: {
     synchronous: {
       nodes: 3,
-      seeds: 5,
+      seeds: 2,
       next: drawCommandOrPromote,
       config: { mode: "sync" },
     },
@@ -76,7 +76,7 @@ conformance<Schema, LeaderFollowerState, unknown>(protocol, {
       config: { mode: "majority" },
     },
     // A failover may lose writes in this mode, so these runs have none.
-    asynchronous: { nodes: 3, seeds: 10, next: anyCommand, config: { mode: "async" } },
+    asynchronous: { nodes: 3, seeds: 2, next: anyCommand, config: { mode: "async" } },
   },
   scripted: {
     "a slow follower stops a synchronous leader": {

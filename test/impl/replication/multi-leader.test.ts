@@ -8,11 +8,11 @@
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
 // A request is [node, command]. `timers` limits the timeouts in a run.
 import { describe, expect, test } from "vitest";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { type MultiLeaderState, multiLeader } from "../../../impl/replication/multi-leader.ts";
 import { createMultiLeaderPlan } from "../../../impl/replication/multi-leader-plan.mapping.ts";
-import { testTable } from "../kit/conformance.ts";
 
 /** Clients write the key "unread" without reading it, so all its versions must be kept. */
 const findViolation = (states: readonly MultiLeaderState[]): string | undefined => {
@@ -40,7 +40,7 @@ const model = {
   partOf: () => "",
 };
 
-testTable({
+conformance({
   protocol: multiLeader,
   model,
   findViolation,
@@ -97,7 +97,7 @@ testTable({
 });
 
 describe("last writer wins", () => {
-  testTable({
+  conformance({
     protocol: multiLeader,
     model,
     config: { conflicts: "last-writer-wins" },

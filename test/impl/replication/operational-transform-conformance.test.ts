@@ -201,7 +201,7 @@ const follow = (editor: Editor, { sites, target }: (typeof targets)[number], see
 const correct: Editor = { submit: textServer.submit, receive: textSite.receive };
 
 test.each(targets)("$sites sites that make several edits each conform to the spec", (size) => {
-  const seeds = listSeeds(6);
+  const seeds = listSeeds(4);
   let edits = 0;
   for (const seed of seeds) {
     const { outcome, neverMatched, actions } = follow(correct, size, seed);

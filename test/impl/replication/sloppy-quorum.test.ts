@@ -94,6 +94,7 @@ describe("strict quorums", () => {
           },
         },
         foundBy: "simulated",
+        seed: 11,
       },
       "a local quorum counts all data centres": {
         mistake: {

@@ -4,15 +4,17 @@
 // An observation names the spec action that a step `does` (a list gives alternatives, and "stutter"
 // is none) and the state `after` it. `follow` throws if the spec does not allow the run.
 // `expectCoverage` compares the parts of the spec that were exercised with a golden file.
+
 import { expect, test } from "vitest";
 import type { Disk, Disks } from "../../../impl/storage/disks.ts";
 import { createRaid, openRaid } from "../../../impl/storage/raid.ts";
 import { HEADER_BYTES } from "../../../impl/storage/raid-format.ts";
 import { type Observation, unobserved } from "../../../specs/language/index.ts";
 import { fixed, mirrored, rotating } from "../../../specs/storage/raid.instances.ts";
-import { isLarge, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { expectCoverage } from "../../spec-coverage.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
+import { listFixedSeeds } from "../kit/fixed-seeds.ts";
 import type { Choose } from "../runtime/wal/fake-disk.ts";
 import { FakeDisks } from "./fake-disks.ts";
 import { createSpecObserver } from "./spec-observer.ts";
@@ -114,21 +116,26 @@ const recordRun = async ({ level, target, blocks }: Level, choose: Choose, bug: 
   return run;
 };
 
-const checkRuns = async (level: Level, seeds: number, bug: DiskOverride = () => ({})) => {
+const checkRuns = async (
+  level: Level,
+  seeds: readonly number[],
+  bug: DiskOverride = () => ({}),
+) => {
   const { follow, missed, reports } = createSpecObserver(level.target, {
     // The spec may take up to four of these steps between two observations.
     hidden: ["writeDisk", "rebuild"],
     maxHidden: 4,
     eager: true,
   });
-  for (let seed = 0; seed < seeds; seed++) follow(await recordRun(level, seededRandom(seed), bug));
+  for (const seed of seeds) follow(await recordRun(level, seededRandom(seed), bug));
   return { missed: [...missed], reports };
 };
 
 test.each(isLarge ? LEVELS : LEVELS.slice(-1))(
   "RAID $level conforms to the spec and takes every action",
   async (level) => {
-    const { missed, reports } = await checkRuns(level, isLarge ? seedCount(30) : 2);
+    const seeds = isLarge ? listSeeds(seedCount(10)) : listFixedSeeds(2);
+    const { missed, reports } = await checkRuns(level, seeds);
     expect(missed).toEqual([]);
     if (!isLarge) expectCoverage("raid", level.target, reports);
   },
@@ -148,5 +155,5 @@ const bugs: Record<string, DiskOverride> = {
 };
 
 test.each(Object.entries(bugs))("the array diverges from the spec if %s", (_, bug) =>
-  expect(checkRuns(LEVELS[2], 50, bug)).rejects.toThrow("diverges"),
+  expect(checkRuns(LEVELS[2], listFixedSeeds(50), bug)).rejects.toThrow("diverges"),
 );

@@ -7,8 +7,8 @@
 // - `scripted` takes fixed steps. `ask(i)` sends request i. `fire` expires a timer. `settle`
 //   delivers all messages among the given nodes.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
-// A request is [node, command]. The model `noObject` accepts any replies. Entries marked `large`
-// run only in the long suite.
+// A request is [node, command]. The model `noObject` accepts any replies.
+// A mutant's `seed` is that of a random run which is known to detect it.
 
 import type { Scripted, ScriptMessage } from "../../../checker/testing/protocol/scripted.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
@@ -168,7 +168,7 @@ testTable({
     "probes are not passed on": {
       mistake: { receive: { Probe: () => {} } },
       foundBy: "simulated",
-      large: true,
+      seed: 0,
     },
     "the centre keeps only the last report": {
       mistake: {

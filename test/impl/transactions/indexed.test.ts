@@ -16,7 +16,7 @@ import { isLarge, listSeeds, seedCount } from "../../large.ts";
 
 const KEYS = ["", "a", "a\0", "b", "c", "d", "e", "f"];
 const ALL: Span = { from: "", until: null };
-const seeds = listSeeds(isLarge ? seedCount(300) : 10);
+const seeds = listSeeds(isLarge ? seedCount(50) : 10);
 
 const drawKey = (draw: Tape): string => KEYS[draw.choose(KEYS.length)];
 const drawSpan = (draw: Tape): Span =>

@@ -1,5 +1,6 @@
 // Checks every interleaving of the lock service, its clients and a disk with fencing tokens against
 // the spec.
+
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import { conformanceText } from "../../../checker/report/conformance-text.ts";
@@ -9,8 +10,9 @@ import { type Mapping, unobserved } from "../../../specs/language/index.ts";
 import { three, two } from "../../../specs/transactions/lock-service.instances.ts";
 import { isLarge } from "../../large.ts";
 import { expectCoverage } from "../../spec-coverage.ts";
+import { hasTurn } from "../kit/turns.ts";
 
-const target = isLarge ? three : two;
+const target = hasTurn("lock-service") ? three : two;
 const ids = target.spec.state.client.keys.values;
 const name = "disk";
 

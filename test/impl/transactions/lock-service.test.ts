@@ -45,7 +45,7 @@ conformance(raft(lockService), {
   },
   simulated: {
     nodes: 3,
-    seeds: 5,
+    seeds: 3,
     next: (draw, count) => {
       // Guess a token among those that may have been issued so far.
       const token = 1 + draw.choose(1 + Math.floor(count / 2));
@@ -68,6 +68,7 @@ conformance(raft(lockService), {
         },
       }),
       foundBy: "simulated",
+      seed: 0,
     },
     "a token is given twice": {
       mistake: withFaultyMachine({
@@ -78,6 +79,7 @@ conformance(raft(lockService), {
         },
       }),
       foundBy: "simulated",
+      seed: 1,
     },
     "an old holder releases the lock of the next": {
       mistake: withFaultyMachine({

@@ -142,11 +142,11 @@ export const bugs: Readonly<Record<string, SeededBug<CommitRules>>> = {
   },
   "a store releases its locks when it votes": {
     rules: { keepsLocks: () => false },
-    foundBy: { row: "two transfers" },
+    foundBy: { row: "two transfers from one account" },
   },
   "a store changes an account that another transaction has locked": {
     rules: { isFree: () => true },
-    foundBy: { row: "two transfers" },
+    foundBy: { row: "two transfers from one account" },
   },
   "a store allows a negative balance": {
     rules: { isCovered: () => true },

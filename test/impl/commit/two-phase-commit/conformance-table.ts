@@ -1,5 +1,5 @@
 // The conformance table of two-phase commit. Node a is the coordinator, and the others are stores.
-import type { ConformanceTable } from "../../../../checker/testing/protocol/table.ts";
+
 import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/abstraction.mapping.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
 import {
@@ -12,7 +12,7 @@ import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commi
 import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
 import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
-import { seedCount } from "../../../large.ts";
+import type { Table } from "../../kit/conformance.ts";
 import {
   accountRef,
   accountsModel,
@@ -79,13 +79,7 @@ const randomCommands = (storeCount: number, presumed: Presumed, takesOverAfter: 
   };
 };
 
-export const table: ConformanceTable<
-  typeof protocol.schema,
-  Site,
-  Balances,
-  Constants,
-  CommitSpec
-> = {
+export const table: Table<typeof protocol.schema, Site, Balances, Constants, CommitSpec> = {
   protocol,
   spec: twoPhaseCommitRecovery,
   mapping: (target, { nodes: [coordinator, ...participants], requests: [{ command }] }) => {
@@ -199,18 +193,33 @@ export const table: ConformanceTable<
         crashes: 2,
         losses: 1,
         timers: 4,
-        walks: seedCount(50),
+        walks: 50,
         large: true,
       },
     })),
   },
 
   alsoSimulated: forEachVariant((presumed) => ({
-    "two stores": { ...randomCommands(2, presumed, null), seeds: seedCount(2) },
-    "three stores that take over": { ...randomCommands(3, presumed, 1), seeds: seedCount(2) },
+    "two stores": { ...randomCommands(2, presumed, null), seeds: 2 },
+    "three stores that take over": { ...randomCommands(3, presumed, 1), seeds: 2 },
   })),
 
   scripted: {
+    "two transfers from one account": {
+      nodes: 3,
+      requests: [
+        ["a", betweenStores],
+        ["a", transfer("u", "b", "c2", 5)],
+      ],
+      script: (run) => {
+        run.ask(0);
+        run.ask(1);
+        // Both transfers reach store b before it learns of a decision.
+        run.settle(["a", "b", "c"], () => false, /Prepare/);
+        run.settle(["a", "b", "c"]);
+        run.requireAnswer(0);
+      },
+    },
     "an inquiry about a forgotten transaction": {
       nodes: 3,
       config: { presumed: "commit" },
@@ -307,6 +316,7 @@ export const table: ConformanceTable<
         },
       },
       foundBy: "simulated",
+      seed: 1,
     },
   },
 };

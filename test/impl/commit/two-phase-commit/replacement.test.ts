@@ -2,6 +2,7 @@
 // runs are compared with the spec of the replacement. `presumed` selects the variant of two-phase
 // commit. A store is fenced once it knows the new coordinator's term, and must then ignore the old
 // one. `expectCoverage` compares the parts of the spec that were exercised with a golden file.
+
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
@@ -22,8 +23,9 @@ import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit-replacement.ts";
 import { instance } from "../../../../specs/language/index.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
+import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { followRandomWalks } from "../../kit/disk-loss-system.ts";
 import { createReplacementSystem, type DiskLossOptions } from "./disk-loss-system.ts";
 import { balance, createCommitCore, TestSite, tx } from "./test-site.ts";
@@ -65,35 +67,40 @@ const LARGE_SCENARIOS: readonly DiskLossOptions[] = [
   { lost: ["a", "b"], timers: 0, repeatsTransfer: true },
 ];
 
+const MANY_FAULTS: DiskLossOptions = {
+  lost: ["a", "b"],
+  timers: 6,
+  crashes: 2,
+  hasLaterTransfers: true,
+  repeatsTransfer: true,
+};
+
 const reports: CoverageReport[] = [];
 
-for (const presumed of isLarge ? PRESUMED : (["abort"] as const)) {
-  test.each(isLarge ? LARGE_SCENARIOS : SMALL_SCENARIOS)(
-    `all runs with presumed ${presumed} and %j conform to the spec`,
+const largeCases = PRESUMED.flatMap((presumed) =>
+  LARGE_SCENARIOS.map((losses) => [presumed, losses] as const),
+);
+const smallCases = SMALL_SCENARIOS.map((losses) => ["abort", losses] as const);
 
-    async (losses) => {
-      const result = await conforms(...buildScenario(presumed, losses));
-      expect(result.verdict).toBe("conforms");
-      reports.push(result);
+test.each<readonly [Presumed, DiskLossOptions]>(isLarge ? sampleEvenly(largeCases, 1) : smallCases)(
+  "all runs with presumed %s and %j conform to the spec",
+  async (presumed, losses) => {
+    const result = await conforms(...buildScenario(presumed, losses), { samples: 0 });
+    expect(result.verdict).toBe("conforms");
+    reports.push(result);
+  },
+);
+
+if (isLarge)
+  test.each(PRESUMED)(
+    "random runs with presumed %s and more faults conform to the spec",
+    (presumed) => {
+      const seeds = listSeeds(seedCount(10));
+      const { wrong, explain } = followRandomWalks(...buildScenario(presumed, MANY_FAULTS), seeds);
+      expect(wrong, explain?.()).toBeUndefined();
     },
   );
-
-  if (isLarge)
-    test(`random runs with presumed ${presumed} and more faults conform to the spec`, () => {
-      const losses = {
-        lost: ["a", "b"],
-        timers: 6,
-        crashes: 2,
-        hasLaterTransfers: true,
-        repeatsTransfer: true,
-      } as const;
-      expect(
-        followRandomWalks(...buildScenario(presumed, losses), seedCount(50)).wrong,
-      ).toBeUndefined();
-    });
-}
-
-if (!isLarge)
+else
   test("the conformance table records the coverage of these runs", ({ skip }) => {
     skip(reports.length < SMALL_SCENARIOS.length, "needs the tests above");
     const [target] = buildScenario("abort", SMALL_SCENARIOS[0]);
@@ -152,7 +159,7 @@ if (isLarge)
     ["the new coordinator takes an old id", coreAcceptingOldIds, ["a"]],
   ])("a run diverges if %s", async (_, core, lost) => {
     const scenario = buildScenario("abort", { lost, timers: 0, repeatsTransfer: true }, core);
-    const { verdict } = await conforms(...scenario);
+    const { verdict } = await conforms(...scenario, { samples: 0 });
     expect(verdict).toBe("diverges");
   });
 

@@ -6,7 +6,6 @@ import {
   type StartedCommitNode,
   startCommitNode,
 } from "../../../../impl/entries/two-phase-commit.ts";
-import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 
@@ -236,29 +235,28 @@ test("a store that restarts in doubt passes the decision on to its resource mana
   expect(shop.sold).toEqual(sold);
 });
 
-if (isLarge)
-  test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
-    const { shop, store, start, buy } = await startCluster();
+test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
+  const { shop, store, start, buy } = await startCluster();
 
-    // Transactions 1.1 and 1.2 abort for lack of funds.
-    await buy("sofa", 900);
-    await buy("desk", 900);
-    await store.close();
+  // Transactions 1.1 and 1.2 abort for lack of funds.
+  await buy("sofa", 900);
+  await buy("desk", 900);
+  await store.close();
 
-    // The store loses its disk, while the shop still holds 1.1 as prepared.
-    shop.reserved.clear();
-    shop.reserved.set("1.1", "sofa");
-    const replacement = await start("shop", shop, { data: "empty", replace: true });
-    await until("it is aborted", () => shop.reserved.size === 0);
-    expect(shop.sold).toEqual([]);
-    await replacement.close();
+  // The store loses its disk, while the shop still holds 1.1 as prepared.
+  shop.reserved.clear();
+  shop.reserved.set("1.1", "sofa");
+  const replacement = await start("shop", shop, { data: "empty", replace: true });
+  await until("it is aborted", () => shop.reserved.size === 0);
+  expect(shop.sold).toEqual([]);
+  await replacement.close();
 
-    // 1.2 turns up only after the replacement, so the store has never asked for its outcome.
-    shop.reserved.set("1.2", "desk");
-    await expect(start("shop", shop, { data: "empty" })).rejects.toThrow(
-      "the outcome of 1.2 is unknown",
-    );
-  });
+  // 1.2 turns up only after the replacement, so the store has never asked for its outcome.
+  shop.reserved.set("1.2", "desk");
+  await expect(start("shop", shop, { data: "empty" })).rejects.toThrow(
+    "the outcome of 1.2 is unknown",
+  );
+});
 
 test("a resource manager commits only after the store's decision is on disk", async () => {
   const { shop, store, buy } = await startCluster();

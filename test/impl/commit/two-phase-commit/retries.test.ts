@@ -13,7 +13,9 @@ import { findUnfinishedTransaction, findViolation, listAccounts } from "./invari
 import { createCommitCore } from "./test-site.ts";
 import { createCommitWorkload } from "./workloads.ts";
 
-const SEEDS = isLarge ? seedCount(200) : 24;
+/** Twelve consecutive seeds cover all settings of the workload. */
+const SEEDS = isLarge ? seedCount(36) : 12;
+const MAX_SEEDS_PER_BUG = 100;
 
 type Sites = Cluster<KitTwoPhaseCommit>;
 
@@ -78,6 +80,6 @@ test.each(listBugsFoundBy("retries", bugs))("a run with retries fails if %s", (_
     createCommitCore(withRules(commit, rules)),
     ({ after }) => rules.discardAfter?.(after) ?? after,
   );
-  const seeds = Array.from({ length: SEEDS }, (_, seed) => seed);
+  const seeds = Array.from({ length: MAX_SEEDS_PER_BUG }, (_, seed) => seed);
   expect(seeds.some((seed) => simulateRetries(seed, core).failure !== undefined)).toBe(true);
 });

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { natural, replicated } from "../../../../impl/entries/kit.ts";
 import { serverCluster } from "../timed-cluster.ts";
-import { type LogName, logs, type Untyped } from "./clusters.ts";
+import { type LogName, logs, type Untyped } from "./logs.ts";
 
 const hall = replicated({
   name: "hall",

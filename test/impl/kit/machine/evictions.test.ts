@@ -16,7 +16,7 @@ import { addBirth } from "../../../../impl/runtime/session-birth.ts";
 import { database } from "../../../../impl/services/database/database.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { serverCluster } from "../timed-cluster.ts";
-import { type LogName, logs, type Untyped } from "./clusters.ts";
+import { type LogName, logs, type Untyped } from "./logs.ts";
 
 const IDS = ["a", "b", "c"];
 const put = { type: "put", key: "k", value: "v" };
@@ -282,7 +282,7 @@ test("the session table agrees with the reference machine, and runs no client's 
         writes.add(`${seq} ${session}`);
       }
     }),
-    { numRuns: 300 },
+    { numRuns: 200 },
   );
 });
 

@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { natural } from "../../../../impl/kit/fields.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { timedCluster } from "../timed-cluster.ts";
-import { type LogName, logs, type Untyped } from "./clusters.ts";
+import { type LogName, logs, type Untyped } from "./logs.ts";
 
 const NODES = ["a", "b", "c"];
 const MAX_WAIT_MS = 20_000;

@@ -10,7 +10,7 @@ import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { serverCluster } from "../timed-cluster.ts";
-import { logs, type Untyped } from "./clusters.ts";
+import { logs, type Untyped } from "./logs.ts";
 
 const { raft, multiPaxos, primaryBackup } = logs;
 const target = { self: "x", nodes: ["x"], cluster: "new", members: [] };

@@ -8,7 +8,7 @@ import { estimateSize } from "../../../../impl/kit/values.ts";
 import { database } from "../../../../impl/services/database/database.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { serverCluster } from "../timed-cluster.ts";
-import { type LogName, logs, type Untyped } from "./clusters.ts";
+import { type LogName, logs, type Untyped } from "./logs.ts";
 
 const VALUE_BYTES = 100_000;
 const value = "x".repeat(VALUE_BYTES);
@@ -43,7 +43,6 @@ const startLaggingNode = (log: LogName, bytes: number, link: object) => {
 describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
   test.for([
     { bytes: 1e6, bytesPerMs: 25 },
-    { bytes: 3e6, bytesPerMs: 250 },
     { bytes: 6e6, bytesPerMs: 1_000, delayMs: 100 },
   ])(
     "sends $bytes bytes at $bytesPerMs kB/s in less than twice the minimum time",

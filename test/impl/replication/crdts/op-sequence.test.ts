@@ -21,7 +21,7 @@ const viaJson = <T>(value: T): T => JSON.parse(JSON.stringify(value));
 const create = (text: string): Text => opSequence.edit(opSequence.create("ann"), 0, 0, text)[0];
 
 test("states and operations equal those of the state-based sequence", () => {
-  for (const seed of listSeeds(isLarge ? seedCount(20) : 2)) {
+  for (const seed of listSeeds(isLarge ? seedCount(6) : 2)) {
     const draw = new Tape({ seed });
     const replicas = ["a", "b", "c"].map((name) => opSequence.create(name));
     const models: Sequence<string>[] = [[], [], []];

@@ -1,6 +1,7 @@
 // Tests the operation-based CRDTs. Operations may arrive in any order, and more than once. An
 // update returns [new replica, operation to send]. A `Tape` is a seeded source of random choices.
 // `expectCoverage` compares the parts of the spec that were exercised with a golden file.
+
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import {
@@ -19,13 +20,14 @@ import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { crdtOperations } from "../../../../specs/replication/crdts/crdt-operations.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
+import { hasTurn } from "../../kit/turns.ts";
 
 interface OperationBasedType<S, C> {
   create(name: string): Replica<S, C>;
   receive(replica: Replica<S, C>, operation: Operation<C>): Replica<S, C>;
 }
 
-const UPDATES = isLarge ? 4 : 2;
+const UPDATES = hasTurn("operation-based CRDTs") ? 4 : 2;
 
 /** Compares every order of updates and deliveries on two replicas with the spec. */
 const checkConformance = async <S, C>(
@@ -138,7 +140,7 @@ const testConvergence = <S, C>(
   update: (replica: Replica<S, C>, draw: Chooser) => Updated<S, C>,
 ) =>
   test(`three replicas converge: ${name}`, () => {
-    for (const seed of listSeeds(isLarge ? seedCount(300) : 10)) {
+    for (const seed of listSeeds(isLarge ? seedCount(100) : 10)) {
       const draw = new Tape({ seed });
 
       // Two of the names clash with properties that every object inherits.

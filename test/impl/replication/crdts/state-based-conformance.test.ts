@@ -1,5 +1,6 @@
 // Compares the state-based CRDTs with their specs, for every order of updates and merges. The set
-// has its own test, or-set-conformance.large.test.ts.
+// has its own test, or-set-conformance.ci.test.ts.
+
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import {
@@ -21,9 +22,10 @@ import { crdtRegister } from "../../../../specs/replication/crdts/crdt-register.
 import { crdtSequence } from "../../../../specs/replication/crdts/crdt-sequence.ts";
 import { isLarge } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
+import { hasTurn } from "../../kit/turns.ts";
 
 const REPLICAS = [1, 2];
-const UPDATES = isLarge ? 3 : 2;
+const UPDATES = hasTurn("state-based CRDTs") ? 3 : 2;
 const sizes = { replicas: REPLICAS.length, updates: UPDATES };
 
 interface Library<S> {

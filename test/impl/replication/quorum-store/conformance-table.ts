@@ -1,5 +1,5 @@
 // The conformance table of the quorum store.
-import type { ConformanceTable } from "../../../../checker/testing/protocol/table.ts";
+
 import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
 import {
   type QuorumStoreOptions,
@@ -15,7 +15,7 @@ import type { KeyCommand } from "../../../../impl/replication/quorum-store/schem
 import { flattenState, type Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register-faults.ts";
-import { seedCount } from "../../../large.ts";
+import type { Table } from "../../kit/conformance.ts";
 import { registerCommand } from "../../kit/register.ts";
 import { get, put } from "./test-node.ts";
 import { drawAnyKeyCommand, drawGetOrPut, QUORUMS, SMALL_LIMITS, storeModel } from "./workloads.ts";
@@ -66,7 +66,7 @@ const race = (nodeCount: number) => {
   } as const;
 };
 
-export const table: ConformanceTable<
+export const table: Table<
   typeof store.schema,
   Replica,
   string | null,
@@ -120,20 +120,20 @@ export const table: ConformanceTable<
     }),
     "read repair on 3 nodes": follow(3, writerAndReader, { writeBack: false, readRepair: true }),
     "write-back on 3 nodes": follow(3, writerAndReader),
-    "a crash among 3 nodes": { ...follow(3, writerAndReader), crashes: 1, walks: seedCount(50) },
+    "a crash among 3 nodes": { ...follow(3, writerAndReader), crashes: 1, walks: 50 },
   },
 
   alsoSimulated: {
     "compare-and-set on 3 nodes": {
       nodes: 3,
       config: SMALL_LIMITS,
-      seeds: seedCount(10),
+      seeds: 6,
       next: drawAnyKeyCommand,
     },
     "compare-and-set on 5 nodes": {
       nodes: 5,
       config: SMALL_LIMITS,
-      seeds: seedCount(2),
+      seeds: 2,
       next: drawAnyKeyCommand,
     },
     ...Object.fromEntries(
@@ -142,7 +142,7 @@ export const table: ConformanceTable<
         {
           nodes,
           config: { ...SMALL_LIMITS, write, read },
-          seeds: seedCount(2),
+          seeds: 2,
           next: drawGetOrPut,
         },
       ]),
@@ -165,7 +165,7 @@ export const table: ConformanceTable<
     "a checkpoint has no copies": {
       mistake: { pages: { page: () => ({ records: [], next: null }) } },
       foundBy: "simulated",
-      large: true,
+      seed: 20,
     },
   },
 };

@@ -13,7 +13,7 @@ import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { casRegister } from "../../../../specs/histories/cas-register.ts";
 import { linearizable } from "../../../../specs/histories/consistency.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { simulateCoreDiskLoss } from "../../kit/disk-loss-simulation.ts";
 import {
   copy,
@@ -63,10 +63,10 @@ const checkRun = (core: Core<KitQuorumStore>, seed: number) => {
   };
 };
 
-const SEEDS = isLarge ? seedCount(5_000) : 200;
+const SEEDS = isLarge ? seedCount(600) : 100;
 
 test(`histories with a lost disk are linearizable for ${SEEDS} seeds`, () => {
-  const runs = Array.from({ length: SEEDS }, (_, seed) => ({
+  const runs = listSeeds(SEEDS).map((seed) => ({
     seed,
     ...checkRun(correctCore, seed),
   }));

@@ -1,4 +1,5 @@
 // Node b loses its disk and is replaced. Each step is compared with the spec of the replacement.
+
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { conformanceText } from "../../../../checker/report/conformance-text.ts";
@@ -12,9 +13,11 @@ import type { Core } from "../../../../impl/runtime/core.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register-faults.ts";
 import { quorumReplacement } from "../../../../specs/replication/quorum-replacement.ts";
-import { isLarge, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
 import { createDiskLossSystem, followRandomWalks } from "../../kit/disk-loss-system.ts";
+import { listFixedSeeds } from "../../kit/fixed-seeds.ts";
+import { hasTurn } from "../../kit/turns.ts";
 import { createStoreCore, type KitQuorumStore } from "./test-node.ts";
 
 const correctCore = createStoreCore();
@@ -47,14 +50,14 @@ const buildScenario = (core: Core<KitQuorumStore>, clients: number, faults: numb
 test("random runs with a lost disk and a crash conform to the spec", () => {
   const [target, system, mapping] = buildScenario(correctCore, 3, 1);
   const reports: CoverageReport[] = [];
-  const { wrong, never } = followRandomWalks(
+  const { wrong, explain, never } = followRandomWalks(
     target,
     system,
     mapping,
-    isLarge ? seedCount(100) : 5,
+    isLarge ? listSeeds(seedCount(20)) : listFixedSeeds(5),
     reports,
   );
-  expect(wrong).toBeUndefined();
+  expect(wrong, explain?.()).toBeUndefined();
   expect(never).not.toContain("replicaJoins");
   if (!isLarge) expectCoverage("quorum-replacement", target, reports);
 });
@@ -62,12 +65,11 @@ test("random runs with a lost disk and a crash conform to the spec", () => {
 test("the spec rejects a node that counts before it has caught up", () => {
   const step: typeof correctCore.step = (memory, input) =>
     correctCore.step({ ...memory, state: { ...memory.state, joining: null } }, input);
-  expect(followRandomWalks(...buildScenario({ ...correctCore, step }, 3, 0), 100).wrong).toMatch(
-    /^diverges/,
-  );
+  const scenario = buildScenario({ ...correctCore, step }, 3, 0);
+  expect(followRandomWalks(...scenario, listFixedSeeds(100, 2)).wrong).toMatch(/^diverges/);
 });
 
-if (isLarge)
+if (hasTurn("quorum-replacement"))
   test("all runs of one write with a lost disk conform to the spec", async () => {
     const [target, system, mapping] = buildScenario(correctCore, 1, 0);
     const result = await conforms(target, system, mapping, { samples: 0 });

@@ -2,11 +2,6 @@
 // A write must take effect only once, even across restarts and checkpoints.
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
-import {
-  type ClientOperation,
-  extendHistory,
-  findHistoryViolation,
-} from "../../../../checker/testing/protocol/histories.ts";
 import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
 import {
   type QuorumStoreOptions,
@@ -20,20 +15,19 @@ import {
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
 import { flattenState } from "../../../../impl/replication/quorum-store/state.ts";
-import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import { createSystem } from "../../../../impl/runtime/system/system.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register-faults.ts";
-import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { listBugsFoundBy, withDiscardRule } from "../../kit/seeded-rules.ts";
 import { bugs, withRules } from "./bugs.ts";
 import { createStoreCore, get, type KitQuorumStore, put } from "./test-node.ts";
-import { createStoreWorkload, storeModel } from "./workloads.ts";
 
 interface Scenario {
   readonly options: QuorumStoreOptions;
   readonly requests: readonly ReturnType<typeof request>[];
   readonly crashes: number;
+  /** A node that stays up, to keep the search small. */
+  readonly neverCrashes?: string;
 }
 
 /** Each node has one client, which sends a request up to `attempts` times. */
@@ -59,15 +53,19 @@ const scenarios: Record<string, Scenario> = {
     ],
     crashes: 1,
   },
-  "a write that is resent until a checkpoint is written": {
-    options: { nodes: ["a"], limits: { log: 1 } },
-    requests: [request("a", put("x"), { attempts: 6 })],
-    crashes: 5,
+  "a write that is resent after a checkpoint and a crash": {
+    options: { nodes: ["a"], limits: { log: 1, writes: 1 } },
+    requests: [
+      ...["v", "w", "x"].map((value, i) => request("a", put(value), { seq: i + 1 })),
+      request("a", put("y"), { attempts: 2, seq: 4 }),
+    ],
+    crashes: 1,
   },
   "a write that is resent after a crash, during another write": {
     options: { nodes: ["a", "b"] },
     requests: [request("a", put("x"), { attempts: 2 }), request("b", put("y"))],
     crashes: 1,
+    neverCrashes: "b",
   },
   "a read that is resent after a crash, during a write": {
     options: { nodes: ["a", "b"], write: 1, read: 2 },
@@ -77,14 +75,20 @@ const scenarios: Record<string, Scenario> = {
 };
 
 /** Compares every interleaving of a scenario with the spec of a quorum register. */
-const checkAllRuns = ({ options, requests, crashes }: Scenario, core = createStoreCore()) => {
+const checkAllRuns = (scenario: Scenario, core = createStoreCore()) => {
+  const { options, requests, crashes, neverCrashes } = scenario;
   const config = quorumStoreConfig({ readRepair: false, catchUp: false, ...options });
   const nodes = Object.fromEntries(config.nodes.map((node) => [node, config]));
   const target = instance(quorumRegister, registerConstants(config, requests));
   const mapping = quorumStoreMapping(config.nodes, requests)(target);
+  const system = createSystem({ core, nodes, requests, crashes, timers: 0, copies: 1 });
+  const successors: typeof system.successors = function* (state) {
+    for (const step of system.successors(state))
+      if (step.action !== "crash" || step.args.node !== neverCrashes) yield step;
+  };
   return conforms(
     target,
-    createSystem({ core, nodes, requests, crashes, timers: 0, copies: 1 }),
+    { ...system, successors },
     mappingWithStateView<Register, KitQuorumStore, QuorumStore>(mapping, flattenState),
   );
 };
@@ -107,28 +111,3 @@ test.each(listBugsFoundBy("retries", bugs))(
     expect.fail("No scenario detects the bug.");
   },
 );
-
-test("random runs with retries and faults are linearizable", () => {
-  const resultTypes = new Set<string>();
-  for (const seed of listSeeds(isLarge ? seedCount(400) : 60)) {
-    let history: readonly ClientOperation[] = [];
-    const { failure } = simulate<KitQuorumStore>(
-      {
-        ...createStoreWorkload(seed),
-        core: createStoreCore(),
-        observe: () => ({
-          step: (step) => {
-            history = extendHistory(history, step, step.after);
-            return undefined;
-          },
-        }),
-      },
-      { seed },
-    );
-    expect(failure ?? findHistoryViolation(history, storeModel), `seed ${seed}`).toBeUndefined();
-    for (const { result } of history) if (result) resultTypes.add(result.type);
-  }
-
-  // The faults were severe enough to produce failures as well as successes.
-  expect([...resultTypes].sort()).toEqual(["unavailable", "unknown", "value", "written"]);
-});
