@@ -26,6 +26,7 @@ const KINDS = [
   "safe-variant",
   "environment",
   "not-modelled",
+  "larger-instance",
   "liveness",
 ];
 const MAX_SMALL_STATES = 1_500;
@@ -95,5 +96,4 @@ test.each(Object.keys(INSTANCES))(
     expectGolden(`guard-mutants/${spec}`, lines.join(""));
     expect(lines.filter((line) => line.startsWith("unexplained"))).toEqual([]);
   },
-  600_000,
 );

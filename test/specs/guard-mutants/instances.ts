@@ -28,12 +28,28 @@ export const INSTANCES: Readonly<Record<string, Selection>> = {
   },
   "paxos-commit": { searched: ["2-3-1", "two-phase", "1-3-2", "one-fault", "three-ballots"] },
   "primary-backup-on-disk": {
-    searched: ["refined", "late-backup"],
-    randomRuns: { failback: 400, "three-views": 400 },
+    searched: ["refined", "late-backup", "state-loss", "state-loss-gap"],
+    randomRuns: { failback: 400, "three-views": 400, "state-loss-three-views": 400 },
   },
   "quorum-cas": {
-    searched: ["refined", "claiming-read", "reads", "spare-version", "swaps"],
-    randomRuns: { "no-write-back": 400 },
+    searched: [
+      "refined",
+      "lineage-after-write",
+      "lineage-alone",
+      "lineage-forgotten",
+      "reused-claims",
+      "claiming-read",
+      "reads",
+      "spare-version",
+      "any-order",
+      "swaps",
+    ],
+    randomRuns: {
+      "no-write-back": 400,
+      "lineage-read-one": 400,
+      "lineage-majorities": 200,
+      "lineage-overwritten": 200,
+    },
   },
   "raft-disk": {
     searched: [
