@@ -58,7 +58,7 @@ This page is generated from [the tests](../testing-implementations.md). It lists
 
 ## Lockstep
 
-Random runs are [followed in lockstep](../../reference/conformance.md#random-runs-with-faults) for at least 50,000 steps by \`npm run conformance -- lockstep -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. No run or step is left out. Every variable that a safety property reads is compared, or is a ghost. A variable counts as compared if a run diverges when its changes are hidden from the comparison.
+Random runs are [followed in lockstep](../../reference/conformance.md#random-runs-with-faults) for at least 50,000 steps by \`SEED_FACTOR=10 npm run conformance -- long-runs -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. No run or step is left out. Every variable that a safety property reads is compared, unless it is a ghost or no node has it. A variable counts as compared if a run diverges when its changes are hidden from the comparison.
 
 The spec of a replicated log says nothing about what its commands do. So the plans that run the key-value store, the lock service or the database also execute the committed commands on a short model, and compare every reply and replica with it. A model shares no code with its state machine, but is not verified by the checker as a spec is.
 

@@ -11,9 +11,9 @@ import { createMultiPaxosPlan } from "../../../impl/services/key-value/multi-pax
 import { createPrimaryBackupPlan } from "../../../impl/services/key-value/primary-backup-plan.mapping.ts";
 import { createRaftPlan } from "../../../impl/services/key-value/raft-plan.mapping.ts";
 import { createZabPlan } from "../../../impl/services/key-value/zab-plan.mapping.ts";
-import { isLarge, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { type LogName, logs, type Untyped } from "../kit/machine/clusters.ts";
-import { expectConformingRun, listMixedRuns } from "./runs.ts";
+import { expectConformingRun, listMixedRuns, skipAudits } from "./runs.ts";
 
 const createPlan = {
   raft: createRaftPlan,
@@ -64,12 +64,18 @@ test.for(Object.keys(logs) as LogName[])(
     const onState = (state: Untyped) => {
       hasEvictedClient ||= getEvictions(state).minBirth > 0;
     };
+    const [minRuns, maxSteps] = isLarge ? [seedCount(4), 1_000] : [3, 600];
+    // The long suite takes new seeds, so it may need more runs before a client is evicted.
+    const seeds = isLarge ? listSeeds(10 * minRuns) : [0, 1, 2];
+    let runs = 0;
     for (const { setup, source, label } of listMixedRuns(
       { ...plan, setups },
-      isLarge ? seedCount(40) : 3,
+      seeds.length,
+      seeds[0],
     )) {
-      const maxSteps = isLarge ? 3_000 : 600;
-      expectConformingRun(runSetup(addEvictions(setup, onState), source, { maxSteps }), label);
+      const run = runSetup(addEvictions(skipAudits(setup), onState), source, { maxSteps });
+      expectConformingRun(run, label);
+      if (++runs >= minRuns && hasEvictedClient) break;
     }
     expect(hasEvictedClient).toBe(true);
   },

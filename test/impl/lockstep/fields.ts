@@ -67,11 +67,17 @@ export const interceptFields = (
 export const areSameValues = (schema: Schema, a: unknown, b: unknown): boolean =>
   a === b || getValueKey(schema, a) === getValueKey(schema, b);
 
-const WALKS = 40;
+/** The instances of a spec share this many walks. */
+const WALKS = 120;
 const WALK_LENGTH = 60;
 
 /** Returns the fields that invariants, step properties and refinements read in random walks. */
-export const findSafetyReads = (instance: Instance<AnySpec>): Set<string> => {
+export const findSafetyReads = (instances: readonly Instance<AnySpec>[]): Set<string> => {
+  const walks = Math.ceil(WALKS / instances.length);
+  return new Set(instances.flatMap((instance) => [...findReadsInWalks(instance, walks)]));
+};
+
+const findReadsInWalks = (instance: Instance<AnySpec>, walks: number): Set<string> => {
   const model = buildModel(instance, undefined, false);
   const reads = new Set<string>();
   const record = (state: Untyped) =>
@@ -83,7 +89,7 @@ export const findSafetyReads = (instance: Instance<AnySpec>): Set<string> => {
     mapping,
     variables: buildModel(of, []).variables,
   }));
-  for (let seed = 0; seed < WALKS; seed++) {
+  for (let seed = 0; seed < walks; seed++) {
     const tape = new Tape({ seed });
     const initial = model.initials[tape.choose(model.initials.length)];
     let state = buildState(model.variables, initial, "init");

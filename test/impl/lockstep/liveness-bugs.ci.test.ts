@@ -9,6 +9,7 @@ import type {
 } from "../../../impl/kit/conformance-plan.mapping.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import { isLarge } from "../../large.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { type LivenessBug, livenessBugs } from "./protocols/liveness-bugs.ts";
 
 const MAX_RUNS_PER_BUG = 100;
@@ -24,7 +25,10 @@ const cases = Object.entries(livenessBugs).map(
   ([title, bug]) => [bug.plan.name, title, bug] as const,
 );
 
-test.each(cases)("%s makes no progress if %s", async (name, _, bug) => {
+/** Every bug must be found. The long suite also compares the runs of some with the spec, in turn. */
+const followedTitles = isLarge ? sampleEvenly(Object.keys(livenessBugs), 4) : [];
+
+test.each(cases)("%s makes no progress if %s", async (name, title, bug) => {
   const setup = buildShortSetup(bug.plan, bug);
   const seed = Array.from({ length: MAX_RUNS_PER_BUG }, (_, i) => i).find((seed) => {
     const { failure } = simulate(setup.simulation(), { seed });
@@ -34,7 +38,8 @@ test.each(cases)("%s makes no progress if %s", async (name, _, bug) => {
   const correct = buildShortSetup(await conformancePlans[name](), bug);
   expect(simulate(correct.simulation(), { seed }).failure).toBeUndefined();
   const verdict = bug.alsoDiverges ? "diverges" : "conforms";
-  if (isLarge) expect(runSetup(setup, { seed }).outcome.verdict).toBe(verdict);
+  if (followedTitles.includes(title))
+    expect(runSetup(setup, { seed }).outcome.verdict).toBe(verdict);
 });
 
 test("every plan has such a bug", () => {

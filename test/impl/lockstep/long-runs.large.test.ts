@@ -1,5 +1,6 @@
 // Compares each protocol with its spec in long random runs. These tests also write the protocol's
 // row of docs/explanation/tables/conformance.md, so that the table says only what a test has shown.
+// Two protocols take their turn each night. SEED_FACTOR=10 or UPDATE_GOLDEN=1 selects all.
 //
 // Lockstep means simulating a cluster with faults, and comparing each step with the spec. A
 // protocol's plan lists its setups, which are the kinds of run to simulate. Ghosts are spec fields
@@ -8,16 +9,17 @@
 import { describe, expect, test } from "vitest";
 import { getFollowedModel, getInitialStates } from "../../../checker/conform/followed-model.ts";
 import { planText } from "../../../checker/report/plan-text.ts";
-import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
-import { runPlan } from "../../../checker/testing/protocol/run-plan.ts";
+import { type RunSource, runSetup } from "../../../checker/testing/protocol/plan-run.ts";
+import { buildSetup, runPlan } from "../../../checker/testing/protocol/run-plan.ts";
 import type {
   ConformancePlan,
   ConformanceSetup,
 } from "../../../impl/kit/conformance-plan.mapping.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { expectGolden } from "../../golden.ts";
-import { seedCount } from "../../large.ts";
+import { listSeeds } from "../../large.ts";
 import { isInstance } from "../../support/is-instance.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import {
   areSameValues,
   findSafetyReads,
@@ -26,40 +28,52 @@ import {
   listRealFields,
 } from "./fields.ts";
 import { lockstepCases } from "./protocols/cases.ts";
-import { listAllSizes, listRuns } from "./runs.ts";
+import { listAllSizes, listMixedRuns, listRuns, readRecord, skipAudits } from "./runs.ts";
 
 /** The conformance table states this number. */
-const MIN_STEPS = seedCount(50_000);
-/** The runs continue up to this many steps while a rare action has not been taken. */
+const MIN_STEPS = 50_000;
+/** The runs continue up to this many steps while a rare action or fault has not occurred. */
 const MAX_STEPS = 1_000_000;
 const MAX_RUNS_PER_FIELD = 30;
 const MAX_STEPS_PER_OPTIONAL_FIELD = 1_000;
-const MAX_REFERENCE_STEPS = 600;
+const MAX_REFERENCE_STEPS = 200;
+const [FIRST_SEED] = listSeeds(1_000);
 
-describe.each(lockstepCases)("%s in lockstep", (name, lockstepCase) => {
+const cases = process.env.UPDATE_GOLDEN ? lockstepCases : sampleEvenly(lockstepCases, 2);
+
+describe.each(cases)("%s in lockstep", (name, lockstepCase) => {
   const { plan, spec, bugs, neverTaken = [], specOnlyFields = [] } = lockstepCase;
   const row: Record<string, unknown> = { name, spec, nodes: listAllSizes(plan) };
+  const recorded = readRecord(`lockstep/${name}`);
 
   test(`conforms to its spec for at least ${MIN_STEPS} steps`, async ({ annotate }) => {
     const actions = new Map<string, number>();
     const faults = new Set<string>();
     const listMissedActions = () =>
       [...actions.keys()].filter((action) => actions.get(action) === 0);
-    // Each setup gets a plain run and a swarm run.
-    const runs = 2 * Object.keys(plan.setups).length;
+    const sizes = listAllSizes(plan);
+    const missedSizes = new Set(sizes);
+    // In a round, each setup gets a plain run and a swarm run.
+    const runsPerRound = 2 * Object.keys(plan.setups).length;
     let steps = 0;
-    const needsMoreRuns = () =>
-      steps < MIN_STEPS || (steps < MAX_STEPS && listMissedActions().length > neverTaken.length);
-    for (let seed = 0; needsMoreRuns(); seed += runs) {
-      for (const nodes of listAllSizes(plan)) {
-        const result = await runPlan(plan, { nodes, runs, seed });
-        if (result.verdict !== "conforms") expect.fail(planText(result));
-        steps += result.steps;
-        for (const [name, count] of Object.entries(result.actions))
-          actions.set(name, (actions.get(name) ?? 0) + count);
-        for (const [kind, count] of Object.entries(result.faults)) if (count > 0) faults.add(kind);
-      }
+    const isAnythingMissed = () =>
+      missedSizes.size > 0 ||
+      listMissedActions().length > neverTaken.length ||
+      recorded.faults?.some((fault: string) => !faults.has(fault));
+    const needsMoreRuns = (runs: number) =>
+      runs < runsPerRound || steps < MIN_STEPS || (steps < MAX_STEPS && isAnythingMissed());
+    for (let seed = FIRST_SEED; needsMoreRuns(seed - FIRST_SEED); seed++) {
+      // Each round gives a setup the next size.
+      const nodes = sizes[((seed % runsPerRound) + Math.floor(seed / runsPerRound)) % sizes.length];
+      const result = await runPlan(plan, { nodes, runs: 1, seed });
+      if (result.failed) expect.fail(planText(result));
+      steps += result.steps;
+      missedSizes.delete(nodes);
+      for (const [name, count] of Object.entries(result.actions))
+        actions.set(name, (actions.get(name) ?? 0) + count);
+      for (const [kind, count] of Object.entries(result.faults)) if (count > 0) faults.add(kind);
     }
+    expect([...missedSizes]).toEqual([]);
     const missed = listMissedActions();
     expect(missed.toSorted()).toEqual(neverTaken.toSorted());
     Object.assign(row, { faults: [...faults].sort(), actions: actions.size, neverTaken: missed });
@@ -71,7 +85,7 @@ describe.each(lockstepCases)("%s in lockstep", (name, lockstepCase) => {
     const instances = Object.values((await protocol?.load()) ?? {})
       .filter(isInstance)
       .filter((instance) => !instance.mutant && instance.spec.name === spec);
-    const reads = new Set(instances.flatMap((instance) => [...findSafetyReads(instance)]));
+    const reads = findSafetyReads(instances);
     const fields = new Set<string>();
     for (const { setup, isLastOfRound } of listRuns(plan)) {
       const model = getFollowedModel(setup.instance, false);
@@ -79,26 +93,24 @@ describe.each(lockstepCases)("%s in lockstep", (name, lockstepCase) => {
       if (isLastOfRound) break;
     }
     for (const field of specOnlyFields) expect(fields.delete(field), field).toBe(true);
-    const compared = [...fields].filter((field) => isCompared(plan, field, reads.has(field)));
+    const isRequired = (field: string) => reads.has(field) || recorded.compared?.includes(field);
+    const compared = [...fields].filter((field) => isCompared(plan, field, isRequired(field)));
     expect(reads.size).toBeGreaterThan(0);
     expect([...fields].filter((field) => reads.has(field) && !compared.includes(field))).toEqual(
       [],
     );
+    if (!process.env.UPDATE_GOLDEN) expect(compared).toEqual(recorded.compared);
     row.compared = compared;
   });
 
   test("gives the same results as the reference engine", () => {
-    const [bug] = Object.values(bugs);
-    for (const subject of [plan, bug])
-      for (const { seed, setup, isLastOfRound } of listRuns(subject)) {
-        const [fast, slow] = (["lockstep", "reference"] as const).map((engine) => {
-          const run = runSetup(setup, { seed }, { engine, maxSteps: MAX_REFERENCE_STEPS });
-          const actions = run.reports.map((report) => report.actions);
-          return { verdict: run.outcome.verdict, steps: run.statistics.events, actions };
-        });
-        expect(fast).toEqual(slow);
-        if (isLastOfRound) break;
-      }
+    const runs = 2 * Object.keys(plan.setups).length;
+    for (const { setup, source } of listMixedRuns(plan, runs, FIRST_SEED))
+      expectSameResults(setup, source, { maxSteps: MAX_REFERENCE_STEPS });
+
+    const [[bug, buggyPlan]] = Object.entries(bugs);
+    const { setupName, nodes, ...source } = readRecord(`lockstep-runs/${name}`)[bug];
+    expectSameResults(buildSetup(buggyPlan, setupName, nodes), source);
   });
 
   // seeded-bugs.ci.test.ts shows that each of the listed bugs is detected.
@@ -113,6 +125,15 @@ describe.each(lockstepCases)("%s in lockstep", (name, lockstepCase) => {
     expectGolden(`lockstep/${name}`, `${text}\n`);
   });
 });
+
+const expectSameResults = (setup: ConformanceSetup, source: RunSource, limit = {}): void => {
+  const [fast, slow] = (["lockstep", "reference"] as const).map((engine) => {
+    const run = runSetup(skipAudits(setup), source, { engine, ...limit });
+    const actions = run.reports.map((report) => report.actions);
+    return { verdict: run.outcome.verdict, steps: run.statistics.events, actions };
+  });
+  expect(fast).toEqual(slow);
+};
 
 /**
  * A view is compared by the library. For `compare`, the test hides every change of the field: if

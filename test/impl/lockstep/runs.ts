@@ -1,5 +1,7 @@
 // Helpers for the lockstep tests, which simulate a cluster and compare each step with its spec.
+import { existsSync, readFileSync } from "node:fs";
 import { expect } from "vitest";
+import { getFollowedModel } from "../../../checker/conform/followed-model.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
 import { createSwarmSource, type SetupRun } from "../../../checker/testing/protocol/plan-run.ts";
@@ -34,6 +36,21 @@ const listSyncSetups = ({ setups }: ConformancePlan): string[] =>
   Object.keys(setups).filter((name) => !name.startsWith("real client"));
 
 /**
+ * Turns off the audit of the spec's code, which is about a quarter of a short run's cost. The first
+ * run of each plan in short-runs.ci.test.ts keeps it, and so do the spec's own tests.
+ */
+export const skipAudits = (setup: ConformanceSetup): ConformanceSetup => {
+  Object.assign(getFollowedModel(setup.instance, setup.invariants === true), { skipsAudits: true });
+  return setup;
+};
+
+/** Reads a record in test/golden/. A protocol that is new has an empty one. */
+export const readRecord = (name: string) => {
+  const file = new URL(`../../golden/${name}.txt`, import.meta.url);
+  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
+};
+
+/**
  * Yields runs without end. A round has one run for each setup at each cluster size, and every
  * second round consists of swarm runs.
  */
@@ -45,7 +62,7 @@ export function* listRuns(plan: ConformancePlan) {
   for (let seed = 0; ; seed++) {
     const index = seed % round.length;
     const { setupName, nodes } = round[index];
-    setups[index] ??= buildSetup(plan, setupName, nodes);
+    setups[index] ??= skipAudits(buildSetup(plan, setupName, nodes));
     const isSwarm = plan.swarm && Math.floor(seed / round.length) % 2 === 1;
     yield {
       seed,
@@ -59,10 +76,10 @@ export function* listRuns(plan: ConformancePlan) {
 }
 
 /** Yields runs in which setups and all cluster sizes take turns. Every second one is a swarm run. */
-export function* listMixedRuns(plan: ConformancePlan, count: number) {
+export function* listMixedRuns(plan: ConformancePlan, count: number, firstSeed = 0) {
   const [names, sizes] = [listSyncSetups(plan), listAllSizes(plan)];
   const setups = new Map<string, ConformanceSetup>();
-  for (let seed = 0; seed < count; seed++) {
+  for (let seed = firstSeed; seed < firstSeed + count; seed++) {
     const name = names[Math.floor(seed / 2) % names.length];
     // The shift keeps a setup from getting the same sizes in every round.
     const shift = Math.floor(seed / (2 * sizes.length));

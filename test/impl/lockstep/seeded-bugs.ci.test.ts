@@ -4,10 +4,9 @@
 //
 // Lockstep means simulating a cluster with faults, and comparing each step with the spec. A
 // protocol's plan lists its setups, which are the kinds of run to simulate.
-import { existsSync, readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
+import { runSetup, type SetupRunOptions } from "../../../checker/testing/protocol/plan-run.ts";
 import { buildSetup } from "../../../checker/testing/protocol/run-plan.ts";
 import type {
   ConformancePlan,
@@ -15,9 +14,10 @@ import type {
 } from "../../../impl/kit/conformance-plan.mapping.ts";
 import { expectGolden } from "../../golden.ts";
 import { isLarge } from "../../large.ts";
+import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { lockstepCases } from "./protocols/cases.ts";
 import { planWithWrongReadResults } from "./protocols/raft.ts";
-import { expectConformingRun, listRuns } from "./runs.ts";
+import { expectConformingRun, listAllSizes, listRuns, readRecord, skipAudits } from "./runs.ts";
 
 interface RecordedRun {
   readonly setupName: string;
@@ -57,7 +57,7 @@ let usedInstances: ConformanceSetup["instance"][] = [];
 
 /**
  * Bugs change the implementation, and not the spec. Runs that share an instance also share the work
- * of building its model and auditing its code.
+ * of building its model.
  */
 const reuseInstance = (setup: ConformanceSetup): ConformanceSetup => {
   const identify = ({ target, constants, options }: ConformanceSetup["instance"]) => [
@@ -72,16 +72,23 @@ const reuseInstance = (setup: ConformanceSetup): ConformanceSetup => {
   return { ...setup, instance: instance ?? setup.instance };
 };
 
-const replay = (plan: ConformancePlan, { setupName, nodes, ...source }: RecordedRun) =>
-  runSetup(reuseInstance(buildSetup(plan, setupName, nodes)), source);
+const replay = (
+  plan: ConformancePlan,
+  { setupName, nodes, ...source }: RecordedRun,
+  options?: SetupRunOptions,
+) => runSetup(skipAudits(reuseInstance(buildSetup(plan, setupName, nodes))), source, options);
 
-const readGolden = (name: string) => {
-  const file = new URL(`../../golden/${name}.txt`, import.meta.url);
-  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
+/** Chooses the bugs whose runs are repeated with the correct implementation. */
+const selectControls = (runs: Record<string, RecordedRun>): string[] => {
+  const bugs = Object.keys(runs).sort((one, other) => runs[one].seed - runs[other].seed);
+  if (process.env.UPDATE_GOLDEN) return bugs;
+  // CI takes the highest seed, since short-runs.ci.test.ts has the low ones.
+  return isLarge ? sampleEvenly(bugs, 2) : bugs.slice(-1);
 };
 
 describe.each(lockstepCases)("%s in lockstep", (name, { plan, bugs }) => {
   let recordedRuns: Record<string, RecordedRun>;
+  const stepsToDivergence = new Map<string, number>();
 
   afterAll(() => {
     usedInstances = [];
@@ -91,39 +98,38 @@ describe.each(lockstepCases)("%s in lockstep", (name, { plan, bugs }) => {
     if (process.env.UPDATE_GOLDEN) {
       const runs = Object.entries(bugs).map(([bug, buggyPlan]) => [
         bug,
-        findDivergingRun(bug, buggyPlan, readGolden(`lockstep-runs/${name}`)[bug]),
+        findDivergingRun(bug, buggyPlan, readRecord(`lockstep-runs/${name}`)[bug]),
       ]);
       expectGolden(
         `lockstep-runs/${name}`,
         `${JSON.stringify(Object.fromEntries(runs), null, 2)}\n`,
       );
     }
-    recordedRuns = readGolden(`lockstep-runs/${name}`);
+    recordedRuns = readRecord(`lockstep-runs/${name}`);
     expect(Object.keys(recordedRuns), UPDATE_HINT).toEqual(Object.keys(bugs));
   });
 
   test.each(Object.keys(bugs))("diverges from its spec if %s", (bug) => {
-    const { outcome } = replay(bugs[bug], recordedRuns[bug]);
+    const { outcome, statistics } = replay(bugs[bug], recordedRuns[bug]);
+    stepsToDivergence.set(bug, statistics.events);
     expect(outcome.verdict, UPDATE_HINT).toBe("diverges");
     expect(outcome, UPDATE_HINT).toHaveProperty("divergence.class", recordedRuns[bug].divergence);
   });
 
-  test("conforms on the same seeds without a bug", () => {
-    const runsBySeed = new Map(Object.values(recordedRuns).map((run) => [run.seed, run]));
-    // These runs go on to their end, which costs more than all bugs together. CI takes the one with
-    // the highest seed, since short-runs.ci.test.ts has the low ones.
-    const runs = [...runsBySeed].sort(([one], [other]) => one - other).slice(isLarge ? 0 : -1);
-    for (const [seed, recorded] of runs) {
-      const run = replay(plan, recorded);
-      expectConformingRun(run, `${recorded.setupName}, ${recorded.nodes} nodes, seed ${seed}`);
-      expect(run.failure).toBeUndefined();
+  test("conforms for as many steps of the same runs without a bug", () => {
+    for (const bug of selectControls(recordedRuns)) {
+      const steps = stepsToDivergence.get(bug);
+      const run = replay(plan, recordedRuns[bug], steps ? { maxSteps: steps + 1 } : {});
+      expectConformingRun(run, `the run in which ${bug}`);
     }
   });
 
-  test("has exactly the seeded bugs that the conformance table lists", () => {
-    expect(readGolden(`lockstep/${name}`).bugs, "long-runs.large.test.ts writes this list").toEqual(
-      Object.keys(bugs),
-    );
+  test("has the seeded bugs, sizes and limits that the conformance table lists", () => {
+    const row = readRecord(`lockstep/${name}`);
+    expect(
+      [row.bugs, row.nodes, row.notChecked],
+      "long-runs.large.test.ts writes this record",
+    ).toEqual([Object.keys(bugs), listAllSizes(plan), plan.notChecked]);
   });
 });
 

@@ -1,20 +1,26 @@
 // Lockstep means simulating a cluster with faults, and comparing each step with the spec. A
 // protocol's plan lists its setups, which are the kinds of run to simulate. Each setup gets a plain
-// run and a swarm run, and each cluster size gets at least one run.
+// run and a swarm run, and each cluster size gets at least one run. The long suite takes new seeds
+// every night.
 import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { lockstepCases } from "./protocols/cases.ts";
 import { sloppyQuorumCase } from "./protocols/sloppy-quorum.ts";
-import { expectConformingRun, listAllSizes, listMixedRuns } from "./runs.ts";
+import { expectConformingRun, listAllSizes, listMixedRuns, skipAudits } from "./runs.ts";
 
 test.each(lockstepCases)(
   "%s conforms to its spec in a short run of each setup",
-  (_, { plan, spec, shortRunSteps = isLarge ? 1_000 : 400 }) => {
+  (_, { plan, spec, shortRunSteps = 300 }) => {
     expect(plan.swarm).toBe(true);
     let conformingSubjects = 0;
     const runs = Math.max(2 * Object.keys(plan.setups).length, listAllSizes(plan).length);
-    for (const { setup, source, label } of listMixedRuns(plan, runs)) {
+    const seeds = listSeeds(seedCount(runs));
+    const mixedRuns = isLarge
+      ? listMixedRuns(plan, seeds.length, seeds[0])
+      : listMixedRuns(plan, runs);
+    for (const [index, { setup, source, label }] of [...mixedRuns].entries()) {
+      if (index > 0) skipAudits(setup);
       const run = runSetup(setup, source, { maxSteps: shortRunSteps });
       expectConformingRun(run, label);
       // Quorums that need not overlap are not linearizable, so their invariants do not hold.

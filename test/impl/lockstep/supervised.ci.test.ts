@@ -7,12 +7,14 @@ import { listAppended } from "../../../impl/kit/checkpoints.mapping.ts";
 import { getEvictions } from "../../../impl/kit/machine/evictions.ts";
 import { findSupervisedStep } from "../../../impl/kit/supervisor/simulated-core.mapping.ts";
 import { ScheduleRecorder } from "../../../impl/runtime/simulator/schedule.ts";
+import { isLarge, listSeeds } from "../../large.ts";
 import { logs, type Untyped } from "../kit/machine/clusters.ts";
 import { lockstepCases } from "./protocols/cases.ts";
 import { zabCase } from "./protocols/zab.ts";
-import { expectConformingRun } from "./runs.ts";
+import { expectConformingRun, skipAudits } from "./runs.ts";
 
-const MAX_RUNS = 10;
+/** The runs end once every event has occurred. The long suite takes new seeds every night. */
+const SEEDS = isLarge ? listSeeds(100) : [...Array(10).keys()];
 const MAX_STEPS = 2_000;
 
 const supervisedCases = lockstepCases.filter(([, { plan }]) => "supervised" in plan.setups);
@@ -70,24 +72,26 @@ test("every replicated log, the lock service and the database have a supervised 
 test.each(supervisedCases)(
   "%s streams snapshots and checkpoints, trims and evicts while it conforms",
   (name, { plan }) => {
-    const setup = plan.setups.supervised(3);
+    const setup = skipAudits(plan.setups.supervised(3));
     const missing = new Set(Object.keys(EVENTS));
     // The lock service's machine has no chunks.
     if (name === "lock-service") missing.delete("a state is streamed in chunks");
     const onStep = (step: Untyped): void => {
       for (const event of missing) if (EVENTS[event](step)) missing.delete(event);
     };
-    for (let seed = 0; seed < MAX_RUNS && missing.size > 0; seed++)
+    for (const seed of SEEDS) {
+      if (missing.size === 0) break;
       expectConformingRun(
         runSetup(setup, { seed }, { onStep, maxSteps: MAX_STEPS }),
         `seed ${seed}`,
       );
+    }
     expect([...missing]).toEqual([]);
   },
 );
 
 test("a supervised run has the same effects when its list of steps is replayed without time", () => {
-  const setup = zabCase.plan.setups.supervised(3);
+  const setup = skipAudits(zabCase.plan.setups.supervised(3));
   const record = (source: Parameters<typeof runSetup>[1]) => {
     const recorder = new ScheduleRecorder();
     const effects: unknown[] = [];

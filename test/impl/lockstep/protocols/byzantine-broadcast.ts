@@ -15,7 +15,6 @@ const withBug = (
 export const byzantineBroadcastCase: LockstepCase = {
   plan: createByzantineBroadcastPlan(),
   spec: "byzantine-broadcast",
-  shortRunSteps: 400,
   bugs: {
     "a node that is ready counts twice": withBug({
       receive: {

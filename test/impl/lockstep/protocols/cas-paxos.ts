@@ -12,7 +12,6 @@ const withBug = (mistake: ProtocolMutation<typeof casPaxos.schema, CasPaxosState
 export const casPaxosCase: LockstepCase = {
   plan: createCasPaxosPlan(),
   spec: "cas-paxos-open",
-  shortRunSteps: 400,
   bugs: {
     ...Object.fromEntries(
       Object.entries(mutants).map(([bug, { mistake }]) => [bug, withBug(mistake)]),

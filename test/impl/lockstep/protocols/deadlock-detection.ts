@@ -15,7 +15,6 @@ const withBug = (bug: ProtocolMutation<typeof deadlockDetection.schema, Deadlock
 export const deadlockDetectionCase: LockstepCase = {
   plan: createDeadlockDetectionPlan(),
   spec: "deadlock-detection",
-  shortRunSteps: 400,
   bugs: {
     "a site aborts whoever waits when a probe for it arrives": withBug({
       receive: {

@@ -12,7 +12,6 @@ export const gossipCase: LockstepCase = {
   plan: createGossipPlan(),
   spec: "gossip",
   specOnlyFields: ["latest", "node[].interest"],
-  shortRunSteps: 400,
   bugs: {
     "an old rumour is believed": withBug({
       receive: { Rumour: (node, { item }) => node.append({ type: "Stored", item }) },

@@ -22,7 +22,6 @@ const withBug = (bug: ProtocolMutation<typeof hashPartitioning.schema, HashParti
 export const hashPartitioningCase: LockstepCase = {
   plan: createHashPartitioningPlan(),
   spec: "slot-migration",
-  shortRunSteps: 400,
   bugs: {
     "the new owner accepts a redirection from an earlier move": withBug({
       serve: {

@@ -14,7 +14,6 @@ export const lamportMutexCase: LockstepCase = {
   plan: createLamportMutexPlan(),
   spec: "lamport-mutex",
   specOnlyFields: ["process[].asked"],
-  shortRunSteps: 400,
   bugs: {
     "a node forgets the requests of others": withBug({
       apply: {

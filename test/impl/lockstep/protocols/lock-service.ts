@@ -11,7 +11,6 @@ const withBug = (bug: Partial<typeof apply>) =>
 export const lockServiceCase: LockstepCase = {
   plan: createLockServicePlan(),
   spec: "raft-disk",
-  shortRunSteps: 400,
   neverTaken: ["changeVoters"],
   specOnlyFields: raftCase.specOnlyFields ?? [],
   bugs: {

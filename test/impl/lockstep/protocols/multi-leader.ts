@@ -12,7 +12,6 @@ const withBug = (bug: ProtocolMutation<typeof multiLeader.schema, MultiLeaderSta
 export const multiLeaderCase: LockstepCase = {
   plan: createMultiLeaderPlan(),
   spec: "multi-leader-async",
-  shortRunSteps: 400,
   bugs: {
     "received versions replace the local ones": withBug({
       receive: { Held: (node, message) => node.append(message) },

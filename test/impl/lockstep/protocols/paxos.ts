@@ -12,7 +12,6 @@ const withBug = (bug: ProtocolMutation<typeof paxos.schema, PaxosState>) =>
 export const paxosCase: LockstepCase = {
   plan: createPaxosPlan(),
   spec: "paxos-roles",
-  shortRunSteps: 400,
   bugs: {
     "a proposer ignores the votes that are reported": withBug({
       receive: {

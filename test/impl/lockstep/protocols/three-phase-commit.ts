@@ -16,7 +16,6 @@ const withBug = (
 export const threePhaseCommitCase: LockstepCase = {
   plan: createThreePhaseCommitPlan(),
   spec: "three-phase-commit-recovery",
-  shortRunSteps: 500,
   bugs: {
     "a vote is sent before it is on disk": withBug({ early: ["Vote"] }),
     "a pre-commit is acknowledged before it is on disk": withBug({ early: ["Ack"] }),
