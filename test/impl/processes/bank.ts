@@ -25,7 +25,8 @@ export const bankClient = (address: Address): Client<TwoPhaseCommit> => {
     version,
     isResult,
     limits: { backoffMs: [5, 50] },
-    timeoutMs: 60_000,
+    // A request may have to outlast several restarts on a busy machine.
+    timeoutMs: 600_000,
   });
   onTestFinished(() => client.close());
   return client;

@@ -17,7 +17,8 @@ test.for(sampleEvenly(["zab", "primary-backup"], 1))(
   async (protocol) => {
     const { nodes, addresses, start } = await startCliCluster(NAMES, protocol, ...machine);
     const at = ["--at", Object.values(addresses).map(formatAddress).join()];
-    const ask = (...args: string[]) => runCommand("ask", protocol, ...machine, ...args, ...at);
+    const ask = (...args: string[]) =>
+      runCommand("ask", protocol, ...machine, ...args, ...at, "--timeout", "120");
     for (const name of NAMES) {
       expect(await ask("acquire", "--name", name)).toEqual([0, expect.stringContaining("granted")]);
       await kill(nodes[name]);

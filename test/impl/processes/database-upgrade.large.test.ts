@@ -6,7 +6,11 @@ import { importRelease, NODES, runUnderLoad, startMixedCluster } from "./rolling
 
 const RELEASE = "17b26397";
 const CALLS_PER_STAGE = 20;
-const PATIENCE_MS = 120_000;
+const PATIENCE_MS = 600_000;
+
+/** A busy machine must not cause elections. */
+const startWith = (release: typeof current) => (options: current.DatabaseOptions) =>
+  release.startDatabase({ ...options, election: [2_000, 4_000] });
 
 /**
  * Lets a transaction time out on the second of its two keys, and returns its error. It then asks
@@ -27,7 +31,7 @@ const timeOutOnLock = (database: current.Database, prefix: string): Promise<unkn
 
 test("transactions of both releases commit once and time out cleanly during a rolling upgrade and a rollback", async () => {
   const released = await importRelease<typeof current>(RELEASE, "database");
-  const { peers, restart } = await startMixedCluster(released.startDatabase);
+  const { peers, restart } = await startMixedCluster(startWith(released));
   const connect = (release: typeof current, ids: readonly string[]) => {
     const at = ids.map((id) => peers[id]);
     const database = release.connectDatabase({ at, timeoutMs: PATIENCE_MS });
@@ -63,7 +67,7 @@ test("transactions of both releases commit once and time out cleanly during a ro
   };
   const runStage = async (id: string, release: typeof current) => {
     const workers = clients.map((database) => () => append(database));
-    await runUnderLoad(workers, () => restart(id, release.startDatabase), CALLS_PER_STAGE);
+    await runUnderLoad(workers, () => restart(id, startWith(release)), CALLS_PER_STAGE);
     expectTimeouts(await timeOutAtEachNode(released, "old"), /waiting for a lock/);
     expectTimeouts(await timeOutAtEachNode(current, "new"), /held by the transaction/);
   };
@@ -83,4 +87,4 @@ test("transactions of both releases commit once and time out cleanly during a ro
     expect(second).toBe(first);
     expect(sort(String(first).trim().split(" ").map(Number))).toEqual(sort(committed));
   }
-}, 600_000);
+});

@@ -54,4 +54,4 @@ test("a cas never reports a wrong outcome during a rolling upgrade and a rollbac
   expect(outcomes.filter(isWrong)).toEqual([]);
   expect(outcomes).toContain("different");
   expect(outcomes.slice(upgradedAt)).not.toContain("unknown");
-}, 600_000);
+});

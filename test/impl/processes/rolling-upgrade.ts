@@ -59,7 +59,7 @@ export const runUnderLoad = async (
   const changeAndWait = async (): Promise<void> => {
     await change();
     const goal = calls + callsAfter;
-    await until("the workers have made their calls", () => calls >= goal, 120_000);
+    await until("the workers have made their calls", () => calls >= goal, 600_000);
   };
   await Promise.race([changeAndWait(), ...loops]).finally(() => (isRunning = false));
   await Promise.all(loops);

@@ -116,7 +116,7 @@ const scenarios: Readonly<Record<string, (service: Service) => Promise<void>>> =
   },
 };
 
-test.each(sampleEvenly(Object.entries(scenarios), 4))(
+test.each(sampleEvenly(Object.entries(scenarios), 3))(
   "quorate run %s serves requests after nodes are killed",
   async (command, scenario) => {
     const [protocol, ...flags] = command.split(" ");

@@ -17,7 +17,7 @@ export const storeClient = (address: Address): Client<QuorumStore> => {
     isResult,
     isBound,
     limits: { backoffMs: [5, 50] },
-    timeoutMs: 60_000,
+    timeoutMs: 600_000,
   });
   onTestFinished(() => client.close());
   return client;

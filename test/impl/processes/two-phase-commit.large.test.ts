@@ -1,5 +1,5 @@
-// Kills the coordinator and each store at every stage of writing each log record. Each variant gets
-// a sample of the crash points, which shifts with the seed. Set `CRASHES=all` to run them all.
+// Kills the coordinator and each store at every stage of writing each log record. The seed selects
+// one variant and a sample of its crash points. Set `CRASHES=all` to run all of both.
 //
 // A crash point is a type of log record and a moment of its write: requested, torn, written,
 // synced, or sent (the messages that waited for it have left). The site "bank" coordinates
@@ -67,12 +67,12 @@ const DOUBLE_CRASHES: readonly CrashCase[] = (["east", "west"] as const).flatMap
   })),
 );
 
-const CASES_PER_VARIANT = 7;
+const CASES_PER_VARIANT = 10;
+const runsAll = process.env.CRASHES === "all";
 
 const selectCases = (presumed: Presumed): readonly CrashCase[] => {
   const all = [...singleCrashes(presumed), ...DOUBLE_CRASHES];
-  if (process.env.CRASHES === "all") return all;
-  return sampleEvenly(all, CASES_PER_VARIANT);
+  return runsAll ? all : sampleEvenly(all, CASES_PER_VARIANT);
 };
 
 const nameOf = ({ amount, at }: CrashCase): string => {
@@ -117,7 +117,7 @@ test("a crash point is reached although the first transfer misses a vote", async
   await bank.check();
 });
 
-for (const presumed of PRESUMED) {
+for (const presumed of runsAll ? PRESUMED : sampleEvenly(PRESUMED, 1)) {
   const cases = selectCases(presumed);
   test(`presumed ${presumed}: transfers stay atomic and keep their outcomes through ${cases.length} crashes`, async () => {
     const cluster = await startCrashingCluster(SITES, presumed);

@@ -122,6 +122,8 @@ const createRangeSystem = (
       for (const [i, mover] of before.movers.entries()) {
         const step = STEPS[mover.next];
         if (step === undefined) continue;
+        // The two movers of a range are interchangeable, so the second never overtakes the first.
+        if (i % 2 === 1 && mover.next === before.movers[i - 1].next) continue;
         const state = copy();
         advanceMove(state, mover, step);
         state.movers[i].next++;
