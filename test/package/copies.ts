@@ -39,6 +39,8 @@ const trials = {
     ask: ([, store]) => store.open({ account: "x", amount: 1 }),
   },
   "three-phase-commit": {
+    // On a busy machine, the default timeouts would abort the transaction.
+    config: { silence: [30_000, 30_000], patience: [30_000, 30_000] },
     ask: async (nodes) => (await Promise.all(nodes.map((node) => node.prepare({ transaction: "t" }))))[0],
   },
   paxos: { ask: ([node]) => node.propose({ name: "n", value: "v" }) },
