@@ -41,7 +41,7 @@ describe("zabMapping", () => {
         clients: [[["a", put("v")]]],
         timers: 6,
         crashes: 1,
-        walks: 60,
+        walks: 200,
         // The mapping needs one leader per round: a in the first, and b in the second.
         allows: (step, before) => {
           const epochs = step.effects

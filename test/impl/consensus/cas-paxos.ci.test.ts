@@ -53,6 +53,8 @@ testTable(
     },
     toured: {
       "2 nodes": { ...race(2), steps: [161, 174] },
+      // This row finds the seeded bugs that need a crash much sooner than the next one.
+      "2 nodes, one crash": { ...race(2), crashes: 1, large: true },
       "3 nodes, one crash": { ...race(3), crashes: 1, steps: [6_139, 10_337], large: true },
     },
     simulated: {

@@ -10,7 +10,7 @@ import { lastIndex, termAt } from "../../../impl/kit/log/log.ts";
 import type { Protocol, ProtocolMutation } from "../../../impl/kit/protocol.ts";
 import type { Schema, Tagged } from "../../../impl/kit/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import type { Mutant } from "../kit/conformance.ts";
+import type { Mutant } from "../kit/conformance-types.ts";
 
 export const correctRaft = raft(keyValue) as unknown as Protocol<Schema, RaftState>;
 

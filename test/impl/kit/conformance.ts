@@ -7,7 +7,7 @@
 
 import { expect, test } from "vitest";
 import { type AnyTable, listRows } from "../../../checker/testing/protocol/rows.ts";
-import type { ConformanceTable, ProtocolMutant } from "../../../checker/testing/protocol/table.ts";
+import type { ConformanceTable } from "../../../checker/testing/protocol/table.ts";
 import { buildTableTests, type TableTest } from "../../../checker/testing/protocol/table-tests.ts";
 import { createTrials, type SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
 import { mutate, type Protocol } from "../../../impl/kit/protocol.ts";
@@ -15,23 +15,9 @@ import type { Schema } from "../../../impl/kit/schema.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
+import type { Mutant, SeededMutant, Table } from "./conformance-types.ts";
 import { listFixedSeeds } from "./fixed-seeds.ts";
 import { hasTurn, type LargeSearch } from "./turns.ts";
-
-export interface SeededMutant<W extends Schema, S> extends ProtocolMutant<W, S> {
-  /**
-   * A seed whose run in the first simulated row fails. The search starts there. If a change to the
-   * protocol makes that run pass, it goes on, and annotates the test with the seed to record.
-   */
-  readonly seed?: number;
-}
-
-export type Mutant<W extends Schema, S> = SeededMutant<W, S> & { readonly foundBy: string };
-
-export type Table<W extends Schema, S, State, C = never, D extends AnySpec = AnySpec> = Omit<
-  ConformanceTable<W, S, State, C, D>,
-  "mutants"
-> & { readonly mutants?: NoInfer<Readonly<Record<string, SeededMutant<W, S>>>> };
 
 export type Conformance<W extends Schema, S, State> = Omit<
   ConformanceTable<W, S, State>,

@@ -10,7 +10,8 @@ import {
   summarizeCoverage,
   trackViews,
 } from "../../spec-coverage.ts";
-import { type NightlyOptions, type Table, testTable } from "./conformance.ts";
+import { type NightlyOptions, testTable } from "./conformance.ts";
+import type { Table } from "./conformance-types.ts";
 
 /** Here `neverTaken` has the actions that no row requires. Runs may still take them. */
 export interface FollowedRecord extends CoverageRecord {

@@ -12,7 +12,7 @@ import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commi
 import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
 import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
-import type { Table } from "../../kit/conformance.ts";
+import type { Table } from "../../kit/conformance-types.ts";
 import {
   accountRef,
   accountsModel,

@@ -15,7 +15,7 @@ import type { KeyCommand } from "../../../../impl/replication/quorum-store/schem
 import { flattenState, type Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register-faults.ts";
-import type { Table } from "../../kit/conformance.ts";
+import type { Table } from "../../kit/conformance-types.ts";
 import { registerCommand } from "../../kit/register.ts";
 import { get, put } from "./test-node.ts";
 import { drawAnyKeyCommand, drawGetOrPut, QUORUMS, SMALL_LIMITS, storeModel } from "./workloads.ts";
