@@ -18,6 +18,9 @@ writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
 
 const runNode = (...args: string[]) => promisify(execFile)(process.execPath, args, { cwd });
 
+/** This only ends a hang. On a busy machine, a process can take minutes to start. */
+const TIMEOUT_MS = 600_000;
+
 const HANG_IN_LOCK_WAIT = `import { explore, realPostgres } from "quorate/async";
 import pg from "pg";
 const postgres = realPostgres("");
@@ -38,13 +41,13 @@ test.each(["during its start", "during a lock wait"])(
     writeFileSync(join(cwd, "hang.js"), HANG_IN_LOCK_WAIT);
     const child = spawn(process.execPath, ["hang.js"], { cwd, env: { ...process.env, TMPDIR } });
     onTestFinished(() => void child.kill());
-    await until("the data folder", () =>
-      readdirSync(TMPDIR).some((name) => readdirSync(join(TMPDIR, name)).includes("data")),
-    );
+    const hasDataFolder = () =>
+      readdirSync(TMPDIR).some((name) => readdirSync(join(TMPDIR, name)).includes("data"));
+    await until("the data folder", hasDataFolder, TIMEOUT_MS);
     if (moment === "during a lock wait") await once(child.stdout, "data");
     child.kill("SIGKILL");
     // The folder is removed only after the server has exited.
-    await expect.poll(() => readdirSync(TMPDIR), { timeout: 120_000 }).toEqual([]);
+    await expect.poll(() => readdirSync(TMPDIR), { timeout: TIMEOUT_MS }).toEqual([]);
   },
 );
 
@@ -57,9 +60,9 @@ test("a deposit is lost", async () => {
     const env = { DATABASE_URL: postgres.attach(world).url };
     const apps = ["a", "b"].map((name) => world.app(name, ${JSON.stringify(join(import.meta.dirname, "project/pg-express.js"))}, { env }));
     await world.together(apps.map((app) => app.request("POST /deposits", { amount: 1 })), { serial: ["table accounts"] });
-  }, { seconds: 200 });
+  }, { seconds: ${TIMEOUT_MS / 1000} });
   expect(message).toContain("no serial order");
-}, 200_000);`;
+}, ${TIMEOUT_MS});`;
 
 test("two workers of Jest, with fake timers, each find a race on their own server", async () => {
   for (const name of ["first", "second"]) writeFileSync(join(cwd, `${name}.test.js`), JEST_TEST);
