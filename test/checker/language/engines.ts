@@ -23,16 +23,9 @@ export const summarize = (result: Result) => {
     : { verdict, message, states, generated, depth, cut, actions, properties };
 };
 
-/**
- * Checks an instance with several engines, requires that they agree, and returns the result. CI
- * compares the compiled engine with the reference engine, and the long suite the symbolic one.
- */
-export const checkWithAllEngines = async (instance: Instance<AnySpec>): Promise<Result> => {
+/** Requires that the compiled engine agrees with the reference engine, and returns the result. */
+export const checkWithBothEngines = async (instance: Instance<AnySpec>): Promise<Result> => {
   const reference = await check(instance, { engine: "reference" });
-  if (isLarge) {
-    await compareEngines(instance, { engine: "reference" });
-    return reference;
-  }
   for (const options of COMPILED) {
     // Once the spec has passed its audits with this engine, another tuning need not repeat them.
     const isAudited = options !== COMPILED[0] && reference.message === undefined;
@@ -40,4 +33,11 @@ export const checkWithAllEngines = async (instance: Instance<AnySpec>): Promise<
     expect(summarize(result)).toEqual(summarize(reference));
   }
   return reference;
+};
+
+/** CI compares the compiled engine with the reference engine, and the long suite the symbolic one. */
+export const checkWithAllEngines = async (instance: Instance<AnySpec>): Promise<Result> => {
+  if (!isLarge) return checkWithBothEngines(instance);
+  await compareEngines(instance, { engine: "reference" });
+  return check(instance, { engine: "reference" });
 };

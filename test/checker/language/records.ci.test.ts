@@ -27,7 +27,7 @@ import {
   unordered,
   type Write,
 } from "../../../specs/language/index.ts";
-import { checkWithAllEngines } from "./engines.ts";
+import { checkWithBothEngines } from "./engines.ts";
 
 const Node = ids("node", 2);
 const [a, b] = Node.values;
@@ -214,7 +214,7 @@ describe.each(Object.entries(EQUIVALENT))("%s", (_, { written, direct }) => {
 
   // These compare their first steps with the reference engine, and report a difference as an error.
   test("in the compiled engine and the simulator", async () => {
-    const result = await checkWithAllEngines(createOneStepSpec(written));
+    const result = await checkWithBothEngines(createOneStepSpec(written));
     expect(result.verdict, result.message).toBe("verified");
     expect(
       (await simulate(createOneStepSpec(written), { runs: 1, seed: 1 })).message,
@@ -237,14 +237,14 @@ test.each<[string, Effect]>([
     },
   ],
 ])("an error says: %s", async (message, effect) => {
-  expect((await checkWithAllEngines(createOneStepSpec(effect))).message).toContain(message);
+  expect((await checkWithBothEngines(createOneStepSpec(effect))).message).toContain(message);
   expect(() => run(effect, "in place")).toThrow(message);
 });
 
 describe("an effect that edits an optional record and compares it with a part of an argument", () => {
   const Job = record({ tries: range(0, 1) });
   const checkRetry = (isSame: (a: unknown, b: unknown) => boolean) =>
-    checkWithAllEngines(
+    checkWithBothEngines(
       instance(
         () =>
           spec({
@@ -306,7 +306,7 @@ describe("a listed record that an effect stores in an optional record and edits"
 
   test("is not taken for a comparison by identity", async () => {
     const expected = { verdict: "verified", states: 4 };
-    expect(await checkWithAllEngines(createRetries(2))).toMatchObject(expected);
+    expect(await checkWithBothEngines(createRetries(2))).toMatchObject(expected);
     expect(await check(createRetries(2), { engine: "symbolic" })).toMatchObject(expected);
     expect((await simulate(createRetries(2), { runs: 1, seed: 1 })).message).toBeUndefined();
   });
@@ -335,7 +335,7 @@ test("an effect may edit a record that two listed objects have in common", async
       }),
     {},
   );
-  expect(await checkWithAllEngines(subject)).toMatchObject({ verdict: "verified", states: 5 });
+  expect(await checkWithBothEngines(subject)).toMatchObject({ verdict: "verified", states: 5 });
 });
 
 test("a process edits its record locals, and passes them and other records to parts", async () => {
@@ -375,6 +375,6 @@ test("a process edits its record locals, and passes them and other records to pa
     {},
     { deadlockAllowed: "nobody receives the jobs" },
   );
-  const result = await checkWithAllEngines(subject);
+  const result = await checkWithBothEngines(subject);
   expect(result.verdict, result.message).toBe("verified");
 });

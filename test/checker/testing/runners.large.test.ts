@@ -69,7 +69,8 @@ test("fails", () => expect(commitsEarly).toHold());
 `,
   );
   const { status, text } = run(
-    ["node_modules/jest/bin/jest.js", "--rootDir", ".", "commit.spec.js"],
+    // On a busy machine, a check can outlast the default timeout of five seconds.
+    ["node_modules/jest/bin/jest.js", "--rootDir", ".", "--testTimeout=600000", "commit.spec.js"],
     {
       NODE_OPTIONS: "--experimental-vm-modules",
     },
