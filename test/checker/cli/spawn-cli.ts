@@ -52,6 +52,9 @@ export const spawnCli = (cwd: string, ...args: string[]): CliProcess => {
 export const runCliProcess = (cwd: string, ...args: string[]): Promise<CliResult> =>
   spawnCli(cwd, ...args).ended;
 
+/** Removes the lines of progress, which a search prints only if the machine is slow. */
+export const omitProgress = (stderr: string): string => stderr.replace(/^.* states, .*\n/gm, "");
+
 /** Sends SIGINT once the process has printed `text` to stderr. */
 export const interruptAt = (text: string, { child }: CliProcess): void => {
   let stderr = "";

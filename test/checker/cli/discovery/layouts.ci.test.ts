@@ -5,7 +5,7 @@ import { findSpecFiles } from "../../../../checker/cli/targets/spec-files.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { createProject, writeFiles } from "../create-project.ts";
 import { ONE_AT_A_TIME } from "../run-cli.ts";
-import { ROOT, runCliProcess } from "../spawn-cli.ts";
+import { omitProgress, ROOT, runCliProcess } from "../spawn-cli.ts";
 import { LIBRARY, SPEC_LAYOUTS } from "./layouts.ts";
 
 test("check finds the violation in every layout", async () => {
@@ -20,7 +20,7 @@ test("check finds the violation in every layout", async () => {
     return `./${folder}/specs`;
   });
   const { stdout, stderr } = await runCliProcess(project, "check", ...folders, ONE_AT_A_TIME);
-  expect(stderr).toBe("");
+  expect(omitProgress(stderr)).toBe("");
   expect(stdout.match(/^violated gate\/2 /gm)).toHaveLength(folders.length);
 });
 
