@@ -1,10 +1,10 @@
 // Three processes serve Redis clients. Each is killed in turn, including the leader.
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";
+import { sampleEvenly } from "../../../../support/sample-evenly.ts";
 import { until } from "../../../../support/until.ts";
 import { kill } from "../../../processes/processes.ts";
 import { startCliCluster } from "../../../processes/quorate-run.ts";
-import { sampleEvenly } from "../../../../support/sample-evenly.ts";
 
 const NAMES = ["a", "b", "c"] as const;
 
