@@ -12,7 +12,6 @@ import {
 import { createStateDecoder } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
-import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import { createTranslator } from "../../../../checker/engines/translation/translator.ts";
 import { tryPredicate } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -143,11 +142,7 @@ const createCase = (n: number, symmetry: boolean) => {
     const { instance, source } = createRandomSpec(1_000 * n + 2 * attempt + Number(symmetry), 2);
     // A violation ends the search early, so every second spec has only its witness.
     const model = buildModel(instance, n % 2 === 0 ? ["witness"] : undefined, symmetry);
-    // Most attempts have the wrong size, and a search without audits finds that out sooner.
-    const limits = { ...UNLIMITED, states: MAX_STATES };
-    const trial = createReferenceSearch(withoutAudits(model));
-    if (runToEnd(trial, limits) === "states" || trial.states < MIN_STATES) continue;
-    const summary = runReference(model, limits);
+    const summary = runReference(model, { ...UNLIMITED, states: MAX_STATES });
     if ("states" in summary && summary.states >= MIN_STATES && summary.status !== "states")
       return { model, source, expected: toComparable(model, summary) };
   }

@@ -54,6 +54,10 @@ const EARLY: PoolTuning = {
 
 const pause = () => new Promise((resolve) => setTimeout(resolve, 2));
 
+/** A worker needs seconds of CPU time to load, which on a busy machine can take minutes. */
+const waitForWorkers = (haveAnswered: () => boolean) =>
+  until("the workers to answer", haveAnswered, 900_000);
+
 const createPool = (
   subject: Instance<AnySpec>,
   threads: number,
@@ -125,10 +129,10 @@ const runParallel = async (subject: Instance<AnySpec>, threads: number, options:
   let status = "more";
   try {
     status = search.advance(0, limits);
-    await until("the workers to answer", () => pool.pollBuilds() !== undefined);
+    await waitForWorkers(() => pool.pollBuilds() !== undefined);
     if (status === "more") status = search.advance(0, limits);
     if (search.threads?.alone?.why !== "unbuilt")
-      await until("the workers to answer", () => pool.pollProbes() !== undefined);
+      await waitForWorkers(() => pool.pollProbes() !== undefined);
     while (status === "more") {
       status = advanceOrRecover(search, 1, limits);
       await pause();
@@ -225,7 +229,7 @@ describe("worker failures", () => {
       let status = "more";
       while (status === "more") {
         status = advanceOrRecover(search, 0, UNLIMITED);
-        await until("the workers to answer", () => pools.at(-1)!.isReady);
+        await waitForWorkers(() => pools.at(-1)!.isReady);
       }
       expect([status, search.states, search.threads]).toEqual([
         "exhausted",
@@ -265,8 +269,8 @@ describe("a check", () => {
     const running = check(nine, {
       workers: 2,
       signal: controller.signal,
-      onProgress: ({ seconds }) => {
-        if (seconds > 1) controller.abort();
+      onProgress: ({ seconds, states }) => {
+        if (seconds > 1 && states > 1_000) controller.abort();
       },
     });
     const { verdict, stoppedBy, states } = await running;
