@@ -1,7 +1,7 @@
 // Three processes serve Redis clients and are killed in turn. The clients' history must be
 // linearizable.
 import { Redis } from "ioredis";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { checkHistory, type HistoryEvent, historyText } from "../../../checker/index.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { until } from "../../support/until.ts";
@@ -9,18 +9,21 @@ import { kill } from "./processes.ts";
 import { startCliCluster } from "./quorate-run.ts";
 
 const NAMES = ["a", "b", "c"] as const;
+/** A busy machine must not cause elections. */
+const FLAGS = ["--redis", "0", "--election", "[2000,4000]"];
 const KEYS = ["x", "y", "z"];
 
 test.for(sampleEvenly(["raft", "multi-paxos", "zab", "primary-backup"], 1))(
   "%s is linearizable for Redis clients while each node is killed in turn",
   async (protocol) => {
-    const { nodes, start } = await startCliCluster(NAMES, protocol, "--redis", "0");
+    const { nodes, start } = await startCliCluster(NAMES, protocol, ...FLAGS);
     const portOf = (name: (typeof NAMES)[number]) =>
       Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
     const history: HistoryEvent[] = [];
     let lastValue = 0;
     let lastClient = 0;
     let isOver = false;
+    onTestFinished(() => void (isOver = true));
     const answered = () => history.filter(({ type }) => type === "ok").length;
 
     /** Reads and writes through one node until it fails, then through the next as a new client. */

@@ -1,20 +1,23 @@
 // Three processes serve Redis clients. Each is killed in turn, including the leader.
 import { Redis } from "ioredis";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { sampleEvenly } from "../../../../support/sample-evenly.ts";
 import { until } from "../../../../support/until.ts";
 import { kill } from "../../../processes/processes.ts";
 import { startCliCluster } from "../../../processes/quorate-run.ts";
 
 const NAMES = ["a", "b", "c"] as const;
+/** A busy machine must not cause elections. */
+const FLAGS = ["--redis", "0", "--election", "[2000,4000]"];
 
 test.for(sampleEvenly(["raft", "multi-paxos"], 1))(
   "%s loses no increment while each node is killed in turn",
   async (protocol) => {
-    const { nodes, start } = await startCliCluster(NAMES, protocol, "--redis", "0");
+    const { nodes, start } = await startCliCluster(NAMES, protocol, ...FLAGS);
     const portOf = (name: (typeof NAMES)[number]) =>
       Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
     let [counted, unknown, isOver] = [0, 0, false];
+    onTestFinished(() => void (isOver = true));
 
     /** Increments through one node until it fails, and then through the next. */
     const count = async (first: number): Promise<void> => {
