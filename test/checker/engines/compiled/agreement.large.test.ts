@@ -28,11 +28,11 @@ const isSmall = (instance: Instance<AnySpec>) =>
   smallest.has(instance) ||
   (instance.options.expect?.states ?? Number.POSITIVE_INFINITY) <= MAX_FULL_STATES;
 
-for (const instance of sampleBySize(instances.filter(isSmall), 10))
+for (const instance of sampleBySize(instances.filter(isSmall), 30))
   test(`both engines build the same full graph for ${instance.target}`, () =>
     expectSameGraph(withoutAudits(buildModel(instance, [])), Number.POSITIVE_INFINITY));
 
 const larger = instances.filter((instance) => !isSmall(instance));
-for (const instance of sampleEvenly(larger, 12))
+for (const instance of sampleEvenly(larger, 30))
   test(`both engines build the same partial graph for ${instance.target}`, () =>
     expectSameGraph(withoutAudits(buildModel(instance, [])), MAX_PARTIAL_STATES));

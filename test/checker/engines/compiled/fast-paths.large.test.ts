@@ -11,7 +11,7 @@ const LIMITS = { ...UNLIMITED, states: 300 };
 
 const instances = (await loadSmallInstances(20_000)).flatMap((all) => all.instances.slice(0, 1));
 
-test.for(sampleBySize(instances, 6))(
+test.for(sampleBySize(instances, 20))(
   "$target has the same states and steps with limited memos",
   (subject) => {
     const model = buildModel(subject, undefined, false);

@@ -24,7 +24,7 @@ describe("WebAssembly gives the reference engine's search result", () => {
   );
 
   // The tests of each protocol search its mutants to the end.
-  test.for(sampleEvenly(mutants, 14))("for $target: $mutant", (instance) =>
+  test.for(sampleEvenly(mutants, 45))("for $target: $mutant", (instance) =>
     expectSameSearch(instance, undefined, { ...UNLIMITED, states: 30 }, BATCHED),
   );
 });

@@ -20,36 +20,25 @@ import { withoutAudits } from "../compiled/summary.ts";
 import { sampleBySize } from "../sample-by-size.ts";
 import { expectAgreement, MAX_STATES } from "./expect-agreement.ts";
 
-/** A small sample may hold a few of the rare specs that the reduction refuses. */
-const MAX_REFUSED = 2;
-
 test("reduction preserves the results of random specs", () => {
-  // Few of these specs can be reduced, so the test goes on until it has met one.
   const instances = fc.sample(plans, seedCount(150)).map(instanceOf);
-  let reduced = 0;
-  for (const [i, subject] of instances.entries()) {
-    if (i >= seedCount(12) && reduced > 0) break;
-    const models = [buildModel(subject), buildModel(subject, ["deadlock"])];
-    reduced += expectAgreement(models, MAX_REFUSED).reduced;
-  }
-  expect(reduced).toBeGreaterThan(0);
+  const models = instances.flatMap((one) => [buildModel(one), buildModel(one, ["deadlock"])]);
+  expect(expectAgreement(models).reduced).toBeGreaterThan(5);
 });
 
 test("reduction preserves the results for language features and each kind of violation", () => {
-  const plain = sampleEvenly(features, 3).map((subject) => buildModel(subject));
+  const plain = features.map((subject) => buildModel(subject));
   const violated = [...violations, ...refinements].map(([, subject, properties]) =>
     buildModel(subject, properties),
   );
-  expect(expectAgreement([...plain, ...violated]).proven).toBeGreaterThan(violated.length / 3);
+  expect(expectAgreement([...plain, ...violated]).proven).toBeGreaterThan(30);
 });
 
 test("reduction preserves the results of the catalogue's instances and mutants", async () => {
   const protocols = await loadSmallInstances(MAX_STATES);
   const instances = protocols.flatMap((protocol) => protocol.instances);
   const mutants = protocols.flatMap((protocol) => protocol.mutants);
-  // Most of the catalogue cannot be reduced, so each sample includes an instance that can.
-  const reducible = instances.find(({ target }) => target === "paxos-commit/2-3-1")!;
-  const sample = [reducible, ...sampleBySize(instances, 6), ...sampleEvenly(mutants, 6)];
+  const sample = [...sampleBySize(instances, 50), ...sampleEvenly(mutants, 50)];
   const models = sample.map(withoutLiveness).map(withoutAudits);
-  expect(expectAgreement(models, MAX_REFUSED).reduced).toBeGreaterThan(0);
+  expect(expectAgreement(models).reduced).toBeGreaterThan(models.length / 50);
 });

@@ -10,7 +10,7 @@ const MAX_PROOF_CASES = 20_000;
  * Compares both searches. Counts the models whose independence proof succeeded, and those in which
  * steps were skipped.
  */
-export const expectAgreement = (models: readonly Model[], maxRefused = models.length / 100) => {
+export const expectAgreement = (models: readonly Model[]) => {
   const counts = { proven: 0, reduced: 0, refused: 0 };
   models.forEach((model, i) => {
     const both = compareSearches(model, MAX_STATES, MAX_PROOF_CASES);
@@ -24,6 +24,6 @@ export const expectAgreement = (models: readonly Model[], maxRefused = models.le
     counts.proven++;
     if (both.skipped > 0) counts.reduced++;
   });
-  expect(counts.refused).toBeLessThanOrEqual(maxRefused);
+  expect(counts.refused).toBeLessThanOrEqual(models.length / 100);
   return counts;
 };

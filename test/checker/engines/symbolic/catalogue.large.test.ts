@@ -22,17 +22,17 @@ const REWRITTEN: EngineOptions = {
   engine: "symbolic",
   [SYMBOLIC_TUNING_OPTION]: { maxWork: maxWork / 4, sumsWork: 0 },
 };
-const MAX_EXPLICIT_STATES = 500_000;
-/** A sample is small, so this leaves room for chance. It still shows a great loss of reach. */
-const MIN_COMPARED_SHARE = 1 / 3;
+const MAX_EXPLICIT_STATES = 3_000_000;
+/** The minimum is there so that a loss of reach is noticed. */
+const MIN_COMPARED_SHARE = 0.7;
 
 const protocols = await Promise.all(catalogue.map(async ({ load }) => protocolOf(await load())));
 const isDefault = ({ options }: AnyInstance) => options.default !== false;
 const instances = protocols.flatMap((protocol) => protocol.instances).filter(isDefault);
 const mutants = protocols.flatMap((protocol) => protocol.mutants).filter(isDefault);
 const cases = [
-  ...sampleBySize(instances, 7).map((one) => [one.target, one] as const),
-  ...sampleEvenly(mutants, 5).map((one) => [`${one.target}: ${one.mutant}`, one] as const),
+  ...sampleBySize(instances, 40).map((one) => [one.target, one] as const),
+  ...sampleEvenly(mutants, 40).map((one) => [`${one.target}: ${one.mutant}`, one] as const),
 ];
 let compared = 0;
 
@@ -48,6 +48,6 @@ test.for(cases)("the engines agree on %s", async ([, one], { skip }) => {
   compared++;
 });
 
-test("both engines finish enough of the sample", () => {
+test("both engines finish most of the sample", () => {
   expect(compared).toBeGreaterThanOrEqual(MIN_COMPARED_SHARE * cases.length);
 });

@@ -49,7 +49,7 @@ const originals = instances.filter(({ mutant }) => mutant === undefined);
 const mutants = instances.filter(({ mutant }) => mutant !== undefined);
 
 describe("a parallel search matches one thread", () => {
-  test.for(withSetups(sampleBySize(originals, 8)))(
+  test.for(withSetups(sampleBySize(originals, 30)))(
     "on $item.target, with $setup.name",
     ({ item, setup }) => {
       const model = buildModel(item);
@@ -58,7 +58,7 @@ describe("a parallel search matches one thread", () => {
     },
   );
 
-  test.for(withSetups(sampleEvenly(mutants, 10)))(
+  test.for(withSetups(sampleEvenly(mutants, 30)))(
     "on $item.target: $item.mutant, with $setup.name",
     ({ item, setup }) => {
       expectAgreement(buildModel(item), setup, 60);

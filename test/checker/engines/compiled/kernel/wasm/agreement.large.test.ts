@@ -18,7 +18,7 @@ const all = await loadAllInstances();
 describe("WebAssembly with compression matches JavaScript on the catalogue and its mutants", () => {
   const instances = all.filter((subject) => !isSymbolic(subject));
   test.for(
-    sampleEvenly(instances, 16).map(
+    sampleEvenly(instances, 60).map(
       (subject) => [subject.target, subject.mutant ?? "", subject] as const,
     ),
   )("%s %s", ([, , subject]) => {

@@ -7,7 +7,7 @@ import { expectSameLivenessGraph, hasLiveness } from "./liveness-graph.ts";
 
 const instances = (await loadSmallInstances(1_000)).flatMap((protocol) => protocol.instances);
 
-test.for(sampleBySize(instances.filter(hasLiveness), 8))(
+test.for(sampleBySize(instances.filter(hasLiveness), 20))(
   "the liveness graph of $target matches the reference engine",
   (subject) => expectSameLivenessGraph(subject),
 );
