@@ -1,5 +1,4 @@
 // Uses the built site in Chromium, as a reader would.
-import { createHash } from "node:crypto";
 import type { Browser, BrowserContext, Locator, Page, Worker } from "playwright-core";
 import { type PreviewServer, preview } from "vite";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
@@ -7,6 +6,7 @@ import { classifyExports } from "../../checker/cli/targets/module-exports.ts";
 import { catalogue } from "../../specs/index.ts";
 import { openBrowser } from "../checker/report/browser.ts";
 import { blocksOf, textOf } from "../docs/pages.ts";
+import { sampleEvenly } from "../support/sample-evenly.ts";
 import { BASE, SITE } from "./built-site.ts";
 
 const FIRST_EXAMPLE = blocksOf("file").find(({ page }) => page === "docs/playground.md")!.text;
@@ -18,14 +18,8 @@ const MISTYPED = withStep('if (s.balance !== "1") return; s.balance -= 1;');
 const TYPE_WORKER = "**/type-worker*.js";
 const STEP_LINE = FIRST_EXAMPLE.split("\n").findIndex((line) => line.includes(RACY_STEP)) + 1;
 
-/** Checking every example in a browser takes too long. Another `SITE_SEED` picks other examples. */
+/** Checking every example in a browser takes too long, so each night takes other ones. */
 const SAMPLE_SIZE = 6;
-const SEED = process.env.SITE_SEED ?? "1";
-
-const pickSample = (names: readonly string[]): string[] => {
-  const rank = (name: string) => createHash("sha256").update(`${SEED} ${name}`).digest("hex");
-  return names.toSorted((a, b) => rank(a).localeCompare(rank(b))).slice(0, SAMPLE_SIZE);
-};
 
 let server: PreviewServer;
 let site: string;
@@ -287,7 +281,7 @@ describe("the playground", () => {
     expect(offered).toEqual(
       expect.arrayContaining([...expected.map(({ protocol }) => protocol), "raft", "paxos"]),
     );
-    for (const name of pickSample(offered)) {
+    for (const name of sampleEvenly(offered, SAMPLE_SIZE)) {
       await page.getByLabel("Example").selectOption(name);
       const target = (await page.locator("[name=instance] option:checked").textContent())!.trim();
       const module = await catalogue.find(({ protocol }) => protocol === name)!.load();
