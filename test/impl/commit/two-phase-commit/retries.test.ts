@@ -66,13 +66,16 @@ const simulateRetries = (seed: number, core = createCommitCore()) => {
 
 test("retried transfers take effect exactly once under every kind of fault", () => {
   const faults = new Map<string, number>();
-  for (const seed of listSeeds(SEEDS)) {
+  const listMissingFaults = () => [...faults].filter(([, count]) => count === 0);
+  for (const [i, seed] of listSeeds(10 * SEEDS).entries()) {
+    // Some faults are rare, so the runs go on until each kind has occurred.
+    if (i >= SEEDS && listMissingFaults().length === 0) break;
     const { failure, statistics } = simulateRetries(seed);
     expect(failure, `seed ${seed}`).toBeUndefined();
     for (const [kind, count] of Object.entries(statistics.faults))
       faults.set(kind, (faults.get(kind) ?? 0) + count);
   }
-  expect([...faults].filter(([, count]) => count === 0)).toEqual([]);
+  expect(listMissingFaults()).toEqual([]);
 });
 
 test.each(listBugsFoundBy("retries", bugs))("a run with retries fails if %s", (_, rules) => {
