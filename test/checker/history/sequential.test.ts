@@ -4,7 +4,7 @@
 import { expect, test } from "vitest";
 import type { Operation } from "../../../checker/history/operation.ts";
 import { groupIntoRegisters } from "../../../checker/history/registers/accesses.ts";
-import { findSequentialViolation } from "../../../checker/history/registers/sequential.ts";
+import { findSequentialViolation, shrink } from "../../../checker/history/registers/sequential.ts";
 import { findSessionViolation } from "../../../checker/history/registers/session-guarantees.ts";
 import { Budget } from "../../../checker/history/search/budget.ts";
 import {
@@ -104,6 +104,12 @@ test.each([
     expect(Math.min(...verdictCounts)).toBeGreaterThan(20);
   },
 );
+
+test("shrinking removes every group that a violation does not need", () => {
+  const groups = [0, 1, 2, 3, 4];
+  for (const needed of groups)
+    expect(shrink(groups, (remaining) => remaining.includes(needed))).toEqual([needed]);
+});
 
 /** Whether the definition holds for some order of all writes. */
 const holdsInSomeOrder = (

@@ -6,12 +6,14 @@
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
 // A request is [node, command].
 
+import { expect, test } from "vitest";
 import {
   type ByzantineBroadcastState,
   byzantineBroadcast,
 } from "../../../impl/consensus/byzantine-broadcast.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { conformance } from "../kit/conformance.ts";
+import { timedCluster } from "../kit/timed-cluster.ts";
 
 const { serve, receive } = byzantineBroadcast;
 type Handlers = Exclude<typeof serve, (...args: never) => unknown>;
@@ -107,4 +109,12 @@ conformance(withLiar, {
       seed: 0,
     },
   },
+});
+
+test("a node's status counts a broadcast as open until it is delivered", () => {
+  const cluster = timedCluster(byzantineBroadcast, ["a", "b", "c", "d"]);
+  cluster.request("a", { type: "broadcast", name, value: "x" });
+  expect(cluster.statusOf("a")).toMatchObject({ also: { broadcasts: 1, open: 1 } });
+  cluster.settle();
+  expect(cluster.statusOf("a")).toMatchObject({ also: { broadcasts: 1, open: 0 } });
 });

@@ -41,6 +41,17 @@ test.each(Object.entries({ raft, multiPaxos, zab, primaryBackup, leaderFollower 
   },
 );
 
+test("a node gives up on a request although further requests keep arriving", () => {
+  const cluster = startAlone(raft(keyValue));
+  const replies = cluster.request("c", put);
+  const intervalMs = 50;
+  for (let elapsedMs = 0; elapsedMs <= REQUEST_DEADLINE_MS; elapsedMs += intervalMs) {
+    cluster.request("c", put, 1, `client ${elapsedMs}`);
+    cluster.run(intervalMs);
+  }
+  expect(replies).toEqual(gaveUp);
+});
+
 test("a database node gives up on a client's request, but keeps retrying its own internal one", () => {
   const cluster = startAlone(database);
   const replies = cluster.request("c", {

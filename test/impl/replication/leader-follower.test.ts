@@ -25,6 +25,7 @@ import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { anyCommand } from "../consensus/any-command.ts";
 import { conformance } from "../kit/conformance.ts";
+import { timedCluster } from "../kit/timed-cluster.ts";
 
 type Schema = ReturnType<typeof createLeaderFollowerSchema>;
 const protocol = leaderFollower(keyValue) as unknown as Protocol<Schema, LeaderFollowerState>;
@@ -204,4 +205,14 @@ test("a follower is promoted while the leader is down", async () => {
   expect(await client.put({ key: "k", value: "blue" })).toMatchObject({ value: "blue" });
   await client.close();
   await Promise.all(nodes.map((node) => node.close()));
+});
+
+test("a promotion that too few nodes answer is refused once, and then abandoned", () => {
+  const cluster = timedCluster(protocol, ["a", "b", "c"], { mode: "majority" });
+  cluster.run(1_000);
+  cluster.crash("a", "b");
+  const replies = cluster.request("c", { type: "promote" });
+  cluster.run(10_000);
+  expect(replies).toEqual([{ type: "too-few", answered: 1, needed: 2 }]);
+  expect(cluster.stateOf("c")?.claim).toBeNull();
 });

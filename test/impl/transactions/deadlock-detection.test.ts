@@ -10,6 +10,7 @@
 // A request is [node, command]. The model `noObject` accepts any replies.
 // A mutant's `seed` is that of a random run which is known to detect it.
 
+import { expect, test } from "vitest";
 import type { Scripted, ScriptMessage } from "../../../checker/testing/protocol/scripted.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
 import {
@@ -19,6 +20,7 @@ import {
 import { lockManager } from "../../../impl/transactions/lock-manager.ts";
 import { testTable } from "../kit/conformance.ts";
 import { noObject } from "../kit/no-object.ts";
+import { timedCluster } from "../kit/timed-cluster.ts";
 
 type DetectionSchema = typeof deadlockDetection.schema;
 const lock = (transaction: string, key: string) =>
@@ -180,4 +182,16 @@ testTable({
       foundBy: "the centre finds one victim",
     },
   },
+});
+
+test("each blocked request gets `waiting` only when its own patience ends", () => {
+  const cluster = timedCluster(deadlockDetection, ["a"], { patience: [5_000, 5_000] });
+  cluster.request("a", lock("t1", "x"));
+  const first = cluster.request("a", lock("t2", "x"));
+  cluster.run(3_000);
+  const second = cluster.request("a", lock("t3", "x"));
+  cluster.run(3_000);
+  expect([first, second]).toEqual([[{ type: "waiting" }], []]);
+  cluster.run(3_000);
+  expect(second).toEqual([{ type: "waiting" }]);
 });

@@ -16,6 +16,17 @@ test.for(Object.keys(APPLICATION_LAYOUTS))("%s is not taken for a spec", (name) 
   expect([...findSpecFiles(folder), ...findScenarioFiles(folder)]).toEqual([]);
 });
 
+test("a spec is found through helpers that are declared after their use", () => {
+  const project = createProject({
+    ...LIBRARY,
+    "specs/it.ts": `import { gateFor } from "../lib/sizes.ts";
+      export const two = outer();
+      function outer() { return inner(); }
+      function inner() { return gateFor(2); }`,
+  });
+  expect(findSpecFiles(join(project, "specs"))).toEqual([join(project, "specs/it.ts")]);
+});
+
 test("an index file that only passes on the instances of the folder is not loaded", () => {
   const project = createProject(LIBRARY);
   expect(findSpecFiles(project)).toEqual([join(project, "lib/sizes.ts")]);

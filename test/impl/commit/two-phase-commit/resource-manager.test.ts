@@ -1,4 +1,5 @@
 // Real nodes, of which one store keeps accounts and another passes orders to a resource manager.
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import {
@@ -192,6 +193,23 @@ test("a prepare that hangs is aborted, and again when it ends after all", async 
   endPrepare();
   expect(shop.reserved.size).toBe(1);
   await until("it is aborted again", () => shop.reserved.size === 0);
+});
+
+test("closing a store waits for a commit that its resource manager has begun", async () => {
+  const { shop, store, buy } = await startCluster();
+  const commit = shop.commit.bind(shop);
+  const hasBegun = new Promise<void>((resolve) => {
+    shop.commit = async (name) => {
+      resolve();
+      await sleep(300);
+      commit(name);
+    };
+  });
+  const bought = buy("lamp", 30);
+  await hasBegun;
+  await store.close();
+  expect(shop.sold).toEqual(["lamp"]);
+  expect(await bought).toEqual({ type: "committed" });
 });
 
 test("a store leaves the prepared work of other programs alone", async () => {

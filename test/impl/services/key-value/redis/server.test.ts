@@ -76,6 +76,13 @@ test("inline commands are accepted", async () => {
   );
 });
 
+test("WATCH takes effect after the writes that precede it in a pipeline", async () => {
+  const pipeline = "SET watched 1\r\nWATCH watched\r\nMULTI\r\nDEL watched\r\nEXEC\r\nPING\r\n";
+  expect(await exchange(pipeline, "+PONG\r\n")).toBe(
+    "+OK\r\n+OK\r\n+OK\r\n+QUEUED\r\n*1\r\n:1\r\n+PONG\r\n",
+  );
+});
+
 test("a protocol error closes the connection after the earlier replies", async () => {
   const error = "-ERR Protocol error:";
   expect(await exchange(`${bulk("PING")}*x\r\n`)).toBe(
