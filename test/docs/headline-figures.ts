@@ -26,7 +26,7 @@ export const formatHeadlineFigures = (): string => {
   const paxos = (column: string) => readCell("The symbolic engine", "Paxos, 5 acceptors", column);
   return `- On one thread, two-phase commit is checked at ${rate("Quorate")} transitions per second. SPIN checks the same model at ${rate("SPIN 6.5.2")}.
 - That is the best case. Three models written without tuning run at ${symmetric} to ${voting} transitions per second, including startup.
-- Larger specs are slower: the ${raft("states")} states of Raft with three servers and crashes take ${raft("seconds")} seconds and ${raft("bytes per state")} bytes each.
+- Larger specs are slower: Raft with three servers and crashes has ${raft("states")} states. Its search takes ${raft("seconds")} seconds, and ${raft("bytes per state")} bytes per state.
 - The symbolic engine verifies the ${paxos("states")} states of Paxos with five acceptors in ${paxos("seconds")} seconds.
 
 These figures are from a virtual machine with two cores. [Performance](${PAGE}) has the methods and the hardware.
