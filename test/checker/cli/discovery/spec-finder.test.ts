@@ -19,7 +19,8 @@ test.for(Object.keys(APPLICATION_LAYOUTS))("%s is not taken for a spec", (name) 
 test("a spec is found through helpers that are declared after their use", () => {
   const project = createProject({
     ...LIBRARY,
-    "specs/it.ts": `import { gateFor } from "../lib/sizes.ts";
+    "specs/it.ts": 'export { two } from "../lib/hoisted.ts";',
+    "lib/hoisted.ts": `import { gateFor } from "./sizes.ts";
       export const two = outer();
       function outer() { return inner(); }
       function inner() { return gateFor(2); }`,
