@@ -218,6 +218,11 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   let lastHello: NodeHello | undefined;
   /** The addresses that refused this client permanently. If all did, waiting is pointless. */
   const refusals = new Map<string, string>();
+  /**
+   * The latest reason why a running node turned this client away, such as that it has no leader.
+   * It says more than the failures of the addresses that are down.
+   */
+  let turnedAway: { readonly where: string; readonly why: string } | undefined;
 
   /** The number of the current connection, and the unanswered requests that were sent on it. */
   let [connectionId, inFlight] = [0, 0];
@@ -308,6 +313,8 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     connectionError = formatDialFailure(failure);
     const isTemporary = failure.refusal?.code === "busy" || failure.refusal?.code === "late";
     const where = `${failure.address.host}:${failure.address.port}`;
+    if (isTemporary) turnedAway = { where, why: connectionError };
+    else if (turnedAway?.where === where) turnedAway = undefined;
     if (failure.refusal && !isTemporary) refusals.set(where, connectionError);
     else refusals.delete(where);
     if (refusals.size < new Set(addresses.map(({ host, port }) => `${host}:${port}`)).size) return;
@@ -341,6 +348,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
           address,
         };
         refusals.clear();
+        turnedAway = undefined;
         heldBack.clear();
         [connectionId, inFlight] = [connectionId + 1, 0];
         for (const request of pending.values()) send(request);
@@ -372,7 +380,10 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       if (isAnswered) nodeFailure = undefined;
       if (isAnswered && boundTo.size > 0) boundTo.delete(request.seq);
     },
-    trouble: () => [connectionError, nodeFailure].filter(Boolean).join("; ") || undefined,
+    trouble: () => {
+      const reasons = new Set([turnedAway?.why, connectionError, nodeFailure]);
+      return [...reasons].filter(Boolean).join("; ") || undefined;
+    },
   };
 
   const request = (

@@ -267,6 +267,23 @@ describe("a client that nodes refuse", () => {
     );
   });
 
+  test("reports why a node turns it away, although the other addresses are down", async () => {
+    const ann = await startEchoNode("ann");
+    ann.transport.turnAway({ code: "late", why: "ann has no leader" });
+    const down = await startEchoNode("bob");
+    const addresses = [ann.transport.address, down.transport.address];
+    await down.transport.close();
+    const client = connectClient(addresses);
+    await until("ann refuses it twice", () => {
+      return ann.events.filter(({ kind }) => kind === "closed").length >= 2;
+    });
+    // The client tries the addresses in turn, so these requests end at both of them.
+    for (let i = 0; i < 20; i++) {
+      const error = await expectFailure(client.request(echoCommand("hello"), { timeoutMs: 10 }));
+      expect(error.message).toContain("ann has no leader");
+    }
+  });
+
   test("forgets a refusal once that node accepts it", async () => {
     const strict = await startEchoNode("ann", { cluster: "zoo" });
     const bob = await startEchoNode("bob");
