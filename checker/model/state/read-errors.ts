@@ -38,9 +38,18 @@ export const describeUnknownKey =
       ? `${path || "a map"} is indexed with the string "${name}", which is only how an id is printed. Take the id from its domain, as in Node.values[0] or Node.every((n) => ...).`
       : `${path || "a map"} has no key ${name}. It has one value for each of ${formatSchema(keys)}.${suggestKeyFix(keys, name, path || "map")}`;
 
+/** A name such as `filter` may be meant for the value of one id, or for all values. */
+const suggestId = (name: string, path: string): string => {
+  const forOne = ` Give the id: ${path}[id].${name}.`;
+  // Arrays have `at` too, but here it nearly always means the step of one process.
+  return Object.hasOwn(Array.prototype, name) && name !== "at"
+    ? `${forOne} For the values of all ids, write Object.values(${path}).${name}.`
+    : forOne;
+};
+
 const suggestKeyFix = (keys: ScalarSchema, name: string, path: string): string => {
   const isMember = /^[a-z_$]/i.test(name) && name !== "null" && name !== "undefined";
-  const idHint = keys.kind === "ids" && isMember ? ` Give the id: ${path}[id].${name}.` : "";
+  const idHint = keys.kind === "ids" && isMember ? suggestId(name, path) : "";
   if (!MAP_METHOD_NAMES.includes(name)) return idHint;
   const sizeHint = name === "size" && keys.kind !== "ids" && isDense(keys) ? ` ${SIZE_HINT}` : "";
   return `${idHint} Among maps, only a partialMapOf has ${name}.${sizeHint}`;

@@ -282,3 +282,11 @@ test.each([
   const outcomes = await runOnce(mapOf(User, type), init, (s) => s.x[name] !== undefined);
   expect(outcomes).toEqual([expect.stringContaining(`Give the id: x[id].${name}.`)]);
 });
+
+test.each(["filter", "map", "every", "length"])(
+  "reading the array's member %s of a map over ids suggests Object.values",
+  async (name) => {
+    const outcomes = await runOnce(mapOf(User, boolean), false, (s) => s.x[name] !== undefined);
+    expect(outcomes).toEqual([expect.stringContaining(`write Object.values(x).${name}.`)]);
+  },
+);
