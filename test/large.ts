@@ -16,3 +16,16 @@ export const listSeeds = (count: number): number[] => {
   const first = Math.abs(Number(process.env.TEST_SEED ?? 0)) * count;
   return Array.from({ length: count }, (_, i) => first + i);
 };
+
+const MAX_EXTRA_SEED_FACTOR = 20;
+
+/**
+ * Yields the seeds of `listSeeds(count)`, and then further ones until `isEnough` holds. Use it if a
+ * test requires that its runs reach a rare case, which some nights' seeds would miss. It gives up
+ * after twenty times as many seeds, so the test must still assert that the case was reached.
+ */
+export function* listSeedsUntil(count: number, isEnough: () => boolean): Iterable<number> {
+  const [first] = listSeeds(count);
+  for (let i = 0; i < count || (i < MAX_EXTRA_SEED_FACTOR * count && !isEnough()); i++)
+    yield first + i;
+}

@@ -8,7 +8,7 @@ import type { Operation } from "../../../checker/history/operation.ts";
 import { createIsolationCheck } from "../../../checker/history/transactions/isolation.ts";
 import type { TransactionHistory } from "../../../specs/histories/dependencies.ts";
 import { type IsolationLevel, LEVELS } from "../../../specs/histories/isolation.ts";
-import { listSeeds, seedCount } from "../../large.ts";
+import { listSeeds, listSeedsUntil, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
 const SEEDS = seedCount(500);
@@ -128,7 +128,8 @@ const generateHistory = (seed: number, model: "list-append" | "rw-register"): Ge
 
 test("the list-append check agrees with the specs at every level", () => {
   const verdictCounts = new Map(ISOLATION_LEVELS.map((level) => [level, [0, 0]]));
-  for (const seed of listSeeds(SEEDS)) {
+  const isEnough = () => Math.min(...[...verdictCounts.values()].flat()) > 10;
+  for (const seed of listSeedsUntil(SEEDS, isEnough)) {
     const { history, operations, hasFinalRead } = generateHistory(seed, "list-append");
     const decide = createIsolationCheck(operations, "list-append", String);
     for (const level of ISOLATION_LEVELS) {

@@ -26,7 +26,7 @@ import {
   tuple,
   unordered,
 } from "../../../../specs/language/index.ts";
-import { isLarge, listSeeds, seedCount } from "../../../large.ts";
+import { isLarge, listSeedsUntil, seedCount } from "../../../large.ts";
 
 const STEPS = 300;
 /** After these steps, the tree is converted to a plain collection and back. */
@@ -130,7 +130,8 @@ test.each(Object.entries(KINDS))(
   (_, { create, pick }) => {
     const errors = new Set<string>();
     let largest = 0;
-    for (const seed of listSeeds(isLarge ? seedCount(3) : 1)) {
+    const isEnough = () => largest > 40 && errors.has("full");
+    for (const seed of listSeedsUntil(isLarge ? seedCount(3) : 1, isEnough)) {
       const tape = new Tape({ seed });
       const start = create();
       // Make a writable copy.

@@ -5,7 +5,7 @@ import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
 import type { KitTwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import type { Cluster } from "../../../../impl/runtime/cluster.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
-import { isLarge, listSeeds, seedCount } from "../../../large.ts";
+import { isLarge, listSeedsUntil, seedCount } from "../../../large.ts";
 import { listBugsFoundBy, withDiscardRule } from "../../kit/seeded-rules.ts";
 import { applyTransfer, type Balances, getBalance } from "./accounts.ts";
 import { bugs, withRules } from "./bugs.ts";
@@ -67,9 +67,7 @@ const simulateRetries = (seed: number, core = createCommitCore()) => {
 test("retried transfers take effect exactly once under every kind of fault", () => {
   const faults = new Map<string, number>();
   const listMissingFaults = () => [...faults].filter(([, count]) => count === 0);
-  for (const [i, seed] of listSeeds(10 * SEEDS).entries()) {
-    // Some faults are rare, so the runs go on until each kind has occurred.
-    if (i >= SEEDS && listMissingFaults().length === 0) break;
+  for (const seed of listSeedsUntil(SEEDS, () => listMissingFaults().length === 0)) {
     const { failure, statistics } = simulateRetries(seed);
     expect(failure, `seed ${seed}`).toBeUndefined();
     for (const [kind, count] of Object.entries(statistics.faults))
