@@ -162,6 +162,9 @@ const effectOnCollections = fc
     [`const held = ${held}, heldCounts = held.counts`, ...statements].join("; "),
   );
 
+/** The generator includes these mistakes on purpose: editing a tuple, and testing an id's truth. */
+const DELIBERATE_MISTAKE = /s\.pair\[0\] =|truth\(/;
+
 test.each([
   ["effects", effect, 30, 0.9],
   [
@@ -175,14 +178,18 @@ test.each([
 ])(
   "generated %s compute what JavaScript does, or are refused in every mode",
   async (_, effect, count, minAccepted) => {
-    const numRuns = isLarge ? seedCount(2 * count) : count;
+    // With a new seed, a small sample would fall below the minimum share by chance.
+    const numRuns = isLarge ? seedCount(4 * count) : count;
     let runs = 0;
-    let accepted = 0;
+    const valid = { all: 0, accepted: 0 };
     const agrees = fc.asyncProperty(effect, async (body) => {
       // Only every twentieth effect also runs in the slow engines.
-      if ((await compareWithJavaScript(body, runs++ % 20 === 0)) === undefined) accepted++;
+      const refusal = await compareWithJavaScript(body, runs++ % 20 === 0);
+      if (DELIBERATE_MISTAKE.test(body)) return;
+      valid.all++;
+      if (refusal === undefined) valid.accepted++;
     });
     await fc.assert(agrees, { numRuns });
-    expect(accepted / numRuns).toBeGreaterThan(minAccepted);
+    expect(valid.accepted / valid.all).toBeGreaterThan(minAccepted);
   },
 );
