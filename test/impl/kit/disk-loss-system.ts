@@ -37,9 +37,6 @@ export const createDiskLossSystem = <P extends Protocol>(options: SystemOptions<
   };
 };
 
-/** With retries, the hidden steps before a single observation can reach many states of the spec. */
-const MAX_CANDIDATES = 200_000;
-
 interface WalkResult {
   /** The verdict and the seed of the first run that does not conform. */
   readonly wrong?: string;
@@ -60,7 +57,7 @@ export const followRandomWalks = <P extends Protocol, D extends AnySpec>(
   let never = Object.keys(target.spec.actions);
   for (const seed of seeds) {
     const draw = new Tape({ seed });
-    const watcher = watchConformance(target, mapping, { candidates: MAX_CANDIDATES });
+    const watcher = watchConformance(target, mapping);
     let [state] = system.initial();
     watcher.start(state);
     for (
