@@ -90,11 +90,24 @@ const ISOLATED_VIRTUAL_TESTS = ["ageing", "heap"].map(
 /** Most code here, including PGlite's, has finished before optimising it would pay off. */
 const LATE_OPTIMISATION = ["--interrupt-budget=1000000", "--wasm-tiering-budget=100000000"];
 
+/**
+ * The workers keep both cores busy, so helper threads only add to the collector's work. A worker
+ * also soon has a large heap, and returns to code that it has not run for a while.
+ */
+const LESS_COLLECTION = [
+  "--single-threaded-gc",
+  "--min-semi-space-size=64",
+  "--initial-old-space-size=1024",
+  "--no-flush-bytecode",
+];
+
 const execArgv = [
   // Searches make many objects that die young.
   "--max-semi-space-size=64",
-  // Later versions of V8 lack the first of these flags.
-  ...(!isLarge && process.versions.node.startsWith("20.") ? LATE_OPTIMISATION : []),
+  // Later versions of V8 lack some of these flags.
+  ...(!isLarge && process.versions.node.startsWith("20.")
+    ? [...LATE_OPTIMISATION, ...LESS_COLLECTION]
+    : []),
 ];
 
 /**
@@ -115,7 +128,7 @@ const selectTests = (pattern: string): string[] => {
 const COMPUTING = { maxWorkers: 2, sequence: { groupOrder: speed === "slow" ? 1 : 0 } };
 
 /** The other slow tests often wait for timers, servers and processes, which would leave a core idle. */
-const WAITING = { maxWorkers: speed === "slow" ? 3 : 2 };
+const WAITING = { maxWorkers: speed === "slow" ? 4 : 2 };
 
 export default defineConfig({
   plugins: [boundImports],
