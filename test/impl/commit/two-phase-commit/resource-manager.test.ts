@@ -44,7 +44,11 @@ class Shop implements ResourceManager {
 }
 
 /** "till" coordinates, ann has 100 at "bank", and `store` is the node in front of the shop. */
-const startCluster = async ({ voteMs = 20_000, resourceTimeoutMs = 30_000 } = {}) => {
+const startCluster = async ({
+  voteMs = 20_000,
+  inDoubtMs = 5_000,
+  resourceTimeoutMs = 30_000,
+} = {}) => {
   const alarms: string[] = [];
   const warnings: string[] = [];
   const logger = {
@@ -78,7 +82,11 @@ const startCluster = async ({ voteMs = 20_000, resourceTimeoutMs = 30_000 } = {}
       logger,
     };
     const config = {
-      milliseconds: { votes: [voteMs, voteMs + 1], inDoubt: [5_000, 10_000], again: [50, 100] },
+      milliseconds: {
+        votes: [voteMs, voteMs + 1],
+        inDoubt: [inDoubtMs, 2 * inDoubtMs],
+        again: [50, 100],
+      },
     } as const;
     const node = await startCommitNode({ ...common, config, ...(resource && { resource }) });
     running.set(id, node);
@@ -254,7 +262,7 @@ test("a store that restarts in doubt passes the decision on to its resource mana
 });
 
 test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
-  const { shop, store, start, buy } = await startCluster();
+  const { shop, store, start, buy } = await startCluster({ inDoubtMs: 200 });
 
   // Transactions 1.1 and 1.2 abort for lack of funds.
   await buy("sofa", 900);
