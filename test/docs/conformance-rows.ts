@@ -98,7 +98,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["two-phase-commit"],
     part: "lost disks",
-    test: "impl/commit/two-phase-commit/replacement.test.ts",
+    test: "impl/commit/two-phase-commit/replacement.ci.test.ts",
     record: "two-phase-commit-replacement",
     runs: "all, and random ones with more faults",
     size: "3",
@@ -116,7 +116,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["cas-paxos"],
     part: "lost disks",
-    test: "impl/consensus/cas-paxos-replacement.test.ts",
+    test: "impl/consensus/cas-paxos-replacement.ci.test.ts",
     record: "cas-paxos-replacement",
     runs: "random",
     size: "3",

@@ -6,13 +6,19 @@ import { blocksOf, COPY_GUIDE, type PageBlock } from "./pages.ts";
 
 const PAGES_PER_NIGHT = 10;
 
-/** These commands start clusters or databases. CI runs only `store.sh` of that kind. */
-const SLOW =
-  /^\$ (sh (?!store\.sh)|rm -rf |npx quorate query |npx tsx (accounts|redis|tours|watch)\.mts)/;
+/** These commands start clusters or databases, and take more than two seconds. */
+const SLOW_COMMANDS = [
+  // CI runs one script of this kind.
+  /^\$ sh (?!store\.sh)/,
+  // An example with real nodes first removes their folders.
+  /^\$ rm -rf (?!raid-|wal-)/,
+  /^\$ npx quorate (query |check \.\/hotel\.scenario\.js$)/,
+  /^\$ npx tsx (accounts|redis|watch|use-distributed-query|use-fragmentation)\.mts/,
+];
 
-/** CI also leaves out the commands on a tutorial's drafts, and the many on the protocols' pages. */
-export const isQuick = ({ name, drafts, page }: PageBlock): boolean =>
-  !SLOW.test(name) && drafts.length === 0 && !page.startsWith("docs/protocols/");
+/** Whether CI runs the commands of this block. */
+export const isQuick = ({ name }: PageBlock): boolean =>
+  !SLOW_COMMANDS.some((command) => command.test(name));
 
 /** Each has its own test, which takes a minute or two. As neighbors, they get different nights. */
 const COSTLY_PAGES = [

@@ -1,7 +1,7 @@
 // Programs written for earlier releases may still check today's protocols with the mappings in
 // impl/legacy/. Each mapping must accept the protocol, and reject a seeded bug. A mapping
 // translates an implementation's states and steps into those of its spec.
-// legacy-mappings.large.test.ts has the mappings whose checks take longer.
+// legacy-mappings-large-rows.ci.test.ts has the mappings whose checks take longer.
 //
 // Each entry of a conformance table becomes a test:
 // - `followed` compares all runs, or `walks` random ones, with the spec. `takes` lists the spec

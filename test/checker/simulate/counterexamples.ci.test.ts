@@ -12,7 +12,6 @@ import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instance
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 import { instance, range, spec } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
 import { protocolOf } from "../../specs/protocol-of.ts";
 import { refinements } from "../engines/compiled/specimens/refinements.ts";
 import { violations } from "../engines/compiled/specimens/violations.ts";
@@ -35,8 +34,7 @@ describe("simulate finds a catalogue mutant, and shrinks the trace to the shorte
     "a follower acknowledges its whole log, not what it was sent",
     "a server votes though it has promised not to",
   ];
-  // CI takes every third, and the long suite all the others.
-  test.for(names.filter((_, i) => (i % 3 === 0) !== isLarge))("%s", async (name) => {
+  test.for(names)("%s", async (name) => {
     const mutant = mutants.find((candidate) => candidate.mutant === name)!;
     const result = await simulate(mutant, { seed: 1, runs: 20_000, properties: [mutant.breaks] });
     expect(result).toMatchObject({ verdict: "violated", mutant: name });

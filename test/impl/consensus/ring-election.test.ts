@@ -5,7 +5,7 @@
 // - `simulated` makes random runs with faults, with commands from `next`.
 // - `followed` compares all runs with the spec. `takes` lists the spec actions that must occur.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
-// A request is [node, command]. Entries marked `large` run only in the long suite.
+// A request is [node, command].
 
 import { ringMapping } from "../../../impl/consensus/leader-election/ring.mapping.ts";
 import { type RingState, ringElection } from "../../../impl/consensus/leader-election/ring.ts";
@@ -54,7 +54,7 @@ recordedConformance(
     },
     followed: {
       "3 nodes": allNodesElect([..."abc"]),
-      "4 nodes, one loss": { ...allNodesElect([..."abcd"]), losses: 1, large: true },
+      "4 nodes, one loss": { ...allNodesElect([..."abcd"]), losses: 1 },
     },
     simulated: { nodes: 3, seeds: 10, next: () => elect },
     mutants: {

@@ -1,9 +1,9 @@
 // Declares the tests of a conformance table, as `quorate/conformance` does, and divides them between
 // CI and the long suite.
 //
-// CI runs the rows and mutants that are not marked `large`. The long suite does not repeat them. It
-// runs the simulated rows with the night's seeds, a sample of the large rows, and every mutant that
-// CI leaves out.
+// CI runs the rows and mutants that are not marked `large`, even a mutant that only a large row
+// finds. The long suite does not repeat them. It runs the simulated rows with the night's seeds, a
+// sample of the large rows, and every mutant that CI leaves out.
 
 import { expect, test } from "vitest";
 import { type AnyTable, listRows } from "../../../checker/testing/protocol/rows.ts";
@@ -67,9 +67,21 @@ const testNewSeeds = (table: AnyTable): void => {
     });
 };
 
+/** A search ends at its first failure, so even a large row usually finds a mutant in a second. */
+const listTestsOfCi = (table: AnyTable): TableTest[] => {
+  const tests = buildTableTests(table, false);
+  const mutants = Object.entries(table.mutants ?? {}).filter(([, { large }]) => !large);
+  const searches = buildTableTests({ ...table, mutants: Object.fromEntries(mutants) }, true).filter(
+    ({ name }) =>
+      /^(?!simulated|processes).* finds the mistake: /.test(name) &&
+      !tests.some((other) => other.name === name),
+  );
+  return [...tests, ...searches];
+};
+
 const listLargeTests = (table: AnyTable, options: NightlyOptions): TableTest[] => {
   const { largeRows = Number.POSITIVE_INFINITY, turn } = options;
-  const namesInCi = new Set(buildTableTests(table, false).map(({ name }) => name));
+  const namesInCi = new Set(listTestsOfCi(table).map(({ name }) => name));
   const isNew = ({ name }: TableTest) => !namesInCi.has(name);
   // A test of what real processes "may find" passes either way.
   const canFail = ({ name }: TableTest) => !name.startsWith("processes may find");
@@ -96,7 +108,7 @@ export const testTable = <W extends Schema, S, State, C, D extends AnySpec>(
     ...(typedTable as unknown as AnyTable),
     mutants: Object.fromEntries(mutants.filter(([, { seed }]) => seed === undefined)),
   };
-  const tests = isLarge ? listLargeTests(table, options) : buildTableTests(table, false);
+  const tests = isLarge ? listLargeTests(table, options) : listTestsOfCi(table);
   for (const { name, run } of tests) test(name, run);
   if (isLarge) testNewSeeds(table);
   for (const [name, mutant] of mutants)

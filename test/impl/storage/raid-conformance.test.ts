@@ -131,15 +131,12 @@ const checkRuns = async (
   return { missed: [...missed], reports };
 };
 
-test.each(isLarge ? LEVELS : LEVELS.slice(-1))(
-  "RAID $level conforms to the spec and takes every action",
-  async (level) => {
-    const seeds = isLarge ? listSeeds(seedCount(10)) : listFixedSeeds(2);
-    const { missed, reports } = await checkRuns(level, seeds);
-    expect(missed).toEqual([]);
-    if (!isLarge) expectCoverage("raid", level.target, reports);
-  },
-);
+test.each(LEVELS)("RAID $level conforms to the spec and takes every action", async (level) => {
+  const seeds = isLarge ? listSeeds(seedCount(10)) : listFixedSeeds(2);
+  const { missed, reports } = await checkRuns(level, seeds);
+  expect(missed).toEqual([]);
+  if (!isLarge && level === LEVELS.at(-1)) expectCoverage("raid", level.target, reports);
+});
 
 const noop = async () => {};
 const bugs: Record<string, DiskOverride> = {

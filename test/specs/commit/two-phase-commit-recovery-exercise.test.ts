@@ -102,9 +102,7 @@ describe("without the coordinator, participants block only if all reachable ones
   );
 });
 
-const presumptions = isLarge ? sampleEvenly(PRESUMED.slice(1), 1) : PRESUMED.slice(0, 1);
-
-describe.each(presumptions.map((presumed) => ({ presumed })))(
+describe.each(PRESUMED.map((presumed) => ({ presumed })))(
   "presumed $presumed: sites crash and come back",
   ({ presumed }) => {
     /** Returns the decisions that are possible once all sites have recovered. */

@@ -166,7 +166,6 @@ export const table: Table<typeof protocol.schema, Site, Balances, Constants, Com
         ...followTransfer(overdraft, presumed),
         takes: ["coordinatorReceivesNo"],
         crashes: 1,
-        large: true,
       },
       "a read-only store": {
         ...followTransfer(withReadOnlyStore, presumed),
@@ -177,7 +176,6 @@ export const table: Table<typeof protocol.schema, Site, Balances, Constants, Com
       "a duplicated message": {
         ...followTransfer(betweenStores, presumed),
         duplicates: 1,
-        large: true,
       },
       "a crash": { ...followTransfer(betweenStores, presumed), crashes: 1, timers: 1, large: true },
       "a takeover": {

@@ -3,17 +3,12 @@ import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { start } from "../../../../impl/kit/start.ts";
-import { isLarge } from "../../../large.ts";
-import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { type LogName, logs, type Untyped } from "./logs.ts";
 
 export { type LogName, logs, type Untyped };
 
-const otherLogs = (Object.keys(logs) as LogName[]).filter((log) => log !== "raft");
-
-/** The protocols share the code under test, so CI runs only Raft, and the others take turns at night. */
-export const testedLogs: LogName[] = isLarge ? sampleEvenly(otherLogs, 2) : ["raft"];
+export const testedLogs = Object.keys(logs) as LogName[];
 
 export const eventually = <T>(check: () => T | Promise<T>): Promise<T> =>
   vi.waitFor(check, { timeout: 30_000, interval: 20 });

@@ -10,7 +10,6 @@ import { loadReplica, saveReplica } from "../../../../impl/kit/log/snapshots.ts"
 import { buildNodeOptions } from "../../../../impl/kit/start.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { isLarge } from "../../../large.ts";
 import { createCluster, eventually, fillLog, logs, testedLogs, type Untyped } from "./clusters.ts";
 
 const edits: Record<string, (state: Untyped) => unknown> = {
@@ -82,7 +81,7 @@ test("a state that cannot be saved raises an alarm, and the log keeps it", async
   await eventually(async () => expect((await statusOf("a")).alarms).toBeUndefined());
 });
 
-test.for(isLarge ? [1, 5] : [1])(
+test.for([1, 5])(
   "a snapshot preserves an object that is referenced twice, in a state of %i MB",
   async (keys) => {
     const { run, stateOf, logOf } = await createCluster("raft", ["a"]);

@@ -46,7 +46,6 @@ const follow = (
     clients,
     constants,
     takes: ["clientIsAcknowledged"],
-    large: true,
   } as const;
 };
 
@@ -111,6 +110,7 @@ export const table: Table<
     "reads before and after a restart": {
       ...follow(2, [client("a", get()), client("b", put("x")), client("a", get())], READ_ALL),
       crashes: 1,
+      large: true,
     },
     "catch-up": follow(2, [client("b", put("x"), put("y"))], { ...READ_ALL, catchUp: true }),
     "read repair on 2 nodes": follow(2, writerAndReader, {
@@ -118,8 +118,11 @@ export const table: Table<
       writeBack: false,
       readRepair: true,
     }),
-    "read repair on 3 nodes": follow(3, writerAndReader, { writeBack: false, readRepair: true }),
-    "write-back on 3 nodes": follow(3, writerAndReader),
+    "read repair on 3 nodes": {
+      ...follow(3, writerAndReader, { writeBack: false, readRepair: true }),
+      large: true,
+    },
+    "write-back on 3 nodes": { ...follow(3, writerAndReader), large: true },
     "a crash among 3 nodes": { ...follow(3, writerAndReader), crashes: 1, walks: 50 },
   },
 

@@ -1,5 +1,5 @@
-// The backup handlers of each protocol. backup.test.ts takes real ones, in CI only of Raft
-// and of a cluster at rest, so it reaches none of these cases.
+// The backup handlers of each protocol. backup.ci.test.ts takes real backups, but only of a
+// cluster at rest, so it reaches none of these cases.
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";

@@ -4,5 +4,5 @@
 // every record that it had reported as durable, and accepts new ones.
 import { testCrashPoints } from "./crash-points.ts";
 
-// This workload appends six records and syncs twice. crash.large.test.ts has the other workloads.
+// This workload appends six records and syncs twice. The long suite takes the others in turn.
 testCrashPoints(["batches of several records"], 12);

@@ -50,8 +50,7 @@ const createRow = (
       failsOver ? [["b", { type: "promote" }]] : [],
     ],
     timers: 1,
-    walks: 20,
-    large: true,
+    walks: 8,
     // Steers the random runs into the scenario. Node a leads first, and b may replace it.
     allows: (step, before) => {
       const [a, b] = ["a", "b"].map((node) => before.nodes[node].core!.state);
@@ -123,31 +122,27 @@ const forceReadConcern = (
   return { serve: weaker };
 };
 
-recordedConformance(
-  "read-concerns",
-  {
-    protocol: store,
-    // Weak concerns violate the spec's invariants by design, so only the steps are compared.
-    spec: (constants: ReadConcerns) => ({ ...readConcerns(constants), invariants: {} as never }),
-    mapping: readConcernsMapping,
-    followed: Object.fromEntries(
-      CONCERNS.flatMap(([write, read]) =>
-        SCENARIOS.map((scenario) => [
-          `write ${write}, read ${read}, ${scenario}`,
-          createRow(write, read, scenario),
-        ]),
-      ),
+recordedConformance("read-concerns", {
+  protocol: store,
+  // Weak concerns violate the spec's invariants by design, so only the steps are compared.
+  spec: (constants: ReadConcerns) => ({ ...readConcerns(constants), invariants: {} as never }),
+  mapping: readConcernsMapping,
+  followed: Object.fromEntries(
+    CONCERNS.flatMap(([write, read]) =>
+      SCENARIOS.map((scenario) => [
+        `write ${write}, read ${read}, ${scenario}`,
+        createRow(write, read, scenario),
+      ]),
     ),
-    mutants: {
-      "a majority read returns an unreplicated write": {
-        mistake: forceReadConcern("local"),
-        foundBy: "write majority, read majority, one leader",
-      },
-      "a leader does not confirm that it leads": {
-        mistake: forceReadConcern("majority"),
-        foundBy: "write majority, read linearizable, a stale leader",
-      },
+  ),
+  mutants: {
+    "a majority read returns an unreplicated write": {
+      mistake: forceReadConcern("local"),
+      foundBy: "write majority, read majority, one leader",
+    },
+    "a leader does not confirm that it leads": {
+      mistake: forceReadConcern("majority"),
+      foundBy: "write majority, read linearizable, a stale leader",
     },
   },
-  { largeRows: 4 },
-);
+});

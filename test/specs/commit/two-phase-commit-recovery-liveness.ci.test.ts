@@ -9,6 +9,7 @@ import { describe, expect, test } from "vitest";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
 import * as recovery from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
 import { expectGolden } from "../../golden.ts";
+import { isLarge } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
 
@@ -66,7 +67,7 @@ describe("if all sites eventually stay up", () => {
   // The instances with two participants are over fifty times as large.
   const small = cases.filter(([name]) => name === "liveAbort1");
   const large = cases.filter(([name]) => name !== "liveAbort1");
-  test.each([...small, ...sampleEvenly(large, 1)])(
+  test.each(isLarge ? sampleEvenly(large, 1) : small)(
     "%s without fairness for %s violates %j",
     async (name, action, expected) => {
       const instance = instances[name];
@@ -109,7 +110,7 @@ describe("if sites crash infinitely often", () => {
   });
 });
 
-test("both engines give the same liveness verdicts", async () => {
+test.runIf(isLarge)("both engines give the same liveness verdicts", async () => {
   for (const instance of [recovery.liveAbort1, recovery.despiteCommit1]) {
     const { verdict, properties } = await checkQuickly(instance);
     expect(verdict).toBe("verified");

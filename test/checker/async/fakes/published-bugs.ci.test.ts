@@ -3,11 +3,15 @@
 // is the order of events that led to the failure.
 import { describe, expect, test } from "vitest";
 import { explore, fakeRedis, replay } from "../../../../checker/async/index.ts";
+import { isLarge } from "../../../large.ts";
 import { listBugs, loadPackages } from "./published-bugs.ts";
 
 const bugs = listBugs(fakeRedis, await loadPackages());
 
-describe.each(bugs)("$name", ({ broken, fixed, faults, message, reduce = false }) => {
+/** Verifying the fixes of these bugs takes ten seconds or more. */
+const SLOW_FIXES = /^(redis-semaphore 5\.3\.0|p-memoize 8\.0\.0) /;
+
+describe.each(bugs)("$name", ({ name, broken, fixed, faults, message, reduce = false }) => {
   test("is found, and its schedule replays", async () => {
     const { verdict, counterexample } = await explore(broken, { faults, seconds: 600 });
     expect(counterexample?.message).toMatch(message);
@@ -15,7 +19,7 @@ describe.each(bugs)("$name", ({ broken, fixed, faults, message, reduce = false }
     expect((await replay(broken, counterexample!.schedule)).failure?.message).toMatch(message);
   });
 
-  if (fixed !== undefined)
+  if (fixed !== undefined && (isLarge || !SLOW_FIXES.test(name)))
     test("is fixed in a later version, which is verified", async () => {
       const result = await explore(fixed, { faults, reduce, seconds: 600 });
       expect(result.verdict, result.message).toBe("verified");

@@ -14,7 +14,6 @@ import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { openLog } from "../../../../impl/runtime/wal/open-log.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { createAuthority } from "../tcp/certificates.ts";
 import {
@@ -38,7 +37,7 @@ const logs = {
   "leader-follower": leaderFollower(keyValue),
 } as unknown as Record<string, typeof store>;
 
-test.each(isLarge ? Object.keys(logs) : ["raft"])(
+test.each(Object.keys(logs))(
   "%s is restored under new names, from its nodes and from a folder",
   async (name) => {
     const protocol = logs[name];
@@ -61,7 +60,7 @@ test.each(isLarge ? Object.keys(logs) : ["raft"])(
 
     for (const [file, value, ids] of [
       [fromCluster, "first", ["x", "y", "z"]],
-      [fromFolder, "second", isLarge ? ["x", "y", "z"] : ["x"]],
+      [fromFolder, "second", name === "raft" ? ["x"] : ["x", "y", "z"]],
     ] as const) {
       const plan = await planCluster(...ids);
       await restoreCluster(protocol, file, plan);

@@ -109,8 +109,7 @@ const mutants = [
   },
 ];
 
-// It takes seconds to rule out every way in which the spec could follow the wrong step.
-for (const { bug, knownSeed, mutant } of isLarge ? mutants : [])
+for (const { bug, knownSeed, mutant } of mutants)
   test(`a node that ${bug} diverges from the spec`, () => {
     const seeds = listFixedSeeds(MAX_RUNS_PER_MUTANT, knownSeed);
     expect(followReplacement(mutant, DISK_LOSS_ONLY, seeds).result.wrong).toMatch(/^diverges/);

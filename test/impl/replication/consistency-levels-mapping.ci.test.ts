@@ -36,54 +36,49 @@ const createRow = (write: Level, read: Level) => {
     duplicates: 2,
     losses: 1,
     walks: 10,
-    large: true,
     takes: ["clientWrites", "replicaStores", "clientIsAcknowledged", "clientReads"],
   } as const;
 };
 
 const { receive } = sloppyQuorum;
 
-recordedConformance(
-  "consistency-levels",
-  {
-    protocol: sloppyQuorum,
-    config: { centres: "a=east,b=east,c=east,d=west,e=west,f=west", sloppy: false },
-    // Weak levels violate the spec's invariants by design, so only the steps are compared.
-    spec: (constants: ConsistencyLevels) => ({
-      ...consistencyLevels(constants),
-      invariants: {} as never,
-    }),
-    mapping: consistencyLevelsMapping,
-    followed: Object.fromEntries(
-      LEVELS.flatMap((write) =>
-        LEVELS.map((read) => [`write ${write}, read ${read}`, createRow(write, read)]),
-      ),
+recordedConformance("consistency-levels", {
+  protocol: sloppyQuorum,
+  config: { centres: "a=east,b=east,c=east,d=west,e=west,f=west", sloppy: false },
+  // Weak levels violate the spec's invariants by design, so only the steps are compared.
+  spec: (constants: ConsistencyLevels) => ({
+    ...consistencyLevels(constants),
+    invariants: {} as never,
+  }),
+  mapping: consistencyLevelsMapping,
+  followed: Object.fromEntries(
+    LEVELS.flatMap((write) =>
+      LEVELS.map((read) => [`write ${write}, read ${read}`, createRow(write, read)]),
     ),
-    mutants: {
-      "a copy in the other data centre counts as local": {
-        mistake: {
-          receive: {
-            // Counts the western nodes d, e and f as the eastern a, b and c.
-            Stored: (node, message, from) =>
-              receive.Stored(node, { ...message, replica: "abcabc"["abcdef".indexOf(from)] }, from),
+  ),
+  mutants: {
+    "a copy in the other data centre counts as local": {
+      mistake: {
+        receive: {
+          // Counts the western nodes d, e and f as the eastern a, b and c.
+          Stored: (node, message, from) =>
+            receive.Stored(node, { ...message, replica: "abcabc"["abcdef".indexOf(from)] }, from),
+        },
+      },
+      foundBy: "write LOCAL_QUORUM, read ONE",
+    },
+    "a read does not repair": {
+      mistake: {
+        receive: {
+          Found: (node, message, from) => {
+            const operation = node.state.operations[message.id];
+            if (operation?.write !== null) return receive.Found(node, message, from);
+            if (message.copy.value !== null) operation.copy = message.copy;
+            receive.Found(node, { ...message, copy: operation.copy }, from);
           },
         },
-        foundBy: "write LOCAL_QUORUM, read ONE",
       },
-      "a read does not repair": {
-        mistake: {
-          receive: {
-            Found: (node, message, from) => {
-              const operation = node.state.operations[message.id];
-              if (operation?.write !== null) return receive.Found(node, message, from);
-              if (message.copy.value !== null) operation.copy = message.copy;
-              receive.Found(node, { ...message, copy: operation.copy }, from);
-            },
-          },
-        },
-        foundBy: "followed",
-      },
+      foundBy: "followed",
     },
   },
-  { largeRows: 4 },
-);
+});

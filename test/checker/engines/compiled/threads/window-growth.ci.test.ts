@@ -1,6 +1,5 @@
-// Threads work through the queue of states one window (a range of it) at a time. A window is split
-// into chunks, and a thread expands a chunk into candidates: successors that may be new. A limit or
-// an error in the middle of a window must give the same result as in a single-threaded search.
+// Tests the threads' windows while the stores of states grow, and when a step throws inside one.
+// window-limits.ci.test.ts explains windows and chunks.
 //
 // `InProcessPool` runs the workers in turn on this thread, and `EAGER_POOL` makes them join at
 // once. The arena is the array of all stored states. The name of a tuning says how often steps are
@@ -11,7 +10,7 @@ import { createCompiledSearch } from "../../../../../checker/engines/compiled/co
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
-import { sampleEvenly } from "../../../../support/sample-evenly.ts";
+import { isLarge } from "../../../../large.ts";
 import { runToEnd, UNLIMITED } from "../summary.ts";
 import {
   expectAgreement,
@@ -152,7 +151,8 @@ describe("an error inside a window", () => {
     { statesPerChunk, firstWindow: 1_000, maxCandidates: 10_000 },
   ]);
 
-  test.each(sampleEvenly(setups, 2))(
+  // Comparing every step takes several seconds.
+  test.each(setups.filter(([tuningName]) => isLarge || tuningName !== "always compared"))(
     "has the same trace as with one thread: %s, %o",
     (...setup) => {
       for (const throwsAt of ["12333", "01234", "22222", "33311"])

@@ -10,10 +10,11 @@ import { formatTrace } from "../../../checker/report/trace-text.ts";
 import * as numbered from "../../../specs/consensus/raft-stable/numbered-terms.ts";
 import * as stable from "../../../specs/consensus/raft-stable/raft-stable.instances.ts";
 import { expectGolden } from "../../golden.ts";
+import { isLarge } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
 
-describe("the spec with numbered terms refines the spec with ranks", () => {
+describe.runIf(isLarge)("the spec with numbered terms refines the spec with ranks", () => {
   const instances = [numbered.two, numbered.three, numbered.threeEntries];
   test.each(sampleEvenly(instances, 1))("$target", async (instance) => {
     expect(await check(instance)).toMatchObject({ verdict: "verified", mismatches: [], cut: {} });
@@ -27,7 +28,7 @@ describe("the spec with numbered terms refines the spec with ranks", () => {
   });
 });
 
-test("both engines give the same result", async () => {
+test.runIf(isLarge)("both engines give the same result", async () => {
   const { verdict, states, cut, properties } = await checkQuickly(stable.two);
   expect({ verdict, cut }).toEqual({ verdict: "verified", cut: {} });
   expect(await checkQuickly(stable.two, { engine: "reference" })).toMatchObject({
@@ -60,7 +61,7 @@ test.each([
 });
 
 test("servers that time out together can split the vote forever", async () => {
-  const { verdict, violations } = await check(stable.duel, { properties: ["elected"] });
+  const { verdict, violations } = await checkQuickly(stable.duel, { properties: ["elected"] });
   expect(verdict).toBe("violated");
   const title =
     "All three time out, each votes for itself, and so again, in ever later terms: ranks show the same state.";

@@ -3,7 +3,7 @@
 // `History` tracks and `expectRecovery` asserts. The operation "meet" stores a peer's identity.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { seedCount } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import {
@@ -18,7 +18,7 @@ import { FakeDisk, type Fault } from "./fake-disk.ts";
 import { History, type Operation, runOperations } from "./workload.ts";
 
 // Declares a test for one fixed workload and each fault: power failures, kills and disk errors.
-testCrashPoints(sampleEvenly(Object.keys(workloads), 1), 100);
+if (isLarge) testCrashPoints(sampleEvenly(Object.keys(workloads), 1), 100);
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(
   {
@@ -46,6 +46,7 @@ const lifetime = fc.record({
 });
 
 test("the log survives random sequences of operations, faults and restarts", async () => {
+  const numRuns = isLarge ? seedCount(600) : 150;
   const ends = { done: 0, died: 0, failed: 0 };
   await fc.assert(
     fc.asyncProperty(
@@ -64,7 +65,7 @@ test("the log survives random sequences of operations, faults and restarts", asy
         await expectRecovery(history, disk.powerFailed(choose), choose);
       },
     ),
-    { numRuns: seedCount(600) },
+    { numRuns },
   );
-  for (const count of Object.values(ends)) expect(count).toBeGreaterThan(100);
+  for (const count of Object.values(ends)) expect(count).toBeGreaterThan(numRuns / 6);
 });

@@ -92,7 +92,6 @@ const mutants: Readonly<Record<string, Mutant>> = {
   "a range leaves while somebody has locks there": {
     isolation: "serializable",
     moves: true,
-    large: true,
     mutation: { close: (state, command) => apply.close({ ...state, locks: [] }, command) },
   },
 };

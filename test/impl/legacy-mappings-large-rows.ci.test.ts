@@ -1,7 +1,7 @@
-// Checks the mappings of impl/legacy/ that take more than a few seconds. legacy-mappings.ci.test.ts
-// has the others, and explains the tables.
+// Checks the mappings of impl/legacy/ whose rows take more than a few seconds. CI runs only the
+// seeded bugs that are found quickly. legacy-mappings.ci.test.ts has the other mappings, and
+// explains the tables.
 import { describe } from "vitest";
-import { conformance } from "../../checker/testing/protocol/conformance.ts";
 import { paxosCommit } from "../../impl/commit/paxos-commit.ts";
 import { threePhaseCommit } from "../../impl/commit/three-phase-commit/three-phase-commit.ts";
 import type { Ballot } from "../../impl/consensus/ballot.ts";
@@ -22,6 +22,8 @@ import { paxos as paxosSpec } from "../../specs/consensus/paxos.ts";
 import { primaryBackup as primaryBackupSpec } from "../../specs/consensus/primary-backup-faults.ts";
 import { zab as zabSpec } from "../../specs/consensus/zab-recovery.ts";
 import { gossip as gossipSpec } from "../../specs/dissemination/gossip.ts";
+import { isLarge } from "../large.ts";
+import { testTable } from "./kit/conformance.ts";
 import { recordByRecord } from "./kit/record-by-record.ts";
 
 const prepare = { type: "prepare", transaction: "t" } as const;
@@ -30,7 +32,7 @@ const get = { type: "get", key: "k" } as const;
 
 describe("zabMapping", () => {
   const store = zab(keyValue);
-  conformance({
+  testTable({
     protocol: store,
     spec: zabSpec,
     mapping: (target, { nodes }) => zabMapping(target, nodes),
@@ -52,6 +54,7 @@ describe("zabMapping", () => {
             epochs.every(({ round, leader }) => leader === "ab"[round - 1])
           );
         },
+        large: true,
         takes: [
           "newEpoch",
           "ackEpoch",
@@ -80,7 +83,7 @@ describe("zabMapping", () => {
 
 describe("primaryBackupMapping", () => {
   const VIEWS = 3;
-  conformance({
+  testTable({
     protocol: primaryBackup(keyValue),
     spec: primaryBackupSpec,
     mapping: primaryBackupMapping,
@@ -120,6 +123,7 @@ describe("primaryBackupMapping", () => {
             ? next.primary === "a" && next.backup === "b"
             : isAcknowledged && next.number <= VIEWS;
         },
+        large: true,
         takes: ["changeView", "giveState", "acknowledgeView", "invoke", "forward", "answer"],
       },
     },
@@ -132,8 +136,8 @@ describe("primaryBackupMapping", () => {
   });
 });
 
-describe("paxosCommitMapping", () => {
-  conformance({
+describe.runIf(isLarge)("paxosCommitMapping", () => {
+  testTable({
     protocol: paxosCommit,
     spec: paxosCommitSpec,
     mapping: (target, { nodes }) => paxosCommitMapping(target, nodes),
@@ -146,6 +150,7 @@ describe("paxosCommitMapping", () => {
         crashes: 1,
         walks: 60,
         allows: recordByRecord,
+        large: true,
         takes: ["rmPrepare", "phase1b", "phase2a", "phase2b", "rmReceiveCommit", "rmReceiveAbort"],
       },
     },
@@ -164,7 +169,7 @@ describe("paxosCommitMapping", () => {
 });
 
 describe("threePhaseCommitMapping", () => {
-  conformance({
+  testTable({
     protocol: threePhaseCommit,
     spec: threePhaseCommitSpec,
     mapping: (target, { nodes }) => threePhaseCommitMapping(target, nodes),
@@ -186,6 +191,7 @@ describe("threePhaseCommitMapping", () => {
             !before.network.some(({ from }) => from === node)
           );
         },
+        large: true,
         takes: [
           "voteYes",
           "preCommit",
@@ -214,9 +220,9 @@ describe("threePhaseCommitMapping", () => {
   });
 });
 
-describe("paxosMapping", () => {
+describe.runIf(isLarge)("paxosMapping", () => {
   const propose = (value: string) => ({ type: "propose", name: "n", value }) as const;
-  conformance({
+  testTable({
     protocol: paxos,
     spec: paxosSpec,
     mapping: (target, { nodes }) => paxosMapping(target, nodes),
@@ -226,6 +232,7 @@ describe("paxosMapping", () => {
         nodes: 2,
         clients: [[["a", propose("0")]], [["b", propose("1")]]],
         walks: 40,
+        large: true,
         takes: ["phase1a", "phase1b", "phase2a", "phase2b"],
       },
     },
@@ -240,7 +247,7 @@ describe("paxosMapping", () => {
 
 describe("gossipMapping", () => {
   const putAt = (now: number) => ({ type: "put", key: "x", value: `v${now}`, now }) as const;
-  conformance({
+  testTable({
     protocol: gossip,
     spec: gossipSpec,
     mapping: (target, { nodes }) => gossipMapping("x")(target, nodes),
@@ -256,6 +263,7 @@ describe("gossipMapping", () => {
         ],
         timers: 2,
         crashes: 1,
+        large: true,
         takes: ["update", "compare"],
       },
     },

@@ -11,6 +11,7 @@ import { SymbolicSearch } from "../../../../checker/engines/symbolic/symbolic-se
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { runSearch } from "../../../../checker/search/run-search.ts";
 import { range } from "../../../../specs/language/index.ts";
+import { isLarge } from "../../../large.ts";
 import type { Loose } from "../compiled/specimens/servers.ts";
 import { switches } from "./switches.ts";
 
@@ -65,7 +66,7 @@ describe("a loop that does not end", () => {
     expect(await searchWithLoopAt(2)).toEqual({ ending: "exhausted", states: 8 });
   });
 
-  test("is an error in a reachable state", async () => {
+  test.runIf(isLarge)("is an error in a reachable state", async () => {
     expect((await searchWithLoopAt(1)).ending).toMatchObject({
       thrown: { message: expect.stringMatching(/the action count .*endless loop/) },
     });

@@ -91,16 +91,16 @@ test.each<readonly [Presumed, DiskLossOptions]>(isLarge ? sampleEvenly(largeCase
   },
 );
 
-if (isLarge)
-  test.each(PRESUMED)(
-    "random runs with presumed %s and more faults conform to the spec",
-    (presumed) => {
-      const seeds = listSeeds(seedCount(10));
-      const { wrong, explain } = followRandomWalks(...buildScenario(presumed, MANY_FAULTS), seeds);
-      expect(wrong, explain?.()).toBeUndefined();
-    },
-  );
-else
+test.each(PRESUMED)(
+  "random runs with presumed %s and more faults conform to the spec",
+  (presumed) => {
+    const seeds = listSeeds(isLarge ? seedCount(10) : 3);
+    const { wrong, explain } = followRandomWalks(...buildScenario(presumed, MANY_FAULTS), seeds);
+    expect(wrong, explain?.()).toBeUndefined();
+  },
+);
+
+if (!isLarge)
   test("the conformance table records the coverage of these runs", ({ skip }) => {
     skip(reports.length < SMALL_SCENARIOS.length, "needs the tests above");
     const [target] = buildScenario("abort", SMALL_SCENARIOS[0]);
@@ -133,35 +133,40 @@ const coreAcceptingOldIds: Core<KitTwoPhaseCommit> = {
   },
 };
 
-if (isLarge)
-  test.each<[bug: string, core: Core<KitTwoPhaseCommit>, lostDisks: DiskLossOptions["lost"]]>([
-    [
-      "a new store votes in an earlier transaction",
-      overrideMessageFields("Decision", { next: tx(0, 0) }),
-      ["b"],
-    ],
-    ["a fenced store votes", overrideMessageFields("Prepare", { term: 9 }), ["a"]],
-    [
-      "a fenced store obeys the old coordinator",
-      overrideMessageFields("Decision", { term: 9 }),
-      ["a"],
-    ],
-    [
-      "the new coordinator presumes what no store knows",
-      overrideMessageFields("Report", { ended: tx(2) }),
-      ["a"],
-    ],
-    [
-      "a new store is taken for one that never voted",
-      overrideMessageFields("Report", { since: tx(0, 0) }),
-      ["a", "b"],
-    ],
-    ["the new coordinator takes an old id", coreAcceptingOldIds, ["a"]],
-  ])("a run diverges if %s", async (_, core, lost) => {
+const bugs: [bug: string, core: Core<KitTwoPhaseCommit>, lostDisks: DiskLossOptions["lost"]][] = [
+  [
+    "a new store votes in an earlier transaction",
+    overrideMessageFields("Decision", { next: tx(0, 0) }),
+    ["b"],
+  ],
+  ["a fenced store votes", overrideMessageFields("Prepare", { term: 9 }), ["a"]],
+  [
+    "a fenced store obeys the old coordinator",
+    overrideMessageFields("Decision", { term: 9 }),
+    ["a"],
+  ],
+  [
+    "the new coordinator presumes what no store knows",
+    overrideMessageFields("Report", { ended: tx(2) }),
+    ["a"],
+  ],
+  [
+    "a new store is taken for one that never voted",
+    overrideMessageFields("Report", { since: tx(0, 0) }),
+    ["a", "b"],
+  ],
+  ["the new coordinator takes an old id", coreAcceptingOldIds, ["a"]],
+];
+
+// The search with two lost disks takes ten times as long as the others.
+test.each(bugs.filter(([, , lost]) => isLarge || lost.length === 1))(
+  "a run diverges if %s",
+  async (_, core, lost) => {
     const scenario = buildScenario("abort", { lost, timers: 0, repeatsTransfer: true }, core);
     const { verdict } = await conforms(...scenario, { samples: 0 });
     expect(verdict).toBe("diverges");
-  });
+  },
+);
 
 test("a replacement store serves nothing until the coordinator answers its own inquiry", () => {
   // Here a is the store and c the coordinator. Only an answer to inquiry 0.7 that names the `next`
