@@ -25,7 +25,7 @@ export interface CommandResult {
 
 /** On a busy machine, a search, a random run or an application's start prints lines of progress. */
 const PROGRESS =
-  /^((starting\b.*|.*, busy for) \d+ s {2}|\d\S*( [kM])? states, .*, \d+ s( \(.*\))? {2}|[\w-]+: run \d+ of ).*\n/gm;
+  /^(starting \S.* {2}|.*, busy for \d+ s {2}|\d\S*( [kM])? (states|schedules), .*, \d+ s( .*)? {2}|[\w-]+: run \d+ of ).*\n/gm;
 
 /** Runs a shell command, with `npx` limited to installed tools. It merges stderr into stdout. */
 export const runLine = (folder: string, line: string): CommandResult => {
