@@ -128,7 +128,7 @@ const selectTests = (pattern: string): string[] => {
 const COMPUTING = { maxWorkers: 2, sequence: { groupOrder: speed === "slow" ? 1 : 0 } };
 
 /** The other slow tests often wait for timers, servers and processes, which would leave a core idle. */
-const WAITING = { maxWorkers: speed === "slow" ? 4 : 2 };
+const WAITING = { maxWorkers: speed === "slow" ? 3 : 2 };
 
 export default defineConfig({
   plugins: [boundImports],

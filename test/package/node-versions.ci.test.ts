@@ -72,7 +72,8 @@ test.for([
   expect(quorate(line)).toMatch(expected);
 });
 
-test.for([
+// The checker's own tests resume checkpoints on the same Node.
+test.runIf(FIRST_NODE !== undefined).for([
   ["booking.ts", 4, "violated"],
   // Without the prefix, the command would first load the project's specs to look for this name.
   ["catalogue/two-phase-commit/3", 100, "verified"],

@@ -64,7 +64,7 @@ describe("windows that find far more states than are stored", () => {
   ];
   const model = buildModel(instance(() => fan, {}));
 
-  test("match one thread although the hash table fills up", () => {
+  test.runIf(isLarge)("match one thread although the hash table fills up", () => {
     const expected = runAndSummarize(model, 1, setup, UNLIMITED).summary;
     expect(runAndSummarize(model, 2, setup, UNLIMITED).summary).toEqual(expected);
   });
@@ -82,7 +82,7 @@ describe("windows that find far more states than are stored", () => {
   );
 });
 
-describe("a hash table that several threads rebuild as it grows", () => {
+describe.runIf(isLarge)("a hash table that several threads rebuild as it grows", () => {
   const Counter = ids("counter", 7);
   /** Counters, with constant padding that widens the state. */
   const counters = (padding: number) =>
@@ -151,8 +151,8 @@ describe("an error inside a window", () => {
     { statesPerChunk, firstWindow: 1_000, maxCandidates: 10_000 },
   ]);
 
-  // Comparing every step takes several seconds.
-  test.each(setups.filter(([tuningName]) => isLarge || tuningName !== "always compared"))(
+  // Small chunks take several seconds.
+  test.each(setups.filter(([, { statesPerChunk }]) => isLarge || statesPerChunk !== 40))(
     "has the same trace as with one thread: %s, %o",
     (...setup) => {
       for (const throwsAt of ["12333", "01234", "22222", "33311"])
