@@ -12,9 +12,10 @@ const POOL = pathToFileURL(built("checker/engines/compiled/threads/worker-pool.t
 
 /**
  * The module prints when it is imported, and notes which thread did that. It makes workers start
- * early: the check seems to have had a core for a long time, and a shorter queue is enough.
+ * early: the check seems to have had a core for a long time, and a shorter queue is enough. The
+ * search then waits until each worker has imported the module, or else it might end before that.
  */
-const SWITCHES = `import { appendFileSync } from "node:fs";
+const SWITCHES = `import { appendFileSync, readFileSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 import { boolean, ids, instance, mapOf, spec } from "quorate";
 import { DEFAULT_POOL_TUNING } from "${POOL}";
@@ -25,6 +26,14 @@ appendFileSync("threads.txt", isMainThread ? "main " : "worker ");
 let cpuSeconds = 0;
 process.cpuUsage = () => ({ user: 1e6 * (cpuSeconds += 60), system: 0 });
 DEFAULT_POOL_TUNING.longQueue = 1_000;
+
+let startedWorkers = 0;
+const countImports = () => readFileSync("threads.txt", "utf8").split("worker").length - 1;
+const sleep = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+process.on("worker", () => {
+  startedWorkers++;
+  while (countImports() < startedWorkers) sleep(10);
+});
 
 export const switches = ({ count }) => {
   const Switch = ids("switch", count);
