@@ -13,7 +13,7 @@ import { buildRelease } from "./build-release.ts";
 import { runCommand } from "./quorate-run.ts";
 import { type RaftCluster, startClients, startRaftCluster } from "./raft-cluster.ts";
 
-const PREVIOUS_RELEASE = "17b26397";
+const PREVIOUS_RELEASE = "a39f7de2";
 /** 0.2.0, the last release that refuses new keys at its limit, and does not evict old ones. */
 const RELEASE_WITHOUT_EVICTION = "11b5da1a";
 const NODES = ["a", "b", "c"];

@@ -1,4 +1,4 @@
-// Checkpoints that release 0.3.0 wrote of instances of the catalogue, with `quorate check TARGET
+// Checkpoints that earlier releases wrote of instances of the catalogue, with `quorate check TARGET
 // --checkpoint DIR --states 200`. They must resume however the text of the specs has been edited.
 import { cpSync } from "node:fs";
 import { join } from "node:path";
@@ -14,19 +14,25 @@ const loadInstance = async (target: string) => {
   return instances.find((one) => one.target === target && !("mutant" in one))!;
 };
 
-test.for([
+const RELEASES = ["0.3.0", "0.4.0"];
+const TARGETS = [
   ["raft/2-2-1-1-crashes", "the basic protocol"],
   ["raft/late-append", "a scenario"],
   ["quorum-register/live", "liveness"],
   ["quorum-register/2-1-1", "a stored violation"],
   ["zab-on-disk/refined", "a refinement of the replicated log, with symmetry"],
   ["replicated-log/two", "a guard that has since removed steps"],
-])("a checkpoint of %s resumes to the recorded result: %s", async ([target]) => {
-  const checkpoint = temporaryFolder();
-  cpSync(join(import.meta.dirname, "stored/0.3.0"), checkpoint, { recursive: true });
-  const instance = await loadInstance(target);
-  const { verdict = "verified", states, generated, depth } = instance.options.expect!;
-  const result = await check(instance, { checkpoint });
-  expect(result.checkpoint).toEqual({ from: expect.any(Number) });
-  expect(result).toMatchObject({ verdict, states, generated, depth });
-});
+];
+
+test.for(RELEASES.flatMap((release) => TARGETS.map((row) => [release, ...row])))(
+  "release %s's checkpoint of %s resumes to the recorded result: %s",
+  async ([release, target]) => {
+    const checkpoint = temporaryFolder();
+    cpSync(join(import.meta.dirname, "stored", release), checkpoint, { recursive: true });
+    const instance = await loadInstance(target);
+    const { verdict = "verified", states, generated, depth } = instance.options.expect!;
+    const result = await check(instance, { checkpoint });
+    expect(result.checkpoint).toEqual({ from: expect.any(Number) });
+    expect(result).toMatchObject({ verdict, states, generated, depth });
+  },
+);
