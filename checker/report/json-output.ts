@@ -24,6 +24,7 @@ export const formatResultJson = (result: Result, saved: readonly string[] = []):
     actions: result.actions,
     strength: result.strength,
     assumptions: result.assumptions,
+    skipped: result.skipped,
     violations: result.violations,
     ...(result.witnessRuns === undefined ? {} : { witnessRuns: result.witnessRuns }),
     ...(result.stuckRun === undefined ? {} : { stuckRun: result.stuckRun }),

@@ -60,7 +60,6 @@ export const buildSpecTests = (
       "testSpecs: the module exports no instance to test: export const small = instance(spec, constants)",
     );
 
-  // Use a signal: with the option `seconds`, the checker would not compare the expected counts.
   const withTimeLimit: WithTimeLimit = async ({ target }, search) => {
     const signal = AbortSignal.timeout(seconds * 1000);
     try {
@@ -116,6 +115,8 @@ const checkToCompletion = async (instance: AnyInstance, signal: AbortSignal): Pr
   // A test that passes prints no result, so this is the only place to see what it assumes.
   if (result.verdict === "verified")
     for (const text of result.assumptions ?? []) console.log(`${instance.target} assumes: ${text}`);
+  for (const { message } of result.skipped ?? [])
+    console.log(`${instance.target} skipped: ${message}`);
   return result;
 };
 

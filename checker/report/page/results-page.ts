@@ -4,7 +4,7 @@ import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { Result } from "../../result.ts";
-import { buildStrengthRows } from "../result-text.ts";
+import { buildAssumptionRows, buildSkippedRows, buildStrengthRows } from "../result-text.ts";
 import { getShownShapes } from "../shown-state.ts";
 import { createDefinitionFinder } from "../source/definitions.ts";
 import { renderDocument } from "./document.ts";
@@ -74,7 +74,11 @@ const buildResultData = (
         describeCondition(name, action.name, result, graph),
       ),
     })),
-    notes: buildStrengthRows(result).filter(([title, text]) => text !== "" && title !== "reached"),
+    notes: [
+      ...buildAssumptionRows(result),
+      ...buildSkippedRows(result),
+      ...buildStrengthRows(result),
+    ].filter(([title, text]) => text !== "" && title !== "reached"),
     ...(graph && {
       graph: { states: graph.states, ...layOutGraph(graph) },
       shapes: getShownShapes(model),
