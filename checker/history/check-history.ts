@@ -127,9 +127,11 @@ export const checkOperations = <State>(
   const hasSuccess = operations.some(({ outcome }) => outcome === "ok");
   const verdicts: { [name in Consistency]?: HistoryVerdict } = {};
   const violations: Violation[] = [];
+  const assumptions: string[] = [];
+  const assume = (sentence: string) => assumptions.push(sentence);
   const decide = (consistency: Consistency, share: Budget): LevelFinding => {
     current = consistency;
-    const finding = hasSuccess ? checker.check(consistency, share) : "unknown";
+    const finding = hasSuccess ? checker.check(consistency, share, assume) : "unknown";
     verdicts[consistency] =
       finding === undefined ? "holds" : finding === "unknown" ? "incomplete" : "violated";
     return finding;
@@ -159,6 +161,7 @@ export const checkOperations = <State>(
     consistency: verdicts,
     violations,
     ...(notes.length > 0 ? { notes } : {}),
+    ...(assumptions.length > 0 ? { assumptions } : {}),
     seconds: elapsedSeconds(),
   };
 };

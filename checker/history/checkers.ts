@@ -28,7 +28,7 @@ import { type Operation, withKey } from "./operation.ts";
 import { groupIntoRegisters } from "./registers/accesses.ts";
 import { findLinearizabilityViolation } from "./registers/linearizable.ts";
 import { findSequentialViolation } from "./registers/sequential.ts";
-import { findSessionViolation } from "./registers/session-guarantees.ts";
+import { findSessionAssumption, findSessionViolation } from "./registers/session-guarantees.ts";
 import { type Budget, findViolation } from "./search/budget.ts";
 import { createIsolationCheck } from "./transactions/isolation.ts";
 import {
@@ -40,7 +40,12 @@ import {
 /** A violation, "unknown" if it could not be decided, or undefined if the level holds. */
 export type LevelFinding = Omit<Violation, "consistency"> | "unknown" | undefined;
 
-type LevelCheck = (consistency: Consistency, budget: Budget) => LevelFinding;
+/** It calls `assume` if the level holds only under an assumption that users may not expect. */
+type LevelCheck = (
+  consistency: Consistency,
+  budget: Budget,
+  assume: (sentence: string) => void,
+) => LevelFinding;
 type Locate = (line: number) => string;
 
 export interface HistoryChecker {
@@ -166,10 +171,15 @@ const checkRegisters = (
       ),
     (budget) => findSequentialViolation(registers, budget),
   );
-  return (level, budget) =>
-    OBJECT_CONSISTENCY.includes(level)
-      ? check(level, budget)
-      : findSessionViolation(registers, level as SessionGuarantee, locate);
+  return (level, budget, assume) => {
+    if (OBJECT_CONSISTENCY.includes(level)) return check(level, budget, assume);
+    const guarantee = level as SessionGuarantee;
+    const violation = findSessionViolation(registers, guarantee, locate);
+    if (violation) return violation;
+    const assumption = findSessionAssumption(registers, guarantee, locate);
+    if (assumption) assume(assumption);
+    return undefined;
+  };
 };
 
 /**

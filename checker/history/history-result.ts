@@ -55,6 +55,8 @@ export interface HistoryResult<ModelName extends string = Model> {
   readonly violations: readonly Violation[];
   /** Why the result is incomplete, and what was assumed about the history. */
   readonly notes?: readonly string[];
+  /** Assumptions without which a level that holds would be violated, as sentences. */
+  readonly assumptions?: readonly string[];
   /** The time that the check took. */
   readonly seconds: number;
 }

@@ -25,12 +25,14 @@ export const formatHistoryResult = (
     consistency,
     violations,
     notes = [],
+    assumptions = [],
     seconds,
   } = result;
   const color = { holds: colors.good, violated: colors.bad, incomplete: colors.unsure }[verdict];
   return [
     ...violations.flatMap((violation) => formatViolation(violation, colors)),
     ...notes.map(printable),
+    ...assumptions.map((sentence) => `  assumes  ${printable(sentence)}`),
     [
       color(verdict),
       printable(name),

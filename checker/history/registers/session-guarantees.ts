@@ -8,13 +8,21 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { SessionGuarantee } from "../consistency.ts";
 import { type Conflict, type Operation, toCanonicalText } from "../operation.ts";
 import { allowKinds, type Edge, findComponents, findShortestPath, Graph } from "../search/graph.ts";
+import { addRealTimeOrder } from "../search/real-time-order.ts";
 import { dropUnobservedWrites, hasUniqueWrites, type Register } from "./accesses.ts";
 
 /**
- * Why one version comes before another: it is the initial one, or a client wrote or read them in
- * this order.
+ * Why one version comes before another: it is the initial one, a client wrote or read them in
+ * this order, or its write ended before the other began.
  */
-const KIND = { initial: 1, wroteWrote: 2, wroteRead: 4, readRead: 8, readWrote: 16 } as const;
+const KIND = {
+  initial: 1,
+  wroteWrote: 2,
+  wroteRead: 4,
+  readRead: 8,
+  readWrote: 16,
+  time: 32,
+} as const;
 
 /**
  * For each guarantee, `all` are the kinds of edges that count. A cycle violates the guarantee if it
@@ -58,6 +66,29 @@ export const findSessionViolation = (
   return undefined;
 };
 
+/** An assumption cites at most this many operations. */
+const MAX_CITED_OPERATIONS = 6;
+
+/**
+ * For a guarantee that holds, says whether that is only because a later write may count as the older
+ * version. Stores with several leaders do order writes like that, but one with a single leader must not.
+ */
+export const findSessionAssumption = (
+  registers: readonly Register[],
+  guarantee: SessionGuarantee,
+  locate: (line: number) => string,
+): string | undefined => {
+  for (const register of registers) {
+    const conflict = checkRegister(register, guarantee, { ordersWritesByTime: true });
+    if (!conflict) continue;
+    // The reads come last, and matter most.
+    const lines = conflict.operations.slice(-MAX_CITED_OPERATIONS).map(({ lines }) => lines[0]);
+    const cited = lines.sort((one, other) => one - other).map((line) => locate(line));
+    return `${guarantee} holds only if a write may count as older than one that ended before it began. Going by the times of the writes, ${conflict.why}: see ${cited.join(", ")}.`;
+  }
+  return undefined;
+};
+
 const createRepeatedWriteError = (
   { key, accesses, values }: Register,
   locate: (line: number) => string,
@@ -81,6 +112,7 @@ const createRepeatedWriteError = (
 const checkRegister = (
   { accesses, values }: Register,
   guarantee: SessionGuarantee,
+  { ordersWritesByTime = false } = {},
 ): Conflict | undefined => {
   const { all, own, why } = RULES[guarantee];
   const written = new Set([0, ...accesses.map(({ writes }) => writes)]);
@@ -127,11 +159,17 @@ const checkRegister = (
     // A write of unknown outcome may take effect later, so the client need not see it yet.
     if (operation.outcome === "ok") client.wrote = { version: writes, by: operation };
   }
-  const cycle = findCycleThrough(graph, all, own);
+  if (ordersWritesByTime) {
+    const versions = [...writers.keys()];
+    addRealTimeOrder([...writers.values()], (from, to) =>
+      graph.add(versions[from], versions[to], KIND.time, -1),
+    );
+  }
+  const cycle = findCycleThrough(graph, all | KIND.time, own);
   if (!cycle) return undefined;
   const versions = cycle.flatMap(({ from }) => writers.get(from) ?? []);
   const shown = cycle
-    .filter(({ kind }) => kind !== KIND.initial)
+    .filter(({ kind }) => kind !== KIND.initial && kind !== KIND.time)
     .flatMap(({ label }) => causes[label]);
   return { why, operations: [...new Set([...versions, ...shown])] };
 };

@@ -129,33 +129,6 @@ export class DependencyBuilder implements Dependencies {
 const MAX_EDGES_PER_VERSION = 100_000;
 const ABRIDGED_TARGETS = 8;
 
-/**
- * Links each transaction to those that began after it ended, unless a third one lies entirely
- * between the two. This is the transitive reduction of the real-time order.
- */
-export const addRealTimeOrder = (
-  transactions: readonly Operation[],
-  link: (from: number, to: number) => void,
-): void => {
-  const order = transactions.map((_, node) => node);
-  const ended = order
-    .filter((node) => transactions[node].end !== Infinity)
-    .sort((one, other) => transactions[one].end - transactions[other].end);
-  const before = new Map<number, readonly number[]>();
-  const latest = new Set<number>();
-  let i = 0;
-  for (const node of order) {
-    for (; i < ended.length && transactions[ended[i]].end < transactions[node].start; i++) {
-      for (const implied of before.get(ended[i]) ?? []) latest.delete(implied);
-      before.delete(ended[i]);
-      latest.add(ended[i]);
-    }
-    const earlier = [...latest];
-    before.set(node, earlier);
-    for (const one of earlier) link(one, node);
-  }
-};
-
 /** A map that creates a value when its key is first used. */
 export class DefaultMap<Value> extends Map<string, Value> {
   readonly #create: () => Value;

@@ -23,13 +23,8 @@ import {
   findShortestPath,
   type Graph,
 } from "../search/graph.ts";
-import {
-  addRealTimeOrder,
-  type Dependencies,
-  type DirectAnomaly,
-  KIND,
-  type Severity,
-} from "./dependencies.ts";
+import { addRealTimeOrder } from "../search/real-time-order.ts";
+import { type Dependencies, type DirectAnomaly, KIND, type Severity } from "./dependencies.ts";
 import { inferListDependencies } from "./list-append.ts";
 import { inferRegisterDependencies } from "./rw-register.ts";
 import { parseSteps } from "./steps.ts";

@@ -8,8 +8,8 @@
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type Operation, toCanonicalText } from "../operation.ts";
+import { addRealTimeOrder } from "../search/real-time-order.ts";
 import {
-  addRealTimeOrder,
   DefaultMap,
   type Dependencies,
   DependencyBuilder,

@@ -338,13 +338,21 @@ const SESSION_PAIRS: Record<SessionGuarantee, string[]> = {
   "writes-follow-reads": ["read read", "read write"],
 };
 
-const keepsSessions = (recorded: readonly Call[], guarantee: SessionGuarantee): boolean => {
+const keepsSessions = (
+  recorded: readonly Call[],
+  guarantee: SessionGuarantee,
+  byTime = false,
+): boolean => {
   const calls = recorded.filter(
     ({ f, outcome }) => outcome === "ok" || (outcome === "info" && f === "write"),
   );
   const versionOf = ({ f, input, output }: Call) => (f === "write" ? input : output);
-  return permutations(calls.filter(({ f }) => f === "write").map(versionOf)).some((written) => {
-    const order = [null, ...written];
+  return permutations(calls.filter(({ f }) => f === "write")).some((writes) => {
+    const isAgainstTime = writes.some((older, i) =>
+      writes.slice(i + 1).some((newer) => newer.outcome === "ok" && newer.end < older.start),
+    );
+    if (byTime && isAgainstTime) return false;
+    const order = [null, ...writes.map(versionOf)];
     return calls.every(
       (later, i) =>
         order.includes(versionOf(later)) &&
@@ -375,9 +383,10 @@ test.each(SESSION_GUARANTEES)("the %s check agrees with brute force", (guarantee
     const levels = presupposes ? ([guarantee, "monotonic-reads"] as const) : [guarantee];
     if (!calls.some(({ outcome }) => outcome === "ok")) continue;
     const expected = keepsSessions(calls, guarantee) ? "holds" : "violated";
-    expect(checkHistory(toEvents(calls), { consistency: levels }).verdict, `seed ${seed}`).toBe(
-      expected,
-    );
+    const { verdict, assumptions } = checkHistory(toEvents(calls), { consistency: levels });
+    expect(verdict, `seed ${seed}`).toBe(expected);
+    if (verdict === "holds")
+      expect(assumptions === undefined, `seed ${seed}`).toBe(keepsSessions(calls, guarantee, true));
     counts[expected]++;
   }
   expect(Math.min(counts.holds, counts.violated)).toBeGreaterThan(SEEDS / 50);

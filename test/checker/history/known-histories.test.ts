@@ -2,7 +2,12 @@
 //
 // A step of a transaction is [operation, key, value], where "r" reads and "w" writes.
 import { expect, test } from "vitest";
-import { type Consistency, checkHistory, type HistoryEvent } from "../../../checker/index.ts";
+import {
+  type Consistency,
+  checkHistory,
+  type HistoryEvent,
+  historyText,
+} from "../../../checker/index.ts";
 
 type Steps = readonly (readonly [string, string, unknown])[];
 
@@ -252,6 +257,24 @@ test.each(Object.entries(SESSIONS))(
       [breaks]: "violated",
       [keeps]: "holds",
     });
+  },
+);
+
+test.each(["monotonic-reads", "read-your-writes"] as const)(
+  "%s prints an assumption only if it needs writes to be ordered against their times",
+  (consistency) => {
+    const checkWithOldWrite = ({ end }: { end: number }) =>
+      checkHistory(
+        [
+          { process: "ann", f: "write", value: "old", start: 0, end },
+          { process: "bo", f: "write", value: "new", start: 2, end: 4 },
+          { process: "bo", f: "read", value: "new", start: 5, end: 6 },
+          { process: "bo", f: "read", value: "old", start: 7, end: 8 },
+        ],
+        { consistency },
+      );
+    expect(historyText(checkWithOldWrite({ end: 1 }))).toMatch(/^ {2}assumes .*event 4\.\nholds /);
+    expect(historyText(checkWithOldWrite({ end: 3 }))).toMatch(/^holds /);
   },
 );
 
