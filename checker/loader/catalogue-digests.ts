@@ -13,23 +13,35 @@ type Digests = Record<string, string>;
 const DIGESTS_FILE = "digests.json";
 const RELATIVE_IMPORT = /(?<=\b(?:from|import) ")\.\.?\/[^"]+(?=")/g;
 
-const toKey = (path: string): string => path.replaceAll(sep, "/").replace(/\.[jt]s$/, "");
+export const toKey = (path: string): string => path.replaceAll(sep, "/").replace(/\.[jt]s$/, "");
 
-/** Hashes a module and all that it imports, except for the language, which is part of the checker. */
-const hashModule = (folder: string, entry: string): string => {
-  const hash = createHash("sha256");
+/**
+ * Reads a module and all that it imports, except for the language, which is part of the checker.
+ * Returns their texts by their paths below `folder`.
+ */
+export const readSources = (folder: string, entry: string): Map<string, string> => {
+  const sources = new Map<string, string>();
   const files = new Set([entry.replaceAll(sep, "/")]);
   for (const file of files) {
     // Git may check files out with the line endings of Windows.
     const text = readFileSync(join(folder, file), "utf8").replaceAll("\r\n", "\n");
-    hash.update(text);
+    sources.set(file, text);
     for (const path of text.match(RELATIVE_IMPORT) ?? []) {
       const imported = posix.join(posix.dirname(file), path);
       if (!imported.startsWith("language/")) files.add(imported);
     }
   }
+  return sources;
+};
+
+export const hashTexts = (texts: Iterable<string>): string => {
+  const hash = createHash("sha256");
+  for (const text of texts) hash.update(text);
   return hash.digest("hex").slice(0, 16);
 };
+
+const hashModule = (folder: string, entry: string): string =>
+  hashTexts(readSources(folder, entry).values());
 
 export const readDigests = (folder: string): Digests => {
   const file = join(folder, DIGESTS_FILE);

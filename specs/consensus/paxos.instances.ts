@@ -39,7 +39,7 @@ export const fourBallots = instance(
 export const crashes = instance(
   paxos,
   { acceptors: 3, values: 2, ballots: 2, crashes: true },
-  { expect: { states: 3_921, generated: 22_995 + 3 * 3_921, depth: 17 } },
+  { expect: { states: 3_921, generated: 34_758, depth: 17 } },
 );
 
 /** Checks liveness under fairness. */
@@ -76,7 +76,7 @@ export const oneCrashes = instance(
   {
     name: "3-2-2-one-crashes",
     allow: { onlyFirstCrashes: (_before, _after, { name, args }) => name !== "restart" || args.process === first },
-    expect: { states: 3_921, generated: 22_995 + 3 * 3_921, depth: 17 },
+    expect: { states: 3_921, generated: 34_758, depth: 17 },
   },
 );
 

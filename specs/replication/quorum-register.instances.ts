@@ -1,6 +1,6 @@
 // Instances of the quorum register, and its mutants. They cover every W and R for up to three replicas, majorities of larger
 // clusters, and the options.
-import { crashes as crash, instancesOf, mutant, orderedIds, type Write } from "../language/index.ts";
+import { crashes as crash, type Expectation, instancesOf, mutant, orderedIds, type Write } from "../language/index.ts";
 import { quorumRegister } from "./quorum-register-faults.ts";
 
 export { quorumRegister };
@@ -15,31 +15,29 @@ const OVERLAPPING: readonly (readonly ("write" | "read")[])[] = [
   ["write", "write"],
   ["read", "read"],
 ];
-type Counts = readonly [states: number, generated: number, depth: number];
-const sized = (replicas: number, write: number, read: number, verdict: "verified" | "violated", counts: Counts) => {
-  const [states, generated, depth] = counts;
+const sized = (replicas: number, write: number, read: number, verdict: "verified" | "violated", counts: Expectation<never>) => {
   const violated = verdict === "violated" ? { breaks: "readsSeeAcknowledged" as const } : {};
   return instance(
     quorumRegister,
     { replicas, write, read, late: true, clients: OVERLAPPING },
-    { name: `${replicas}-${write}-${read}`, expect: { verdict, ...violated, states, generated, depth } },
+    { name: `${replicas}-${write}-${read}`, expect: { verdict, ...violated, ...counts } },
   );
 };
 
-export const n1w1r1 = sized(1, 1, 1, "verified", [448, 686, 13]);
-export const n2w1r1 = sized(2, 1, 1, "violated", [189, 405, 7]);
-export const n2w1r2 = sized(2, 1, 2, "verified", [3_658, 11_853, 16]);
-export const n2w2r1 = sized(2, 2, 1, "verified", [1_493, 3_811, 15]);
-export const n2w2r2 = sized(2, 2, 2, "verified", [1_806, 4_713, 17]);
-export const n3w1r1 = sized(3, 1, 1, "violated", [502, 1_345, 7]);
-export const n3w1r2 = sized(3, 1, 2, "violated", [1_051, 3_256, 8]);
-export const n3w1r3 = sized(3, 1, 3, "verified", [28_042, 145_457, 19]);
-export const n3w2r1 = sized(3, 2, 1, "violated", [588, 1_646, 8]);
-export const n3w2r2 = sized(3, 2, 2, "verified", [17_115, 81_972, 18]);
-export const n3w2r3 = sized(3, 2, 3, "verified", [18_874, 90_236, 20]);
-export const n3w3r1 = sized(3, 3, 1, "verified", [5_070, 18_858, 17]);
-export const n3w3r2 = sized(3, 3, 2, "verified", [8_241, 33_681, 19]);
-export const n3w3r3 = sized(3, 3, 3, "verified", [9_112, 37_154, 21]);
+export const n1w1r1 = sized(1, 1, 1, "verified", { states: 448, generated: 686, depth: 13 });
+export const n2w1r1 = sized(2, 1, 1, "violated", { states: 189, generated: 405, depth: 7 });
+export const n2w1r2 = sized(2, 1, 2, "verified", { states: 3_658, generated: 11_853, depth: 16 });
+export const n2w2r1 = sized(2, 2, 1, "verified", { states: 1_493, generated: 3_811, depth: 15 });
+export const n2w2r2 = sized(2, 2, 2, "verified", { states: 1_806, generated: 4_713, depth: 17 });
+export const n3w1r1 = sized(3, 1, 1, "violated", { states: 502, generated: 1_345, depth: 7 });
+export const n3w1r2 = sized(3, 1, 2, "violated", { states: 1_051, generated: 3_256, depth: 8 });
+export const n3w1r3 = sized(3, 1, 3, "verified", { states: 28_042, generated: 145_457, depth: 19 });
+export const n3w2r1 = sized(3, 2, 1, "violated", { states: 588, generated: 1_646, depth: 8 });
+export const n3w2r2 = sized(3, 2, 2, "verified", { states: 17_115, generated: 81_972, depth: 18 });
+export const n3w2r3 = sized(3, 2, 3, "verified", { states: 18_874, generated: 90_236, depth: 20 });
+export const n3w3r1 = sized(3, 3, 1, "verified", { states: 5_070, generated: 18_858, depth: 17 });
+export const n3w3r2 = sized(3, 3, 2, "verified", { states: 8_241, generated: 33_681, depth: 19 });
+export const n3w3r3 = sized(3, 3, 3, "verified", { states: 9_112, generated: 37_154, depth: 21 });
 
 /** Only one write and one read, which keeps the state space small enough for more replicas. */
 export const n5w3r3 = instance(

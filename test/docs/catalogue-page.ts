@@ -29,7 +29,7 @@ const formatKillRate = ({ protocol, instances }: CatalogueEntry): string => {
   if (rate === undefined) return "not measured";
   if (!rate.instances.every((used) => instances.some(({ target }) => target === used)))
     throw new Error(
-      `The kill rate of ${protocol} names an instance that no longer exists. Run: node --import tsx test/docs/update-kill-rates.ts ${protocol}`,
+      `The kill rate of ${protocol} names an instance that no longer exists. Run: npm run record -- ${protocol}`,
     );
   const { mutants, killed, undecided } = rate;
   return `${killed} of ${mutants}${undecided > 0 ? `, ${undecided} undecided` : ""}`;

@@ -1,4 +1,4 @@
-// The stored results of `quorate mutants --auto` on the catalogue. A run takes too long for the tests, so update-kill-rates.ts writes
+// The stored results of `quorate mutants --auto` on the catalogue. A run takes too long for the tests, so `npm run record` writes
 // them and the catalogue page reads them.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,10 @@ import type { AutoMutantSummary } from "../../checker/mutation/results.ts";
 export type KillRate = Omit<
   AutoMutantSummary,
   "schema" | "type" | "spec" | "killedBy" | "simulated"
->;
+> & {
+  /** A hash of the code that was measured, if it is known. */
+  readonly source?: string;
+};
 
 export const KILL_RATES_FILE: string = join(import.meta.dirname, "kill-rates.json");
 

@@ -5,7 +5,7 @@ import { isInstance } from "../support/is-instance.ts";
 export type AnyInstance = Instance<AnySpec>;
 export type AnyMutant = Mutant<AnySpec>;
 
-const isMutant = (value: AnyInstance): value is AnyMutant => "mutant" in value;
+export const isMutant = (value: AnyInstance): value is AnyMutant => "mutant" in value;
 
 export const isSymbolic = ({ options }: AnyInstance): boolean => options.engine === "symbolic";
 

@@ -29,9 +29,9 @@ export const larger = instance(
   { name: "larger", expect: { states: 18_949, generated: 172_447, depth: 10 } },
 );
 
-export const ignores = ignoresStates(grows);
-export const replaces = replacesState(grows);
-export const unfair = needNotArrive(grows);
+export const ignores = ignoresStates(grows, [], { after: 2 });
+export const replaces = replacesState(grows, [], { after: 4 });
+export const unfair = needNotArrive(grows, { after: 1 });
 export const inTurn = updatesInTurn(grows);
 export const lastIsLost = losesLast(grows);
 

@@ -24,9 +24,9 @@ export const larger = instance(
   { name: "larger", expect: { states: 18_949, generated: 172_447, depth: 10 } },
 );
 
-export const ignores = ignoresStates(three);
-export const replaces = replacesState(three);
-export const unfair = needNotArrive(three);
+export const ignores = ignoresStates(three, [], { after: 2 });
+export const replaces = replacesState(three, [], { after: 4 });
+export const unfair = needNotArrive(three, { after: 1 });
 export const inTurn = updatesInTurn(three);
 export const lastIsLost = losesLast(three);
 

@@ -43,9 +43,9 @@ export const larger = instance(
   { name: "larger", default: false, expect: { states: 61_265, generated: 559_954, depth: 10 } },
 );
 
-export const ignores = ignoresStates(three, ["validExecution"]);
-export const replaces = replacesState(three, ["validExecution"]);
-export const unfair = needNotArrive(three);
+export const ignores = ignoresStates(three, ["validExecution"], { after: 2 });
+export const replaces = replacesState(three, ["validExecution"], { after: 4 });
+export const unfair = needNotArrive(three, { after: 1 });
 export const inTurn = updatesInTurn(three);
 export const lastIsLost = losesLast(three);
 
@@ -55,7 +55,7 @@ const { update } = sequenceType({ replicas: 2, updates: 3 });
 const appliesOtherEdit = (
   base: typeof two,
   name: string,
-  after: number,
+  { after }: { after: number },
   wrong: (edit: string) => Parameters<typeof update>[1] | undefined,
 ) =>
   mutant(base, name, {
@@ -77,14 +77,17 @@ const appliesOtherEdit = (
     after,
   });
 
-export const alwaysAppends = appliesOtherEdit(two, "every insertion lands at the end", 2, (edit) =>
+export const alwaysAppends = appliesOtherEdit(two, "every insertion lands at the end", { after: 2 }, (edit) =>
   edit === "delete first" ? edit : "insert last",
 );
-export const neverDeletes = appliesOtherEdit(two, "a deletion deletes nothing", 2, (edit) =>
+export const neverDeletes = appliesOtherEdit(two, "a deletion deletes nothing", { after: 2 }, (edit) =>
   edit === "insert first" || edit === "insert last" ? edit : undefined,
 );
-export const middleIsFirst = appliesOtherEdit(middle, "an insertion in the middle lands at the beginning", 3, (edit) =>
-  edit === "delete first" || edit === "insert last" ? edit : "insert first",
+export const middleIsFirst = appliesOtherEdit(
+  middle,
+  "an insertion in the middle lands at the beginning",
+  { after: 3 },
+  (edit) => (edit === "delete first" || edit === "insert last" ? edit : "insert first"),
 );
 
 export const undeletes = mutant(two, "a merge brings a deleted character back", {

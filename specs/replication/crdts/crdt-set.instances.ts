@@ -43,9 +43,9 @@ export const larger = instance(
   { name: "larger", expect: { states: 17_711, generated: 161_242, depth: 10 } },
 );
 
-export const ignores = ignoresStates(three);
-export const replaces = replacesState(three);
-export const unfair = needNotArrive(three);
+export const ignores = ignoresStates(three, [], { after: 2 });
+export const replaces = replacesState(three, [], { after: 4 });
+export const unfair = needNotArrive(three, { after: 1 });
 export const inTurn = updatesInTurn(three);
 export const lastIsLost = losesLast(three);
 

@@ -5,7 +5,11 @@ import { type Sizes, type StateBased, stateBased } from "./state-based.ts";
 type Base<E, U extends string> = Instance<ReturnType<typeof stateBased<E, U>>>;
 const updatesOf = ({ constants }: { readonly constants: unknown }) => (constants as Sizes).updates;
 
-export const ignoresStates = <E, U extends string>(base: Base<E, U>, also: readonly "validExecution"[] = []) =>
+export const ignoresStates = <E, U extends string>(
+  base: Base<E, U>,
+  also: readonly "validExecution"[] = [],
+  { after = 2 } = {},
+) =>
   mutant(base, "a replica ignores what the others send", {
     actions: {
       replicaMerges: {
@@ -15,11 +19,15 @@ export const ignoresStates = <E, U extends string>(base: Base<E, U>, also: reado
       },
     },
     breaks: "showsWhatItHasSeen",
-    after: 2,
+    after,
     also: ["sameUpdatesSameState", ...also],
   });
 
-export const replacesState = <E, U extends string>(base: Base<E, U>, also: readonly "validExecution"[] = []) =>
+export const replacesState = <E, U extends string>(
+  base: Base<E, U>,
+  also: readonly "validExecution"[] = [],
+  { after = 4 } = {},
+) =>
   mutant(base, "a replica replaces its state by the one that arrives last", {
     actions: {
       replicaMerges: {
@@ -30,12 +38,12 @@ export const replacesState = <E, U extends string>(base: Base<E, U>, also: reado
       },
     },
     breaks: "sameUpdatesSameState",
-    after: 4,
+    after,
     also: ["showsWhatItHasSeen", ...also],
   });
 
-export const needNotArrive = <E, U extends string>(base: Base<E, U>) =>
-  mutant(base, "what is sent need not arrive", { fairness: {}, breaks: "converges", after: 1 });
+export const needNotArrive = <E, U extends string>(base: Base<E, U>, { after = 1 } = {}) =>
+  mutant(base, "what is sent need not arrive", { fairness: {}, breaks: "converges", after });
 
 export const updatesInTurn = <E, U extends string>(base: Base<E, U>) =>
   mutant(base, "a replica updates only when it has seen all", {

@@ -33,7 +33,7 @@ const writeCatalogue = (extension: "ts" | "js") => {
 
 test("specs/digests.json is current", () => {
   const folder = resolve(import.meta.dirname, "../../../specs");
-  expect(readDigests(folder), "a spec has changed; run `npm run digests`").toEqual(
+  expect(readDigests(folder), "a spec has changed; run `npm run record -- SPEC`").toEqual(
     computeDigests(folder),
   );
 });

@@ -1,0 +1,90 @@
+import { expect, test } from "vitest";
+import { readSources } from "../../checker/loader/catalogue-digests.ts";
+import { catalogue } from "../../specs/index.ts";
+import { instance, mutant, range, spec } from "../../specs/language/index.ts";
+import { readKillRates } from "../docs/kill-rates.ts";
+import { isInstance } from "../support/is-instance.ts";
+import { checkRecords, getRecordedNumbers, isTooLarge } from "./check-records.ts";
+import { rewriteNumbers } from "./rewrite-numbers.ts";
+import { findEntry, hashCode, SPECS_FOLDER } from "./spec-sources.ts";
+
+const counter = ({ limit }: { limit: number }) =>
+  spec({
+    name: "counter",
+    state: { n: range(0, 3) },
+    init: { n: 0 },
+    actions: {
+      count: {
+        effect: (s) => {
+          s.n = (s.n + 1) % limit;
+        },
+      },
+    },
+    invariants: { small: (s) => s.n < 3, natural: (s) => s.n >= 0 },
+  });
+
+const three = instance(counter, { limit: 3 }, { expect: { states: 7, depth: 3 } });
+const jumpsTo = (n: number) =>
+  mutant(three, "it jumps", {
+    actions: {
+      count: {
+        effect: (s) => {
+          s.n = n;
+        },
+      },
+    },
+    breaks: "small",
+    after: 5,
+  });
+
+test("checkRecords finds the new counts of an instance and the new trace length of a mutant", async () => {
+  const current = instance(counter, { limit: 2 }, { expect: { states: 2 } });
+  expect(await checkRecords({ current, three, jumps: jumpsTo(3) }, () => {})).toEqual([
+    { name: "three", recorded: { states: 7, depth: 3 }, found: { states: 3, depth: 3 } },
+    { name: "jumps", recorded: { after: 5 }, found: { after: 1 } },
+  ]);
+});
+
+test.each([
+  ["another verdict", instance(counter, { limit: 4 }), "is violated, but should be verified"],
+  [
+    "another broken property",
+    instance(counter, { limit: 4 }, { expect: { verdict: "violated", breaks: "natural" } }),
+    "breaks small, but should break natural",
+  ],
+  ["a mutant that survives", jumpsTo(2), "the property still holds"],
+])("checkRecords rejects %s", async (_, subject, message) => {
+  await expect(checkRecords({ subject }, () => {})).rejects.toThrow(message);
+});
+
+test("rewriteNumbers changes only the numbers of the named export", () => {
+  const declare = (name: string, counts: string) =>
+    `export const ${name} = instance(lock, { depth: 2 }, { expect: { ${counts} } });\n`;
+  const one = declare("one", "states: 9, depth: 2");
+  const sources = new Map([["lock.ts", one + declare("two", "states: 9, depth: 2")]]);
+  const numbers = { recorded: { states: 9, depth: 2 }, found: { states: 12_345, depth: 10 } };
+  expect(rewriteNumbers(sources, [{ name: "two", ...numbers }]).get("lock.ts")).toBe(
+    one + declare("two", "states: 12_345, depth: 10"),
+  );
+  expect(() => rewriteNumbers(sources, [{ name: "three", ...numbers }])).toThrow("found 0");
+});
+
+test.each(catalogue)("every recorded number of $protocol can be rewritten", async ({ load }) => {
+  const exported = await load();
+  const renewals = Object.entries(exported).flatMap(([name, value]) => {
+    const recorded = isInstance(value) && !isTooLarge(value) ? getRecordedNumbers(value) : {};
+    return Object.keys(recorded).length > 0 ? [{ name, recorded, found: recorded }] : [];
+  });
+  const sources = readSources(SPECS_FOLDER, findEntry(exported));
+  expect(rewriteNumbers(sources, renewals).size).toBeGreaterThan(0);
+});
+
+const rates = readKillRates();
+
+test.each(catalogue.filter(({ protocol }) => rates[protocol]?.source))(
+  "the kill rate of $protocol was measured on its present code",
+  async ({ protocol, load }) => {
+    const advice = `run \`npm run record -- ${protocol}\``;
+    expect(rates[protocol].source, advice).toBe(hashCode(findEntry(await load())));
+  },
+);

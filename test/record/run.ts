@@ -1,0 +1,118 @@
+// `npm run record -- SPEC...` renews what the repository records about specs of the catalogue.
+//
+// check-records.ts checks them, rewrite-numbers.ts puts the new counts into their source, and
+// measure-kill-rate.ts tries generated mutants. The digest comes last, because it tells `quorate
+// check` that a spec needs no audits.
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  computeDigests,
+  readDigests,
+  readSources,
+  toKey,
+  writeDigests,
+} from "../../checker/loader/catalogue-digests.ts";
+import { catalogue } from "../../specs/index.ts";
+import { KILL_RATES_FILE, readKillRates } from "../docs/kill-rates.ts";
+import { TOP } from "../docs/pages.ts";
+import { INSTANCES } from "../specs/guard-mutants/instances.ts";
+import { checkRecords } from "./check-records.ts";
+import { measureKillRate } from "./measure-kill-rate.ts";
+import { formatNumbers, type Renewal, rewriteNumbers } from "./rewrite-numbers.ts";
+import { findEntry, hashCode, SPECS_FOLDER } from "./spec-sources.ts";
+
+interface CheckedSpec {
+  readonly protocol: string;
+  readonly entry: string;
+  readonly renewals: readonly Renewal[];
+}
+
+const runNode = (args: readonly string[], env: NodeJS.ProcessEnv = {}): void => {
+  execFileSync(process.execPath, args, {
+    cwd: TOP,
+    stdio: "inherit",
+    env: { ...process.env, ...env },
+  });
+};
+
+const build = (): void => runNode([".build/build.js", "--noCheck"]);
+
+const writeFormatted = (file: string, text: string): void => {
+  writeFileSync(file, text);
+  runNode(["node_modules/@biomejs/biome/bin/biome", "format", "--write", file]);
+};
+
+const updateGoldenFiles = (...filters: string[]): void =>
+  runNode(
+    ["node_modules/vitest/vitest.mjs", "run", "--config", "test/vitest.config.ts", ...filters],
+    {
+      UPDATE_GOLDEN: "1",
+      CONFORMANCE: "large",
+    },
+  );
+
+const sortByKey = <T>(record: Record<string, T>): Record<string, T> =>
+  Object.fromEntries(Object.entries(record).sort(([one], [other]) => (one < other ? -1 : 1)));
+
+const renewNumbers = ({ entry, renewals }: CheckedSpec): void => {
+  if (renewals.length === 0) return;
+  for (const [file, text] of rewriteNumbers(readSources(SPECS_FOLDER, entry), renewals))
+    writeFormatted(join(SPECS_FOLDER, file), text);
+  for (const { name, recorded, found } of renewals)
+    console.log(`${name}\n  was  ${formatNumbers(recorded)}\n  now  ${formatNumbers(found)}`);
+  if (renewals.some(({ recorded, found }) => recorded.states !== found.states))
+    console.log("A released instance must keep its reachable states, unless you correct a result.");
+};
+
+const renewKillRate = async ({ protocol, entry }: CheckedSpec): Promise<void> => {
+  const rates = readKillRates();
+  const source = hashCode(entry);
+  if (rates[protocol]?.source === source) return;
+  rates[protocol] = { ...(await measureKillRate(protocol)), source };
+  writeFormatted(KILL_RATES_FILE, JSON.stringify(sortByKey(rates), null, 2));
+};
+
+const renewDigests = (specs: readonly CheckedSpec[]): void => {
+  const current = computeDigests(SPECS_FOLDER);
+  const digests = readDigests(SPECS_FOLDER);
+  for (const { entry } of specs) digests[toKey(entry)] = current[toKey(entry)];
+  for (const key of Object.keys(digests)) if (!(key in current)) delete digests[key];
+  writeDigests(SPECS_FOLDER, sortByKey(digests));
+  for (const key of Object.keys(current))
+    if (digests[key] !== current[key])
+      console.log(`specs/${key}.ts or a file that it imports has changed too. Record it next.`);
+};
+
+const record = async (names: readonly string[]): Promise<void> => {
+  if (names.length === 0) throw new Error("Name a spec, as in: npm run record -- two-phase-commit");
+  const protocols = names.map((name) => {
+    const found = catalogue.find(({ protocol }) => protocol === name);
+    if (!found)
+      throw new Error(`specs/index.ts has no spec "${name}". \`npx quorate list\` names them.`);
+    return found;
+  });
+  build();
+  const specs: CheckedSpec[] = [];
+  for (const { protocol, load } of protocols) {
+    const exported = await load();
+    const renewals = await checkRecords(exported, console.log);
+    specs.push({ protocol, entry: findEntry(exported), renewals });
+  }
+  for (const spec of specs) renewNumbers(spec);
+  // The recorded counts decide which instances are small enough for generated mutants.
+  if (specs.some(({ renewals }) => renewals.length > 0)) build();
+  for (const spec of specs) await renewKillRate(spec);
+  const followed = names.filter((name) => name in INSTANCES);
+  if (followed.length > 0)
+    updateGoldenFiles("guard-mutants", "-t", `of (${followed.join("|")}) is`);
+  updateGoldenFiles("test/docs/catalogue.test.ts");
+  renewDigests(specs);
+};
+
+try {
+  await record(process.argv.slice(2));
+} catch (error) {
+  console.error(`${(error as Error).message}\nNo digest was written.`);
+  process.exitCode = 1;
+}

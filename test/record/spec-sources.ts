@@ -1,0 +1,20 @@
+// Finds the source files of a spec of the catalogue.
+import { relative, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { transformSync } from "esbuild";
+import { classifyExports } from "../../checker/cli/targets/module-exports.ts";
+import { hashTexts, readSources } from "../../checker/loader/catalogue-digests.ts";
+
+export const SPECS_FOLDER: string = resolve(import.meta.dirname, "../../specs");
+
+/** Returns the path below `specs/` of the `.instances.ts` file that has these exports. */
+export const findEntry = (exported: Record<string, unknown>): string =>
+  relative(SPECS_FOLDER, fileURLToPath(classifyExports(exported).module!));
+
+/** Hashes a spec without its comments, types and layout, which cannot change its kill rate. */
+export const hashCode = (entry: string): string =>
+  hashTexts(
+    [...readSources(SPECS_FOLDER, entry).values()].map(
+      (text) => transformSync(text, { loader: "ts", minifyWhitespace: true }).code,
+    ),
+  );
