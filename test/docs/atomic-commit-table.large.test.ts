@@ -78,7 +78,13 @@ A transaction has done its work at N sites, which must now all commit or all abo
 The costs are counted in traces without failures, for one, two and three participants. All such traces cost the same. The messages include the requests, the votes, the decisions, their acknowledgements, and any rounds in between. A forced write is a record that must be on disk before a message is sent.
 
 ${markdownTable(["", "messages", "forced writes"], costs)}
-F is the number of acceptor crashes that Paxos Commit tolerates. With F = 0 it has the same cost as two-phase commit. It differs only in that the acceptor still records a vote that arrives after the decision: \`paxos-commit/2-1-2\` refines two-phase commit with that one change.
+The counts assume these departures from the rules on the protocols' pages:
+
+- **Two-phase commit** does not force the start record of [rule 1](../../protocols/two-phase-commit.md#the-rules). With it, there are 2N + 2 forced writes.
+- **Three-phase commit** has a coordinator besides the N participants, which does not write its own vote, and decisions are acknowledged. [Its rules](../../protocols/three-phase-commit.md#the-rules) take 5N messages and 3N + 3 forced writes.
+- **Paxos Commit** has its leader on an acceptor. Each acceptor waits for all N votes, and then forces one record and sends one message. Decisions are acknowledged. [Its rules](../../protocols/paxos-commit.md#the-rules) take 4N messages and 3N forced writes for F = 0, and 8N and 5N for F = 1.
+
+F is the number of acceptor crashes that Paxos Commit tolerates. With F = 0 and these optimizations, it has the same cost as two-phase commit. It differs only in that the acceptor still records a vote that arrives after the decision: \`paxos-commit/2-1-2\` refines two-phase commit with that one change.
 
 ## Fault tolerance
 

@@ -12,6 +12,10 @@ export const MB: number = 1_000 * KB;
 
 /** A row stands for a thousand, of 100 bytes each, with ids of 8 bytes. The filter has 16 bits for each customer, of which each sets 11. */
 export const sizes: Sizes = { customer: 100 * KB, id: 8 * KB, order: 100 * KB, filter: 400 * KB };
+
+/** The expected share of other customers that pass the filter, over all choices of hash functions. */
+export const FALSE_POSITIVE_RATE: number = (1 - Math.exp(-11 / 16)) ** 11;
+
 const bits = upTo(4_000).map((customer) =>
   upTo(11).map((bit) => hashOf(`${customer}/${bit}`) % (200 * 16)),
 );
@@ -25,5 +29,6 @@ export const query: Query = {
   customerOf: (order) => (order % 20 === 0 ? (order / 20) % 200 : 200 + (order % 3_800)),
   selects: () => true,
   bits: (customer) => bits[customer],
-  site: (customer) => customer % 2,
+  // This splits both tables evenly. `customer % 2` would not, because odd ids have more orders.
+  site: (customer) => (customer + Math.floor(customer / 20)) % 2,
 };

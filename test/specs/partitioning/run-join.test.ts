@@ -63,7 +63,7 @@ describe("joining 20 MB of local customers with 5,000 MB of remote orders", () =
     ["semi-join", 1.6, 250],
     ["bloom", 0.4, 256.5],
     ["broadcast", 20, 270],
-    ["hash-partitioned", 2_385, 135],
+    ["hash-partitioned", 2_510, 135],
   ] as const)("%s: %d MB are exchanged, and %d MB returned", (name, exchanged, returned) => {
     const run = runJoin(name, query, sites, CUSTOMERS_SITE, sizes);
 
