@@ -103,8 +103,9 @@ const splitMapCall = (node: Node): Node[] | undefined => {
   return callback && callback.type !== "SpreadElement" ? [node.callee.object, callback] : undefined;
 };
 
+/** Each conjunct runs in a copy of its own, which would miss the write in `(n = f()) > 0 && n < 3`. */
 const listConjuncts = (node: Node): Node[] =>
-  node.type === "LogicalExpression" && node.operator === "&&"
+  node.type === "LogicalExpression" && node.operator === "&&" && !hasWrite(node.left)
     ? [...listConjuncts(node.left), ...listConjuncts(node.right)]
     : [node];
 
