@@ -60,3 +60,20 @@ export const deletesFirst = mutant(fixed, "the writer deletes the entry before i
   breaks: "noStaleCache",
   after: 5,
 });
+/** The reader's first two steps swap their effects, as if it read in a transaction that began before the miss. */
+export const readsOldSnapshot = mutant(fixed, "a reader uses a snapshot from before its lease", {
+  actions: {
+    miss: {
+      effect: (s, me) => {
+        me.value = s.db;
+      },
+    },
+    readDb: {
+      effect: (_, me) => {
+        if (me.lease.isFree()) me.lease.acquire();
+      },
+    },
+  },
+  breaks: "noStaleCache",
+  after: 5,
+});

@@ -6,7 +6,7 @@
  *
  * Source:     Nishtala et al., "Scaling Memcache at Facebook", NSDI 2013, for leases against stale sets.
  * Simplified: There is one key and one writer, and values are version numbers. The cache keeps the lease, so it checks the
- *             lease and stores the value in one step.
+ *             lease and stores the value in one step. A write and its commit are one step.
  */
 import { ids, lease, optional, program, range } from "../language/index.ts";
 

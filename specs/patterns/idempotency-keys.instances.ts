@@ -36,6 +36,11 @@ export const larger = instance(
   { events: 3, handlers: 3, insertsFirst: true, atomicIncrement: true },
   { name: "fixed-larger", expect: { states: 10_914, generated: 76_132, depth: 21 } },
 );
+export const lateAccount = instance(
+  idempotencyKeys,
+  { events: 2, handlers: 2, insertsFirst: true, atomicIncrement: true, lateAccount: true },
+  { name: "late-account", expect: { states: 289, generated: 1_291, depth: 16 } },
+);
 
 export const commitsKeyAlone = mutant(fixed, "the key is committed before the payment", {
   actions: {
@@ -66,4 +71,15 @@ export const answersInProgress = mutant(fixed, "a retry is answered while the fi
 export const neverAnswers = mutant(fixed, "no answer arrives", {
   actions: { respond: { guard: (_, me) => !me.arrives } },
   breaks: "allAnswered",
+});
+export const ignoresMissingAccount = mutant(lateAccount, "the key is committed although no account was credited", {
+  actions: {
+    findAccount: {
+      effect: (_, me) => {
+        if (!me.exists) me.goto("commit");
+      },
+    },
+  },
+  breaks: "creditedOnce",
+  after: 4,
 });

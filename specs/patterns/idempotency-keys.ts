@@ -22,9 +22,18 @@ export interface IdempotencyKeys {
   readonly uniqueIndex?: boolean;
   /** Whether the balance is raised by `SET balance = balance + 1`. Otherwise it is read and then written. */
   readonly atomicIncrement: boolean;
+  /** Whether a payment can arrive before its account has been created. */
+  readonly lateAccount?: boolean;
 }
 
-export const idempotencyKeys = ({ events, handlers, insertsFirst, uniqueIndex = false, atomicIncrement }: IdempotencyKeys) => {
+export const idempotencyKeys = ({
+  events,
+  handlers,
+  insertsFirst,
+  uniqueIndex = false,
+  atomicIncrement,
+  lateAccount = false,
+}: IdempotencyKeys) => {
   const Event = ids("event", events);
   const Handler = ids("handler", handlers);
   const Money = range(0, events + 1);
@@ -54,6 +63,17 @@ export const idempotencyKeys = ({ events, handlers, insertsFirst, uniqueIndex = 
             effect: (_, me) => {
               if (me.db.select("keys", me.event)) return me.goto("respond");
               if (insertsFirst) me.db.update("keys", me.event, true);
+            },
+          },
+          /** Until its first credit, the account may not exist. The handler then fails, so that the provider retries. */
+          findAccount: {
+            when: lateAccount,
+            choose: { exists: boolean },
+            guard: (_, me) => me.exists || me.db.peek("balance", "shop") === 0,
+            effect: (_, me) => {
+              if (me.exists) return;
+              me.db.rollback();
+              me.goto("deliver");
             },
           },
           readBalance: {

@@ -1,4 +1,4 @@
-// Instances with and without the ownership check, and with workers that pause or are on time.
+// Instances whose commit checks nothing, the owner, or that the job is not done, with workers that pause or are on time.
 import { instancesOf, mutant } from "../language/index.ts";
 import { jobQueue } from "./job-queue.ts";
 
@@ -53,6 +53,18 @@ export const shortTimeout = instance(
   { name: "short-timeout", expect: { verdict: "violated", breaks: "finishes", states: 81, generated: 343, depth: 10 } },
 );
 
+/** The first worker to finish commits, whoever owns the job. So jobs finish although workers pause. */
+export const firstWins = instance(
+  jobQueue,
+  { jobs: 1, workers: 2, timeout: 2, checksDone: true, fencing: false, pauses: true, live: true },
+  { name: "first-wins", expect: { states: 133, generated: 605, depth: 11 } },
+);
+export const firstWinsBacklog = instance(
+  jobQueue,
+  { jobs: 2, workers: 2, timeout: 1, checksDone: true, fencing: false, pauses: true, live: true },
+  { name: "first-wins-backlog", expect: { states: 1_457, generated: 7_135, depth: 12 } },
+);
+
 export const anyOwner = mutant(fixed, "a commit checks only that the job has an owner", {
   actions: {
     commit: {
@@ -101,4 +113,9 @@ export const claimsDoneJob = mutant(fixed, "a job that is done can be claimed ag
   actions: { claim: { guard: (s, me) => s.commits[me.job] < 2 && !me.clock.isRunning("hidden", me.job) } },
   breaks: "committedOnce",
   after: 8,
+});
+export const repeatsDoneJob = mutant(firstWinsBacklog, "workers keep claiming a job that is done", {
+  actions: { claim: { guard: (_, me) => !me.clock.isRunning("hidden", me.job) } },
+  breaks: "finishes",
+  after: 22,
 });

@@ -2,10 +2,11 @@
  * A job queue with heartbeats: a claim hides a job for a while, and the worker's heartbeats keep it hidden.
  *
  * It is tempting to trust the heartbeats. But a worker that pauses misses them, another worker claims the job, and both commit
- * their results. So the commit must check, in the same transaction and under a lock, that the worker still owns the job.
+ * their results. So the commit must check, in the same transaction and under a lock, that the job is not done yet. The first
+ * worker to finish then wins, however long workers pause.
  *
- * That makes the queue safe however long workers pause. For jobs to finish, heartbeats must also be on time: two slow workers can
- * take a job from each other forever.
+ * Checking that the worker still owns the job is safe too. But then jobs finish only if heartbeats are on time: two slow workers
+ * can take a job from each other forever.
  *
  * Source:     Written for this catalogue. The ownership check is the fencing of lock-service.
  * Simplified: A worker has one job at a time, so its id is enough to identify its claim. A heartbeat is due at every tick of
@@ -18,6 +19,8 @@ export interface JobQueue {
   readonly workers: number;
   /** The number of ticks for which a claim or a heartbeat hides a job. */
   readonly timeout: number;
+  /** Whether a commit checks that the job is not done yet. */
+  readonly checksDone?: boolean;
   /** Whether a commit checks that the worker still owns the job. */
   readonly fencing: boolean;
   /** Whether a worker can miss its heartbeats. */
@@ -26,7 +29,7 @@ export interface JobQueue {
   readonly live: boolean;
 }
 
-export const jobQueue = ({ jobs, workers, timeout, fencing, pauses, live }: JobQueue) => {
+export const jobQueue = ({ jobs, workers, timeout, checksDone = false, fencing, pauses, live }: JobQueue) => {
   const Job = ids("job", jobs);
   const Worker = ids("worker", workers);
 
@@ -70,7 +73,9 @@ export const jobQueue = ({ jobs, workers, timeout, fencing, pauses, live }: JobQ
             },
           },
           commit: (s, me) => {
-            if (!fencing || s.owner[me.job] === me.id) s.commits[me.job]++;
+            const isDuplicate = checksDone && s.commits[me.job] > 0;
+            const isFenced = fencing && s.owner[me.job] !== me.id;
+            if (!isDuplicate && !isFenced) s.commits[me.job]++;
             me.clock.cancel("heartbeat", me.id);
           },
         },

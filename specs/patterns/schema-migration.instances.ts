@@ -26,6 +26,11 @@ export const larger = instance(
   { servers: 6, values: 4, awaitsRollout: true, atomicCopy: true },
   { name: "fixed-larger", expect: { states: 2564, generated: 69_117, depth: 26 } },
 );
+export const notNull = instance(
+  schemaMigration,
+  { servers: 2, values: 2, awaitsRollout: true, atomicCopy: true, notNull: true },
+  { name: "not-null", expect: { states: 62, generated: 323, depth: 15 } },
+);
 
 export const stopsWritingEarly = mutant(fixed, "writes to the old column stop while it is still read", {
   actions: { deployNewOnly: { guard: () => true } },
@@ -45,4 +50,9 @@ export const skipsCopy = mutant(fixed, "the new column is read before the old on
   actions: { copy: { effect: () => {} } },
   breaks: "readsLastWrite",
   after: 7,
+});
+export const keepsNotNull = mutant(notNull, "the old column stays NOT NULL", {
+  actions: { dropNotNull: { effect: () => {} } },
+  breaks: "insertsSucceed",
+  after: 11,
 });

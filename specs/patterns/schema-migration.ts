@@ -12,7 +12,7 @@
  * Simplified: The table has one row, and the new column exists from the start. A request is one step, so none is still running
  *             when its server is upgraded. No release is rolled back.
  */
-import { ghost, ids, mapOf, oneOf, optional, program, type Read, range } from "../language/index.ts";
+import { boolean, ghost, ids, mapOf, oneOf, optional, program, type Read, range, when } from "../language/index.ts";
 
 export interface SchemaMigration {
   readonly servers: number;
@@ -21,11 +21,13 @@ export interface SchemaMigration {
   readonly awaitsRollout: boolean;
   /** Whether the copy is `SET new = old`. Otherwise a script reads the row and then writes it. */
   readonly atomicCopy: boolean;
+  /** Whether the old column is `NOT NULL` at first. */
+  readonly notNull?: boolean;
 }
 
 const Release = oneOf("oldOnly", "writesBoth", "readsNew", "newOnly");
 
-export const schemaMigration = ({ servers, values, awaitsRollout, atomicCopy }: SchemaMigration) => {
+export const schemaMigration = ({ servers, values, awaitsRollout, atomicCopy, notNull = false }: SchemaMigration) => {
   const Server = ids("server", servers);
   const Value = range(1, values);
 
@@ -42,8 +44,16 @@ export const schemaMigration = ({ servers, values, awaitsRollout, atomicCopy }: 
       /** Null until it is first written. */
       newColumn: optional(Value),
       history: ghost({ lastWritten: Value }),
+      ...((notNull ? { oldIsRequired: boolean } : {}) as { oldIsRequired: typeof boolean }),
     },
-    init: { deployed: "oldOnly", running: "oldOnly", oldColumn: 1, newColumn: null, history: { lastWritten: 1 } },
+    init: {
+      deployed: "oldOnly",
+      running: "oldOnly",
+      oldColumn: 1,
+      newColumn: null,
+      history: { lastWritten: 1 },
+      ...((notNull ? { oldIsRequired: true } : {}) as { oldIsRequired: boolean }),
+    },
 
     processes: (process) => ({
       migration: process({
@@ -66,6 +76,12 @@ export const schemaMigration = ({ servers, values, awaitsRollout, atomicCopy }: 
             guard: isRolledOut,
             effect: (s) => {
               s.deployed = "readsNew";
+            },
+          },
+          dropNotNull: {
+            when: notNull,
+            effect: (s) => {
+              s.oldIsRequired = false;
             },
           },
           deployNewOnly: {
@@ -121,6 +137,9 @@ export const schemaMigration = ({ servers, values, awaitsRollout, atomicCopy }: 
 
       /** No server writes the old column after it was dropped. */
       noMissingColumn: (s) => s.oldColumn !== null || Server.every((n) => s.running[n] === "newOnly"),
+
+      /** While the old column is `NOT NULL`, no server would leave it out of a new row. */
+      insertsSucceed: when(notNull, (s) => !s.oldIsRequired || Server.every((n) => s.running[n] !== "newOnly")),
     },
 
     witnesses: {
