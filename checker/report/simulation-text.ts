@@ -93,6 +93,7 @@ const buildCoverageRows = ({
   witnesses,
   actions,
   offeredOnly,
+  alwaysCut = [],
   ended,
   cut,
   runs,
@@ -119,7 +120,8 @@ const buildCoverageRows = ({
         40,
       ),
     ],
-    ["without effect", formatList(offeredOnly)],
+    ["without effect", formatList(offeredOnly.filter((name) => !alwaysCut.includes(name)))],
+    ["always cut off", formatList(alwaysCut)],
     [
       "never taken",
       formatList(

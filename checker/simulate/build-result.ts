@@ -13,7 +13,7 @@ import { buildTrace, type TraceClaim } from "../trace/build-trace.ts";
 import type { ShrunkRun } from "./shrink.ts";
 import type { SimulateResult, SimulationStop } from "./simulate-result.ts";
 import type { FailingRun, Simulator } from "./simulator.ts";
-import { ENABLED_ONLY, type RunFailure } from "./state-space.ts";
+import { type RunFailure, STEP_OUTCOME } from "./state-space.ts";
 
 interface SimulationEnd {
   readonly ending: SimulationStop;
@@ -44,7 +44,13 @@ const summarizeRuns = (
   const { statistics, space } = simulator;
   const { actionCounts, witnessCounts, runs, steps, longest } = statistics;
   const { depth, nothing, bounds } = statistics.ends;
-  const { within, allow } = space.cut;
+  const cutBy = [...model.within, ...model.allow, ...listLossyNetworks(model.variables)];
+  const listUntaken = (outcomes: number) =>
+    model.actions
+      .filter((_, i) => actionCounts[i] === 0 && !(space.actionStatus[i] & STEP_OUTCOME.changed))
+      .filter(({ index }) => space.actionStatus[index] & outcomes)
+      .map(({ name }) => name);
+  const alwaysCut = listUntaken(STEP_OUTCOME.cut);
   return {
     runs,
     steps,
@@ -53,18 +59,10 @@ const summarizeRuns = (
     seconds,
     stepsPerSecond: seconds > 0 ? Math.round(steps / seconds) : 0,
     ended: { depth, nothing, bounds },
-    cut: Object.fromEntries([
-      ...model.within.map(({ name }, i) => [name, within[i]]),
-      ...model.allow.map(({ name }, i) => [name, allow[i]]),
-      ...listLossyNetworks(model.variables).map(({ name }, i) => [
-        name,
-        simulator.successors.losses[i],
-      ]),
-    ]),
+    cut: Object.fromEntries(cutBy.map(({ name }, i) => [name, space.cut[i]])),
     actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, actionCounts[i]])),
-    offeredOnly: model.actions
-      .filter((_, i) => space.actionStatus[i] === ENABLED_ONLY && actionCounts[i] === 0)
-      .map(({ name }) => name),
+    offeredOnly: listUntaken(STEP_OUTCOME.cut | STEP_OUTCOME.unchanged),
+    ...(alwaysCut.length > 0 && { alwaysCut }),
     witnesses: Object.fromEntries(model.witnesses.map(({ name }, i) => [name, witnessCounts[i]])),
     properties: listPropertyResults(model, simulator),
   };

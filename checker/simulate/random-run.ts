@@ -70,8 +70,10 @@ export class RandomRun {
     if (this.length >= this.#settings.depth) return "depth";
     const { cache } = this.#space;
     if (!cache.isExpanded(this.#state)) this.#state = this.#space.expand(this.#state);
+    this.#space.countCuts(this.#state);
     if (this.#space.failure !== undefined) return this.#recordFailure(this.#space.failure);
-    if (cache.stepCount(this.#state) === 0) return cache.isCut(this.#state) ? "bounds" : "nothing";
+    if (cache.stepCount(this.#state) === 0)
+      return this.#space.hasForbiddenStep(this.#state) ? "bounds" : "nothing";
     const step = this.#pick(this.#state, this.#random);
     onStep?.(step);
     this.actionCounts[cache.action(step)]++;

@@ -80,12 +80,14 @@ export interface SimulateResult {
    * all remaining steps cut off by `bounds`.
    */
   readonly ended: { readonly depth: number; readonly nothing: number; readonly bounds: number };
-  /** For each bound, the number of enabled steps that it cut off. */
+  /** For each bound, the number of enabled steps that it cut off, on every visit of a state. */
   readonly cut: { readonly [bound: string]: number };
   /** How often each action was taken. */
   readonly actions: { readonly [name: string]: number };
   /** Actions that were enabled, but were always cut off by a bound or changed nothing. */
   readonly offeredOnly: readonly string[];
+  /** Those of `offeredOnly` that a bound cut off, if there are any. */
+  readonly alwaysCut?: readonly string[];
   /** The number of runs that reached each witness. */
   readonly witnesses: { readonly [name: string]: number };
   /** A property that no run violated is `incomplete`. A witness that was reached is `verified`. */

@@ -5,6 +5,7 @@ import type { EnabledStep } from "./successors.ts";
 
 /** A step starts with its target state (-1 until it is first taken) and its action. */
 const STEP_HEADER_INTS = 2;
+const ARRAY_HEADER_INTS = 12;
 const INITIAL_SLOTS = 1 << 12;
 
 export class StateCache {
@@ -25,8 +26,10 @@ export class StateCache {
   #first: number[] = [];
   /** For each state: its number of steps. */
   #count: number[] = [];
-  /** For each state: whether a bound cut off any of its steps. */
-  #isCut: boolean[] = [];
+  /** For each state: how many of its steps each bound cut off, if any did. */
+  #cuts: (readonly number[] | undefined)[] = [];
+  /** The estimated size of those arrays. */
+  #cutInts = 0;
   /** A hash table with linear probing. A slot holds a state's number plus one, or 0 if empty. */
   #slots = new Int32Array(INITIAL_SLOTS);
   size = 0;
@@ -44,7 +47,8 @@ export class StateCache {
   get isFull(): boolean {
     // The constants estimate the entries in the plain arrays and the hash table.
     return (
-      this.#stepCount * (this.#stepInts + 2) + this.size * (this.#stateInts + 9) > this.#maxInts
+      this.#stepCount * (this.#stepInts + 2) + this.size * (this.#stateInts + 9) + this.#cutInts >
+      this.#maxInts
     );
   }
 
@@ -53,7 +57,8 @@ export class StateCache {
     this.#stepObjects = [];
     this.#first.length = 0;
     this.#count.length = 0;
-    this.#isCut.length = 0;
+    this.#cuts.length = 0;
+    this.#cutInts = 0;
     this.#stepCount = 0;
     this.size = 0;
   }
@@ -128,10 +133,11 @@ export class StateCache {
     this.#stepObjects[this.#stepCount++] = step;
   }
 
-  /** `isCut` says whether a bound cut off any further steps. */
-  endExpansion(state: number, isCut: boolean): void {
+  /** `cuts` has the number of steps that each bound cut off. */
+  endExpansion(state: number, cuts: readonly number[] | undefined): void {
     this.#count[state] = this.#stepCount - this.#first[state];
-    this.#isCut[state] = isCut;
+    this.#cuts[state] = cuts;
+    if (cuts !== undefined) this.#cutInts += ARRAY_HEADER_INTS + 2 * cuts.length;
   }
 
   /** Discards the steps of a state, so that it will be expanded again. */
@@ -139,8 +145,8 @@ export class StateCache {
     this.#first[state] = -1;
   }
 
-  isCut(state: number): boolean {
-    return this.#isCut[state];
+  cutsOf(state: number): readonly number[] | undefined {
+    return this.#cuts[state];
   }
 
   mark(state: number, mark: number): void {
@@ -185,7 +191,7 @@ export class StateCache {
     for (let i = words; i < this.#stateInts; i++) this.#states[offset + i] = 0;
     this.#first[state] = -1;
     this.#count[state] = 0;
-    this.#isCut[state] = false;
+    this.#cuts[state] = undefined;
   }
 
   #equalsCurrent(state: number): boolean {

@@ -40,9 +40,8 @@ export interface StateSpaceOptions {
   readonly maxBytes: number;
 }
 
-/** The action was enabled, but its steps were always cut off or changed nothing. */
-export const ENABLED_ONLY = 1;
-const LED_TO_SUCCESSOR = 2;
+/** The outcomes that the steps of an action can have, as bits. */
+export const STEP_OUTCOME = { unchanged: 1, cut: 2, changed: 4 } as const;
 
 export class StateSpace {
   readonly cache: StateCache;
@@ -55,16 +54,22 @@ export class StateSpace {
   /** The indices of the witnesses that the instance lists in `outOfReach`. */
   readonly #outOfReach: readonly number[];
   readonly #isEnvironment: readonly boolean[];
-  readonly #withinCut: Float64Array;
-  readonly #allowCut: Float64Array;
+  /**
+   * The steps that each bound cut off, on every visit of a state. The bounds of `within` come first,
+   * then those of `allow`, and then the networks that lose a message when they are full.
+   */
+  readonly cut: Float64Array;
+  readonly #firstAllow: number;
+  readonly #firstNetwork: number;
   /** States for which a witness threw. They are evaluated again on every visit. */
   readonly #unmarked = new Set<number>();
-  /** For each action: 0 if it was never enabled, else `ENABLED_ONLY` or `LED_TO_SUCCESSOR`. */
+  /** For each action: the `STEP_OUTCOME`s that its steps have had. */
   readonly actionStatus: Uint8Array;
   #expanded = 0;
   #nextCompileAt = DEFAULT_TUNING.compileFrom;
   #hasProtocolStep = false;
-  #isCut = false;
+  /** Like `cut`, for the state that is being expanded. */
+  #cutHere: number[] | undefined;
   failure: RunFailure | undefined;
 
   constructor(model: Model, { layout, successors, sampler, maxBytes }: StateSpaceOptions) {
@@ -78,8 +83,9 @@ export class StateSpace {
     this.#witnesses = model.witnesses.map(({ name }) => name);
     this.#outOfReach = this.#witnesses.flatMap((name, i) => (outOfReach.includes(name) ? [i] : []));
     this.#isEnvironment = model.actions.map(({ environment }) => environment);
-    this.#withinCut = new Float64Array(model.within.length);
-    this.#allowCut = new Float64Array(model.allow.length);
+    this.#firstAllow = model.within.length;
+    this.#firstNetwork = this.#firstAllow + model.allow.length;
+    this.cut = new Float64Array(this.#firstNetwork + successors.losses.length);
     this.actionStatus = new Uint8Array(model.actions.length);
   }
 
@@ -88,9 +94,17 @@ export class StateSpace {
     return this.#distinct.estimate;
   }
 
-  /** The number of steps that each bound cut off. */
-  get cut(): { readonly within: Float64Array; readonly allow: Float64Array } {
-    return { within: this.#withinCut, allow: this.#allowCut };
+  /** Adds the cut steps of an expanded state to the totals, whether or not it was in the cache. */
+  countCuts(state: number): void {
+    const cuts = this.cache.cutsOf(state);
+    if (cuts !== undefined) for (let i = 0; i < cuts.length; i++) this.cut[i] += cuts[i];
+  }
+
+  /** Whether a bound forbids a step from an expanded state. A step that loses a message is taken. */
+  hasForbiddenStep(state: number): boolean {
+    return (
+      this.cache.cutsOf(state)?.some((count, i) => count > 0 && i < this.#firstNetwork) ?? false
+    );
   }
 
   /** Enters an initial state and returns its number: -1 on a failure, -2 if beyond a bound. */
@@ -104,7 +118,7 @@ export class StateSpace {
         this.failure = { ...violation, words, reached: this.#listWitnesses() };
       const stateBound = this.failure === undefined ? this.#properties.findStateBound() : -1;
       if (stateBound < 0) return this.#enter(this.cache.size, this.cache.internCurrent());
-      this.#withinCut[stateBound]++;
+      this.cut[stateBound]++;
       return -2;
     });
   }
@@ -179,17 +193,20 @@ export class StateSpace {
     }
     cache.beginExpansion(state);
     this.#catchErrors(-1, undefined, () => this.#expand());
-    cache.endExpansion(state, this.#isCut);
+    cache.endExpansion(state, this.#cutHere);
     if (this.failure !== undefined) cache.abandonExpansion(state);
     return state;
   }
 
   #expand(): number {
     this.#hasProtocolStep = false;
-    this.#isCut = false;
+    this.#cutHere = undefined;
+    const losses = this.#successors.losses.fill(0);
     this.#sampler.begin(this.#successors.areAllTraced);
     this.#successors.expand(this.#visit, this.#visitCut);
     this.#sampler.end();
+    for (let i = 0; i < losses.length; i++)
+      if (losses[i] > 0) this.#noteCut(this.#firstNetwork + i, losses[i]);
     if (this.#hasProtocolStep) return 0;
     this.#successors.restoreState();
     const violation = this.#properties.checkDeadlock();
@@ -224,29 +241,29 @@ export class StateSpace {
     this.#sampler.step(action, step);
     if (!this.#isEnvironment[action]) this.#hasProtocolStep = true;
     if (this.failure !== undefined) return;
-    if (this.#checkStep(action, step)) {
-      this.actionStatus[action] = LED_TO_SUCCESSOR;
-      this.cache.addStep(action, step);
-    } else {
-      this.actionStatus[action] ||= ENABLED_ONLY;
-    }
+    const outcome = this.#checkStep(action, step);
+    this.actionStatus[action] |= outcome;
+    if (outcome === STEP_OUTCOME.changed) this.cache.addStep(action, step);
   };
 
   readonly #visitCut: CutVisitor = (action, { kind, index }) => {
     if (!this.#isEnvironment[action]) this.#hasProtocolStep = true;
     if (this.failure !== undefined) return;
-    (kind === "allow" ? this.#allowCut : this.#withinCut)[index]++;
-    this.#isCut = true;
-    this.actionStatus[action] ||= ENABLED_ONLY;
+    this.#noteCut(kind === "allow" ? this.#firstAllow + index : index);
+    this.actionStatus[action] |= STEP_OUTCOME.cut;
   };
 
-  /** Checks a step as `check` does. Returns false if it fails, is cut off or changes nothing. */
-  #checkStep(action: number, step: EnabledStep): boolean {
+  #noteCut(bound: number, steps = 1): void {
+    this.#cutHere ??= new Array<number>(this.cut.length).fill(0);
+    this.#cutHere[bound] += steps;
+  }
+
+  /** Checks a step as `check` does. Returns its `STEP_OUTCOME`, or 0 if it fails. */
+  #checkStep(action: number, step: EnabledStep): number {
     const stepBound = this.#properties.findStepBound(step);
     if (stepBound >= 0) {
-      this.#allowCut[stepBound]++;
-      this.#isCut = true;
-      return false;
+      this.#noteCut(this.#firstAllow + stepBound);
+      return STEP_OUTCOME.cut;
     }
     const isUnchanged = this.#successors.isUnchanged();
     const violation = this.#properties.checkStep(step, isUnchanged);
@@ -258,13 +275,12 @@ export class StateSpace {
         words: CURRENT.slice(0, this.#words),
         reached: this.#listWitnesses(),
       };
-      return false;
+      return 0;
     }
-    if (isUnchanged) return false;
+    if (isUnchanged) return STEP_OUTCOME.unchanged;
     const stateBound = this.#properties.findStateBound();
-    if (stateBound < 0) return true;
-    this.#withinCut[stateBound]++;
-    this.#isCut = true;
-    return false;
+    if (stateBound < 0) return STEP_OUTCOME.changed;
+    this.#noteCut(stateBound);
+    return STEP_OUTCOME.cut;
   }
 }

@@ -211,10 +211,11 @@ describe("simulate", () => {
     expect(offeredOnly).toEqual(["idle"]);
   });
 
-  test("counts each step that a bound cuts only once", async () => {
+  test("counts the cut steps of every run", async () => {
     const { cut, ended, distinct } = await simulate(good, { seed: 1, runs: 2_000 });
     // The bound excludes (3, 3), which has one step from (3, 2) and one from (2, 3).
-    expect(cut).toEqual({ lagging: 2 });
+    // A run comes to those states several times.
+    expect(cut.lagging).toBeGreaterThan(2_000);
     expect(ended).toEqual({ depth: 2_000, nothing: 0, bounds: 0 });
     expect(distinct).toBe(15);
   });
