@@ -5,7 +5,7 @@
 import { createDatabaseActions } from "./database-actions.ts";
 import { configureDatabase, declareBookkeeping, type Tables } from "./database-state.ts";
 import { openTransaction, Transaction } from "./database-transaction.ts";
-import type { Domain } from "./domain.ts";
+import type { Domain, Editable } from "./domain.ts";
 import { type Client, createEmptyValue, type Part, readSharedOption, requireDomain } from "./part.ts";
 import type { Untyped } from "./process-context.ts";
 import { INTERNAL } from "./process-metadata.ts";
@@ -22,6 +22,8 @@ const BOOKKEEPING = ["locks", "active", "overwritten", "read", INTERNAL];
 type DatabaseActions = Record<"StartsStatement" | "BreaksDeadlock" | "FindsConflict", { client: any }>;
 type Key<T extends Tables, N extends keyof T> = T[N]["keys"]["values"][number];
 type Row<T extends Tables, N extends keyof T> = T[N]["values"] extends ValueType<infer V> ? V : never;
+/** A read returns a copy, which the step may edit. */
+type RowCopy<T extends Tables, N extends keyof T> = Editable<Row<T, N>>;
 
 /** The options of `database`. */
 export interface DatabaseOptions<T extends Tables> {
@@ -42,15 +44,15 @@ export interface DatabaseReads<T extends Tables> {
   /** Whether the step can go ahead without waiting for a lock on the row. A step that locks a row waits with this guard. */
   canLock<N extends keyof T>(table: N, key: Key<T, N>): boolean;
   /** Returns the last committed row, outside any transaction. */
-  peek<N extends keyof T>(table: N, key: Key<T, N>): Row<T, N>;
+  peek<N extends keyof T>(table: N, key: Key<T, N>): RowCopy<T, N>;
 }
 
 /** The operations on a database that effects can call. The first statement begins a transaction. */
 export interface DatabaseWrites<T extends Tables> {
   /** Returns a copy of the transaction's own write, or else of the row that its isolation level shows. It never waits. */
-  select<N extends keyof T>(table: N, key: Key<T, N>): Row<T, N>;
+  select<N extends keyof T>(table: N, key: Key<T, N>): RowCopy<T, N>;
   /** Like `select`, but also locks the row until the transaction ends. A row that does not exist is not locked. */
-  selectForUpdate<N extends keyof T>(table: N, key: Key<T, N>): Row<T, N>;
+  selectForUpdate<N extends keyof T>(table: N, key: Key<T, N>): RowCopy<T, N>;
   /** Locks the row and writes it, whether or not it exists. `null` deletes it. */
   update<N extends keyof T>(table: N, key: Key<T, N>, row: Row<T, N>): void;
   /** Locks and writes a new row. If the key exists, it aborts the transaction and returns false. */

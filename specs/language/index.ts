@@ -100,7 +100,17 @@ export {
 } from "./property.ts";
 export { type QueueFields, type QueueOptions, type QueueReads, type QueueWrites, queue } from "./queue.ts";
 export { refinement } from "./refinement.ts";
-export type { EditableList, EditableSet, ProvidedMethods, SetMembers, SetOperand, SetReads, SetValue } from "./set-types.ts";
+export type {
+  EditableList,
+  EditableSet,
+  ProvidedMethods,
+  SetDraft,
+  SetMembers,
+  SetOperand,
+  SetReads,
+  SetValue,
+  SetView,
+} from "./set-types.ts";
 export {
   type Action,
   type AnySpec,
@@ -116,6 +126,7 @@ export {
 } from "./spec.ts";
 export { SpecError } from "./spec-error.ts";
 export {
+  type ChosenMap,
   ghost,
   type ListOf,
   listOf,

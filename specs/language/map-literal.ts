@@ -8,9 +8,23 @@ interface MapType {
   readonly values: any;
 }
 
+/** Holds how deeply a map that is an argument of `init` is nested. Two copies of this module must agree on the symbol. */
+const CHOSEN_DEPTH = Symbol.for("quorate.chosenMapDepth");
+
+const getDepth = ({ values }: MapType): number => (values.kind === "map" ? 1 + getDepth(values) : 1);
+
+/** Copies a map for an argument of `init`. Its keys may be numbers, so only a mark can tell it from one value for all keys. */
+export const toChosenMap = (type: MapType, map: object): object => {
+  const copy = Object.assign(Array.isArray(map) ? [] : {}, map);
+  Object.defineProperty(copy, CHOSEN_DEPTH, { value: getDepth(type) });
+  return Object.freeze(Object.setPrototypeOf(copy, Object.getPrototypeOf(map)));
+};
+
 /** Whether the input lists the entries of a map. An object that could be one value for all keys does not. */
 export const isMapLiteral = ({ keys, values }: MapType, input: any): boolean => {
-  if (typeof input !== "object" || input === null || hasMembers(input) || couldBeValueOf(values, input)) return false;
+  if (typeof input !== "object" || input === null) return false;
+  if (CHOSEN_DEPTH in input) return input[CHOSEN_DEPTH] === getDepth({ keys, values });
+  if (hasMembers(input) || couldBeValueOf(values, input)) return false;
   const names = Object.keys(input);
   return names.length === 0 ? values.kind === "optional" : keys.values.some((key) => Object.hasOwn(input, key as string));
 };

@@ -1,8 +1,8 @@
 // Networks: variables that hold messages.
 import type { Shapes, VariantOf } from "./composite.ts";
 import type { Domain } from "./domain.ts";
+import type { SetQueries } from "./set-types.ts";
 import { SpecError } from "./spec-error.ts";
-import type { ReadSet } from "./state.ts";
 import type { Type } from "./type.ts";
 import { listMembers, rejectUnknownMembers } from "./unknown-members.ts";
 
@@ -14,7 +14,7 @@ type Without<M, K extends PropertyKey> = M extends unknown ? Omit<M, K> : never;
  * A network as guards and properties see it. `[...s.network]` is an array of its messages. A message that is in flight twice
  * counts twice there, and in `size`, `count`, `filter` and `where`.
  */
-export interface Messages<M> extends ReadSet<M> {
+export interface Messages<M> extends SetQueries<M> {
   /** The messages of one type with these fields: `s.network.where({ type: "Vote", to: n })`. */
   where<T extends Tag<M>>(fields: { readonly type: T } & Partial<Omit<OfType<M, T>, "type">>): readonly OfType<M, T>[];
 }
@@ -67,7 +67,8 @@ export interface Network<M, W> extends Type<Messages<M>, W, Iterable<M>> {
   any<T extends Tag<M>>(type: T): MessageParameter<OfType<M, T>>;
 }
 
-type Enveloped<P, V extends Shapes> = VariantOf<{ [T in keyof V]: { from: Domain<P>; to: Domain<P> } & V[T] }>;
+type Envelope<P, F> = F extends { readonly from: unknown } ? unknown : { from: Domain<P>; to: Domain<P> };
+type Enveloped<P, V extends Shapes> = VariantOf<{ [T in keyof V]: Envelope<P, V[T]> & V[T] }>;
 
 const createNetwork = (discipline: string, shapes: Shapes, limits: object): Network<any, any> => {
   const self = {
@@ -86,16 +87,18 @@ const createNetwork = (discipline: string, shapes: Shapes, limits: object): Netw
   return self;
 };
 
-/** Adds the fields `from` and `to` to every message type. */
-const addEnvelopes = (between: Domain<any>, messages: Shapes): Shapes =>
+/** Adds the fields `from` and `to` to every message type, or moves its own to the front. */
+const addEnvelopes = (between: Domain<any> | undefined, messages: Shapes): Shapes =>
   Object.fromEntries(
     Object.entries(messages ?? {}).map(([type, fields]) => {
       if (typeof fields !== "object" || fields === null)
         throw new SpecError(`message ${type}: expected its fields, or {} if it has none: { ${type}: {} }`);
-      const reserved = ["from", "to", "type"].find((name) => name in fields);
+      const reserved = (between === undefined ? ["type"] : ["from", "to", "type"]).find((name) => name in fields);
       if (reserved)
-        throw new SpecError(`message ${type}: the network sets the field "${reserved}" itself; choose another name`);
-      return [type, { from: between, to: between, ...fields }];
+        throw new SpecError(
+          `message ${type}: the network sets the field "${reserved}" itself; choose another name${reserved === "type" ? "" : ", or leave out between"}`,
+        );
+      return [type, { from: between ?? fields.from, to: between ?? fields.to, ...fields }];
     }),
   );
 
@@ -112,8 +115,11 @@ export const sentMessages = <const V extends Shapes>(
 };
 
 interface NetworkOptions<P, V> {
-  /** The processes that send and receive. Every message has a `from` and a `to`. */
-  readonly between: Domain<P>;
+  /**
+   * The processes that send and receive: `Node`, or `union(Client, oneOf("server"))`. Every message has a `from` and a `to`. For
+   * several kinds of ids, leave this out, and declare both in each message type: `Ask: { from: Client, to: Server }`.
+   */
+  readonly between?: Domain<P>;
   /** The message types with their fields: `{ Ask: {}, Vote: { term: range(0, 3) } }`. */
   readonly messages: V;
   /**

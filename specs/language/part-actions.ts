@@ -98,6 +98,18 @@ const listStepRequests = (
   });
 };
 
+/** Returns the domain of an id, or undefined for any other value. */
+const findIdDomain = (type: Untyped | undefined, value: unknown): Untyped | undefined => {
+  if (type === undefined || value === null || type.atoms?.includes(value)) return undefined;
+  return type.kind === "ids" ? type : findIdDomain(type.of, value);
+};
+
+/** Ids of two kinds may be equal at run time, so their domains are compared too. */
+const isSameQueue = ({ shapes }: Untyped, a: Untyped, b: Untyped): boolean =>
+  ["from", "to"].every(
+    (end) => a[end] === b[end] && findIdDomain(shapes[a.type][end], a[end]) === findIdDomain(shapes[b.type][end], b[end]),
+  );
+
 /** Lists the arguments that one process can take a step with. */
 const listChoices = (
   { variables, compositeValues }: ProgramScope,
@@ -112,8 +124,7 @@ const listChoices = (
     const network = Object.keys(variables).find((name) => variables[name] === param.network)!;
     const messages: Untyped[] = [...state[network]];
     const isReceivable = (message: Untyped, i: number): boolean =>
-      param.network.discipline !== "ordered" ||
-      messages.findIndex(({ from, to }) => from === message.from && to === message.to) === i;
+      param.network.discipline !== "ordered" || messages.findIndex((other) => isSameQueue(param.network, other, message)) === i;
     return messages.filter((message, i) => isReceivable(message, i) && (param.tag ?? message.type) === message.type);
   };
   let choices = [actor];

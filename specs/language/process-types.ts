@@ -4,7 +4,7 @@ import type { Domain, OptionalRecord } from "./domain.ts";
 import type { MessageParameter } from "./network.ts";
 import type { Part, Parts } from "./part.ts";
 import type { Abstract, Obligation } from "./property.ts";
-import type { SetReads } from "./set-types.ts";
+import type { SetView } from "./set-types.ts";
 import type { Choice, Definition, Param, Step } from "./spec.ts";
 import type { ListOf, MapOf, RecordOf, SetOf, WriteSet } from "./state.ts";
 import type { Fields, GuardState, Initial, Nothing, Read, Type, ValueType, Write } from "./type.ts";
@@ -24,7 +24,7 @@ export interface StepScope {
 }
 
 type ValueOf<T> = T extends ValueType<infer V> ? V : never;
-type ReadableLocal<T> = T extends SetOf<infer V> ? SetReads<V> : ValueOf<T>;
+type ReadableLocal<T> = T extends SetOf<infer V> ? SetView<V> : ValueOf<T>;
 type ChoosableLocal<T> = T extends SetOf<infer V> ? readonly V[] : ValueOf<T>;
 type EditableRecord<V> = NonNullable<OptionalRecord<V>["write"]>;
 type EditableLocal<T> = T extends { readonly fields: object }

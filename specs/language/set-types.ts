@@ -1,7 +1,7 @@
 // The TypeScript types of sets, and of the lists and sets that lie inside a row or an optional record.
 
 /** The queries that sets and networks share. `[...set]` is an array. */
-export interface ReadSet<V> extends Iterable<V> {
+export interface SetQueries<V> extends Iterable<V> {
   /** The number of members. */
   readonly size: number;
   /** Whether an equal value is a member. */
@@ -20,7 +20,7 @@ export interface ReadSet<V> extends Iterable<V> {
 export type SetOperand<V> = Iterable<V> | { keys(): Iterator<V> };
 
 /** A set as guards and properties see it. It has the read methods of `Set`, which here compare members by content. */
-export interface SetReads<V> extends ReadSet<V> {
+export interface SetView<V> extends SetQueries<V> {
   /** Calls the function for each member, in declared order. */
   forEach(visit: (value: V) => void): void;
   /** Iterates over the members. */
@@ -46,7 +46,7 @@ export interface SetReads<V> extends ReadSet<V> {
 }
 
 /** A set as effects see it. It is changed in place. */
-export interface WriteSet<V> extends SetReads<V> {
+export interface SetDraft<V> extends SetView<V> {
   /** Adds the value unless it is a member already. It returns nothing, so that it can be the whole body of an effect. */
   add(value: V): void;
   /** Removes the value, and returns whether it was a member. */
@@ -75,11 +75,25 @@ export interface SetMembers<V> extends Iterable<V> {
   has(value: V): boolean;
 }
 
+type NativeReads = keyof SetMembers<unknown> | "forEach" | "keys" | "values" | "entries";
+
+/** The members of `S`, of which only `Native` are required, so that a `Set` can be assigned to it. */
+type AcceptingSet<S, Native extends keyof S> = Pick<S, Native> & ProvidedMethods<Omit<S, Native>>;
+
+/** The type of a helper's parameter that queries a set or a network. */
+export interface ReadSet<V> extends AcceptingSet<SetQueries<V>, keyof SetMembers<unknown>> {}
+
+/** The type of a helper's parameter that reads a set of the state, or a local of a process. */
+export interface SetReads<V> extends AcceptingSet<SetView<V>, NativeReads> {}
+
+/** A set that an effect changes: a local of a process, or a helper's parameter. A `Set` can be assigned to it. */
+export interface WriteSet<V> extends AcceptingSet<SetDraft<V>, NativeReads | "add" | "delete" | "clear"> {}
+
 /** A set inside a row, an optional or a message. Write it as `new Set([...])`, or give a set of the state. */
-export type SetValue<V> = SetMembers<V> & ProvidedMethods<Omit<SetReads<V>, keyof SetMembers<V>>>;
+export type SetValue<V> = SetMembers<V> & ProvidedMethods<Omit<SetView<V>, keyof SetMembers<V>>>;
 
 /** Such a set as effects see it. */
-export type EditableSet<V> = SetMembers<V> & ProvidedMethods<Omit<WriteSet<V>, keyof SetMembers<V>>>;
+export type EditableSet<V> = SetMembers<V> & ProvidedMethods<Omit<SetDraft<V>, keyof SetMembers<V>>>;
 
 /** A list inside a row or an optional, as effects see it. It is edited like an array, and any array can be assigned to it. */
 export type EditableList<V> = readonly V[] & { [index: number]: V; length: number } & ProvidedMethods<

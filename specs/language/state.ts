@@ -1,6 +1,6 @@
 // The container types of variables: sets, lists, records and maps.
 import { type Domain, type Editable, type EditableType, formatTypeName, includesNull, optional } from "./domain.ts";
-import type { ReadSet, SetReads, SetValue, WriteSet } from "./set-types.ts";
+import type { ReadSet, SetDraft, SetValue, SetView, WriteSet } from "./set-types.ts";
 import { SpecError } from "./spec-error.ts";
 import type {
   AnyType,
@@ -24,7 +24,7 @@ export type { ReadSet, WriteSet };
 export const MAX_BITSET_SIZE = 512;
 
 /** The type that `setOf` returns. */
-export interface SetOf<V> extends Type<SetReads<V>, WriteSet<V>, Iterable<V>, SetReads<V>, { readonly of: SetValue<V> }> {
+export interface SetOf<V> extends Type<SetView<V>, SetDraft<V>, Iterable<V>, SetView<V>, { readonly of: SetValue<V> }> {
   readonly kind: "set";
 }
 /**
@@ -80,6 +80,8 @@ export const ghost = <F extends Fields>(fields: F): RecordOf<F, Hidden> => ({ ki
 type Key<V> = V & PropertyKey;
 /** A map's entries in `init`. Only string keys have this form, since an index signature for others would accept any object. */
 type MapLiteral<K, Entries> = [K] extends [string] ? Entries : never;
+/** Lets a map that is an argument of `init` stand where a function of the key may. The type of `this` forbids calling it. */
+export type ChosenMap<K, V> = (this: "a map is read as map[key]", key: K) => V;
 /** The type that `mapOf` returns. */
 export interface MapOf<K, R, W, I, V, T = AnyType>
   extends Type<
@@ -93,6 +95,8 @@ export interface MapOf<K, R, W, I, V, T = AnyType>
   readonly keys: Domain<K>;
   /** The type of the values. */
   readonly values: T;
+  /** Only carries the type of the map as an argument of `init`. It is never set. */
+  readonly chosen?: ({ readonly [k in Key<K>]: R } & ChosenMap<K, I>) | undefined;
 }
 /**
  * A value for every key: `mapOf(Node, record({ ... }))`, read as `s.node[n]`. `init` gives one value for all keys, a
@@ -149,6 +153,8 @@ export interface PartialMapOf<K, V>
   readonly keys: Domain<K>;
   /** The type of the values. */
   readonly values: Domain<V | null>;
+  /** Only carries the type of the map as an argument of `init`. It is never set. */
+  readonly chosen?: (ReadPartialMap<K, V> & ChosenMap<K, V | null>) | undefined;
 }
 
 // The set is stored under a registered symbol, because a spec may be loaded with another copy of this module.

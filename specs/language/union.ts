@@ -14,9 +14,13 @@ const PLAIN_KINDS = ["oneOf", "range", "boolean"];
 export const union = <const T extends readonly ValueType<any>[]>(...members: T): Domain<ValueOf<T[number]>> => {
   const title = `union(${members.map(formatTypeName).join(", ")})`;
   const [of, ...others] = members.filter((member) => !PLAIN_KINDS.includes(member?.kind));
+  const networkAdvice =
+    of?.kind === "ids" && others[0]?.kind === "ids"
+      ? " For a network, leave out between, and give each message type its ends: Ask: { from: Client, to: Server }."
+      : "";
   if (others.length > 0)
     throw new SpecError(
-      `${title}: only one member may be something other than oneOf, range or boolean. Use variants({ ... }) to tell ${formatTypeName(of)} from ${formatTypeName(others[0])}.`,
+      `${title}: only one member may be something other than oneOf, range or boolean. Use variants({ ... }) to tell ${formatTypeName(of)} from ${formatTypeName(others[0])}.${networkAdvice}`,
     );
   const lists = members.map((member) => listValuesOf(member, title));
   const atoms = lists.filter((_, i) => members[i] !== of).flat();

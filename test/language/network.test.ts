@@ -23,7 +23,7 @@ describe("the message fields from, to and type are reserved", () => {
         network({ between: Node, messages: { Ask: { [field]: Term } }, atMost: 1 });
       expect(create).toThrow(SpecError);
       expect(create).toThrow(
-        `message Ask: the network sets the field "${field}" itself; choose another name`,
+        `message Ask: the network sets the field "${field}" itself; choose another name${field === "type" ? "" : ", or leave out between"}`,
       );
     });
   }

@@ -15,6 +15,7 @@ import {
   type Read,
   range,
   record,
+  type SetDraft,
   sentMessages,
   setOf,
   subsets,
@@ -22,9 +23,8 @@ import {
   unordered,
   variants,
   type Write,
-  type WriteSet,
 } from "../../specs/language/index.ts";
-import type { SetReads } from "../../specs/language/set-types.ts";
+import type { SetView } from "../../specs/language/set-types.ts";
 import { assertType, type Equal, expectType } from "./type-assertions.ts";
 
 const Node = ids("node", 3);
@@ -79,9 +79,9 @@ type S = GuardState<typeof state>;
 
 assertType<Equal<R["role"], "follower" | "leader">>();
 assertType<Equal<R["log"], readonly Entry[]>>();
-assertType<Equal<R["pending"], SetReads<readonly [Node, number]>>>();
+assertType<Equal<R["pending"], SetView<readonly [Node, number]>>>();
 assertType<Equal<R["commands"], readonly Command[]>>();
-assertType<Equal<R["paths"], SetReads<readonly Node[]>>>();
+assertType<Equal<R["paths"], SetView<readonly Node[]>>>();
 assertType<Equal<R["term"], { readonly [k in Node]: number }>>();
 assertType<Equal<R["matrix"][Node][Node], number>>();
 assertType<Equal<R["node"][Node]["past"]["led"], boolean>>();
@@ -90,7 +90,7 @@ assertType<Equal<R["node"][Node]["past"]["led"], boolean>>();
 assertType<Entry[] extends W["log"] ? true : false>();
 assertType<Equal<W["logs"][Node], W["log"]>>();
 assertType<Equal<W["commands"], Command[]>>();
-assertType<Equal<W["pending"], WriteSet<readonly [Node, number]>>>();
+assertType<Equal<W["pending"], SetDraft<readonly [Node, number]>>>();
 assertType<Equal<Parameters<W["node"][Node]["votes"]["assign"]>[0], Iterable<Node>>>();
 type Writable<T, K extends keyof T> = Equal<{ [P in K]: T[P] }, { -readonly [P in K]: T[P] }>;
 assertType<Equal<Writable<W, "role" | "log" | "term" | "logs">, true>>();

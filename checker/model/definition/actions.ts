@@ -5,10 +5,10 @@ import { getProcessAction, UNNAMED_GUARD } from "../../../specs/language/process
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
-import { isScalar, type NetworkSchema, type ScalarSchema, type Untyped } from "../schema/schema.ts";
+import type { NetworkSchema, Untyped } from "../schema/schema.ts";
 import { findVariable, type Variables } from "../schema/variables.ts";
 import type { GuardCondition, ModelAction, Parameter, ParameterSource } from "./model.ts";
-import { createListedDomain, resolveDomain } from "./parameter-domains.ts";
+import { createListedDomain, resolveDomain, resolveFromDomain } from "./parameter-domains.ts";
 
 /** Builds the actions in declared order, leaving out those with `when: false`. */
 export const buildActions = (spec: AnySpec, variables: Variables): readonly ModelAction[] => {
@@ -70,9 +70,10 @@ const buildParameterSource = (
     }
     return { kind: "drawn", variable: variable.name, network, tag: declared.tag };
   }
-  if (typeof declared?.from === "function" && isDomain(declared.of)) {
+  const of = typeof declared?.from === "function" && resolveFromDomain(location, declared.of);
+  if (of) {
     rejectUnknownMembers(location, declared, ["of", "from"]);
-    return { kind: "from", of: declared.of, from: declared.from };
+    return { kind: "from", of, from: declared.from };
   }
   if (Array.isArray(declared))
     return { kind: "domain", ...createListedDomain(location, declared), array: declared };
@@ -82,12 +83,6 @@ const buildParameterSource = (
     `${location} has no domain. Give a domain, an array of values, network.any(type), or { of: a domain, from: a function of the state }.`,
   );
 };
-
-const isDomain = (declared: Untyped): declared is ScalarSchema =>
-  typeof declared === "object" &&
-  declared !== null &&
-  isScalar(declared) &&
-  Array.isArray(declared.values);
 
 /** Returns the name of the variable that a fault acts on, or undefined for an ordinary action. */
 const findFaultVariable = (

@@ -2,19 +2,22 @@
 // all have such parameters.
 import { listAllValues } from "../../../specs/language/domain.ts";
 import { isInterned } from "../../../specs/language/intern.ts";
+import { toChosenMap } from "../../../specs/language/map-literal.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { ValueType } from "../../../specs/language/type.ts";
-import { formatUnknown } from "../schema/format.ts";
+import { formatSchema, formatUnknown } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import {
   countValues,
   isScalar,
+  type MapSchema,
   type ScalarSchema,
   type Schema,
   type Untyped,
 } from "../schema/schema.ts";
 import { hasSearchLimits } from "../schema/search-limits.ts";
 import { validateSchema } from "../schema/validate-schema.ts";
+import { createPlainMap } from "../state/plain-state.ts";
 import type { Arguments } from "./model.ts";
 
 /** A parameter's schema, and its values in the order in which they are tried. */
@@ -37,7 +40,11 @@ const COMPOSITE_KINDS: readonly unknown[] = [
  * Resolves a domain, a type whose values can be enumerated, or an array. Returns undefined for
  * anything else.
  */
-export const resolveDomain = (location: string, declared: Untyped): DomainValues | undefined => {
+export const resolveDomain = (
+  location: string,
+  declared: Untyped,
+  sizeAdvice = "Compute them from the state instead: { of: a domain, from: (s) => ... }.",
+): DomainValues | undefined => {
   if (typeof declared !== "object" || declared === null) return undefined;
   if (Array.isArray(declared)) {
     const domain = createListedDomain(location, declared);
@@ -50,17 +57,35 @@ export const resolveDomain = (location: string, declared: Untyped): DomainValues
       : undefined;
   if (declared.kind === "map")
     throw new SpecError(
-      `${location} is a map, which cannot be a parameter. Give a tuple with one item for each key, as in tuple(Value, Value), and make the map from it: (key) => items[Key.values.indexOf(key)].`,
+      `${location} is a map, which can be a parameter only of init. Give a tuple with one item for each key, as in tuple(Value, Value), and make the map from it: (key) => items[Key.values.indexOf(key)].`,
     );
   if (!COMPOSITE_KINDS.includes(declared.kind)) return undefined;
   validateSchema(declared, location);
   const size = countValues(declared);
   if (size <= MAX_DOMAIN_SIZE) return { domain: declared, values: enumerateType(declared) };
   const error = new SpecError(
-    `${location} has ${size > 1e15 ? "too many" : size.toLocaleString("en")} values, but at most ${MAX_DOMAIN_SIZE.toLocaleString("en")} can be tried. Compute them from the state instead: { of: a domain, from: (s) => ... }.`,
+    `${location} has ${size > 1e15 ? "too many" : size.toLocaleString("en")} values, but at most ${MAX_DOMAIN_SIZE.toLocaleString("en")} can be tried. ${sizeAdvice}`,
   );
   if (hasSearchLimits()) throw error;
   return { domain: declared, values: createUnlistedValues(size, error) };
+};
+
+/** Resolves the `of` of `{ of, from }`. Returns undefined if it is not a type. */
+export const resolveFromDomain = (
+  location: string,
+  declared: Untyped,
+): ScalarSchema | undefined => {
+  if (Array.isArray(declared)) return undefined;
+  const resolved = resolveDomain(
+    location,
+    declared,
+    "Choose a key or an index instead, and look the value up in the state.",
+  );
+  if (resolved === undefined) return undefined;
+  const { domain, values } = resolved;
+  if (isScalar(domain)) return domain;
+  // The engines find an offered value by its index, as in a union that has this type alone.
+  return { kind: "union", title: formatSchema(domain), values, of: domain, atoms: [] };
 };
 
 /** Stands for values that are too many to list. Only their number can be read. */
@@ -114,33 +139,65 @@ const enumerateType = memoizeByObject((schema: Schema): readonly unknown[] =>
   listAllValues(schema as ValueType<unknown>, MAX_DOMAIN_SIZE),
 );
 
-/** Numbers the combinations of the parameters' values in declared order, so that they need not all be in memory. */
+/** Values that are computed from their index, so that they need not all be in memory. */
+interface NumberedValues<T = unknown> {
+  readonly count: number;
+  valueAt(index: number): T;
+}
+
+/** Numbers the Cartesian product. The last factor varies fastest. */
+const numberCombinations = (factors: readonly NumberedValues[]): NumberedValues<unknown[]> => ({
+  count: factors.reduce((product, { count }) => product * count, 1),
+  valueAt: (index) => {
+    const values = new Array(factors.length);
+    for (let i = factors.length - 1, rest = index; i >= 0; i--) {
+      values[i] = factors[i].valueAt(rest % factors[i].count);
+      rest = Math.floor(rest / factors[i].count);
+    }
+    return values;
+  },
+});
+
+const numberMaps = (location: string, schema: MapSchema): NumberedValues => {
+  validateSchema(schema, location);
+  const entry = numberValues(`${location}[]`, schema.values);
+  const { count, valueAt } = numberCombinations(schema.keys.values.map(() => entry));
+  if (!Number.isSafeInteger(count))
+    throw new SpecError(
+      `${location} has too many values to try. Give the map fewer keys or values.`,
+    );
+  return {
+    count,
+    valueAt: (index) => toChosenMap(schema, createPlainMap(schema, valueAt(index)) as object),
+  };
+};
+
+const numberValues = (location: string, declared: Untyped): NumberedValues => {
+  if (declared?.kind === "map") return numberMaps(location, declared);
+  const values = resolveDomain(location, declared, "Split it into several parameters.")?.values;
+  if (values === undefined)
+    throw new SpecError(
+      `${location} has no domain. Give it one: ids, range, oneOf, boolean, subsets or an array of values.`,
+    );
+  return { count: values.length, valueAt: (index) => values[index] };
+};
+
+/** Numbers the combinations of the parameters of `init` in declared order. */
 export const numberArgumentChoices = (
   location: string,
   params: Untyped,
 ): { readonly count: number; argumentsAt(index: number): Arguments } => {
   const names = Object.keys(params);
-  const domains = names.map((name) => {
-    const domain = resolveDomain(`${location}: parameter ${name}`, params[name]);
-    if (domain === undefined)
-      throw new SpecError(
-        `${location}: parameter ${name} has no domain. Give it one: ids, range, oneOf, boolean, subsets or an array of values.`,
-      );
-    return domain.values;
-  });
-  const countFrom = (first: number) =>
-    domains.slice(first).reduce((count, values) => count * values.length, 1);
-  const strides = domains.map((_, i) => countFrom(i + 1));
+  const { count, valueAt } = numberCombinations(
+    names.map((name) => numberValues(`${location}: parameter ${name}`, params[name])),
+  );
   return {
-    count: countFrom(0),
+    count,
     argumentsAt: (index) => {
+      const values = valueAt(index);
       // V8 freezes an object that was built this way five times as fast as a spread copy.
       const args: Record<string, unknown> = {};
-      for (let i = 0, rest = index; i < names.length; i++) {
-        const position = Math.floor(rest / strides[i]);
-        args[names[i]] = domains[i][position];
-        rest %= strides[i];
-      }
+      for (let i = 0; i < names.length; i++) args[names[i]] = values[i];
       return Object.freeze(args);
     },
   };

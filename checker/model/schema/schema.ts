@@ -76,6 +76,7 @@ export interface NetworkSchema {
   readonly discipline: "sent" | "unordered" | "ordered";
   /** The fields of each message type. If messages have `from` and `to`, these come first. */
   readonly shapes: Named<Named<Schema>>;
+  /** Undefined if each message type declares its own `from` and `to`, or if messages have none. */
   readonly between?: ScalarSchema;
   /** Undefined for a `sentMessages` network that is stored as one bit per possible message. */
   readonly atMost?: number;

@@ -6,6 +6,7 @@ import {
   isScalar,
   type ListSchema,
   type NetworkSchema,
+  type ScalarSchema,
   type Schema,
   type SetSchema,
 } from "./schema.ts";
@@ -96,7 +97,7 @@ const validateMap = (keys: Schema, values: Schema, location: string): void => {
   if (keys.values.length > 0) validateSchema(values, `${location}[]`);
 };
 
-/** Symmetry reduction permutes keys and queues only if they are nothing but ids. */
+/** Symmetry reduction permutes keys only if they are nothing but ids. */
 const rejectMixedIds = (domain: Schema, location: string): void => {
   if (domain.kind === "union" && domain.of !== undefined)
     throw new SpecError(
@@ -122,15 +123,29 @@ const validateList = (schema: ListSchema, location: string): void => {
 };
 
 const WHEN_FULL: readonly unknown[] = [undefined, "error", "loseNewest"];
-const isDomain = (schema: Schema | undefined): boolean =>
+const isDomain = (schema: Schema | undefined): schema is ScalarSchema =>
   typeof schema === "object" && schema !== null && isScalar(schema);
 
+const hasObjects = ({ values }: ScalarSchema): boolean =>
+  values.some((value) => typeof value === "object" && value !== null);
+
+const validateEndpoints = ({ between, shapes }: NetworkSchema, location: string): void => {
+  const expected = 'expected a domain of processes, for example ids("node", 3).';
+  const isAddressedByType = Object.values(shapes).some(({ from, to }) => from ?? to);
+  if (between !== undefined || !isAddressedByType) {
+    if (isDomain(between) && !(between.kind === "union" && hasObjects(between))) return;
+    throw new SpecError(`${location}: between: ${expected}`);
+  }
+  for (const [type, { from, to }] of Object.entries(shapes))
+    for (const [end, domain] of Object.entries({ from, to }))
+      if (!isDomain(domain) || (domain.of !== undefined && hasObjects(domain)))
+        throw new SpecError(
+          `${location}: ${type}.${end}: ${expected} Without between, every message type declares its from and to.`,
+        );
+};
+
 const validateNetwork = (network: NetworkSchema, location: string): void => {
-  if (network.discipline !== "sent" && !isDomain(network.between))
-    throw new SpecError(
-      `${location}: between: expected a domain of processes, for example ids("node", 3).`,
-    );
-  if (network.between) rejectMixedIds(network.between, `${location}: between`);
+  if (network.discipline !== "sent") validateEndpoints(network, location);
   if (!WHEN_FULL.includes(network.whenFull))
     throw new SpecError(
       `${location}: whenFull: expected "error" or "loseNewest", got ${String(network.whenFull)}.`,

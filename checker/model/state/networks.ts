@@ -4,8 +4,8 @@ import { equal } from "../../../specs/language/equal.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import type { InFlightMessages, Messages, Sent } from "../../../specs/language/network.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { indexInDomain } from "../schema/domain-index.ts";
-import { formatScalar, formatValue } from "../schema/format.ts";
+import { addressReply, findEndpoint, formatEndpoint } from "../schema/endpoints.ts";
+import { formatValue } from "../schema/format.ts";
 import type { NetworkSchema, Schema, Untyped } from "../schema/schema.ts";
 import { findMissingField, findUnknownField, isSetLike } from "../schema/type-check.ts";
 import { compareValues, isValueOf } from "../schema/values.ts";
@@ -145,7 +145,7 @@ export abstract class PlainFlight extends PlainNetwork implements InFlightMessag
 
   reply(request: Untyped, response: Untyped): void {
     this.consume(request);
-    this.send({ ...response, from: request.to, to: request.from });
+    this.send(addressReply(this.collectionType.schema as NetworkSchema, request, response));
   }
 
   protected describeCapacity(_message: Untyped, atMost: number): string {
@@ -265,10 +265,9 @@ export class PlainChannels extends PlainFlight {
     return queued >= (this.collectionType.schema.atMost as number);
   }
 
-  protected override describeCapacity({ from, to }: Untyped, atMost: number): string {
-    const process = (this.collectionType.schema as NetworkSchema).between;
-    const name = (id: unknown) => (process ? formatScalar(process, id) : String(id));
-    return `the ${atMost} of the queue from ${name(from)} to ${name(to)}`;
+  protected override describeCapacity(message: Untyped, atMost: number): string {
+    const network = this.collectionType.schema as NetworkSchema;
+    return `the ${atMost} of the queue from ${formatEndpoint(network, message, "from")} to ${formatEndpoint(network, message, "to")}`;
   }
 
   protected isSame(member: Untyped, message: Untyped): boolean {
@@ -285,13 +284,9 @@ export class PlainChannels extends PlainFlight {
 }
 
 /** Compares by sender and then by receiver. The result is zero for messages of the same queue. */
-export const compareQueues = ({ between }: NetworkSchema, a: Untyped, b: Untyped): number => {
-  if (!between) return 0;
-  return (
-    indexInDomain(between, a.from) - indexInDomain(between, b.from) ||
-    indexInDomain(between, a.to) - indexInDomain(between, b.to)
-  );
-};
+export const compareQueues = (network: NetworkSchema, a: Untyped, b: Untyped): number =>
+  findEndpoint(network, a, "from") - findEndpoint(network, b, "from") ||
+  findEndpoint(network, a, "to") - findEndpoint(network, b, "to");
 
 /** Creates a frozen network. Here and below, `variable` is its name in errors and explanations. */
 export const createPlainSent = (

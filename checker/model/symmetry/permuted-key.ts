@@ -2,6 +2,7 @@
 // the permuted states are.
 
 import { indexInDomain } from "../schema/domain-index.ts";
+import { findEndpoint } from "../schema/endpoints.ts";
 import {
   extendsType,
   isAtom,
@@ -14,6 +15,7 @@ import {
 import type { Variables } from "../schema/variables.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { memoizeByPermutation, type Permutation } from "./permutation.ts";
+import { permuteValue } from "./permute.ts";
 
 export const getPermutedKey = (
   variables: Variables,
@@ -130,9 +132,20 @@ const encodeMessages = (
   const queues = new Map<string, string>();
   for (const message of messages) {
     const channel =
-      encodeScalar(schema.between!, message.from, permutation) +
-      encodeScalar(schema.between!, message.to, permutation);
+      encodeEndpoint(schema, message, "from", permutation) +
+      encodeEndpoint(schema, message, "to", permutation);
     queues.set(channel, (queues.get(channel) ?? "") + encode(message));
   }
   return encodeUnordered(Array.from(queues, ([channel, texts]) => `${channel}(${texts})`));
+};
+
+const encodeEndpoint = (
+  network: NetworkSchema,
+  message: Untyped,
+  end: "from" | "to",
+  permutation: Permutation,
+): string => {
+  const { type } = message;
+  const image = permuteValue(network.shapes[type][end], message[end], permutation);
+  return `${findEndpoint(network, { type, [end]: image }, end)},`;
 };

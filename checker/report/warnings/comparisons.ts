@@ -179,3 +179,29 @@ export const findTruthTestsOfIds = ({ truthTests }: Observations, text: string):
       text: `${id} is used as a truth value, but the first id is 0, which is false. Write ${id} !== ${missing}, or ?? for a default.`,
     };
   });
+
+/** Finds `m.to === client` for a message of any type, if some types go to another kind of ids. */
+export const findMixedIdComparisons = (seen: Observations, text: string): Warning[] => {
+  const sides = listSides(seen);
+  // Code that tests a message's `type`, or whether it has a field, knows what kind it is.
+  const narrowed = new Set([
+    ...sides.map(
+      ({ subject: { value } }) => hasType(value, ({ kind }) => kind === "listed") && value.fieldOf,
+    ),
+    ...seen.keyTests.map(({ value }) => value.kind === "typed" && value.schemas),
+  ]);
+  return sides.flatMap(({ comparison: { node }, subject, other }) => {
+    const { value } = subject;
+    if (value.kind !== "typed" || other.value.kind === "constant" || narrowed.has(value.fieldOf))
+      return [];
+    const kinds = new Set(
+      value.schemas.map(unwrapType).flatMap((type) => (type.kind === "ids" ? type.title : [])),
+    );
+    if (kinds.size < 2) return [];
+    const [one, another] = kinds;
+    return {
+      node,
+      text: `${quote(text, node)} cannot tell ${one}1 from ${another}1, because ids are numbers, and ${quote(text, subject.node)} may be either. Test the type first, or use where({ type, ... }).`,
+    };
+  });
+};

@@ -17,6 +17,7 @@ import { findSpecCall } from "../source/definitions.ts";
 import { shortenPath } from "../source/error-location.ts";
 import { parseSource } from "../source/syntax-tree.ts";
 import {
+  findMixedIdComparisons,
   findOwnObjectComparisons,
   findPartComparisons,
   findRowComparisons,
@@ -71,6 +72,7 @@ const findWarnings = (source: SpecSource, spec: AnySpec): Warning[] => {
     ...findPartComparisons(seen, text),
     ...findOwnObjectComparisons(seen, text, spec),
     ...findWrongMissingValues(seen, text),
+    ...findMixedIdComparisons(seen, text),
     ...findKeyTests(seen, text),
     ...findTruthTestsOfIds(seen, text),
     ...findMisspellings(seen, source),

@@ -26,6 +26,8 @@ export interface TypedValue {
   readonly mayBeUndefined?: boolean;
   /** The list or network that the value was read from. */
   readonly rowOf?: Value | undefined;
+  /** For a field: the `schemas` of its owner. All copies of the owner share that array. */
+  readonly fieldOf?: readonly Schema[];
   /** Whether the code has the row's index. */
   readonly isIndexed?: boolean;
   /** Set for a part of the state that is edited in place: a field of a record, or an entry of a map. */
@@ -189,6 +191,7 @@ const findMember = (owner: Value, name: string | undefined): Value => {
   return {
     kind: "typed",
     schemas: [...new Set(schemas)],
+    fieldOf: owner.schemas,
     mayBeUndefined: found.includes(undefined),
     inPlace: owner.inPlace && isEditedInPlace(schemas[0]) ? getRoleIn(owner) : undefined,
   };

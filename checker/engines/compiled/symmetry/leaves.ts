@@ -2,6 +2,7 @@
 // Leaves whose paths differ only in symmetric keys form a group. A permutation moves each leaf to
 // another leaf of its group, and renames the ids inside it.
 
+import { type Endpoint, listChannels } from "../../../model/schema/endpoints.ts";
 import type { NetworkSchema, ScalarSchema, Schema } from "../../../model/schema/schema.ts";
 import type { BitField } from "../state/encoding/bit-fields.ts";
 import { readField, writeField } from "../state/encoding/bit-fields.ts";
@@ -328,14 +329,25 @@ class LeafCollector {
   }
 
   #queues({ schema, encoding, queues }: QueuesLayout, path: string): NamedGroup[] {
-    const between = schema.between!;
     const values = this.#values(encoding.schema, encoding.codec);
-    return this.#byKey(between, path, (sender, inside) =>
-      this.#byKey(between, inside, (receiver, within) => {
-        const { length, items } = queues[sender * between.values.length + receiver];
-        return [createGroup(within, new ListLeaf(length, items, values))];
-      }),
-    );
+    const groups = new Map<string, LeafGroup["leaves"][number][]>();
+    for (const [i, { from, to }] of listChannels(schema).entries()) {
+      const [sender, receiver] = [this.#locate(from), this.#locate(to)];
+      const inside = `${path}[${sender.name}][${receiver.name}]`;
+      const leaves = groups.get(inside) ?? [];
+      const leaf = new ListLeaf(queues[i].length, queues[i].items, values);
+      leaves.push({ leaf, keys: [...sender.keys, ...receiver.keys] });
+      groups.set(inside, leaves);
+    }
+    return Array.from(groups, ([inside, leaves]) => ({ path: inside, leaves }));
+  }
+
+  /** Names one end of a queue in a path. The ids of a symmetric domain share a name. */
+  #locate({ index, domain, value }: Endpoint): { name: string; keys: number[] } {
+    const first = this.#symmetric.first(domain);
+    if (first === undefined) return { name: String(index), keys: [] };
+    const id = value as number;
+    return { name: index === id ? "#" : `#${index - id}`, keys: [first + id] };
   }
 
   /** Collects the groups below each key. If the keys are symmetric, matching groups are merged. */

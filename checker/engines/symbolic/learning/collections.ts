@@ -19,8 +19,9 @@
 // forks the run into a path for 0 and one for 1 (path-explorer.ts), so they read as few as they
 // can.
 
+import { addressReply } from "../../../model/schema/endpoints.ts";
 import { memoizeByObject } from "../../../model/schema/memoize.ts";
-import type { NetworkSchema, Untyped } from "../../../model/schema/schema.ts";
+import type { NetworkSchema, SetSchema, Untyped } from "../../../model/schema/schema.ts";
 import { findMissingField } from "../../../model/schema/type-check.ts";
 import { compileQueryKey } from "../../compiled/state/accessors/bitset-accessors.ts";
 import { createQueryCompiler } from "../../compiled/state/accessors/query-compiler.ts";
@@ -245,12 +246,11 @@ const createCommonMethods = (collection: BitCollection) => {
 /** The further methods of a set, of sent messages, or of an unordered network. */
 const createMethodsOfKind = (
   collection: BitCollection,
-  kind: string,
+  schema: NetworkSchema | SetSchema,
 ): { readonly reading: object; readonly writing: object } => {
   const add = (value: unknown) => collection.addMember(value);
   const where = (query: Message) => collection.where(query);
-  if (kind === "sent") return { reading: { where }, writing: { add } };
-  if (kind === "set") {
+  if (schema.kind === "set") {
     const assign = (values: Iterable<unknown>) => {
       const listed = [...values];
       collection.clear();
@@ -259,6 +259,7 @@ const createMethodsOfKind = (
     const remove = (value: unknown) => collection.removeMember(value);
     return { reading: {}, writing: { add, remove, assign, clear: () => collection.clear() } };
   }
+  if (schema.discipline === "sent") return { reading: { where }, writing: { add } };
   const send = (message: unknown) => collection.addCopy(message);
   const consume = (message: unknown) => {
     if (!collection.removeCopy(message))
@@ -266,7 +267,7 @@ const createMethodsOfKind = (
   };
   const reply = (request: Message, response: Message) => {
     consume(request);
-    send({ ...response, from: request.to, to: request.from });
+    send(addressReply(schema, request, response));
   };
   const copies = (message: unknown) => collection.countCopies(message);
   return { reading: { where, copies }, writing: { send, consume, reply } };
@@ -280,10 +281,7 @@ export const createCollectionAccessors = (
 ): { readonly view: object; readonly draft: object } => {
   const { schema } = layout.part;
   const collection = new BitCollection(layout, bits, quantifiers);
-  const { reading, writing } = createMethodsOfKind(
-    collection,
-    schema.kind === "set" ? "set" : schema.discipline,
-  );
+  const { reading, writing } = createMethodsOfKind(collection, schema);
   const createAccessor = (extraMethods: object): object => {
     const methods: Untyped = { ...createCommonMethods(collection), ...reading, ...extraMethods };
     Object.defineProperty(methods, "size", { get: () => collection.size });

@@ -4,6 +4,7 @@
 // network gets bits for each possible member instead of sorted slots, so that a step that adds one
 // member touches few bits.
 import type { Model } from "../../../model/definition/model.ts";
+import { listChannels } from "../../../model/schema/endpoints.ts";
 import {
   isScalar,
   type ScalarSchema,
@@ -140,8 +141,8 @@ export class BitLayout {
         return;
       case "queues":
         part.queues.forEach(({ length, items }, i) => {
-          const between = part.schema.between!;
-          const own = this.#addOwner(owners, between, Math.floor(i / between.values.length));
+          const { domain, value } = listChannels(part.schema)[i].from;
+          const own = this.#addOwner(owners, domain, domain.values.indexOf(value));
           this.#addFields([length], [items.length + 1], own);
           for (const item of items) this.#addFields(item, part.encoding.codec.sizes, own);
         });

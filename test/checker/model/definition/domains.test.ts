@@ -124,7 +124,7 @@ test.each<[string, unknown, string]>([
   [
     "a type that changes in place",
     mapOf(Node, Node),
-    "parameter p is a map, which cannot be a parameter. Give a tuple",
+    "parameter p is a map, which can be a parameter only of init. Give a tuple",
   ],
   [
     "a type of too many values",

@@ -263,3 +263,20 @@ test("helpers that recur or call each other many times are examined quickly", ()
   const helpers = `const ${chain.join()}, f40 = (s) => f0(s) && s.owner === undefined;`;
   expectWarning(examine("invariants: { holds: f0 },", helpers), "helper: Compare with null");
 });
+
+test.for([
+  ["s.net.some((m) => m.to === c)", 1],
+  ["s.net.some((m) => m.type === 'Ask') && s.net.some(({ to }) => to === c)", 1],
+  ["s.net.some((m) => m.type === 'Grant' && m.to === c)", 0],
+  ["s.net.some((m) => ['Grant'].includes(m.type) && m.to === c)", 0],
+  ["s.net.filter((m) => m.type === 'Grant').some((m) => m.to === c)", 0],
+  ["s.net.where({ type: 'Grant' }).some((m) => m.to === c)", 0],
+] as const)("with two kinds of ids, %s gives %i warnings", ([code, count]) => {
+  const { warnings } = examineSource(`import { ids, spec, unordered } from "quorate";
+const Client = ids("client", 2), Server = ids("server", 2);
+const net = unordered({ messages: { Ask: { from: Client, to: Server }, Grant: { from: Server, to: Client } }, atMost: 2 });
+spec({ name: "mixed", state: { net }, init: {}, actions: {}, invariants: { holds: (s) => Client.every((c) => ${code}) } });`);
+  expect(warnings).toEqual(
+    Array(count).fill(expect.stringContaining("cannot tell server1 from client1")),
+  );
+});

@@ -1,5 +1,11 @@
 // The view and draft of an ordered network, which has a FIFO queue for each pair of processes.
 
+import {
+  addressReply,
+  type Endpoint,
+  findChannel,
+  listChannels,
+} from "../../../../model/schema/endpoints.ts";
 import { findMissingField } from "../../../../model/schema/type-check.ts";
 import { readField, readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
@@ -33,23 +39,18 @@ class QueuesView {
     this.#compileQuery = createQueryCompiler(part.schema);
   }
   protected queueOf(message: Message): number {
-    const { values } = this.#part.schema.between!;
-    const from = values.indexOf(message.from);
-    const to = values.indexOf(message.to);
-    return from < 0 || to < 0 ? -1 : from * values.length + to;
+    return findChannel(this.#part.schema, message);
   }
   /** Lists the queues from `from` to `to`. An omitted process matches all processes. */
   #queuesBetween({ from, to }: Message): number[] {
-    const { values } = this.#part.schema.between!;
-    const senders = from === undefined ? values.map((_, i) => i) : [values.indexOf(from)];
-    const receivers = to === undefined ? values.map((_, i) => i) : [values.indexOf(to)];
-    return senders
-      .flatMap((sender) =>
-        receivers.map((receiver) =>
-          sender < 0 || receiver < 0 ? -1 : sender * values.length + receiver,
-        ),
-      )
-      .filter((queue) => queue >= 0);
+    const matches = ({ value }: Endpoint, wanted: unknown) =>
+      wanted === undefined || wanted === value;
+    return listChannels(this.#part.schema).flatMap((channel, queue) =>
+      matches(channel.from, from) && matches(channel.to, to) ? [queue] : [],
+    );
+  }
+  protected addressReply(request: Message, response: Message): Message {
+    return addressReply(this.#part.schema, request, response);
   }
   protected lengthOf(queue: number): number {
     return readFrom(this.#store, this.#part.queues[queue].length);
@@ -168,7 +169,7 @@ class QueuesDraft extends QueuesView {
   }
   reply(request: Message, response: Message): void {
     this.consume(request);
-    this.send({ ...response, from: request.to, to: request.from });
+    this.send(this.addressReply(request, response));
   }
 }
 

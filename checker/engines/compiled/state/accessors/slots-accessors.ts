@@ -1,4 +1,7 @@
 // The view and draft of a set or an unordered network that is stored in sorted slots.
+
+import { addressReply } from "../../../../model/schema/endpoints.ts";
+import type { NetworkSchema } from "../../../../model/schema/schema.ts";
 import { findMissingField } from "../../../../model/schema/type-check.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 import type { SlotsLayout } from "../encoding/layout.ts";
@@ -14,6 +17,7 @@ import { specialize } from "./specialize.ts";
 import { wrapCollection } from "./strict-objects.ts";
 
 type Message = Readonly<Record<string, unknown>>;
+type ReplyAddresser = (request: Message, response: Message) => Message;
 type MemberPredicate = (value: unknown) => boolean;
 
 /** Called through `specialize`, so it may refer only to its arguments. */
@@ -127,6 +131,11 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
     }
   }
   class SlotsDraft extends SlotsView {
+    #address: ReplyAddresser;
+    constructor(address: ReplyAddresser, ...view: ConstructorParameters<typeof SlotsView>) {
+      super(...view);
+      this.#address = address;
+    }
     add(value: unknown): void {
       this.put(value);
     }
@@ -149,7 +158,7 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
     }
     reply(request: Message, response: Message): void {
       this.consume(request);
-      this.put({ ...response, from: request.to, to: request.from });
+      this.put(this.#address(request, response));
     }
   }
   return { SlotsView, SlotsDraft };
@@ -177,9 +186,14 @@ export const createSlotsAccessors = (
       throw new SpecRuleError("the set or network is full");
     LOSSES.add(schema);
   };
+  const address: ReplyAddresser = (request, response) =>
+    addressReply(schema as NetworkSchema, request, response);
   const lookups = isSentSlots(part) ? createSentLookups(part, store, untraced) : undefined;
   return {
     view: wrapCollection(new SlotsView(slots, matches, isMessage, overflow, lookups), schema),
-    draft: wrapCollection(new SlotsDraft(slots, matches, isMessage, overflow, lookups), schema),
+    draft: wrapCollection(
+      new SlotsDraft(address, slots, matches, isMessage, overflow, lookups),
+      schema,
+    ),
   };
 };

@@ -1,6 +1,7 @@
 // Encodes states into packed words, either whole or as the changes that one step made.
 
 import { getInitialEntry } from "../../../../../specs/language/map-literal.ts";
+import { findChannel } from "../../../../model/schema/endpoints.ts";
 import type { MapSchema, Untyped } from "../../../../model/schema/schema.ts";
 import { type BitField, writeField } from "./bit-fields.ts";
 import { type Codec, compareRanks } from "./codec.ts";
@@ -135,10 +136,9 @@ const encodeQueues = (
   packed: Int32Array,
   path: string,
 ) => {
-  const between = schema.between!.values;
   const filled = queues.map(() => 0);
   for (const message of value) {
-    const queue = between.indexOf(message.from) * between.length + between.indexOf(message.to);
+    const queue = findChannel(schema, message);
     const { length, items } = queues[queue];
     if (filled[queue] === items.length)
       throw new SpecRuleError(

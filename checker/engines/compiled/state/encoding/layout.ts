@@ -8,6 +8,7 @@
 // - store/ generates the code that stores the visited states.
 
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
+import { listChannels } from "../../../../model/schema/endpoints.ts";
 import {
   isScalar,
   type ListSchema,
@@ -35,13 +36,18 @@ export interface QueueEncoding {
 
 /**
  * Drops `from` and `to` from stored messages where possible. A wide message is stored whole. So is
- * one that has a numeric field name, because JavaScript orders such a field before `from`.
+ * one that has a numeric field name, because JavaScript orders such a field before `from`, and
+ * one whose type declares its own `from` and `to`.
  */
 export const createQueueEncoding = (
   { shapes, between }: NetworkSchema,
   whole: Codec,
 ): QueueEncoding => {
-  if (!isNarrow(whole) || Object.values(shapes).some((fields) => Object.keys(fields)[0] !== "from"))
+  if (
+    !between ||
+    !isNarrow(whole) ||
+    Object.values(shapes).some((fields) => Object.keys(fields)[0] !== "from")
+  )
     return {
       schema: { kind: "variants", shapes },
       codec: whole,
@@ -53,7 +59,7 @@ export const createQueueEncoding = (
   );
   const schema: Schema = { kind: "variants", shapes: bodies };
   const sizes = createVariantCodecs(bodies, createCodec).map(({ codec }) => codec.sizes[0]);
-  const queues = between!.values.length ** 2;
+  const queues = between.values.length ** 2;
   // Whole messages are ranked by type, then by queue, then by body.
   return {
     schema,
@@ -136,7 +142,7 @@ export interface QueuesLayout {
   /** The codec of whole messages, including `from` and `to`. */
   readonly codec: Codec;
   readonly encoding: QueueEncoding;
-  /** Indexed by `sender * processes + receiver`. */
+  /** In the order of `listChannels`. */
   readonly queues: readonly {
     readonly length: BitField;
     readonly items: readonly (readonly BitField[])[];
@@ -258,8 +264,7 @@ const layOutSet = (
 const layOutQueues = (schema: NetworkSchema, allocator: BitAllocator): QueuesLayout => {
   const codec = createMessageCodec(schema);
   const encoding = createQueueEncoding(schema, codec);
-  const processes = schema.between!.values.length;
-  const queues = Array.from({ length: processes * processes }, () => ({
+  const queues = listChannels(schema).map(() => ({
     length: allocator.field(bitsNeeded(schema.atMost! + 1)),
     items: Array.from({ length: schema.atMost! }, () => allocateFields(encoding.codec, allocator)),
   }));
