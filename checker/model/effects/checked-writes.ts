@@ -95,9 +95,8 @@ export const isObject = (value: unknown): boolean => typeof value === "object" &
 export const isLiteral = (value: Untyped): boolean => {
   if (!isObject(value) || DRAFT_ARRAYS.has(value) || isInterned(value)) return false;
   const prototype = Object.getPrototypeOf(value);
-  return (
-    prototype === Object.prototype || prototype === Array.prototype || isOwnSetPrototype(prototype)
-  );
+  if (prototype === Array.prototype) return !(IS_WORKING_COPY in value);
+  return prototype === Object.prototype || isOwnSetPrototype(prototype);
 };
 
 /** Lists what a literal holds. */
@@ -134,6 +133,9 @@ export const SEARCH_METHODS: ReadonlySet<PropertyKey> = new Set([
 
 /** The lists and maps that effects are given. They may be edited after they were copied. */
 export const DRAFT_ARRAYS: WeakSet<object> = new WeakSet();
+
+/** Marks the lists and maps of a working copy, which are too many to add to a weak set. */
+export const IS_WORKING_COPY: unique symbol = Symbol("working copy");
 
 const listItems = (container: object): readonly unknown[] =>
   Array.isArray(container) ? container : Object.values(container);

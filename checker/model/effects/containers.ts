@@ -11,7 +11,13 @@ import { formatUnknown } from "../schema/format.ts";
 import type { MapSchema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { isMapMethod, readMapMethod } from "../state/map-methods.ts";
-import { DRAFT_ARRAYS, isLiteral, isObject, noteStored, SEARCH_METHODS } from "./checked-writes.ts";
+import {
+  IS_WORKING_COPY,
+  isLiteral,
+  isObject,
+  noteStored,
+  SEARCH_METHODS,
+} from "./checked-writes.ts";
 import { Collection } from "./collections.ts";
 import type { EffectRun } from "./effect-run.ts";
 import { freezeProxyTarget, withCopyingLibraries } from "./libraries.ts";
@@ -145,7 +151,6 @@ class Container implements Part, ProxyHandler<object> {
     const { isArray } = this.location;
     const proxy = new Proxy(createProxyTarget(isArray ? [] : this), this);
     this.#copy.parts.set(proxy, this);
-    if (isArray) DRAFT_ARRAYS.add(proxy);
     return proxy;
   }
 
@@ -156,7 +161,9 @@ class Container implements Part, ProxyHandler<object> {
 
   #listNames(): readonly string[] {
     if (!this.location.isList) return this.location.names;
-    return Array.from({ length: this.#getLength() }, (_, i) => String(i));
+    const names: string[] = [];
+    for (let i = 0; i < this.#getLength(); i++) names.push(String(i));
+    return names;
   }
 
   #getMember(name: string): Part {
@@ -298,7 +305,7 @@ class Container implements Part, ProxyHandler<object> {
   }
 
   has(target: object, name: string | symbol): boolean {
-    return this.#hasOwn(name) || name in target;
+    return this.#hasOwn(name) || name === IS_WORKING_COPY || name in target;
   }
 
   ownKeys(): string[] {

@@ -26,6 +26,17 @@ export interface RunOptions {
   readonly collectionReplay?: CollectionReplay;
 }
 
+/** Sorts in place, by insertion. For a few names, `sort` would allocate far more than it sorts. */
+const sortNames = (names: string[]): string[] => {
+  for (let i = 1; i < names.length; i++) {
+    const name = names[i];
+    let gap = i;
+    for (; gap > 0 && names[gap - 1] > name; gap--) names[gap] = names[gap - 1];
+    names[gap] = name;
+  }
+  return names;
+};
+
 export class EffectRun implements RecordedRun {
   readonly options: RunOptions;
   /** The effect's reads and writes, up to a rejected write. Equal logs mean the same path. */
@@ -71,16 +82,22 @@ export class EffectRun implements RecordedRun {
 
   addToLog(entry: unknown): void {
     if (this.isStopped) return;
-    const expected = this.options.previous?.log ?? [];
+    const expected = this.options.previous?.log;
     const index = this.log.push(entry) - 1;
-    if (index < expected.length && !Object.is(entry, expected[index])) this.hasDeparted = true;
+    if (expected && index < expected.length && !Object.is(entry, expected[index]))
+      this.hasDeparted = true;
   }
 
   /** Logs plain data by content, since each run creates objects of its own. */
   addValueToLog(value: Untyped): void {
     if (!isObject(value)) return this.addToLog(typeof value === "function" ? Function : value);
     if (value instanceof Set) return this.addValueToLog([...value]);
-    for (const name of Object.keys(value).sort()) {
+    if (Array.isArray(value)) {
+      this.addToLog(value.length);
+      for (let i = 0; i < value.length; i++) this.addValueToLog(value[i]);
+      return;
+    }
+    for (const name of sortNames(Object.keys(value))) {
       this.addToLog(name);
       this.addValueToLog(value[name]);
     }

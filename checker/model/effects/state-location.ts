@@ -39,6 +39,8 @@ export class StateLocation {
   readonly path: string;
   /** The fields of a record, or the keys of a map. */
   readonly names: readonly string[] = [];
+  /** Its index in the `names` of its parent. */
+  readonly position: number;
   /** Whether it holds an immutable value, as does everything inside a list or another value. */
   readonly isValue: boolean;
   readonly isRecord: boolean;
@@ -56,12 +58,13 @@ export class StateLocation {
   readonly #parent: StateLocation | undefined;
   readonly #parts = new Map<string, StateLocation | undefined>();
 
-  constructor(schema: Schema, path = "", parent?: StateLocation) {
+  constructor(schema: Schema, path = "", parent?: StateLocation, position = 0) {
     const type = schema.kind === "optional" ? (schema.of as Schema) : schema;
     this.schema = schema;
     this.type = type;
     this.path = path;
     this.#parent = parent;
+    this.position = position;
     if (isRecord(type)) this.names = Object.keys(type.fields);
     if (type.kind === "map") this.names = type.keys.values.map(String);
     this.isValue = parent?.isValue || parent?.isList || isImmutable(schema);
@@ -94,6 +97,8 @@ export class StateLocation {
   at(name: string | symbol): StateLocation | undefined {
     if (typeof name === "symbol" || (this.isList && !/^\d+$/.test(name))) return undefined;
     const key = this.isList ? "" : name;
+    const known = this.#parts.get(key);
+    if (known !== undefined) return known;
     if (!this.#parts.has(key)) this.#parts.set(key, this.#find(name));
     return this.#parts.get(key);
   }
@@ -102,11 +107,21 @@ export class StateLocation {
     const { type, path } = this;
     if (type.kind === "list") return new StateLocation(type.of, `${path}[…]`, this);
     if (isRecord(type) && Object.hasOwn(type.fields, name))
-      return new StateLocation(type.fields[name], path ? `${path}.${name}` : name, this);
+      return new StateLocation(
+        type.fields[name],
+        path ? `${path}.${name}` : name,
+        this,
+        this.names.indexOf(name),
+      );
     if (type.kind !== "map") return undefined;
     const key = getKeysByName(type.keys).get(name);
     if (key === undefined) return undefined;
-    return new StateLocation(type.values, `${path}[${formatScalar(type.keys, key)}]`, this);
+    return new StateLocation(
+      type.values,
+      `${path}[${formatScalar(type.keys, key)}]`,
+      this,
+      this.names.indexOf(name),
+    );
   }
 
   createReadError(name: string): StateReadError {

@@ -50,10 +50,9 @@ export const compareValues = (schema: Schema, a: Untyped, b: Untyped): number =>
     case "ghost":
       return compareFields(schema.fields, a, b);
     case "variants": {
+      if (a.type === b.type) return compareFields(schema.shapes[a.type], a, b);
       const types = Object.keys(schema.shapes);
-      return (
-        types.indexOf(a.type) - types.indexOf(b.type) || compareFields(schema.shapes[a.type], a, b)
-      );
+      return types.indexOf(a.type) - types.indexOf(b.type);
     }
     default:
       throw new Error(`a ${schema.kind} is edited in place, so it cannot be ordered`);
@@ -81,10 +80,11 @@ const compareSets = ({ of }: SetSchema, a: readonly unknown[], b: readonly unkno
   ) || a.length - b.length;
 
 const compareFields = (fields: Fields, a: Untyped, b: Untyped): number => {
-  const names = Object.keys(fields);
-  return compareLexicographically(names.length, (i) =>
-    compareValues(fields[names[i]], a[names[i]], b[names[i]]),
-  );
+  for (const name in fields) {
+    const order = compareValues(fields[name], a[name], b[name]);
+    if (order !== 0) return order;
+  }
+  return 0;
 };
 
 /**

@@ -18,6 +18,7 @@ export class RefinementCheck {
   private readonly initials: ReadonlySet<string>;
   // These are cached, because a state is looked up once for each step from it.
   private readonly abstractStates = new WeakMap<PlainState, PlainState>();
+  private readonly abstractKeys = new WeakMap<PlainState, string>();
   private readonly successors = new Map<string, ReadonlySet<string>>();
 
   constructor(model: Model, { name, of, mapping }: Refinement) {
@@ -41,7 +42,12 @@ export class RefinementCheck {
 
   /** Returns a key that two states share exactly if they map to the same abstract state. */
   getAbstractKey(state: PlainState): string {
-    return this.system.key(this.mapState(state));
+    let key = this.abstractKeys.get(state);
+    if (key === undefined) {
+      key = this.system.key(this.mapState(state));
+      this.abstractKeys.set(state, key);
+    }
+    return key;
   }
 
   allowsInitialState(state: PlainState): boolean {
@@ -49,10 +55,9 @@ export class RefinementCheck {
   }
 
   allowsStep(before: PlainState, after: PlainState): boolean {
-    const from = this.mapState(before);
     const to = this.getAbstractKey(after);
-    const key = this.system.key(from);
-    return key === to || this.getSuccessorKeys(from, key).has(to);
+    const key = this.getAbstractKey(before);
+    return key === to || this.getSuccessorKeys(this.mapState(before), key).has(to);
   }
 
   private getSuccessorKeys(state: PlainState, key: string): ReadonlySet<string> {

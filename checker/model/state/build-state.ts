@@ -6,6 +6,7 @@ import { getRole } from "../../../specs/language/process-metadata.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { formatScalar, formatUnknown } from "../schema/format.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
 import {
   isScalar,
   type MapSchema,
@@ -15,19 +16,14 @@ import {
 } from "../schema/schema.ts";
 import { findTypeMismatch } from "../schema/type-check.ts";
 import { canonicalize } from "../schema/values.ts";
-import type { Variables } from "../schema/variables.ts";
+import { getVariableSchemas, type Variables } from "../schema/variables.ts";
 import { createPlainSet } from "./collections.ts";
 import { createPlainBag, createPlainChannels, createPlainSent } from "./networks.ts";
-import { createPlainMap, createPlainRecord, type PlainState } from "./plain-state.ts";
+import { createPlainMap, createRecordBuilder, type PlainState } from "./plain-state.ts";
 
 /** Validates the description and builds the state. `location` names its source in errors. */
 export const buildState = (variables: Variables, initial: Untyped, location: string): PlainState =>
-  buildRecord(
-    Object.fromEntries(variables.map(({ name, schema }) => [name, schema])),
-    initial,
-    "",
-    location,
-  );
+  buildRecord(getVariableSchemas(variables), initial, "", location);
 
 /** Builds one part of a state. `path` names it in errors. */
 export const buildValue = (
@@ -90,15 +86,14 @@ const buildRecord = (
       `${location}: ${prefix}${missing} is missing. Give all ${what}: ${required.join(", ")}.`,
     );
   }
-  return createPlainRecord(
-    Object.fromEntries(
-      names.map((name) => [
-        name,
-        buildValue(fields[name], input[name], `${prefix}${name}`, location),
-      ]),
-    ),
+  return getRecordBuilder(fields)(
+    names.map((name) => buildValue(fields[name], input[name], `${prefix}${name}`, location)),
   );
 };
+
+const getRecordBuilder = memoizeByObject((fields: Readonly<Record<string, Schema>>) =>
+  createRecordBuilder(Object.keys(fields)),
+);
 
 /** Builds a map from one value for all keys, from a function of the key, or from a literal. */
 const buildMap = (schema: MapSchema, input: Untyped, path: string, location: string): unknown => {

@@ -1,4 +1,5 @@
 // Encodes plain states as strings that identify them, and hashes sets of such keys.
+import { isInterned } from "../../../specs/language/intern.ts";
 import { indexInDomain } from "../schema/domain-index.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import { getMessageSchema, isScalar, type Schema, type Untyped } from "../schema/schema.ts";
@@ -16,19 +17,21 @@ type KeyEncoder = (value: Untyped) => string;
 // Encoders run for every state of a search, so each is built once per schema.
 const getEncoder = memoizeByObject((schema: Schema): KeyEncoder => createEncoder(schema));
 
+const getElementEncoder = memoizeByObject((schema: Schema) => withCache(getEncoder(schema)));
+
 /**
  * The encoding is unambiguous, because each value marks its own end: a scalar with `,`, a list with
  * `)` and a collection with `}`. Records have a fixed number of fields.
  */
 const createEncoder = (schema: Schema): KeyEncoder => {
-  if (isScalar(schema)) return (value) => `${indexInDomain(schema, value)},`;
+  if (isScalar(schema)) return withCache((value) => `${indexInDomain(schema, value)},`);
   switch (schema.kind) {
     case "tuple": {
       const items = schema.items.map(getEncoder);
       return (value) => concatKeys(items, (item, i) => item(value[i]));
     }
     case "list": {
-      const item = getEncoder(schema.of);
+      const item = getElementEncoder(schema.of);
       return (value) => `(${concatKeys(value, item)})`;
     }
     case "record":
@@ -52,15 +55,15 @@ const createEncoder = (schema: Schema): KeyEncoder => {
       return (value) => concatKeys(keys, (key) => of(value[key]));
     }
     case "set": {
-      const member = getEncoder(schema.of);
+      const member = getElementEncoder(schema.of);
       return (value) => `{${concatKeys([...value], member)}}`;
     }
     case "optional": {
-      const of = getEncoder(schema.of);
+      const of = getElementEncoder(schema.of);
       return (value) => (value === null ? "0," : `1,${of(value)}`);
     }
     case "network": {
-      const of = getEncoder(getMessageSchema(schema));
+      const of = getElementEncoder(getMessageSchema(schema));
       if (schema.discipline !== "unordered") return (value) => `{${concatKeys([...value], of)}}`;
       // The `stateHash` of a result depends on this form.
       return (value) =>
@@ -69,9 +72,30 @@ const createEncoder = (schema: Schema): KeyEncoder => {
   }
 };
 
+const MAX_CACHED_KEYS = 4_096;
+
+const isImmutable = (value: Untyped): boolean =>
+  typeof value !== "object" || value === null || isInterned(value);
+
+/** The same few scalars, rows and messages occur in most states. */
+const withCache = (encode: KeyEncoder): KeyEncoder => {
+  const keys = new Map<unknown, string>();
+  return (value) => {
+    const known = keys.get(value);
+    if (known !== undefined) return known;
+    const key = encode(value);
+    if (keys.size < MAX_CACHED_KEYS && isImmutable(value)) keys.set(value, key);
+    return key;
+  };
+};
+
 const getFieldsEncoder = memoizeByObject((shape: Readonly<Record<string, Schema>>): KeyEncoder => {
   const fields = Object.entries(shape).map(([name, schema]) => ({ name, of: getEncoder(schema) }));
-  return (value) => concatKeys(fields, ({ name, of }) => of(value[name]));
+  return (value) => {
+    let key = "";
+    for (const { name, of } of fields) key += of(value[name]);
+    return key;
+  };
 });
 
 const concatKeys = <T>(items: readonly T[], encodeItem: (item: T, i: number) => string): string => {
