@@ -35,7 +35,12 @@ export const findOtherFailures = async (
     const undecided = others.filter((name) => !found.has(name));
     const summarize = () => ({ found: others.filter((name) => found.has(name)), states, seconds });
     if (undecided.length === 0) return summarize();
-    const result = await check(mutant, { ...options, properties: undecided, keepGoing: true });
+    const result = await check(mutant, {
+      ...options,
+      properties: undecided,
+      keepGoing: true,
+      secondOpinion: false,
+    });
     states += result.states;
     seconds += result.seconds;
     const properties = Object.entries(result.properties);

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { check, checkWithoutAudits } from "../check/check.ts";
-import { matchesDigest } from "../loader/catalogue-digests.ts";
+import { hasDigests, matchesDigest } from "../loader/catalogue-digests.ts";
 import { isFromCatalogue } from "../loader/catalogue-origin.ts";
 import { listInstances } from "../loader/exported-instances.ts";
 import { PACKAGE_ROOT } from "../platform/files.ts";
@@ -14,6 +14,8 @@ import type { AnyInstance } from "./targets/module-exports.ts";
 
 /** The long suite checks the catalogue's instances up to this size, with all audits. */
 export const MAX_TESTED_TRANSITIONS = 50_000_000;
+
+const SPECS_FOLDER = join(PACKAGE_ROOT, "specs");
 
 export interface TargetOptions extends CheckOptions {
   /** Audit an unmodified instance of the catalogue too. */
@@ -30,6 +32,7 @@ export const checkTarget = async (
   countSearches?: () => number,
 ): Promise<Result> => {
   const options = withDefaultWorkers(checkOptions, countSearches);
+  if (isEditedBuiltIn(instance)) return check(instance, { secondOpinion: true, ...options });
   if (audit || !isDefaultSearch(checkOptions) || !(await isTestedInstance(instance)))
     return check(instance, options);
   const result = await checkWithoutAudits(instance, options);
@@ -40,14 +43,16 @@ export const checkTarget = async (
 const isDefaultSearch = ({ signal: _, onProgress: __, ...others }: CheckOptions): boolean =>
   Object.keys(others).length === 0;
 
+const isEditedBuiltIn = (instance: AnyInstance): boolean =>
+  isFromCatalogue({ instance }) &&
+  hasDigests(SPECS_FOLDER) &&
+  !matchesDigest(SPECS_FOLDER, fileURLToPath(instance.address!.module));
+
 const isTestedInstance = async (instance: AnyInstance): Promise<boolean> => {
   const { states, generated = Number.POSITIVE_INFINITY } = instance.options.expect ?? {};
   if (states === undefined || generated > MAX_TESTED_TRANSITIONS) return false;
   if ("mutant" in instance || !isFromCatalogue({ instance })) return false;
   const { module } = instance.address!;
   // A variant such as `{ ...instance, spec }` has the same address, but is not exported from there.
-  return (
-    matchesDigest(join(PACKAGE_ROOT, "specs"), fileURLToPath(module)) &&
-    listInstances(await import(module)).includes(instance)
-  );
+  return hasDigests(SPECS_FOLDER) && listInstances(await import(module)).includes(instance);
 };

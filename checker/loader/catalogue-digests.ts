@@ -48,6 +48,9 @@ export const readDigests = (folder: string): Digests => {
   return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
 };
 
+/** Sources that were compiled without the build script have no list. */
+export const hasDigests = (folder: string): boolean => existsSync(join(folder, DIGESTS_FILE));
+
 /** Whether a file of instances, and all that it imports, is as `folder` has it on record. */
 export const matchesDigest = (folder: string, file: string): boolean => {
   const entry = relative(folder, file);

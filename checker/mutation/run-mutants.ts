@@ -77,7 +77,9 @@ export const planMutants = async (
     const observations = probes.observe();
     const isKnownTooLarge =
       (instance.options.expect?.states ?? 0) > options.states && !options.symmetry;
-    const result = isKnownTooLarge ? undefined : await check(instance, options);
+    const result = isKnownTooLarge
+      ? undefined
+      : await check(instance, { ...options, secondOpinion: false });
     if (result === undefined || result.verdict === "incomplete") leftOut.push(instance);
     else if (result.verdict === result.expected && result.verdict !== "error")
       baselines.push({ instance, result, observations });
@@ -227,7 +229,11 @@ const checkMutant = async (
   probes: Probes,
   options: CheckOptions,
 ): Promise<MutantOutcome> => {
-  const mutantOptions: EngineOptions = { ...options, [TUNING_OPTION]: MUTANT_TUNING };
+  const mutantOptions: EngineOptions = {
+    ...options,
+    secondOpinion: false,
+    [TUNING_OPTION]: MUTANT_TUNING,
+  };
   let kind: SurvivorKind = [...baselines, ...simulated].some(({ observations }) =>
     observations.has(site.id),
   )

@@ -24,6 +24,7 @@ const OPTIONS = listMembers<CheckOptions>({
   checkpoint: true,
   compress: true,
   profile: true,
+  secondOpinion: true,
   cluster: true,
   signal: true,
   onProgress: true,

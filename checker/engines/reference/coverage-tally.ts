@@ -11,12 +11,13 @@ import type { SearchCoverage } from "../../search/search.ts";
 
 /** Collects coverage from every guard that is evaluated and every state that is stored. */
 export class CoverageTally {
+  /** The conditions of each action's guard. */
   private readonly conditions: {
     readonly name: string;
     readonly condition: GuardCondition;
     wasEvaluated: boolean;
     wasFalse: boolean;
-  }[];
+  }[][];
   /** The leaves that have had only one value so far, with the key of that value. */
   private readonly constantLeaves: Map<StateLeaf, string | undefined>;
   /** For each enumeration, the values that it has not held yet. */
@@ -32,7 +33,7 @@ export class CoverageTally {
 
   constructor({ actions, variables, invariants }: Model, refinements: readonly RefinementCheck[]) {
     this.mappings = new Map(refinements.map((refinement) => [refinement, undefined]));
-    this.conditions = actions.flatMap((action) =>
+    this.conditions = actions.map((action) =>
       action.conditions.map((condition) => ({
         name: formatConditionName(action, condition),
         condition,
@@ -55,14 +56,12 @@ export class CoverageTally {
   }
 
   /** Records a guard's conditions. They are evaluated in order, up to the first that fails. */
-  recordGuard({ conditions }: ModelAction, failed: GuardCondition | undefined): void {
-    for (const condition of conditions) {
-      const tally = this.conditions.find((entry) => entry.condition === condition);
-      if (tally) {
-        tally.wasEvaluated = true;
-        tally.wasFalse ||= condition === failed;
-      }
-      if (condition === failed) return;
+  recordGuard({ index }: ModelAction, failed: GuardCondition | undefined): void {
+    for (const tally of this.conditions[index]) {
+      tally.wasEvaluated = true;
+      if (tally.condition !== failed) continue;
+      tally.wasFalse = true;
+      return;
     }
   }
 
@@ -85,6 +84,7 @@ export class CoverageTally {
   coverage(): SearchCoverage {
     return {
       guardsAlwaysTrue: this.conditions
+        .flat()
         .filter(({ wasEvaluated, wasFalse }) => wasEvaluated && !wasFalse)
         .map(({ name }) => name),
       variablesNeverChanged: [...this.constantLeaves.keys()].map(({ path }) => path),

@@ -57,8 +57,34 @@ import { CoverageTally } from "./coverage-tally.ts";
 /** Creates a search of the model by the reference engine. */
 export const createReferenceSearch = (model: Model): Search => new ReferenceSearch(model);
 
+/** An enabled step, whether or not a bound cuts it off. */
+export interface TakenStep {
+  readonly action: ModelAction;
+  readonly args: Arguments;
+  readonly after: PlainState | CutStep;
+}
+
+export type StepsByState = Map<PlainState, readonly TakenStep[]>;
+
+/** The settings of a search that only confirms another, and so measures no coverage. */
+interface Confirmation {
+  /** Identifies a state, or with symmetry its orbit. The other search has checked the symmetry. */
+  readonly getKey: (state: PlainState) => string;
+  /** Receives the steps of each expanded state, so that nothing has to take them again. */
+  readonly steps: StepsByState | undefined;
+}
+
+/** Takes every enabled step from a state. */
+export const takeSteps = (model: Model, state: PlainState): TakenStep[] =>
+  model.actions.flatMap((action) =>
+    listArguments(model, action, state)
+      .filter((args) => !findFailedCondition(model, action, state, args))
+      .map((args) => ({ action, args, after: applyOrCut(model, action, state, args) })),
+  );
+
 /** Whether a step is run twice to detect nondeterminism. */
-const isSampled = (generated: number): boolean => generated <= 10_000 || generated % 4_096 === 0;
+const isSampled = (generated: number): boolean =>
+  generated <= 1_000 || generated % (generated <= 10_000 ? 7 : 4_096) === 0;
 
 /** Where the generator paused: after a step, or before it stores a new state. */
 type Pause = "step" | "store";
@@ -71,15 +97,18 @@ interface Counters {
   readonly taken: Record<string, number>;
 }
 
-class ReferenceSearch implements Search {
+export class ReferenceSearch implements Search {
   readonly engine = "reference";
   generated = 0;
+  /** How many choices of arguments were tried, for `init` and for actions. */
+  choices = 0;
   readonly cut: Record<string, number>;
   readonly taken: Record<string, number>;
   readonly witnessed = new Map<string, { readonly depth: number; run(): PlainState[] }>();
   failure: { run(): PlainState[] } | undefined;
 
   private readonly model: Model;
+  private readonly confirmation: Confirmation | undefined;
   private readonly evaluator: PropertyEvaluator;
   private readonly tally: CoverageTally;
   /** Looks for silent mistakes in the spec, such as `if (s.leader)` where an id can be 0. */
@@ -104,8 +133,9 @@ class ReferenceSearch implements Search {
   /** The counters as they were before the current state was expanded. */
   private savedCounters: Counters;
 
-  constructor(model: Model) {
+  constructor(model: Model, confirmation?: Confirmation) {
     this.model = model;
+    this.confirmation = confirmation;
     this.evaluator = new PropertyEvaluator(model);
     this.audit = getAudit(model);
     this.novelty = new StateNovelty(model.variables);
@@ -118,12 +148,13 @@ class ReferenceSearch implements Search {
     );
     this.taken = Object.fromEntries(model.actions.map(({ name }) => [name, 0]));
     this.savedCounters = this.copyCounters();
-    this.orbits = model.symmetric.length > 0 ? new Orbits(model) : undefined;
+    this.orbits = model.symmetric.length > 0 && !confirmation ? new Orbits(model) : undefined;
     this.work = this.search();
   }
 
   /** Returns the key that identifies a state. Symmetric states (an orbit) share one. */
   private key(state: PlainState): string {
+    if (this.confirmation) return this.confirmation.getKey(state);
     return this.orbits?.key(state) ?? getStateKey(this.model.variables, state);
   }
 
@@ -175,6 +206,7 @@ class ReferenceSearch implements Search {
     const choices = getInitialChoices(this.model.initials);
     for (let choice = 0; choice < choices.count; choice++) {
       this.failure = undefined;
+      this.choices++;
       const initial = choices.stateAt(choice);
       if (initial === undefined) yield "step";
       else
@@ -243,23 +275,26 @@ class ReferenceSearch implements Search {
     const { model } = this;
     const state = this.visited.at(stateIndex);
     this.orbits?.check(state);
-    let hasProtocolStep = false;
+    const steps: TakenStep[] = [];
     for (const action of model.actions) {
       this.currentAction = action.name;
-      this.audit.checkParameters(action, () => state, this.novelStates.has(state));
+      if (!model.skipsAudits)
+        this.audit.checkParameters(action, () => state, this.novelStates.has(state));
       for (const args of listArguments(model, action, state)) {
+        this.choices++;
         const refused = findFailedCondition(model, action, state, args);
         this.tally.recordGuard(action, refused);
         if (refused) {
           this.auditAction(action, state, args);
           continue;
         }
-        hasProtocolStep ||= !action.environment;
-        yield* this.takeStep(stateIndex, state, action, args);
+        const after = yield* this.takeStep(stateIndex, state, action, args);
+        steps.push({ action, args, after });
       }
     }
+    this.confirmation?.steps?.set(state, steps);
     if (
-      !hasProtocolStep &&
+      steps.every(({ action }) => action.environment) &&
       model.deadlock &&
       !this.evaluator.isTerminal(state) &&
       !isWaitingForClock(model, state)
@@ -281,7 +316,7 @@ class ReferenceSearch implements Search {
     before: PlainState,
     action: ModelAction,
     args: Arguments,
-  ): Generator<Pause, void> {
+  ): Generator<Pause, PlainState | CutStep> {
     this.generated++;
     const [after, losses] = recordLosses(() => applyOrCut(this.model, action, before, args));
     if (after instanceof CutStep) {
@@ -290,13 +325,14 @@ class ReferenceSearch implements Search {
       this.cut[after.bound]++;
       if (after.kind === "within") this.taken[action.name]++;
       yield "step";
-      return;
+      return after;
     }
     for (const { name, schema } of listLossyNetworks(this.model.variables))
       if (losses.has(schema)) this.cut[name]++;
-    if (isSampled(this.generated)) assertDeterministicStep(this.model, action, before, args, after);
+    const isRepeated = !this.model.skipsAudits && isSampled(this.generated);
+    if (isRepeated) assertDeterministicStep(this.model, action, before, args, after);
     // The audit's own calls must not hide a change in an effect that counts its calls.
-    if (this.auditAction(action, before, args) && isSampled(this.generated))
+    if (this.auditAction(action, before, args) && isRepeated)
       assertDeterministicStep(this.model, action, before, args, after);
     const step = { name: action.name, args };
     const refused = this.evaluator.findFailedAllow(before, after, step);
@@ -323,17 +359,20 @@ class ReferenceSearch implements Search {
       if (isNew) yield* this.store(after, key, stateIndex);
     }
     yield "step";
+    return after;
   }
 
   /** The audit comes before a violation is reported, since it may find the cause. */
   private checkNewState(state: PlainState): ViolatedProperty[] {
     const violated = this.evaluator.checkInvariants(state);
+    if (this.model.skipsAudits) return violated;
     if (this.novelty.isNew(state)) this.novelStates.add(state);
     this.audit.checkState(() => state, this.novelStates.has(state));
     return violated;
   }
 
   private auditAction(action: ModelAction, state: PlainState, args: Arguments): boolean {
+    if (this.model.skipsAudits) return false;
     return this.audit.checkAction(action, () => state, args, this.novelStates.has(state));
   }
 
@@ -346,7 +385,7 @@ class ReferenceSearch implements Search {
     }
     yield "store";
     const index = this.visited.add(state, key, parent);
-    this.tally.recordState(state);
+    if (!this.confirmation) this.tally.recordState(state);
     for (const name of this.evaluator.findWitnesses(state, this.witnessed))
       this.witnessed.set(name, {
         depth: this.visited.depthOf(index),
@@ -360,12 +399,8 @@ class ReferenceSearch implements Search {
     const builder = new GraphBuilder(indices.filter((index) => visited.depthOf(index) === 1));
     for (const index of indices) {
       const state = visited.at(index);
-      for (const action of model.actions) {
-        for (const args of listArguments(model, action, state)) {
-          if (findFailedCondition(model, action, state, args)) continue;
-          builder.addEdge(this.findTarget(index, action, args), labelStep(action.index, args));
-        }
-      }
+      for (const step of this.confirmation?.steps?.get(state) ?? takeSteps(model, state))
+        builder.addEdge(this.findTarget(index, step), labelStep(step.action.index, step.args));
       builder.endState();
       yield builder;
     }
@@ -382,7 +417,13 @@ class ReferenceSearch implements Search {
           listArguments(model, action, state).some(
             (args) =>
               !findFailedCondition(model, action, state, args) &&
-              isWanted(this.findTarget(index, action, args)),
+              isWanted(
+                this.findTarget(index, {
+                  action,
+                  args,
+                  after: applyOrCut(model, action, state, args),
+                }),
+              ),
           ),
         );
     };
@@ -390,9 +431,8 @@ class ReferenceSearch implements Search {
   }
 
   /** Returns the index of the state that an enabled step leads to, or `CUT`. */
-  private findTarget(source: number, action: ModelAction, args: Arguments): number {
+  private findTarget(source: number, { action, args, after }: TakenStep): number {
     const before = this.visited.at(source);
-    const after = applyOrCut(this.model, action, before, args);
     if (after instanceof CutStep) return CUT;
     const target = this.visited.indexOf(this.key(after)) ?? CUT;
     const { variables } = this.model;
@@ -411,6 +451,9 @@ class ReferenceSearch implements Search {
   evaluateAt(index: number, holds: (state: unknown) => boolean): boolean {
     return holds(this.visited.at(index));
   }
+  indexOf(key: string): number | undefined {
+    return this.visited.indexOf(key);
+  }
   stateAt(index: number): PlainState {
     return this.visited.at(index);
   }
@@ -423,6 +466,7 @@ class ReferenceSearch implements Search {
   }
 
   private report(violated: readonly ViolatedProperty[], parent: number, state: PlainState): void {
+    if (violated.length === 0) return;
     const depth = this.visited.depthOf(parent) + 1;
     const run = () => [...this.visited.traceTo(parent), state];
     for (const { kind, property } of violated)

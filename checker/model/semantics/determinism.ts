@@ -4,6 +4,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
+import { ENGINE_BUG_NOTE } from "./engine-difference.ts";
 import { applyAction, formatStep, isActionEnabled } from "./step.ts";
 
 /** Advice on how to replace randomness and outside variables. */
@@ -43,5 +44,5 @@ export const createNondeterministicPropertyError = (
   subject: string,
 ): SpecError =>
   new SpecError(
-    `${spec.name}: ${property} returned both true and false for the same values ${subject}. A property may depend only on the values that it is given, not on object identity. Compare the lists, records and sets of the state with equal(a, b), not with ===.`,
+    `${spec.name}: ${property} returned both true and false for the same values ${subject}. A property may depend only on the values that it is given, not on object identity. Compare the lists, records and sets of the state with equal(a, b), not with ===. ${ENGINE_BUG_NOTE}`,
   );

@@ -8,6 +8,7 @@ import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { getAudit } from "../../../model/audit/spec-audit.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { DETERMINISM_ADVICE } from "../../../model/semantics/determinism.ts";
+import { ENGINE_BUG_NOTE } from "../../../model/semantics/engine-difference.ts";
 import { findCutStep } from "../../../model/semantics/overflow.ts";
 import {
   applyAction,
@@ -30,7 +31,20 @@ export interface RecordedStep {
   readonly words: Int32Array;
 }
 
-const PURITY_ADVICE = `Guards and effects must depend only on their arguments and the state. They must not keep data between calls, or share a list or record of the state with another variable. ${DETERMINISM_ADVICE}`;
+const PURITY_ADVICE = `Guards and effects must depend only on their arguments and the state. They must not keep data between calls, or share a list or record of the state with another variable. ${DETERMINISM_ADVICE} ${ENGINE_BUG_NOTE}`;
+
+/** Ids and numbers are compared by identity. Messages and other composites are compared as text. */
+export const areSameArguments = (
+  model: Model,
+  action: ModelAction,
+  one: Arguments,
+  other: Arguments,
+): boolean => {
+  const differing = action.parameters.find(({ name }) => one[name] !== other[name]);
+  if (differing === undefined) return true;
+  if (typeof one[differing.name] !== "object") return false;
+  return formatStep(model, action, one) === formatStep(model, action, other);
+};
 
 /** Receives each compared state with its enabled steps, for further checks. */
 export interface StepObserver {
@@ -79,7 +93,7 @@ export class DifferentialCheck {
         choices++;
         const taken = recorded[next];
         const isTaken =
-          taken?.action === action.index && this.#areSameArguments(action, taken.args, args);
+          taken?.action === action.index && areSameArguments(this.#model, action, taken.args, args);
         const isEnabled = isActionEnabled(this.#model, action, state, args);
         // Guards are cheap, so run it twice: one that counts its calls could agree across engines.
         if (isEnabled !== isActionEnabled(this.#model, action, state, args))
@@ -161,14 +175,6 @@ export class DifferentialCheck {
         this.#fail(action, args, "the effect produced a different state when it ran again");
     }
     return after;
-  }
-
-  #areSameArguments(action: ModelAction, one: Arguments, other: Arguments): boolean {
-    // Ids and numbers are compared by identity. Messages and other composites are compared as text.
-    const differing = action.parameters.find(({ name }) => one[name] !== other[name]);
-    if (differing === undefined) return true;
-    if (typeof one[differing.name] !== "object") return false;
-    return formatStep(this.#model, action, one) === formatStep(this.#model, action, other);
   }
 
   #fail(action: ModelAction, args: Arguments, problem: string): never {

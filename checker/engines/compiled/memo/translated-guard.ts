@@ -4,6 +4,7 @@ import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { mix } from "../../../model/audit/novelty.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { DETERMINISM_ADVICE } from "../../../model/semantics/determinism.ts";
+import { ENGINE_BUG_NOTE } from "../../../model/semantics/engine-difference.ts";
 import { formatStep, isActionEnabled } from "../../../model/semantics/step.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import type { BitAccess } from "../state/tracer.ts";
@@ -148,7 +149,7 @@ export class TranslatedGuard {
     this.#translation.crossCheck((state) => {
       if (isActionEnabled(this.#model, this.#action, state, args) === isEnabled) return;
       throw new SpecError(
-        `${formatStep(this.#model, this.#action, args)} is not deterministic: its guard gave another result when it ran again on the same values. A guard or effect may depend only on its arguments and the state. ${DETERMINISM_ADVICE}`,
+        `${formatStep(this.#model, this.#action, args)} is not deterministic: its guard gave another result when it ran again on the same values. A guard or effect may depend only on its arguments and the state. ${DETERMINISM_ADVICE} ${ENGINE_BUG_NOTE}`,
       );
     });
     for (let i = 0; i < count; i++) guard!.tests[i].diagram.markPath(CURRENT);

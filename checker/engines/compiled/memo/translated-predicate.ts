@@ -1,6 +1,7 @@
 // An invariant, a witness or a bound as a decision diagram, which is consulted before its memo.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { tryPredicate } from "../../../model/call-spec.ts";
+import { ENGINE_BUG_NOTE } from "../../../model/semantics/engine-difference.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import type { BitRead } from "../state/tracer.ts";
 import type { CostMeter } from "./cost-meter.ts";
@@ -63,7 +64,7 @@ export class TranslatedPredicate {
     this.#translation.crossCheck((state) => {
       if (tryPredicate(() => this.#holds(state as never)) === answer) return;
       throw new SpecError(
-        `${this.#name} is not deterministic: it gave another result when it ran again on the same values. A property may depend only on its arguments.`,
+        `${this.#name} is not deterministic: it gave another result when it ran again on the same values. A property may depend only on its arguments. ${ENGINE_BUG_NOTE}`,
       );
     });
     diagram.markPath(CURRENT);

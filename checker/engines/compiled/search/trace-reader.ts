@@ -1,7 +1,7 @@
 // Decodes the kernel's stored states, and builds traces by following their parent links.
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import { decode } from "../state/encoding/decode.ts";
+import { createStateDecoder, decode } from "../state/encoding/decode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import type { SymmetryReduction } from "../symmetry/symmetry.ts";
 
@@ -60,6 +60,10 @@ export class TraceReader {
   }
 
   *all(): Iterable<PlainState> {
-    for (let state = 0; state < this.#kernel.count; state++) yield this.stateAt(state);
+    const decodeCached = createStateDecoder(this.#layout);
+    for (let state = 0; state < this.#kernel.count; state++) {
+      this.#kernel.load(state);
+      yield decodeCached(this.#kernel.words());
+    }
   }
 }

@@ -19,8 +19,8 @@ import {
   type PermutedKeyFunction,
   SymmetryCheck,
 } from "../../../model/symmetry/symmetry-check.ts";
-import { encode } from "../state/encoding/encode.ts";
-import type { Layout } from "../state/encoding/layout.ts";
+import { encode, encodeChanges } from "../state/encoding/encode.ts";
+import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { type Canonicalizer, createCanonicalizer } from "./canonicalizer.ts";
 import { EquivarianceCheck } from "./equivariance-check.ts";
 import { createPermuterCache, type Permuter } from "./permuter.ts";
@@ -103,6 +103,27 @@ export const createPackedKeyer = (
     if (permutation === IDENTITY_PERMUTATION) return own.join();
     getPermuter(permutation)(own, permuted);
     return permuted.join();
+  };
+};
+
+/** Returns a function that gives the states of one orbit the same key. */
+export const createOrbitKeyer = ({
+  variables,
+  symmetric,
+}: Model): ((state: PlainState) => string) => {
+  const layout = buildLayout(variables);
+  const canonicalize = createCanonicalizer(layout, symmetric);
+  const packed = new Int32Array(layout.words);
+  const representative = new Int32Array(layout.words);
+  let previous: PlainState | undefined;
+  return (state) => {
+    // Consecutive states share most of their parts.
+    if (previous) encodeChanges(layout.root, previous, state, packed);
+    else encode(layout.root, state, packed, layout.words, "plain");
+    previous = state;
+    representative.set(packed);
+    canonicalize(representative);
+    return representative.join();
   };
 };
 
