@@ -9,16 +9,56 @@ const ACCESSORS = "compiled/state/accessors";
 
 /** Each row has a file below checker/engines, some code in it, and that code with the bug. */
 const BUGS = {
-  "has misses a set's last value": [`${ACCESSORS}/bitset-accessors.ts`, "if (at >= this.#firstBit) return", "if (BUG && at === this.#firstBit + this.#size - 1) return false; $&"],
-  "a set's mask lacks its top bit": [`${ACCESSORS}/bitset-accessors.ts`, "(1 << high) - 1", "(1 << (BUG ? high - 1 : high)) - 1"],
-  "clear keeps a set's last value": [`${ACCESSORS}/bitset-accessors.ts`, "this.#endBit - bit", "$& - (BUG ? 1 : 0)"],
-  "a field is read without its ninth bit": [`${ACCESSORS}/record-accessors.ts`, "); return ${decodeSource", " & (BUG ? 255 : -1)$&"],
-  "size skips the last queue": [`${ACCESSORS}/queue-accessors.ts`, "queues.reduce(", "queues.slice(0, BUG ? -1 : undefined).reduce("],
-  "remove does nothing in a wide set": [`${ACCESSORS}/slots-accessors.ts`, "remove(value: unknown): void {", "$& if (BUG) return;"],
-  "assigning an empty list does nothing": [`${ACCESSORS}/array-accessors.ts`, "assign(value: ArrayValue): void {", "$& if (BUG && value.length === 0) return;"],
-  "a guard loses its last conjunct": ["translation/translator.ts", "return conjuncts;", "if (BUG && conjuncts.length > 2) conjuncts.pop(); $&"],
-  "all arguments share one diagram": ["translation/translator.ts", "getArgumentsKey(used,", "getArgumentsKey(BUG ? [] : used,"],
-  "a diagram takes high bits for zero": ["translation/pack-diagram.ts", "if (top === undefined) return IS_UNKNOWN;", "$& if (BUG && top > 22) return getLink(table.lowAt(node, 2 * firstBit));"],
+  "has misses a set's last value": [
+    `${ACCESSORS}/bitset-accessors.ts`,
+    "if (at >= this.#firstBit) return",
+    "if (BUG && at === this.#firstBit + this.#size - 1) return false; $&",
+  ],
+  "a set's mask lacks its top bit": [
+    `${ACCESSORS}/bitset-accessors.ts`,
+    "(1 << high) - 1",
+    "(1 << (BUG ? high - 1 : high)) - 1",
+  ],
+  "clear keeps a set's last value": [
+    `${ACCESSORS}/bitset-accessors.ts`,
+    "this.#endBit - bit",
+    "$& - (BUG ? 1 : 0)",
+  ],
+  "a field is read as one byte": [
+    `${ACCESSORS}/record-accessors.ts`,
+    "{field}); return",
+    "{field} & (BUG ? 255 : -1)); return",
+  ],
+  "size skips the last queue": [
+    `${ACCESSORS}/queue-accessors.ts`,
+    "queues.reduce(",
+    "queues.slice(0, BUG ? -1 : undefined).reduce(",
+  ],
+  "remove does nothing in a wide set": [
+    `${ACCESSORS}/slots-accessors.ts`,
+    "remove(value: unknown): void {",
+    "$& if (BUG) return;",
+  ],
+  "assigning an empty list does nothing": [
+    `${ACCESSORS}/array-accessors.ts`,
+    "assign(value: ArrayValue): void {",
+    "$& if (BUG && value.length === 0) return;",
+  ],
+  "a guard loses its last conjunct": [
+    "translation/translator.ts",
+    "return conjuncts;",
+    "if (BUG && conjuncts.length > 2) conjuncts.pop(); $&",
+  ],
+  "all arguments share one diagram": [
+    "translation/translator.ts",
+    "getArgumentsKey(used,",
+    "getArgumentsKey(BUG ? [] : used,",
+  ],
+  "a diagram takes high bits for zero": [
+    "translation/pack-diagram.ts",
+    "if (top === undefined) return IS_UNKNOWN;",
+    "$& if (BUG && top > 19) return getLink(table.lowAt(node, 2 * firstBit));",
+  ],
 } as const;
 
 export type Bug = keyof typeof BUGS;
@@ -52,7 +92,10 @@ export const loadFaultyChecker = async (): Promise<typeof import("./late-changes
       {
         name: "plant-bugs",
         setup: ({ onLoad }) =>
-          onLoad({ filter: /(accessors|translator|pack-diagram)\.ts$/ }, ({ path }) => ({ contents: plantBugs(path), loader: "ts" })),
+          onLoad({ filter: /(accessors|translator|pack-diagram)\.ts$/ }, ({ path }) => ({
+            contents: plantBugs(path),
+            loader: "ts",
+          })),
       },
     ],
   });

@@ -6,7 +6,16 @@ import { type EngineOptions, TUNING_OPTION } from "../../../checker/check/engine
 import { createTranslator } from "../../../checker/engines/translation/translator.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import type { CheckOptions, Result } from "../../../checker/result.ts";
-import { boolean, ids, instance, listOf, ordered, range, setOf, spec } from "../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  listOf,
+  ordered,
+  range,
+  setOf,
+  spec,
+} from "../../../specs/language/index.ts";
 import type { Bug } from "./faulty-checker.ts";
 
 interface Use {
@@ -26,14 +35,18 @@ const USES: Record<Bug, Use> = {
   "has misses a set's last value": { ...SET, guard: (s) => s.x.has(3) },
   "a set's mask lacks its top bit": { ...SET, invariant: (s) => s.x.size === 0 },
   "clear keeps a set's last value": { ...SET, effect: (s) => s.x.clear() },
-  "a field is read without its ninth bit": { ...NUMBER, guard: (s) => s.x > 0 },
+  "a field is read as one byte": { ...NUMBER, guard: (s) => s.x > 0 },
   "size skips the last queue": {
     type: ordered({ between: ids("node", 2), messages: { Ping: {} }, atMost: 1 }),
     init: [],
     change: (s) => s.x.send({ type: "Ping", from: 1, to: 1 }),
     guard: (s) => s.x.size === 0,
   },
-  "remove does nothing in a wide set": { ...SET, type: setOf(range(0, 999), { atMost: 1 }), effect: (s) => s.x.remove(3) },
+  "remove does nothing in a wide set": {
+    ...SET,
+    type: setOf(range(0, 999), { atMost: 1 }),
+    effect: (s) => s.x.remove(3),
+  },
   "assigning an empty list does nothing": {
     type: listOf(boolean, { atMost: 1 }),
     init: [],
@@ -41,8 +54,16 @@ const USES: Record<Bug, Use> = {
     effect: (s) => (s.x = []),
   },
   "a guard loses its last conjunct": { ...SET, guard: (s) => !s.x.has(3), isTranslated: true },
-  "all arguments share one diagram": { ...SET, guard: (s, i) => s.x.has(2 + i), isTranslated: true },
-  "a diagram takes high bits for zero": { ...NUMBER, invariant: (s) => s.x < 2_048, isTranslated: true },
+  "all arguments share one diagram": {
+    ...SET,
+    guard: (s, i) => s.x.has(2 + i),
+    isTranslated: true,
+  },
+  "a diagram takes high bits for zero": {
+    ...SET,
+    invariant: (s) => !s.x.has(3),
+    isTranslated: true,
+  },
 };
 
 interface Constants {
@@ -91,7 +112,10 @@ const lateChange = ({ bug, max, isRare = false }: Constants) => {
   });
 };
 
-export const checkLateChange = (constants: Constants, options: CheckOptions = {}): Promise<Result> => {
+export const checkLateChange = (
+  constants: Constants,
+  options: CheckOptions = {},
+): Promise<Result> => {
   const translation = USES[constants.bug].isTranslated && { createTranslator, fromPaths: 1 };
   const tuned: EngineOptions = { ...options, [TUNING_OPTION]: { translation } };
   return check(instance(lateChange, constants, { name: "change" }), tuned);

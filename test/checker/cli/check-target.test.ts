@@ -3,6 +3,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { checkTarget } from "../../../checker/cli/check-target.ts";
 import type { AnyInstance } from "../../../checker/cli/targets/module-exports.ts";
 import { DifferentialCheck } from "../../../checker/engines/compiled/cross-check/differential.ts";
+import { ReferenceSearch } from "../../../checker/engines/reference/reference-search.ts";
 import { matchesDigest } from "../../../checker/loader/catalogue-digests.ts";
 import { listInstances } from "../../../checker/loader/exported-instances.ts";
 import { FunctionAudit } from "../../../checker/model/audit/function-audit.ts";
@@ -13,6 +14,7 @@ import * as redlock from "../../../specs/lessons/redlock.instances.ts";
 
 // These tests must pass while one of the specs is being edited.
 vi.mock("../../../checker/loader/catalogue-digests.ts", () => ({
+  hasDigests: () => true,
   matchesDigest: vi.fn(() => true),
 }));
 
@@ -55,9 +57,11 @@ test.each(["two-phase-commit/2", "redlock/flawed"])(
   },
 );
 
-test("an edited spec is audited", async () => {
+test("an edited spec is audited, and searched again", async () => {
   vi.mocked(matchesDigest).mockReturnValueOnce(false);
+  const advance = vi.spyOn(ReferenceSearch.prototype, "advance");
   await expectAudited(small, {});
+  expect(advance).toHaveBeenCalled();
 });
 
 test("a mutant is audited", async () => {

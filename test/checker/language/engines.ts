@@ -29,7 +29,10 @@ export const checkWithBothEngines = async (instance: Instance<AnySpec>): Promise
   for (const options of COMPILED) {
     // Once the spec has passed its audits with this engine, another tuning need not repeat them.
     const isAudited = options !== COMPILED[0] && reference.message === undefined;
-    const result = await (isAudited ? checkQuickly : check)(instance, options);
+    const result = await (isAudited ? checkQuickly : check)(instance, {
+      ...options,
+      secondOpinion: false,
+    });
     expect(summarize(result)).toEqual(summarize(reference));
   }
   return reference;

@@ -80,6 +80,7 @@ const expectNoContradiction = (symbolic: Result, explicit: Result): void => {
 const withTuning = (options: CheckOptions, tuning: EngineOptions): EngineOptions => ({
   ...options,
   engine: "symbolic",
+  secondOpinion: false,
   [SYMBOLIC_TUNING_OPTION]: { ...tuning[SYMBOLIC_TUNING_OPTION], maxWork: MAX_WORK },
 });
 
@@ -126,7 +127,12 @@ export const compareIfFinished = async (
   common: CheckOptions = {},
 ): Promise<Result | undefined> => {
   const options = { properties: listSafetyProperties(instance), all: true, ...common };
-  const explicit = await check(instance, { ...options, ...explicitOptions, symmetry: false });
+  const explicit = await check(instance, {
+    ...options,
+    ...explicitOptions,
+    symmetry: false,
+    secondOpinion: false,
+  });
   if (explicit.stoppedBy !== undefined) return undefined;
   const tunings = await chooseTunings(instance, explicit, explicitOptions);
   return (await compareTunings(instance, explicit, options, tunings)) ? explicit : undefined;
