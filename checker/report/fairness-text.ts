@@ -7,19 +7,65 @@ import { escapeControlCharacters } from "./text-layout.ts";
 
 export interface FairnessAdvice {
   readonly summary: string;
-  /** Each is a `fairness` member to paste into the spec, or a `fair` for a process or its steps. */
+  /** Each is a member to paste into the spec, or a `fair` for a process or its steps. */
   readonly literals: readonly string[];
 }
 
-/** Returns undefined if nothing is known, as when a limit stopped the search for advice. */
+/** Lists alternatives. There are none if a limit stopped the search for advice. */
 export const describeFairnessAdvice = (
   why: ViolationExplanation,
   spec?: AnySpec,
-): FairnessAdvice | undefined => {
-  const { sufficient = [], together = [], boundedRunsOnly, fullyFair } = why;
-  const claim = boundedRunsOnly
+): FairnessAdvice[] =>
+  [
+    describeForcedSteps(why),
+    describeEndlessFaults(why, spec),
+    describeMissingFairness(why, spec),
+  ].filter((advice) => advice !== undefined);
+
+const formatClaim = ({ boundedRunsOnly, exploredRunsOnly }: ViolationExplanation): string => {
+  if (exploredRunsOnly) return "no run explored so far would violate the property";
+  return boundedRunsOnly
     ? "no run within the bounds would violate the property"
     : "the property would hold";
+};
+
+const describeForcedSteps = ({ forced }: ViolationExplanation): FairnessAdvice | undefined =>
+  forced && {
+    summary: escapeControlCharacters(
+      `finitelyOften cannot stop ${forced.join(", ")} here, because fairness keeps forcing it, as when a lease is never released. Change the design so that it does not wait for that. Or, if it need never happen, remove its fairness`,
+    ),
+    literals: [
+      escapeControlCharacters(
+        `fairness: { ${forced.map((action) => `${formatKey(action)}: undefined`).join(", ")} },`,
+      ),
+    ],
+  };
+
+const describeEndlessFaults = (
+  why: ViolationExplanation,
+  spec: AnySpec | undefined,
+): FairnessAdvice | undefined => {
+  if (why.finitelyOften === undefined) return undefined;
+  const { actions, fairness = [] } = why.finitelyOften;
+  const added = actions.filter((action) => !spec?.finitelyOften?.includes(action));
+  const names = actions.map((action) => JSON.stringify(action));
+  return {
+    summary: escapeControlCharacters(
+      `the loop needs ${added.join(" or ")} to happen forever. If such faults end in the real system, say so: ${formatClaim(why)} with ${fairness.length > 0 ? "all of this" : "this line in the spec"}`,
+    ),
+    literals: [
+      escapeControlCharacters(`finitelyOften: [${names.join(", ")}],`),
+      ...(fairness.length > 0 ? formatSuggestions(fairness, spec) : []),
+    ],
+  };
+};
+
+const describeMissingFairness = (
+  why: ViolationExplanation,
+  spec: AnySpec | undefined,
+): FairnessAdvice | undefined => {
+  const { sufficient = [], together = [], fullyFair, finitelyOften } = why;
+  const claim = `${finitelyOften ? "alternatively, " : ""}${formatClaim(why)}`;
   if (sufficient.length > 0)
     return {
       summary: `${claim} with ${sufficient.length === 1 ? "this fairness" : "any one of these"}`,
@@ -30,7 +76,7 @@ export const describeFairnessAdvice = (
       summary: `${claim} with all of this fairness`,
       literals: formatSuggestions(together, spec),
     };
-  if (!fullyFair) return undefined;
+  if (!fullyFair || finitelyOften) return undefined;
   return {
     summary:
       "no fairness of the protocol's actions makes the property hold: this trace is possible even if all of them are strongly fair",
@@ -86,8 +132,11 @@ const formatProcessAdvice = (
 const formatLiteral = (suggestions: readonly FairnessSuggestion[]): string =>
   escapeControlCharacters(`fairness: { ${suggestions.map(formatEntry).join(", ")} },`);
 
+const formatKey = (action: string): string =>
+  /^[A-Za-z_$][\w$]*$/.test(action) ? action : JSON.stringify(action);
+
 const formatEntry = ({ action, fairness, by }: FairnessSuggestion): string => {
-  const key = /^[A-Za-z_$][\w$]*$/.test(action) ? action : JSON.stringify(action);
+  const key = formatKey(action);
   if (by === undefined) return `${key}: "${fairness}"`;
   return `${key}: { ${fairness}: [${by.map((name) => JSON.stringify(name)).join(", ")}] }`;
 };

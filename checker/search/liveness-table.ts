@@ -30,14 +30,30 @@ export interface LivenessTable {
 export class LivenessRecorder {
   readonly tables: readonly { -readonly [K in keyof LivenessTable]: LivenessTable[K] }[];
   readonly #liveness: readonly LivenessProperty[];
+  /** The number of states that the tables have room for. */
+  states: number;
+  /** The number of states that are evaluated. */
+  recorded = 0;
 
   constructor(liveness: readonly LivenessProperty[], states: number) {
     this.#liveness = liveness;
+    this.states = states;
     this.tables = liveness.map(() => ({
       kind: "eventually",
       raised: new Uint8Array(states),
       met: new Uint8Array(states),
     }));
+  }
+
+  grow(states: number): void {
+    this.states = states;
+    for (const table of this.tables) {
+      for (const column of ["raised", "met"] as const) {
+        const longer = new Uint8Array(states);
+        longer.set(table[column]);
+        table[column] = longer;
+      }
+    }
   }
 
   /** Evaluates all properties in one state. Call it in the order of the states' indexes. */
@@ -55,6 +71,7 @@ export class LivenessRecorder {
       table.raised[index] = Number(raised);
       table.met[index] = Number(met);
     });
+    this.recorded = index + 1;
   }
 }
 

@@ -7,6 +7,7 @@ import { needsStateGraph } from "../model/definition/model.ts";
 import { yieldToEventLoop } from "../platform/runtime.ts";
 import type { CheckOptions, Progress, StopReason } from "../result.ts";
 import type { LivenessFindings } from "./liveness/check-liveness.ts";
+import type { ExploredGraph } from "./liveness/explored-graph.ts";
 import type { Cost, RunnableSearch, Search, SearchSummary } from "./search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";
 
@@ -17,12 +18,22 @@ export const SLICE_MS = 50;
 const PROGRESS_INTERVAL_MS = 100;
 export const MEBIBYTE = 2 ** 20;
 
+/** Work that is done between two depths of a search, where its progress does not depend on threads. */
+export interface DepthHook {
+  isDue(): boolean;
+  /** Returns an `ending` to stop the search. Its time counts as the search's. */
+  run(
+    elapsedSeconds: number,
+  ): Promise<{ readonly ending?: SearchOutcome; readonly seconds: number }>;
+}
+
 /** Runs a search to its end. The returned time counts only the slices, not the pauses. */
 export const runSearch = async (
   search: RunnableSearch,
   options: CheckOptions,
   watchdogMs = WATCHDOG_MS,
   betweenSlices: () => void = () => {},
+  hook?: DepthHook,
 ): Promise<{ readonly ending: SearchOutcome; readonly seconds: number }> => {
   const {
     states = Number.POSITIVE_INFINITY,
@@ -32,7 +43,12 @@ export const runSearch = async (
     signal,
     onProgress,
   } = options;
-  const limits = { states, bytes: memory * MEBIBYTE };
+  let isPaused = false;
+  const shouldPause = (): boolean => {
+    isPaused = hook?.isDue() ?? false;
+    return isPaused;
+  };
+  const limits = { states, bytes: memory * MEBIBYTE, shouldPause };
   let elapsedMs = 0;
   let lastProgressAt = performance.now();
   const finish = (ending: SearchOutcome) => ({ ending, seconds: elapsedMs / 1_000 });
@@ -40,6 +56,7 @@ export const runSearch = async (
     if (signal?.aborted) return finish("interrupted");
     if (elapsedMs >= maxSeconds * 1_000) return finish("time");
     const start = performance.now();
+    isPaused = false;
     try {
       const slice = Math.min(SLICE_MS, maxSeconds * 1_000 - elapsedMs);
       const status = runWithWatchdog(() => search.advance(slice, limits), watchdogMs);
@@ -64,6 +81,11 @@ export const runSearch = async (
       onProgress(buildProgress(search, elapsedMs / 1_000));
     }
     betweenSlices();
+    if (hook && isPaused) {
+      const { ending, seconds } = await hook.run(elapsedMs / 1_000);
+      elapsedMs += 1_000 * seconds;
+      if (ending !== undefined) return finish(ending);
+    }
     await yieldToEventLoop();
   }
 };
@@ -121,20 +143,20 @@ export const runLiveness = async (
   searchSeconds: number,
   options: CheckOptions,
   watchdogMs = WATCHDOG_MS,
+  takeExplored?: () => ExploredGraph | undefined,
 ): Promise<LivenessOutcome> => {
   if (!needsStateGraph(model)) return { ...LIVENESS_NOT_CHECKED, isComplete: true };
   const { checkLiveness } = await import("./liveness/check-liveness.ts");
   const { value, progress, ending, seconds } = await runInSlices(
     search,
-    () => checkLiveness(model, search),
+    () => checkLiveness(model, search, takeExplored?.()),
     { limits: options, elapsedSeconds: searchSeconds, getBytes: ({ bytes }) => bytes, watchdogMs },
   );
   if (value !== undefined) return { ...value, isComplete: true, ending, seconds };
-  const isTimeout = typeof ending === "object" && ending.thrown instanceof WatchdogTimeout;
   return {
     ...LIVENESS_NOT_CHECKED,
     findings: progress?.findings ?? [],
-    ending: isTimeout ? { thrown: createTimeoutError(model, ending.thrown as Error) } : ending,
+    ending: explainLivenessTimeout(model, ending),
     seconds,
   };
 };
@@ -157,7 +179,7 @@ interface SliceOutcome<P, T> {
   readonly seconds: number;
 }
 
-/** Runs a task that examines an exhausted search. After a suspension, it starts again. */
+/** Runs a task that examines the states of a search. After a suspension, it starts again. */
 export const runInSlices = async <P, T>(
   search: Search,
   startTask: () => Generator<P, T>,
@@ -198,8 +220,10 @@ export const runInSlices = async <P, T>(
   }
 };
 
-const createTimeoutError = ({ spec }: Model, { message }: Error): SpecError =>
-  new SpecError(`${spec.name}: a liveness property ${message}`);
+export const explainLivenessTimeout = ({ spec }: Model, ending: SearchOutcome): SearchOutcome =>
+  typeof ending === "object" && ending.thrown instanceof WatchdogTimeout
+    ? { thrown: new SpecError(`${spec.name}: a liveness property ${ending.thrown.message}`) }
+    : ending;
 
 const advanceUntil = <T, R>(work: Generator<T, R>, until: number): IteratorResult<T, R> => {
   for (;;) {

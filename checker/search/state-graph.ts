@@ -87,6 +87,11 @@ export class GraphBuilder {
     this.#loopOffsets[this.#states] = this.#loops;
   }
 
+  /** The number of finished states. */
+  get states(): number {
+    return this.#states;
+  }
+
   get bytes(): number {
     const arrays = [
       this.#offsets,
@@ -117,6 +122,28 @@ export class GraphBuilder {
     };
   }
 }
+
+export const listStates = ({ states }: StateGraph): Int32Array =>
+  new Int32Array(states).map((_, state) => state);
+
+/** Returns a copy of the graph in which the edges with the selected labels are `CUT`. */
+export const cutEdges = (graph: StateGraph, isCut: readonly boolean[]): StateGraph => {
+  const { labels } = graph;
+  const targets = graph.targets.slice();
+  // All bits of `CUT` are set, so this needs no branch.
+  const masks = Int32Array.from(isCut, (cut) => (cut ? CUT : 0));
+  for (let edge = 0; edge < targets.length; edge++) targets[edge] |= masks[labels[edge]];
+  return { ...graph, targets };
+};
+
+/** In the graph of an unfinished search, cuts the edges to states that are not expanded yet. */
+export const cutFrontier = (graph: StateGraph): StateGraph => {
+  const { states } = graph;
+  const targets = graph.targets.slice();
+  for (let edge = 0; edge < targets.length; edge++)
+    if (targets[edge] >= states) targets[edge] = CUT;
+  return { ...graph, targets, initial: graph.initial.filter((state) => state < states) };
+};
 
 /** Returns a copy of the graph without the edges that `isRemoved` selects. */
 export const removeEdges = (

@@ -174,11 +174,20 @@ const compareWithRecorded = (
   );
 };
 
+/** Lists the actions of `finitelyOften` that occur among the steps. */
+export const listFiniteSteps = (
+  { actions, finiteActions }: Model,
+  steps: SpecRun["steps"],
+): ModelAction[] =>
+  finiteActions
+    .filter((index) => steps.some(({ action }) => action.index === index))
+    .map((index) => actions[index]);
+
 /** Confirms that a run ends in a loop, that the loop is fair, and that it violates the property. */
 export const confirmLasso = (
   model: Model,
   { initial, steps }: SpecRun,
-  { property, loop }: Trace,
+  { property, loop, why }: Trace,
 ): void => {
   const states = [initial, ...steps.map(({ after }) => after)];
   if (loop === undefined || !Object.hasOwn(states, loop))
@@ -192,6 +201,16 @@ export const confirmLasso = (
   const unfair = findStarvedActions(model, states.slice(loop), steps.slice(loop));
   if (unfair !== undefined)
     throw new ReplayMismatch(`the run is not fair: the loop never takes ${unfair}.`, loop);
+  // Only a search can tell that fairness forces an action, so the trace has to say so.
+  const isForced = ({ name, index }: ModelAction) =>
+    why?.forced?.includes(name) &&
+    model.fairness.some(({ actions }) => actions.some(({ action }) => action === index));
+  const endless = listFiniteSteps(model, steps.slice(loop)).find((action) => !isForced(action));
+  if (endless !== undefined)
+    throw new ReplayMismatch(
+      `the loop takes ${endless.name}, which the spec lists in finitelyOften.`,
+      loop,
+    );
   if (!violatesLiveness(model, property, states, loop))
     throw new ReplayMismatch(`${property} is not violated.`, states.length - 1);
 };

@@ -78,6 +78,14 @@ const isWhy = objectWith({
   sufficient: optional(listOf(objectWith(FAIRNESS_FIELDS))),
   together: optional(listOf(objectWith(FAIRNESS_FIELDS))),
   boundedRunsOnly: optional(isTrue),
+  exploredRunsOnly: optional(isTrue),
+  finitelyOften: optional(
+    objectWith({
+      actions: listOf(isString),
+      fairness: optional(listOf(objectWith(FAIRNESS_FIELDS))),
+    }),
+  ),
+  forced: optional(listOf(isString)),
   fullyFair: optional(isTrue),
   abstract: optional(objectWith({ of: isString, disabled: optional(listOf(isDisabledStep)) })),
 });

@@ -218,6 +218,7 @@ export interface ProgramProperties<
     | "name"
     | "fairness"
     | "fairTogether"
+    | "finitelyOften"
     | "symmetric"
     | "boundConditions"
     | "repeatable"

@@ -49,7 +49,13 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import { Orbits } from "../../model/symmetry/orbits.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
-import type { Finding, Search, SearchCoverage, StepLabeler } from "../../search/search.ts";
+import type {
+  Finding,
+  Search,
+  SearchCoverage,
+  SliceLimits,
+  StepLabeler,
+} from "../../search/search.ts";
 import { CUT, GraphBuilder, type LazyGraph } from "../../search/state-graph.ts";
 import { VisitedStates } from "../../search/visited-states.ts";
 import { CoverageTally } from "./coverage-tally.ts";
@@ -86,8 +92,8 @@ export const takeSteps = (model: Model, state: PlainState): TakenStep[] =>
 const isSampled = (generated: number): boolean =>
   generated <= 1_000 || generated % (generated <= 10_000 ? 7 : 4_096) === 0;
 
-/** Where the generator paused: after a step, or before it stores a new state. */
-type Pause = "step" | "store";
+/** Where the generator paused: after a step, before it stores a new state, or before a new depth. */
+type Pause = "step" | "store" | "depth";
 
 /** The counters that `recover` rolls back to. */
 interface Counters {
@@ -186,10 +192,7 @@ export class ReferenceSearch implements Search {
     return this.visited;
   }
 
-  advance(
-    sliceMs: number,
-    limits: { readonly states: number; readonly bytes: number },
-  ): ReturnType<Search["advance"]> {
+  advance(sliceMs: number, limits: SliceLimits): ReturnType<Search["advance"]> {
     const deadline = performance.now() + sliceMs;
     do {
       if (this.bytes > limits.bytes) return "memory";
@@ -197,6 +200,7 @@ export class ReferenceSearch implements Search {
       const { value, done } = this.work.next();
       if (done) return this.findingsByProperty.size > this.reportedCount ? "violated" : "exhausted";
       this.isAboutToStore = value === "store";
+      if (value === "depth" && limits.shouldPause?.()) break;
     } while (performance.now() < deadline);
     return "more";
   }
@@ -249,8 +253,11 @@ export class ReferenceSearch implements Search {
       this.nextIndex < this.visited.size && this.visited.depthOf(this.nextIndex) <= this.maxDepth;
       this.nextIndex++
     ) {
-      this.failure = { run: this.lazyTraceTo(this.nextIndex) };
       this.savedCounters = this.copyCounters();
+      this.failure = undefined;
+      if (this.visited.depthOf(this.nextIndex) > this.visited.depthOf(this.nextIndex - 1))
+        yield "depth";
+      this.failure = { run: this.lazyTraceTo(this.nextIndex) };
       yield* this.expand(this.nextIndex);
     }
     this.savedCounters = this.copyCounters();
@@ -393,11 +400,18 @@ export class ReferenceSearch implements Search {
       });
   }
 
-  *buildGraph(labelStep: StepLabeler): Generator<GraphBuilder, GraphBuilder> {
-    const { model, visited } = this;
+  private listInitialStates(): number[] {
     const indices = Array.from({ length: this.states }, (_, index) => index);
-    const builder = new GraphBuilder(indices.filter((index) => visited.depthOf(index) === 1));
-    for (const index of indices) {
+    return indices.filter((index) => this.visited.depthOf(index) === 1);
+  }
+
+  *buildGraph(
+    labelStep: StepLabeler,
+    builder = new GraphBuilder(this.listInitialStates()),
+    end = this.nextIndex,
+  ): Generator<GraphBuilder, GraphBuilder> {
+    const { model, visited } = this;
+    for (let index = builder.states; index < end; index++) {
       const state = visited.at(index);
       for (const step of this.confirmation?.steps?.get(state) ?? takeSteps(model, state))
         builder.addEdge(this.findTarget(index, step), labelStep(step.action.index, step.args));
@@ -442,10 +456,12 @@ export class ReferenceSearch implements Search {
     return refused === undefined ? target : CUT;
   }
 
-  evaluateLiveness(properties = this.model.liveness): readonly LivenessTable[] {
-    const recorder = new LivenessRecorder(properties, this.states);
-    let index = 0;
-    for (const state of this.visited) recorder.record(index++, state);
+  evaluateLiveness(
+    properties = this.model.liveness,
+    recorder = new LivenessRecorder(properties, this.states),
+  ): readonly LivenessTable[] {
+    for (let index = recorder.recorded; index < recorder.states; index++)
+      recorder.record(index, this.visited.at(index));
     return recorder.tables;
   }
   evaluateAt(index: number, holds: (state: unknown) => boolean): boolean {

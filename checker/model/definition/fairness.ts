@@ -1,4 +1,5 @@
-// Validates `fairness` and `fairTogether`, and converts both to a list of constraints.
+// Validates `fairness` and `fairTogether`, and converts both to a list of constraints. It also
+// resolves `finitelyOften`.
 import { requireBoolean } from "../../../specs/language/predicate.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -11,6 +12,7 @@ import {
   getParameterSchema,
   type ModelAction,
   type Parameter,
+  type Refinement,
 } from "./model.ts";
 
 /** Builds the fairness constraints. Actions with `when: false` are ignored. */
@@ -29,6 +31,26 @@ export const buildFairness = (
     buildJointFairness(`${spec.name}.fairTogether[${i}]`, spec, actions, fair),
   ),
 ];
+
+export const listFiniteActions = (spec: AnySpec, actions: readonly ModelAction[]): number[] =>
+  findActions(
+    `${spec.name}.finitelyOften`,
+    spec,
+    actions,
+    (spec.finitelyOften ?? []).map(String),
+  ).map(({ index }) => index);
+
+/** The abstract spec's liveness would seem to carry over, although it rests on more than fairness. */
+export const rejectAbstractFiniteActions = (
+  target: string,
+  refinements: readonly Refinement[],
+): void => {
+  const found = refinements.find(({ of }) => of.spec.finitelyOften?.length);
+  if (found !== undefined)
+    throw new SpecError(
+      `${target}: fairRefinement cannot check the finitelyOften of ${found.of.spec.name}, which ${found.name} refines. Remove fairRefinement, and state the liveness properties in this spec.`,
+    );
+};
 
 /** Looks up actions by name. An action with `when: false` is a valid name, but is not returned. */
 const findActions = (

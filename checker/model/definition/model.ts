@@ -153,6 +153,8 @@ export interface Model {
   readonly fairRefinements: readonly Refinement[];
   readonly liveness: readonly LivenessProperty[];
   readonly fairness: readonly FairnessConstraint[];
+  /** The indexes of the actions that liveness assumes to be taken only finitely often. */
+  readonly finiteActions: readonly number[];
   /** The id domains used for symmetry reduction. Empty if the reduction is off. */
   readonly symmetric: readonly ScalarSchema[];
   readonly within: readonly WithinBound[];

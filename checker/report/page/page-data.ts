@@ -84,7 +84,7 @@ export interface TraceFacts {
   /** The lines of the command line's explanation, which quotes the property. */
   readonly fullExplanation?: readonly string[];
   readonly because: readonly Reason[];
-  readonly fairness?: FairnessAdvice | undefined;
+  readonly fairness?: readonly FairnessAdvice[] | undefined;
   readonly databases?: DatabaseLanes;
 }
 

@@ -6,9 +6,9 @@
 import type { Model } from "../../model/definition/model.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import type { SearchSummary } from "../search.ts";
-import { CUT, type StateGraph } from "../state-graph.ts";
+import { CUT, listStates, type StateGraph } from "../state-graph.ts";
 import { findFairComponents } from "./fair-components.ts";
-import type { EnabledConstraints, FairnessConstraints } from "./fairness.ts";
+import type { FairGraph } from "./fair-graph.ts";
 import { negateProperty, StemSearch } from "./lasso.ts";
 
 /** Whether a bound cut a step. A step that loses a message to a full network is still taken. */
@@ -22,11 +22,10 @@ export class BoundedRuns {
   readonly #isFair: Uint8Array;
   readonly exist: boolean;
 
-  constructor(graph: StateGraph, fairness: FairnessConstraints, enabled: EnabledConstraints) {
+  constructor({ graph, loops, fairness, enabled }: FairGraph) {
     this.#graph = graph;
     this.#isFair = new Uint8Array(graph.states);
-    const all = Int32Array.from({ length: graph.states }, (_, state) => state);
-    const components = findFairComponents(graph, fairness, enabled, all);
+    const components = findFairComponents(loops, fairness, enabled, listStates(graph));
     for (const component of components) for (const state of component) this.#isFair[state] = 1;
     this.exist = components.length > 0;
   }

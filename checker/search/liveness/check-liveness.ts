@@ -10,41 +10,37 @@
 // - stuck-states.ts checks `alwaysReachable`, whose counterexample is a path without a cycle. It
 //   uses backward-search.ts to find the states from which the goal can be reached.
 // - stopped-time.ts uses the same graph to find forgotten deadlines.
-// - fairness-advice.ts suggests fairness assumptions that would make a violated property hold.
+// - finite-steps.ts keeps the actions of `finitelyOften` out of cycles.
+// - add-advice.ts suggests assumptions that would make a violated property hold.
+// - check-explored.ts looks for violations before the search has ended. explored-graph.ts and
+//   loop-detector.ts keep its work for the next check.
 
-import type { LivenessProperty, Model, Refinement } from "../../model/definition/model.ts";
+import type { LivenessProperty, Model } from "../../model/definition/model.ts";
 import { hasLiveness } from "../../model/definition/model.ts";
-import { formatValue } from "../../model/schema/format.ts";
-import { toJson } from "../../model/semantics/json.ts";
-import { getPropertyGoal } from "../../model/semantics/reachability.ts";
 import { describeWayToBound, findCutAction } from "../../model/semantics/way-to-bound.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import type { Finding, ProgramMistake, Search } from "../search.ts";
 import type { StateGraph } from "../state-graph.ts";
-import { AbstractFairness } from "./abstract-fairness.ts";
+import { addAdvice } from "./add-advice.ts";
 import { BoundedRuns, isCutByBounds } from "./bounded-runs.ts";
-import { EnabledConstraints } from "./fairness.ts";
 import {
-  findFullyFairCounterexample,
-  findJointFairness,
-  findSufficientFairness,
-  type PropertyCase,
-} from "./fairness-advice.ts";
-import { IdleSteps } from "./idle-steps.ts";
-import { ArgumentLabels, StepLabels } from "./labels.ts";
-import type { Cycle, Lasso } from "./lasso.ts";
+  buildFinding,
+  buildStuckFinding,
+  distinctNames,
+  formatCase,
+  type LivenessProgress,
+  listLivenessCases,
+  listRefinementCases,
+  mapProgress,
+  mapStates,
+  type ReportedCase,
+} from "./cases.ts";
+import { ExploredGraph } from "./explored-graph.ts";
+import { createFairGraph } from "./fair-graph.ts";
+import { findRepeatedIdleSteps } from "./idle-steps.ts";
 import { findLasso } from "./lasso.ts";
 import { checkDeadlines } from "./stopped-time.ts";
 import { checkReachability } from "./stuck-states.ts";
-
-const STATES_BETWEEN_PAUSES = 256;
-
-/** Yielded at each pause: the memory in use, and the violations so far, still without advice. */
-export interface LivenessProgress {
-  readonly bytes: number;
-  readonly findings?: readonly Finding[];
-}
 
 export interface LivenessFindings {
   readonly findings: readonly Finding[];
@@ -61,13 +57,6 @@ export interface LivenessFindings {
   readonly mistake?: ProgramMistake;
 }
 
-/** A case of a property, with the fields that identify it in a finding. */
-interface ReportedCase extends PropertyCase {
-  /** The property's name, with the values of a `forEach`. */
-  readonly title: string;
-  readonly identity: Pick<Finding, "kind" | "property" | "choice" | "abstractFairness">;
-}
-
 /**
  * Checks the model's liveness on an exhausted search, yielding regularly so that the caller can
  * enforce limits.
@@ -75,9 +64,10 @@ interface ReportedCase extends PropertyCase {
 export function* checkLiveness(
   model: Model,
   search: Search,
+  explored = new ExploredGraph(model, search),
 ): Generator<LivenessProgress, LivenessFindings> {
-  const labels = new StepLabels(model);
-  const builder = yield* search.buildGraph((action, args) => labels.intern(action, args));
+  const { labels, tables } = explored;
+  const builder = yield* explored.extend();
   const graph = builder.build();
   const deadlines = yield* mapProgress(checkDeadlines(model, search, graph, labels), (bytes) => ({
     bytes: builder.bytes + bytes,
@@ -85,16 +75,13 @@ export function* checkLiveness(
   const isBounded = isCutByBounds(model, search);
   if (!hasLiveness(model))
     return { ...deadlines, findings: [], premisesNeverHeld: [], isBounded, undecided: [] };
-  const tables = search.evaluateLiveness();
   const reachability = yield* checkReachabilities(model, search, graph, tables, builder.bytes);
   const overFairRuns = model.liveness.filter(({ isReachability }) => !isReachability);
   if (overFairRuns.length + model.fairRefinements.length === 0)
     return { ...deadlines, ...reachability, premisesNeverHeld: [], isBounded };
-  const fairness = labels.fairness();
-  const enabled = new EnabledConstraints(graph, fairness);
-  const idleSteps = new IdleSteps(graph, builder.buildSelfLoops(), fairness, enabled);
-  const boundedRuns = isBounded ? new BoundedRuns(graph, fairness, enabled) : undefined;
-  const assumptions = [...deadlines.assumptions];
+  const fair = createFairGraph(graph, builder.buildSelfLoops(), labels.fairness());
+  const boundedRuns = isBounded ? new BoundedRuns(fair) : undefined;
+  const assumptions = [...deadlines.assumptions, ...describeFiniteActions(model)];
   /** The titles of the undecided cases, by property. */
   const undecided = new Map<string, string[]>();
   const findings = [...reachability.findings];
@@ -111,15 +98,17 @@ export function* checkLiveness(
     for (const one of cases) {
       yield { bytes, findings };
       const table = one.getTable();
-      const idleLabels = idleSteps.exist ? idleSteps.findRepeated(table) : [];
+      const loop = one.index === undefined ? "unknown" : explored.detectLoop(one.index, fair);
       const lasso =
-        idleLabels === undefined ? undefined : findLasso(graph, fairness, table, enabled);
+        loop === "none" || loop === "idle"
+          ? undefined
+          : findLasso(graph, fair.fairness, table, fair.enabled, fair.loops);
       if (lasso !== undefined) {
         findings.push(buildFinding(search, one, lasso, labels));
         violatedCases.set(name, cases);
         return;
       }
-      for (const label of idleLabels ?? [])
+      for (const label of loop === "none" ? [] : findRepeatedIdleSteps(fair, table))
         repeated.add(model.actions[labels.actionOf(label)].name);
       if (boundedRuns?.canDecide(table) === false) vacuous.push(one.title);
     }
@@ -168,6 +157,14 @@ export function* checkLiveness(
   };
 }
 
+const describeFiniteActions = ({ actions, finiteActions }: Model): string[] => {
+  const names = finiteActions.map((action) => actions[action].name);
+  if (names.length === 0) return [];
+  return [
+    `for liveness, ${names.join(", ")} ${names.length === 1 ? "is" : "are"} taken only finitely often`,
+  ];
+};
+
 /** A state from which the goal of a property was not reached. */
 interface ReachabilityCase {
   readonly state: number;
@@ -215,75 +212,6 @@ function* checkReachabilities(
   };
 }
 
-const buildStuckFinding = (
-  model: Model,
-  property: LivenessProperty,
-  run: PlainState[],
-): Finding => ({
-  kind: "liveness",
-  property: property.name,
-  depth: run.length,
-  run: () => run,
-  goal: getPropertyGoal(model, property),
-  ...(property.choice && { choice: choiceToJson(property.choice) }),
-});
-
-/** Runs a task, and converts what it yields at each pause. */
-function* mapProgress<P, T>(
-  task: Generator<P, T>,
-  toProgress: (progress: P) => LivenessProgress,
-): Generator<LivenessProgress, T> {
-  let step = task.next();
-  for (; !step.done; step = task.next()) yield toProgress(step.value);
-  return step.value;
-}
-
-const listLivenessCases = (
-  { liveness }: Model,
-  tables: readonly LivenessTable[],
-  property: string,
-): ReportedCase[] =>
-  [...liveness.entries()]
-    .filter(([, { name }]) => name === property)
-    .map(([i, { choice }]) => ({
-      title: formatCase(liveness[i]),
-      getTable: () => tables[i],
-      identity: { kind: "liveness", property, ...(choice && { choice: choiceToJson(choice) }) },
-    }));
-
-const listRefinementCases = (abstract: AbstractFairness, property: string): ReportedCase[] =>
-  abstract.constraints.map((abstractFairness, constraint) => ({
-    title: property,
-    getTable: () => abstract.buildTable(constraint),
-    identity: { kind: "refinement", property, abstractFairness },
-  }));
-
-/** Maps every state of the search to the abstract spec, yielding regularly. */
-function* mapStates(
-  model: Model,
-  search: Search,
-  refinement: Refinement,
-  before: LivenessProgress,
-): Generator<LivenessProgress, AbstractFairness> {
-  const abstract = new AbstractFairness(model, refinement);
-  for (let state = 0; state < search.states; state++) {
-    if (state % STATES_BETWEEN_PAUSES === 0)
-      yield { ...before, bytes: before.bytes + abstract.bytes };
-    abstract.add(search.stateAt(state));
-  }
-  return abstract;
-}
-
-/** Converts the values for which a `forEach` property is violated to JSON. */
-const choiceToJson = (
-  choice: NonNullable<LivenessProperty["choice"]>,
-): NonNullable<Finding["choice"]> => choice.map(({ domain, value }) => toJson(domain, value));
-
-const formatCase = ({ name, choice }: LivenessProperty): string =>
-  choice === undefined
-    ? name
-    : `${name}(${choice.map(({ domain, value }) => formatValue(domain, value)).join(", ")})`;
-
 /** Lists the `leadsTo` properties whose premise never held, or their values for which it did not. */
 const findVacuousProperties = ({ liveness }: Model, tables: readonly LivenessTable[]): string[] => {
   const vacuous = liveness.filter(
@@ -295,74 +223,3 @@ const findVacuousProperties = ({ liveness }: Model, tables: readonly LivenessTab
     return cases.length === liveness.filter(isCase).length ? [name] : cases.map(formatCase);
   });
 };
-
-/** A `forEach` property appears once per value, always under the same name. */
-const distinctNames = (liveness: readonly LivenessProperty[]): string[] => [
-  ...new Set(liveness.map(({ name }) => name)),
-];
-
-/**
- * Adds to each finding the fairness that would make its property hold. If there is none, the
- * finding is replaced by one that survives full fairness. This needs a second graph, whose labels
- * distinguish all arguments of a step.
- */
-function* addAdvice(
-  model: Model,
-  search: Search,
-  before: Required<LivenessProgress>,
-  violatedCases: ReadonlyMap<string, readonly ReportedCase[]>,
-): Generator<LivenessProgress, Finding[]> {
-  const labels = new ArgumentLabels(model);
-  const building = search.buildGraph((action, args) => labels.intern(action, args));
-  let step = building.next();
-  const currentProgress = () => ({ ...before, bytes: before.bytes + step.value.bytes });
-  for (; !step.done; step = building.next()) yield currentProgress();
-  const graph = step.value.build();
-  const scope = isCutByBounds(model, search) && { boundedRunsOnly: true as const };
-  function* advise(
-    finding: Finding,
-    cases: readonly ReportedCase[],
-  ): Generator<undefined, Finding> {
-    const sufficient = yield* findSufficientFairness(model, graph, labels, cases);
-    if (sufficient.length > 0) return { ...finding, sufficient, ...scope };
-    const survivor = yield* findFullyFairCounterexample(model, graph, labels, cases);
-    if (survivor !== undefined)
-      return {
-        ...buildFinding(search, survivor.violated, survivor.lasso, labels),
-        fullyFair: true,
-      };
-    return {
-      ...finding,
-      together: yield* findJointFairness(model, graph, labels, cases),
-      ...scope,
-    };
-  }
-  const advised: Finding[] = [];
-  for (const finding of before.findings) {
-    const cases = violatedCases.get(finding.property);
-    advised.push(cases ? yield* mapProgress(advise(finding, cases), currentProgress) : finding);
-  }
-  return advised;
-}
-
-const buildFinding = (
-  search: Search,
-  { identity }: ReportedCase,
-  { stem, cycle }: Lasso,
-  labels: StepLabels | ArgumentLabels,
-): Finding => {
-  const states = [...stem, ...unrollCycle(cycle)];
-  return {
-    ...identity,
-    depth: states.length,
-    run: () => states.map((state) => search.stateAt(state)),
-    loop: stem.length - 1,
-    isTaken: (step, action, args) =>
-      step < stem.length || labels.intern(action, args) === cycle.labels[step - stem.length],
-    sufficient: [],
-  };
-};
-
-/** Lists the cycle's states after the first one, followed by the first one again. */
-const unrollCycle = ({ states, labels }: Cycle): number[] =>
-  labels.length === 0 ? [] : [...states.slice(1), states[0]];

@@ -2,8 +2,11 @@
 import { CUT, type StateGraph } from "../state-graph.ts";
 import type { EnabledConstraints, FairnessConstraints } from "./fairness.ts";
 
-/** Replaces a state's discovery number once its component is complete. */
+/** Replaces a state's discovery number once its component is complete. It lowers no low-link. */
 const CLOSED = 0x7fffffff;
+
+/** Tests the component whose states are those from index `first` up to `end`. */
+type ComponentTest = (states: Int32Array, first: number, end: number) => boolean;
 
 /**
  * Finds the strongly connected components of a subgraph, with an iterative version of Tarjan's
@@ -20,77 +23,99 @@ export class ComponentFinder {
   readonly #lowLink: Int32Array;
   /** The next edge to follow from each state. */
   readonly #nextEdge: Float64Array;
-  readonly #mayStayIn: (state: number) => boolean;
+  /** The stack of the depth-first search. */
+  readonly #path: Int32Array;
+  /** The stack of visited states whose component is not complete. */
+  readonly #open: Int32Array;
+  #openCount = 0;
+  readonly #mayStayIn: ComponentTest;
   #discovered = 0;
 
-  /** Most components are single states, so these are dropped unless `mayStayIn` accepts them. */
-  constructor(graph: StateGraph, mayStayIn: (state: number) => boolean) {
+  /** Most components are tiny and unfair, so only those that `mayStayIn` accepts are copied. */
+  constructor(graph: StateGraph, mayStayIn: ComponentTest) {
     this.#graph = graph;
     this.#mayStayIn = mayStayIn;
     this.part = new Int32Array(graph.states);
     this.#order = new Int32Array(graph.states);
     this.#lowLink = new Int32Array(graph.states);
     this.#nextEdge = new Float64Array(graph.states);
+    this.#path = new Int32Array(graph.states);
+    this.#open = new Int32Array(graph.states);
   }
 
-  /** Returns the components of subgraph `id`, which consists of `states`. */
-  find(states: Int32Array, id: number): Int32Array[] {
-    for (const state of states) this.#order[state] = 0;
+  /** Returns the components of subgraph `id` that `roots` lead to. It consists of `states`. */
+  find(states: Int32Array, id: number, roots = states): Int32Array[] {
+    for (let i = 0; i < states.length; i++) this.#order[states[i]] = 0;
     this.#discovered = 0;
     const found: Int32Array[] = [];
-    for (const state of states) if (this.#order[state] === 0) this.#searchFrom(state, id, found);
+    // Most steps lead to later states. Starting with those keeps the paths short and memory warm.
+    for (let i = roots.length - 1; i >= 0; i--)
+      if (this.#order[roots[i]] === 0) this.#searchFrom(roots[i], id, found);
     return found;
+  }
+
+  #enter(state: number): void {
+    this.#order[state] = this.#lowLink[state] = ++this.#discovered;
+    this.#nextEdge[state] = this.#graph.offsets[state];
+    this.#open[this.#openCount++] = state;
   }
 
   #searchFrom(root: number, id: number, found: Int32Array[]): void {
     const { offsets, targets } = this.#graph;
-    const open: number[] = [];
-    const path: number[] = [];
-    const enter = (state: number) => {
-      this.#order[state] = this.#lowLink[state] = ++this.#discovered;
-      this.#nextEdge[state] = offsets[state];
-      open.push(state);
-      path.push(state);
-    };
-    enter(root);
-    while (path.length > 0) {
-      const state = path[path.length - 1];
-      const edge = this.#nextEdge[state]++;
-      if (edge < offsets[state + 1]) {
+    const { part } = this;
+    const order = this.#order;
+    const path = this.#path;
+    path[0] = root;
+    this.#enter(root);
+    for (let top = 0; top >= 0; ) {
+      const state = path[top];
+      const end = offsets[state + 1];
+      let lowLink = this.#lowLink[state];
+      let edge = this.#nextEdge[state];
+      for (; edge < end; edge++) {
         const target = targets[edge];
-        if (target === CUT || this.part[target] !== id) continue;
-        if (this.#order[target] === 0) enter(target);
-        else if (this.#order[target] !== CLOSED)
-          this.#lowLink[state] = Math.min(this.#lowLink[state], this.#order[target]);
-      } else {
-        path.pop();
-        const parent = path.at(-1);
-        if (parent !== undefined)
-          this.#lowLink[parent] = Math.min(this.#lowLink[parent], this.#lowLink[state]);
-        if (this.#lowLink[state] === this.#order[state]) this.#close(state, open, found);
+        if (target === CUT || part[target] !== id) continue;
+        if (order[target] === 0) break;
+        lowLink = Math.min(lowLink, order[target]);
       }
+      if (edge < end) {
+        this.#lowLink[state] = lowLink;
+        this.#nextEdge[state] = edge + 1;
+        path[++top] = targets[edge];
+        this.#enter(targets[edge]);
+        continue;
+      }
+      if (--top >= 0) this.#lowLink[path[top]] = Math.min(this.#lowLink[path[top]], lowLink);
+      if (lowLink === order[state]) this.#close(state, found);
     }
   }
 
-  #close(root: number, open: number[], found: Int32Array[]): void {
-    if (open[open.length - 1] === root && !this.#mayStayIn(root)) {
-      this.#order[open.pop()!] = CLOSED;
-      return;
-    }
-    const first = open.lastIndexOf(root);
-    const component = Int32Array.from(open.splice(first));
-    for (const state of component) this.#order[state] = CLOSED;
-    found.push(component);
+  #close(root: number, found: Int32Array[]): void {
+    const open = this.#open;
+    const end = this.#openCount;
+    let first = end;
+    do this.#order[open[--first]] = CLOSED;
+    while (open[first] !== root);
+    this.#openCount = first;
+    // Sorted, the states' edges are read in the order in which they are stored.
+    if (this.#mayStayIn(open, first, end)) found.push(open.slice(first, end).sort());
   }
 }
 
 /** The states of a component in which a fair run can stay forever. */
 export type FairComponent = Int32Array;
 
+export interface ComponentOptions {
+  /** A component must contain one of the states that this marks. */
+  readonly visited?: Uint8Array | undefined;
+  /** The constraints that count as taken in each state. */
+  readonly idle?: EnabledConstraints | undefined;
+  /** Limits the search to the components that these states lead to. */
+  readonly roots?: Int32Array;
+}
+
 /**
- * Finds the maximal fair components within the states `among`. If `visited` is given, a component
- * must also contain one of the states that it marks. The constraints in `idle` count as taken in
- * their states.
+ * Finds the maximal fair components within the states `among`.
  *
  * If a strong constraint is enabled in a component but never taken inside it, a fair run must avoid
  * the states that enable it. Those states are removed and the rest is decomposed again (Emerson and
@@ -102,68 +127,102 @@ export const findFairComponents = (
   fairness: FairnessConstraints,
   enabled: EnabledConstraints,
   among: Int32Array,
-  visited?: Uint8Array,
-  idle?: EnabledConstraints,
+  { visited, idle, roots = among }: ComponentOptions = {},
 ): FairComponent[] => {
-  // The graph has no self-loops, so stuttering is fair only in a state that enables no constraint.
-  const components = new ComponentFinder(graph, (state) => !enabled.hasAny(state, idle));
-  const { part } = components;
+  const starvation = new StarvationCheck(graph, fairness, enabled, idle);
+  const components = new ComponentFinder(graph, (states, first, end) =>
+    // The graph has no self-loops, so stuttering is fair only in a state that enables no constraint.
+    end - first === 1
+      ? !enabled.hasAny(states[first], idle)
+      : starvation.examine(states, first, end) !== "always",
+  );
   let parts = 0;
   const fair: FairComponent[] = [];
-  const split = (states: Int32Array): Int32Array[] => {
+  const split = (states: Int32Array, from = states): Int32Array[] => {
     const id = ++parts;
-    for (const state of states) part[state] = id;
-    return components.find(states, id);
+    for (let i = 0; i < states.length; i++) components.part[states[i]] = id;
+    return components.find(states, id, from);
   };
-  const work = split(among);
+  const work = split(among, roots);
   for (let component = work.pop(); component !== undefined; component = work.pop()) {
     if (visited && !component.some((state) => visited[state] === 1)) continue;
-    const id = ++parts;
-    for (const state of component) part[state] = id;
-    const { isUnfair, forbidden } = checkComponent(graph, fairness, enabled, component, part, idle);
-    if (isUnfair) continue;
-    if (forbidden.length === 0) {
-      fair.push(component);
-      continue;
-    }
-    const rest = component.filter(
-      (state) => !forbidden.some((constraint) => enabled.has(state, constraint)),
-    );
+    const starves = starvation.examine(component, 0, component.length);
+    if (starves === "never") fair.push(component);
+    if (starves !== "sometimes") continue;
+    const rest = component.filter((state) => !starvation.isForbidden(state));
     for (const smaller of split(rest)) work.push(smaller);
   }
   return fair;
 };
 
-/**
- * Examines the constraints that no edge inside the component takes. `isUnfair` is set if a weak one
- * is enabled in every state. `forbidden` lists the strong ones that are enabled in some state.
- */
-const checkComponent = (
-  { offsets, targets, labels }: StateGraph,
-  { kinds, constraintsOf }: FairnessConstraints,
-  enabled: EnabledConstraints,
-  component: Int32Array,
-  part: Int32Array,
-  idle: EnabledConstraints | undefined,
-): { readonly isUnfair: boolean; readonly forbidden: readonly number[] } => {
-  const isTaken = new Uint8Array(kinds.length);
-  for (const state of component) {
-    for (let edge = offsets[state]; edge < offsets[state + 1]; edge++) {
-      if (targets[edge] === CUT || part[targets[edge]] !== part[state]) continue;
-      for (const constraint of constraintsOf[labels[edge]]) isTaken[constraint] = 1;
-    }
+/** Examines the constraints that no edge inside a component takes, 32 at a time. */
+class StarvationCheck {
+  readonly #graph: StateGraph;
+  readonly #enabled: EnabledConstraints;
+  readonly #idle: EnabledConstraints | undefined;
+  readonly #strong: Int32Array;
+  /** The strong constraints that the last component enables, but does not take. */
+  readonly #forbidden: Int32Array;
+  readonly #isInside: Uint8Array;
+
+  constructor(
+    graph: StateGraph,
+    { kinds }: FairnessConstraints,
+    enabled: EnabledConstraints,
+    idle: EnabledConstraints | undefined,
+  ) {
+    this.#graph = graph;
+    this.#enabled = enabled;
+    this.#idle = idle;
+    this.#strong = new Int32Array(enabled.labelBits.length);
+    this.#forbidden = new Int32Array(enabled.labelBits.length);
+    this.#isInside = new Uint8Array(graph.states);
+    for (const [constraint, kind] of kinds.entries())
+      if (kind === "strong") this.#strong[constraint >>> 5] |= 1 << (constraint & 31);
   }
-  const untaken = kinds
-    .map((_, constraint) => constraint)
-    .filter((constraint) => !isTaken[constraint])
-    .filter((constraint) => !(idle && component.some((state) => idle.has(state, constraint))));
-  const isUnfair = untaken.some(
-    (constraint) =>
-      kinds[constraint] === "weak" && component.every((state) => enabled.has(state, constraint)),
-  );
-  const forbidden = untaken.filter(
-    (constraint) =>
-      kinds[constraint] === "strong" && component.some((state) => enabled.has(state, constraint)),
-  );
-  return { isUnfair, forbidden };
-};
+
+  /**
+   * Returns "always" if such a constraint is enabled in every state, so that no run that stays
+   * inside is fair. Returns "sometimes" if a strong one is enabled in some states.
+   */
+  examine(states: Int32Array, first: number, end: number): "never" | "sometimes" | "always" {
+    let starved = 0;
+    let forbidden = 0;
+    for (let i = first; i < end; i++) this.#isInside[states[i]] = 1;
+    for (let word = 0; word < this.#strong.length && starved === 0; word++) {
+      let taken = 0;
+      let everywhere = -1;
+      let somewhere = 0;
+      for (let i = first; i < end; i++) {
+        const enabled = this.#enabled.getWord(states[i], word);
+        everywhere &= enabled;
+        somewhere |= enabled;
+        taken |= this.#idle?.getWord(states[i], word) ?? 0;
+        if ((enabled & ~taken) !== 0) taken |= this.#findTaken(states[i], word);
+      }
+      starved = everywhere & ~taken;
+      this.#forbidden[word] = somewhere & this.#strong[word] & ~taken;
+      forbidden |= this.#forbidden[word];
+    }
+    for (let i = first; i < end; i++) this.#isInside[states[i]] = 0;
+    if (starved !== 0) return "always";
+    return forbidden === 0 ? "never" : "sometimes";
+  }
+
+  /** After "sometimes": whether a fair run must avoid the state. */
+  isForbidden(state: number): boolean {
+    for (let word = 0; word < this.#forbidden.length; word++)
+      if ((this.#enabled.getWord(state, word) & this.#forbidden[word]) !== 0) return true;
+    return false;
+  }
+
+  #findTaken(state: number, word: number): number {
+    const { offsets, targets, labels } = this.#graph;
+    const bitsOf = this.#enabled.labelBits[word];
+    let taken = 0;
+    for (let edge = offsets[state]; edge < offsets[state + 1]; edge++)
+      if (targets[edge] !== CUT && this.#isInside[targets[edge]] === 1)
+        taken |= bitsOf[labels[edge]];
+    return taken;
+  }
+}

@@ -7,6 +7,7 @@ import type { FairnessSuggestion } from "../../result.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import type { StateGraph } from "../state-graph.ts";
 import { EnabledConstraints, type FairnessConstraints, type FairnessKind } from "./fairness.ts";
+import { buildLoopGraph } from "./finite-steps.ts";
 import type { ArgumentLabels, FairnessAssumption } from "./labels.ts";
 import { type Cycle, findLasso, type Lasso } from "./lasso.ts";
 
@@ -24,15 +25,16 @@ export interface Counterexample<Case> {
 }
 
 /** Finds a fair run that violates one of the cases. It yields before each case. */
-function* findCounterexample<Case extends PropertyCase>(
+export function* findCounterexample<Case extends PropertyCase>(
   graph: StateGraph,
   fairness: FairnessConstraints,
   cases: readonly Case[],
 ): Generator<undefined, Counterexample<Case> | undefined> {
   const enabled = new EnabledConstraints(graph, fairness);
+  const loops = buildLoopGraph(graph, fairness, enabled);
   for (const violated of cases) {
     yield;
-    const lasso = findLasso(graph, fairness, violated.getTable(), enabled);
+    const lasso = findLasso(graph, fairness, violated.getTable(), enabled, loops);
     if (lasso !== undefined) return { violated, lasso };
   }
   return undefined;
@@ -50,7 +52,10 @@ export const findFullyFairCounterexample = <Case extends PropertyCase>(
 ): Generator<undefined, Counterexample<Case> | undefined> =>
   findCounterexample(
     graph,
-    labels.fairness([...labels.declared, ...assumeForAllActions(model, "strong", true)]),
+    labels.fairness(
+      [...labels.declared, ...assumeForAllActions(model, "strong", true)],
+      model.finiteActions,
+    ),
     cases,
   );
 
@@ -81,7 +86,7 @@ const assumeForAllActions = (
   byAll: boolean,
 ): FairnessAssumption[] =>
   model.actions
-    .filter(({ environment }) => !environment)
+    .filter(({ environment, index }) => !environment && !model.finiteActions.includes(index))
     .map(({ index, parameters }) => ({
       kind,
       actions: [
@@ -102,15 +107,15 @@ export function* findSufficientFairness(
   graph: StateGraph,
   labels: ArgumentLabels,
   cases: readonly PropertyCase[],
+  counterexample: Counterexample<unknown>,
 ): Generator<undefined, FairnessSuggestion[]> {
   const { declared } = labels;
-  const counterexample = yield* findCounterexample(graph, labels.fairness(declared), cases);
   const found: FairnessSuggestion[] = [];
-  if (counterexample === undefined) return found;
   for (const action of model.actions) {
     const own = declared.filter((fair) => isOnlyAbout(fair, action));
     // Assuming that a fault must happen is bad advice, unless the spec already assumes it.
     if (action.environment && own.length === 0) continue;
+    if (model.finiteActions.includes(action.index)) continue;
     const others = declared.filter((fair) => !isReplacedBy(fair, action));
     for (const one of listAdvisable(model, action.index, own)) {
       yield;
@@ -218,7 +223,7 @@ export function* findJointFairness(
   function* isSufficient(fair: readonly FairnessAssumption[]): Generator<undefined, boolean> {
     const replaced = fair.map(({ actions: [{ action }] }) => model.actions[action]);
     const others = declared.filter((one) => !replaced.some((action) => isReplacedBy(one, action)));
-    const fairness = labels.fairness([...others, ...fair]);
+    const fairness = labels.fairness([...others, ...fair], model.finiteActions);
     if (!cycles.every((cycle) => rulesOut(graph, fairness, cycle))) return false;
     const counterexample = yield* findCounterexample(graph, fairness, cases);
     if (counterexample !== undefined) cycles.push(counterexample.lasso.cycle);

@@ -14,6 +14,8 @@ export interface FairnessConstraints {
   readonly kinds: readonly FairnessKind[];
   /** The constraints that each label falls under. */
   readonly constraintsOf: readonly (readonly number[])[];
+  /** For each label, whether its steps are assumed to be taken only finitely often. */
+  readonly isFinite?: readonly boolean[];
 }
 
 export type LabelsByState = Pick<StateGraph, "states" | "offsets" | "labels">;
@@ -21,20 +23,35 @@ export type LabelsByState = Pick<StateGraph, "states" | "offsets" | "labels">;
 /** A bit set for each state, with the constraints that have an enabled step there. */
 export class EnabledConstraints {
   readonly #wordsPerState: number;
-  readonly #bits: Uint32Array;
+  readonly #bits: Int32Array;
+  /** For each word of a bit set, the constraints that each label falls under. */
+  readonly labelBits: readonly Int32Array[];
 
   constructor(
     { states, offsets, labels }: LabelsByState,
     { kinds, constraintsOf }: FairnessConstraints,
   ) {
     this.#wordsPerState = Math.ceil(kinds.length / 32);
-    this.#bits = new Uint32Array(states * this.#wordsPerState);
-    for (let state = 0; state < states; state++) {
-      for (let edge = offsets[state]; edge < offsets[state + 1]; edge++) {
-        for (const constraint of constraintsOf[labels[edge]])
-          this.#bits[state * this.#wordsPerState + (constraint >>> 5)] |= 1 << (constraint & 31);
+    this.#bits = new Int32Array(states * this.#wordsPerState);
+    this.labelBits = Array.from(
+      { length: this.#wordsPerState },
+      () => new Int32Array(constraintsOf.length),
+    );
+    for (const [label, constraints] of constraintsOf.entries())
+      for (const constraint of constraints)
+        this.labelBits[constraint >>> 5][label] |= 1 << (constraint & 31);
+    for (const [word, bitsOf] of this.labelBits.entries()) {
+      for (let state = 0, edge = 0; state < states; state++) {
+        let bits = 0;
+        for (const end = offsets[state + 1]; edge < end; edge++) bits |= bitsOf[labels[edge]];
+        this.#bits[state * this.#wordsPerState + word] = bits;
       }
     }
+  }
+
+  /** Returns the bits of 32 constraints, starting with number `32 * word`. */
+  getWord(state: number, word: number): number {
+    return this.#bits[state * this.#wordsPerState + word];
   }
 
   hasAny(state: number, except?: EnabledConstraints): boolean {

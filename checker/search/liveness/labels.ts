@@ -26,8 +26,11 @@ export class ConstraintRegistry {
     return this.kinds.push(kind) - 1;
   }
 
-  fairness(constraintsOf: FairnessConstraints["constraintsOf"]): FairnessConstraints {
-    return { kinds: this.kinds, constraintsOf };
+  fairness(
+    constraintsOf: FairnessConstraints["constraintsOf"],
+    finiteLabels: readonly boolean[],
+  ): FairnessConstraints {
+    return { kinds: this.kinds, constraintsOf, isFinite: finiteLabels };
   }
 }
 
@@ -44,6 +47,7 @@ export class StepLabels {
   /** The constraints of each label. */
   readonly #constraintsOf: (readonly number[])[] = [];
   readonly #actions: number[] = [];
+  readonly #isFinite: boolean[] = [];
 
   constructor(model: Model) {
     this.#model = model;
@@ -69,6 +73,7 @@ export class StepLabels {
     if (known !== undefined) return known;
     this.#idsByKey.set(key, this.#constraintsOf.length);
     this.#actions.push(action);
+    this.#isFinite.push(this.#model.finiteActions.includes(action));
     return this.#constraintsOf.push(constraints) - 1;
   }
 
@@ -78,7 +83,7 @@ export class StepLabels {
 
   /** Returns the spec's declared fairness, for the labels created so far. */
   fairness(): FairnessConstraints {
-    return this.#constraints.fairness(this.#constraintsOf);
+    return this.#constraints.fairness(this.#constraintsOf, this.#isFinite);
   }
 
   /** The declaration of fairness that a constraint comes from. */
@@ -132,6 +137,10 @@ export class ArgumentLabels {
     return this.#labels.push({ action, argumentKeys, leftOutBy }) - 1;
   }
 
+  actionOf(label: number): number {
+    return this.#labels[label].action;
+  }
+
   /** The spec's declared fairness, as assumptions. */
   get declared(): readonly FairnessAssumption[] {
     const { actions, fairness } = this.#model;
@@ -146,7 +155,10 @@ export class ArgumentLabels {
   }
 
   /** Converts assumptions to constraints on these labels. */
-  fairness(fair: readonly FairnessAssumption[]): FairnessConstraints {
+  fairness(
+    fair: readonly FairnessAssumption[],
+    finiteActions = this.#model.finiteActions,
+  ): FairnessConstraints {
     const constraints = new ConstraintRegistry();
     const constraintsOf = this.#labels.map(({ action, argumentKeys, leftOutBy }) =>
       fair.flatMap(({ kind, actions, where }, i) => {
@@ -157,6 +169,9 @@ export class ArgumentLabels {
         ];
       }),
     );
-    return constraints.fairness(constraintsOf);
+    return constraints.fairness(
+      constraintsOf,
+      this.#labels.map(({ action }) => finiteActions.includes(action)),
+    );
   }
 }

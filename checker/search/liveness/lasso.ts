@@ -5,6 +5,7 @@ import type { LivenessTable } from "../liveness-table.ts";
 import { CUT, removeEdges, type StateGraph } from "../state-graph.ts";
 import { findFairComponents } from "./fair-components.ts";
 import { EnabledConstraints, type FairnessConstraints } from "./fairness.ts";
+import { buildLoopGraph } from "./finite-steps.ts";
 
 /** A path from `states[0]` back to itself. One state and no labels means stuttering there. */
 export interface Cycle {
@@ -154,7 +155,8 @@ export interface ViolationPattern {
 }
 
 export const negateProperty = ({ kind, raised, met }: LivenessTable): ViolationPattern => {
-  const unmet = met.map((isMet) => 1 - isMet);
+  const unmet = new Uint8Array(met.length);
+  for (let state = 0; state < met.length; state++) unmet[state] = 1 - met[state];
   const all = new Uint8Array(met.length).fill(1);
   switch (kind) {
     case "eventually":
@@ -228,12 +230,15 @@ export const findLasso = (
   fairness: FairnessConstraints,
   table: LivenessTable,
   enabled = new EnabledConstraints(graph, fairness),
+  loops = buildLoopGraph(graph, fairness, enabled),
 ): Lasso | undefined => {
   const pattern = negateProperty(table);
   const stems = new StemSearch(graph, pattern);
   // Only the stem may take a step that meets the property. Such a step still counts as enabled.
-  const cycleGraph = table.isMetByStep ? removeEdges(graph, table.isMetByStep) : graph;
-  const fair = findFairComponents(cycleGraph, fairness, enabled, stems.reached, pattern.visited);
+  const cycleGraph = table.isMetByStep ? removeEdges(loops, table.isMetByStep) : loops;
+  const fair = findFairComponents(cycleGraph, fairness, enabled, stems.reached, {
+    visited: pattern.visited,
+  });
   if (fair.length === 0) return undefined;
   const componentOf = new Int32Array(graph.states).fill(-1);
   fair.forEach((states, i) => {

@@ -30,9 +30,21 @@ export function* checkReachability(
   yield* markStatesThatReach(graph, () => false, { acceptsCut: false, known });
   const firstUnknown = known.indexOf(0);
   if (firstUnknown < 0) return { verdict: "reachable" };
-  yield* markStatesThatReach(graph, () => false, { acceptsCut: true, known });
-  const state = yield* excludeStatesAtBounds(model, search, graph, model, known);
+  const state = yield* findStuckState(model, search, stored, known);
   return state < 0 ? { verdict: "undecided", state: firstUnknown } : { verdict: "stuck", state };
+}
+
+/** Returns the first state that leads neither to the goal nor out of the graph, or else -1. */
+export function* findStuckState(
+  model: Model,
+  search: Search,
+  stored: StateGraph,
+  reachesGoal: Uint8Array,
+): Generator<number, number> {
+  const graph = toLazyGraph(stored);
+  const known = reachesGoal.slice();
+  yield* markStatesThatReach(graph, () => false, { acceptsCut: true, known });
+  return yield* excludeStatesAtBounds(model, search, graph, model, known);
 }
 
 /**

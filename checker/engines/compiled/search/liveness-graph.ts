@@ -19,24 +19,28 @@ import type { Stepper } from "./stepper.ts";
 const STATES_BETWEEN_PAUSES = 256;
 
 const createNewStateError = (): Error =>
-  new Error("internal error: a finished search found a new state. Please report this bug.");
+  new Error("internal error: an expanded state has a new successor. Please report this bug.");
 
-/** Builds the graph of an exhausted search, without changing the kernel's counters. */
+const listInitialStates = ({ kernel }: Stepper): number[] => {
+  const initial: number[] = [];
+  for (let state = 0; state < kernel.count && kernel.parentOf(state) < 0; state++)
+    initial.push(state);
+  return initial;
+};
+
+/** Builds the graph of the expanded states, without changing the kernel's counters. */
 export function* buildStateGraph(
   stepper: Stepper,
   labeler: StepLabeler,
+  builder = new GraphBuilder(listInitialStates(stepper)),
+  end = stepper.kernel.head,
 ): Generator<GraphBuilder, GraphBuilder> {
   const { kernel } = stepper;
   const { count } = kernel;
-  const initial: number[] = [];
-  for (let state = 0; state < count && kernel.parentOf(state) < 0; state++) initial.push(state);
-  const builder = new GraphBuilder(initial);
   const collector = new EdgeCollector(stepper, labeler, builder);
-  for (let from = 0; from < count; from += STATES_BETWEEN_PAUSES) {
+  for (let from = builder.states; from < end; from += STATES_BETWEEN_PAUSES) {
     // A limit may end the check at any pause, so the counters must be correct at each one.
-    withoutCounting(kernel, () =>
-      collector.add(from, Math.min(count, from + STATES_BETWEEN_PAUSES)),
-    );
+    withoutCounting(kernel, () => collector.add(from, Math.min(end, from + STATES_BETWEEN_PAUSES)));
     yield builder;
   }
   if (kernel.count !== count) throw createNewStateError();
@@ -103,19 +107,19 @@ class EdgeCollector {
   }
 }
 
-/** Evaluates the liveness properties in every stored state. */
+/** Evaluates the liveness properties in the states that the recorder lacks. */
 export const buildLivenessTables = (
   stepper: Stepper,
   liveness: readonly LivenessProperty[],
   decodeState: (state: number) => unknown,
+  recorder = new LivenessRecorder(liveness, stepper.kernel.count),
 ): readonly LivenessTable[] => {
   const { kernel, view, model, layout } = stepper;
   const proofs = createSymmetryProofs(stepper, liveness);
-  const recorder = new LivenessRecorder(liveness, kernel.count);
   const audit = new PathAudit(model, layout).createUntracedCheck(
     model.liveness.map(({ of }) => of),
   );
-  for (let state = 0; state < kernel.count; state++) {
+  for (let state = recorder.recorded; state < recorder.states; state++) {
     kernel.load(state);
     try {
       runAndRethrowCaught(() => recorder.record(state, view));

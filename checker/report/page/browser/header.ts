@@ -172,7 +172,7 @@ export const createHeader = (data: TraceData, showHelp: () => void): HTMLElement
     describeMeaning(data),
     data.annotations?.outcome === undefined && describeReasons(data),
     quoteProperty(facts),
-    facts.fairness !== undefined && describeFairness(facts.fairness),
+    (facts.fairness ?? []).map(describeFairness),
     command !== undefined &&
       el(
         "p",

@@ -208,7 +208,7 @@ describe("leadsTo", () => {
 
 describe("a liveness check", () => {
   test("is incomplete if a state limit or a signal stops the search", async () => {
-    expect(await check(strongForEach, { states: 3 })).toMatchObject({
+    expect(await check(strongForEach, { states: 3, properties: ["firstEnters"] })).toMatchObject({
       verdict: "incomplete",
       properties: { firstEnters: { verdict: "incomplete" } },
     });

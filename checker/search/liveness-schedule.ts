@@ -1,0 +1,169 @@
+// Decides when liveness is checked: whenever a large search has doubled, at a limit, and at the end.
+import type { Mutant } from "../../specs/language/mutant.ts";
+import { hasLiveness, type Model } from "../model/definition/model.ts";
+import type { CheckOptions, StopReason } from "../result.ts";
+import type { ExploredGraph } from "./liveness/explored-graph.ts";
+import {
+  type DepthHook,
+  explainLivenessTimeout,
+  LIVENESS_NOT_CHECKED,
+  type LivenessOutcome,
+  MEBIBYTE,
+  runInSlices,
+  runLiveness,
+  type SearchOutcome,
+} from "./run-search.ts";
+import type { Finding, Search } from "./search.ts";
+import { WATCHDOG_MS } from "./watchdog.ts";
+
+const FIRST_CHECK_STATES = 100_000;
+/** An internal option of `check` that replaces that number. */
+export const FIRST_CHECK_OPTION: unique symbol = Symbol("first liveness check");
+export type ScheduleOptions = CheckOptions & { readonly [FIRST_CHECK_OPTION]?: number };
+
+/** The check after a limit may exceed the time limit by this share of it, or by this minimum. */
+const OVERTIME_SHARE = 0.1;
+const MIN_OVERTIME_SECONDS = 0.5;
+
+/** Whether stopping at an early violation could change what the instance has recorded. */
+const needsWholeSearch = ({ instance, liveness }: Model): boolean => {
+  const { states, generated, depth, verdict, breaks } = instance.options.expect ?? {};
+  const { after } = instance as Partial<Mutant<never>>;
+  return (
+    [states, generated, depth, after].some((count) => count !== undefined) ||
+    verdict === "deadlocked" ||
+    (breaks !== undefined && !liveness.some(({ name }) => name === breaks))
+  );
+};
+
+export class LivenessSchedule implements DepthHook {
+  readonly #model: Model;
+  readonly #search: Search;
+  readonly #options: ScheduleOptions;
+  #checksEarly: boolean;
+  #explored: ExploredGraph | undefined;
+  /** The number of stored states at the last early check. */
+  #checkedAt = 0;
+  #findings: readonly Finding[] = [];
+  /** The number of states that the largest finished check of a part of the graph has examined. */
+  examinedStates = 0;
+  /** The time of the early checks, which is part of that of the search. */
+  earlySeconds = 0;
+
+  constructor(model: Model, search: Search, options: ScheduleOptions) {
+    this.#model = model;
+    this.#search = search;
+    this.#options = options;
+    this.#checksEarly = model.liveness.length > 0 && !options.keepGoing && !needsWholeSearch(model);
+  }
+
+  /** It depends only on the last depth, so a resumed search is checked at the same points. */
+  isDue(): boolean {
+    if (!this.#checksEarly) return false;
+    const { states, queue } = this.#search;
+    const first = this.#options[FIRST_CHECK_OPTION] ?? FIRST_CHECK_STATES;
+    if (states <= first || states === this.#checkedAt || !this.#hasUsableStates) return false;
+    const countDoublings = (count: number) => Math.ceil(Math.log2(count / first));
+    return countDoublings(states) > countDoublings(states - queue);
+  }
+
+  async run(elapsedSeconds: number): ReturnType<DepthHook["run"]> {
+    this.#checkedAt = this.#search.states;
+    const { findings, ending, seconds } = await this.#check(false, this.#options, elapsedSeconds);
+    this.earlySeconds += seconds;
+    if (findings.length === 0)
+      return typeof ending === "object" ? { ending, seconds } : { seconds };
+    const { breaks = findings[0].property } = this.#model.instance.options.expect ?? {};
+    this.#checksEarly = false;
+    // The expected property may fail further on, and would then be the one to be reported.
+    if (breaks !== findings[0].property) return { seconds };
+    this.#findings = findings;
+    return { ending: ending === "exhausted" ? "violated" : ending, seconds };
+  }
+
+  /** Gives up the graph if the search needs its memory. Call it between two slices. */
+  releaseMemoryIfShort(): void {
+    if (this.#explored === undefined || this.#explored.bytes <= this.#spareBytes) return;
+    this.#explored = undefined;
+    this.#checksEarly = false;
+  }
+
+  /** Checks what is left to check once the search has ended. The `ending` is that of both. */
+  async finish(ending: SearchOutcome, elapsedSeconds: number): Promise<LivenessOutcome> {
+    if (ending === "exhausted")
+      return runLiveness(
+        this.#model,
+        this.#search,
+        elapsedSeconds,
+        this.#options,
+        WATCHDOG_MS,
+        () => this.#takeExplored(),
+      );
+    const isAtLimit = ending === "states" || ending === "memory" || ending === "time";
+    const isViolated =
+      this.#findings.length > 0 || (this.#search.findings.length > 0 && !this.#options.keepGoing);
+    if (isAtLimit && !isViolated && hasLiveness(this.#model) && this.#hasUsableStates)
+      return this.#checkAtLimit(ending, elapsedSeconds);
+    return { ...LIVENESS_NOT_CHECKED, findings: this.#findings, ending };
+  }
+
+  async #checkAtLimit(limit: StopReason, elapsedSeconds: number): Promise<LivenessOutcome> {
+    const { seconds: maxSeconds = Number.POSITIVE_INFINITY } = this.#options;
+    const overtime = Math.max(MIN_OVERTIME_SECONDS, OVERTIME_SHARE * maxSeconds);
+    const seconds = Math.max(0, maxSeconds - elapsedSeconds) + overtime;
+    this.#search.finishPendingWork?.();
+    const outcome = await this.#check(true, { ...this.#options, seconds }, 0);
+    const isOverridden = typeof outcome.ending === "object" || outcome.ending === "interrupted";
+    return isOverridden ? outcome : { ...outcome, ending: limit };
+  }
+
+  async #check(
+    isLast: boolean,
+    limits: CheckOptions,
+    elapsedSeconds: number,
+  ): Promise<LivenessOutcome> {
+    const { checkExplored } = await import("./liveness/check-explored.ts");
+    const { ExploredGraph } = await import("./liveness/explored-graph.ts");
+    // The last check leaves most of its time for examining the graph.
+    const growthMs = isLast ? (1_000 * limits.seconds!) / 3 : Number.POSITIVE_INFINITY;
+    const deadline = performance.now() + growthMs;
+    const spareBytes = this.#spareBytes;
+    let explored!: ExploredGraph;
+    // The arrays of a graph double when they grow, and the check copies some of them.
+    const mayGrow = () => 3 * explored.bytes < spareBytes && performance.now() < deadline;
+    const { value, progress, ending, seconds } = await runInSlices(
+      this.#search,
+      () => {
+        explored = this.#takeExplored() ?? new ExploredGraph(this.#model, this.#search);
+        return checkExplored(explored, { isLast, mayGrow });
+      },
+      { limits, elapsedSeconds, getBytes: ({ bytes }) => bytes },
+    );
+    this.#explored = explored;
+    this.examinedStates = Math.max(this.examinedStates, value?.states ?? 0);
+    const findings = (value ?? progress)?.findings ?? [];
+    return {
+      ...LIVENESS_NOT_CHECKED,
+      findings,
+      ending: explainLivenessTimeout(this.#model, ending),
+      seconds,
+    };
+  }
+
+  /** A task that the watchdog ends leaves the graph half updated, so its restart gets none. */
+  #takeExplored(): ExploredGraph | undefined {
+    const explored = this.#explored;
+    this.#explored = undefined;
+    return explored;
+  }
+
+  /** Until they are audited, the states of a checkpoint may not be those of this spec. */
+  get #hasUsableStates(): boolean {
+    const { states, queue, unauditedStates } = this.#search;
+    return states > queue && unauditedStates === undefined;
+  }
+
+  get #spareBytes(): number {
+    return (this.#options.memory ?? Number.POSITIVE_INFINITY) * MEBIBYTE - this.#search.bytes;
+  }
+}

@@ -1,0 +1,127 @@
+// Splits properties into the cases that are checked one by one, and builds their findings.
+import type { LivenessProperty, Model, Refinement } from "../../model/definition/model.ts";
+import { formatValue } from "../../model/schema/format.ts";
+import { toJson } from "../../model/semantics/json.ts";
+import { getPropertyGoal } from "../../model/semantics/reachability.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import type { LivenessTable } from "../liveness-table.ts";
+import type { Finding, Search } from "../search.ts";
+import { AbstractFairness } from "./abstract-fairness.ts";
+import type { PropertyCase } from "./fairness-advice.ts";
+import type { ArgumentLabels, StepLabels } from "./labels.ts";
+import type { Cycle, Lasso } from "./lasso.ts";
+
+const STATES_BETWEEN_PAUSES = 256;
+
+/** Yielded at each pause: the memory in use, and the violations so far, still without advice. */
+export interface LivenessProgress {
+  readonly bytes: number;
+  readonly findings?: readonly Finding[];
+}
+
+/** A case of a property, with the fields that identify it in a finding. */
+export interface ReportedCase extends PropertyCase {
+  /** The property's name, with the values of a `forEach`. */
+  readonly title: string;
+  readonly identity: Pick<Finding, "kind" | "property" | "choice" | "abstractFairness">;
+  /** The index in the model's `liveness`. A refinement has none. */
+  readonly index?: number;
+}
+
+export const buildStuckFinding = (
+  model: Model,
+  property: LivenessProperty,
+  run: PlainState[],
+): Finding => ({
+  kind: "liveness",
+  property: property.name,
+  depth: run.length,
+  run: () => run,
+  goal: getPropertyGoal(model, property),
+  ...(property.choice && { choice: choiceToJson(property.choice) }),
+});
+
+/** Runs a task, and converts what it yields at each pause. */
+export function* mapProgress<P, T>(
+  task: Generator<P, T>,
+  toProgress: (progress: P) => LivenessProgress,
+): Generator<LivenessProgress, T> {
+  let step = task.next();
+  for (; !step.done; step = task.next()) yield toProgress(step.value);
+  return step.value;
+}
+
+export const listLivenessCases = (
+  { liveness }: Model,
+  tables: readonly LivenessTable[],
+  property: string,
+): ReportedCase[] =>
+  [...liveness.entries()]
+    .filter(([, { name }]) => name === property)
+    .map(([i, { choice }]) => ({
+      title: formatCase(liveness[i]),
+      index: i,
+      getTable: () => tables[i],
+      identity: { kind: "liveness", property, ...(choice && { choice: choiceToJson(choice) }) },
+    }));
+
+export const listRefinementCases = (abstract: AbstractFairness, property: string): ReportedCase[] =>
+  abstract.constraints.map((abstractFairness, constraint) => ({
+    title: property,
+    getTable: () => abstract.buildTable(constraint),
+    identity: { kind: "refinement", property, abstractFairness },
+  }));
+
+/** Maps the first states of the search to the abstract spec, yielding regularly. */
+export function* mapStates(
+  model: Model,
+  search: Search,
+  refinement: Refinement,
+  before: LivenessProgress,
+  states = search.states,
+): Generator<LivenessProgress, AbstractFairness> {
+  const abstract = new AbstractFairness(model, refinement);
+  for (let state = 0; state < states; state++) {
+    if (state % STATES_BETWEEN_PAUSES === 0)
+      yield { ...before, bytes: before.bytes + abstract.bytes };
+    abstract.add(search.stateAt(state));
+  }
+  return abstract;
+}
+
+/** Converts the values for which a `forEach` property is violated to JSON. */
+const choiceToJson = (
+  choice: NonNullable<LivenessProperty["choice"]>,
+): NonNullable<Finding["choice"]> => choice.map(({ domain, value }) => toJson(domain, value));
+
+export const formatCase = ({ name, choice }: LivenessProperty): string =>
+  choice === undefined
+    ? name
+    : `${name}(${choice.map(({ domain, value }) => formatValue(domain, value)).join(", ")})`;
+
+/** A `forEach` property appears once per value, always under the same name. */
+export const distinctNames = (liveness: readonly LivenessProperty[]): string[] => [
+  ...new Set(liveness.map(({ name }) => name)),
+];
+
+export const buildFinding = (
+  search: Search,
+  { identity }: ReportedCase,
+  { stem, cycle }: Lasso,
+  labels: StepLabels | ArgumentLabels,
+): Finding => {
+  const states = [...stem, ...unrollCycle(cycle)];
+  return {
+    ...identity,
+    depth: states.length,
+    run: () => states.map((state) => search.stateAt(state)),
+    loop: stem.length - 1,
+    isTaken: (step, action, args) =>
+      step < stem.length || labels.intern(action, args) === cycle.labels[step - stem.length],
+    sufficient: [],
+  };
+};
+
+/** Lists the cycle's states after the first one, followed by the first one again. */
+const unrollCycle = ({ states, labels }: Cycle): number[] =>
+  labels.length === 0 ? [] : [...states.slice(1), states[0]];

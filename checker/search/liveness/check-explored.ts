@@ -1,0 +1,91 @@
+// Looks for liveness violations among the states that an unfinished search has expanded.
+//
+// A step to any other state is treated like one that a bound cuts off: it is enabled, but no run
+// takes it. So each violation is one of the whole spec. Finding none proves nothing.
+import type { Finding } from "../search.ts";
+import { cutFrontier, type StateGraph } from "../state-graph.ts";
+import { addAdvice } from "./add-advice.ts";
+import {
+  buildFinding,
+  buildStuckFinding,
+  distinctNames,
+  type LivenessProgress,
+  listLivenessCases,
+  listRefinementCases,
+  mapProgress,
+  mapStates,
+  type ReportedCase,
+} from "./cases.ts";
+import type { ExploredGraph } from "./explored-graph.ts";
+import { createFairGraph, type FairGraph } from "./fair-graph.ts";
+import { buildLoopGraph, cutFiniteSteps } from "./finite-steps.ts";
+import { findLasso } from "./lasso.ts";
+import { findStuckState } from "./stuck-states.ts";
+
+export interface ExploredOptions {
+  /** Adds refinements and forced steps, whose checks cannot build on an earlier one. */
+  readonly isLast: boolean;
+  /** Once this returns false, the remaining states are left out. */
+  readonly mayGrow?: () => boolean;
+}
+
+export interface ExploredFindings {
+  readonly findings: readonly Finding[];
+  /** The number of states that were examined. */
+  readonly states: number;
+}
+
+export function* checkExplored(
+  explored: ExploredGraph,
+  { isLast, mayGrow }: ExploredOptions,
+): Generator<LivenessProgress, ExploredFindings> {
+  const { model, search, labels, tables } = explored;
+  const builder = yield* explored.extend(mayGrow);
+  const { states, bytes } = builder;
+  const graph = cutFrontier(builder.build());
+  const findings = yield* mapProgress(findStuckRuns(explored, graph), () => ({ bytes }));
+  const progress = { bytes, findings };
+  const violatedCases = new Map<string, readonly ReportedCase[]>();
+  let fair: FairGraph | undefined;
+  function* checkCases(name: string, cases: readonly ReportedCase[]): Generator<LivenessProgress> {
+    fair ??= createFairGraph(
+      graph,
+      builder.buildSelfLoops(),
+      labels.fairness(),
+      isLast ? buildLoopGraph : cutFiniteSteps,
+    );
+    for (const one of cases) {
+      yield progress;
+      if (one.index !== undefined && explored.detectLoop(one.index, fair) !== "fair") continue;
+      const lasso = findLasso(graph, fair.fairness, one.getTable(), fair.enabled, fair.loops);
+      if (lasso === undefined) continue;
+      findings.push(buildFinding(search, one, lasso, labels));
+      violatedCases.set(name, cases);
+      return;
+    }
+  }
+  for (const name of distinctNames(model.liveness.filter(({ isReachability }) => !isReachability)))
+    yield* checkCases(name, listLivenessCases(model, tables, name));
+  for (const refinement of isLast ? model.fairRefinements : []) {
+    const { name } = refinement;
+    if (search.findings.some(({ property }) => property === name)) continue;
+    const abstract = yield* mapStates(model, search, refinement, progress, states);
+    yield* checkCases(name, listRefinementCases(abstract, name));
+  }
+  if (violatedCases.size === 0) return { findings, states };
+  return { findings: yield* addAdvice(model, search, progress, violatedCases, states), states };
+}
+
+/** Checks the `alwaysReachable` properties. Of a `forEach`, it reports the first case that fails. */
+function* findStuckRuns(
+  { model, search, tables }: ExploredGraph,
+  graph: StateGraph,
+): Generator<number, Finding[]> {
+  const findings: Finding[] = [];
+  for (const [i, property] of model.liveness.entries()) {
+    if (!property.isReachability || findings.at(-1)?.property === property.name) continue;
+    const state = yield* findStuckState(model, search, graph, tables[i].met);
+    if (state >= 0) findings.push(buildStuckFinding(model, property, search.traceTo(state)));
+  }
+  return findings;
+}

@@ -1,0 +1,26 @@
+// A state graph together with what the spec assumes about its runs.
+import type { StateGraph } from "../state-graph.ts";
+import { EnabledConstraints, type FairnessConstraints, type LabelsByState } from "./fairness.ts";
+import { buildLoopGraph, type LoopGraph } from "./finite-steps.ts";
+
+export interface FairGraph {
+  readonly graph: StateGraph;
+  readonly loops: LoopGraph;
+  readonly fairness: FairnessConstraints;
+  readonly enabled: EnabledConstraints;
+  readonly selfLoops: LabelsByState;
+  /** The constraints that have a self-loop in each state. Undefined if none has any. */
+  readonly idle: EnabledConstraints | undefined;
+}
+
+export const createFairGraph = (
+  graph: StateGraph,
+  selfLoops: LabelsByState,
+  fairness: FairnessConstraints,
+  buildLoops = buildLoopGraph,
+): FairGraph => {
+  const enabled = new EnabledConstraints(graph, fairness);
+  const hasIdleSteps = selfLoops.labels.some((label) => fairness.constraintsOf[label].length > 0);
+  const idle = hasIdleSteps ? new EnabledConstraints(selfLoops, fairness) : undefined;
+  return { graph, loops: buildLoops(graph, fairness, enabled), fairness, enabled, selfLoops, idle };
+};

@@ -1,0 +1,54 @@
+// Finds faults that a violation needs forever, so that `finitelyOften` would make the property hold.
+import { isPartEffect } from "../../../specs/language/process-metadata.ts";
+import type { Model, ModelAction } from "../../model/definition/model.ts";
+import type { Counterexample } from "./fairness-advice.ts";
+import type { ArgumentLabels } from "./labels.ts";
+
+/** Either the model with enough finite actions, or a counterexample that needs no further fault. */
+export type FaultOutcome<Case> = { readonly assuming: Model } | Counterexample<Case>;
+
+const isFault = ({ spec }: Model, { name, environment }: ModelAction): boolean =>
+  environment || isPartEffect(spec.actions[name].effect);
+
+/**
+ * Assumes that the faults in the loop of each counterexample end, until none is left. Then it takes
+ * back those that are not needed. `findCounterexample` checks a model with other finite actions.
+ */
+export function* findEndlessFaults<Case>(
+  model: Model,
+  labels: ArgumentLabels,
+  first: Counterexample<Case>,
+  findCounterexample: (assuming: Model) => Generator<undefined, Counterexample<Case> | undefined>,
+): Generator<undefined, FaultOutcome<Case>> {
+  const assume = (faults: readonly number[]): Model => ({
+    ...model,
+    finiteActions: [...model.finiteActions, ...faults],
+  });
+  let faults: number[] = [];
+  for (let found: Counterexample<Case> | undefined = first; found !== undefined; ) {
+    const { finiteActions } = assume(faults);
+    const repeated = new Set(found.lasso.cycle.labels.map((label) => labels.actionOf(label)));
+    const added = [...repeated].filter(
+      (action) => isFault(model, model.actions[action]) && !finiteActions.includes(action),
+    );
+    if (added.length === 0) return found;
+    faults.push(...added);
+    found = yield* findCounterexample(assume(faults));
+  }
+  // A loop of crashes and recoveries ends with either, but the crash is the one to name.
+  for (const fault of [...faults].sort(
+    (one, other) => rankFault(model, one) - rankFault(model, other),
+  )) {
+    const fewer = faults.filter((other) => other !== fault);
+    if (fewer.length > 0 && !(yield* findCounterexample(assume(fewer)))) faults = fewer;
+  }
+  return { assuming: assume(faults) };
+}
+
+/** Ranks an action by how surely it is a fault, and not a recovery or a client's request. */
+const rankFault = ({ spec, actions, fairness }: Model, index: number): number => {
+  const { name, environment } = actions[index];
+  if ("fault" in spec.actions[name]) return 3;
+  if (!environment) return 2;
+  return fairness.some((fair) => fair.actions.some(({ action }) => action === index)) ? 0 : 1;
+};

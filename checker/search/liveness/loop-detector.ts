@@ -1,0 +1,83 @@
+// Decides whether a growing graph has a violation of one property, without building the trace.
+//
+// A state is *waiting* if a run can get there while it still owes the goal. A violation is a fair
+// loop of waiting states. An expanded state never gets more edges, so a loop that was not there at
+// the last update has a state that was not waiting then. The search for components starts only
+// from those, and all updates together usually cost little more than one search of the whole graph.
+import type { LivenessTable } from "../liveness-table.ts";
+import { CUT, type StateGraph } from "../state-graph.ts";
+import { findFairComponents } from "./fair-components.ts";
+import type { FairGraph } from "./fair-graph.ts";
+import type { EnabledConstraints } from "./fairness.ts";
+import { negateProperty, type ViolationPattern } from "./lasso.ts";
+
+/** "idle": a violation is fair only if steps that change nothing count (see idle-steps.ts). */
+export type LoopKind = "none" | "idle" | "fair";
+
+/** The mark of a state that a waiting state has a step to. */
+const ENTERED = 1;
+const WAITING = 2;
+
+export class LoopDetector {
+  #marks = new Uint8Array(0);
+  /** The number of states that the graph had at the last update. */
+  #examined = 0;
+  #found: LoopKind = "none";
+
+  /** `uncut` is the same graph with its edges to all `stored` states, expanded or not. */
+  update(fair: FairGraph, table: LivenessTable, uncut: StateGraph, stored: number): LoopKind {
+    const { loops, fairness, enabled, idle } = fair;
+    const pattern = negateProperty(table);
+    const { visited } = pattern;
+    const added = this.#markWaiting(uncut, stored, pattern);
+    const waiting = this.#listWaiting();
+    // Earlier updates did not know of forced steps, which can join states that were waiting then.
+    const roots = loops.hasForcedSteps ? waiting : added;
+    const hasLoop = (idle?: EnabledConstraints): boolean =>
+      roots.some((state) => visited?.[state] !== 0 && !enabled.hasAny(state, idle)) ||
+      findFairComponents(loops, fairness, enabled, waiting, { visited, idle, roots }).length > 0;
+    if (this.#found === "none" && hasLoop(idle)) this.#found = idle ? "idle" : "fair";
+    if (this.#found === "idle" && hasLoop()) this.#found = "fair";
+    return this.#found;
+  }
+
+  /** Returns the states that were not waiting before. */
+  #markWaiting(
+    { states, initial, offsets, targets }: StateGraph,
+    stored: number,
+    { from, stays }: ViolationPattern,
+  ): Int32Array {
+    const marks = new Uint8Array(stored);
+    marks.set(this.#marks);
+    if (from === undefined) for (const state of initial) marks[state] ||= ENTERED;
+    const queue = new Int32Array(states);
+    let queued = 0;
+    // The states are swept in order. Only an edge back to a swept state adds to the queue.
+    for (let swept = this.#examined, next = 0; swept < states; swept++) {
+      if (stays[swept] === 0 || (marks[swept] === 0 && from?.[swept] !== 1)) continue;
+      marks[swept] = WAITING;
+      queue[queued++] = swept;
+      for (; next < queued; next++) {
+        for (let edge = offsets[queue[next]], end = offsets[queue[next] + 1]; edge < end; edge++) {
+          const target = targets[edge];
+          if (target > swept) marks[target] = ENTERED;
+          else if (target !== CUT && marks[target] !== WAITING && stays[target] === 1) {
+            marks[target] = WAITING;
+            queue[queued++] = target;
+          }
+        }
+      }
+    }
+    this.#marks = marks;
+    this.#examined = states;
+    return queue.subarray(0, queued);
+  }
+
+  #listWaiting(): Int32Array {
+    const waiting = new Int32Array(this.#examined);
+    let count = 0;
+    for (let state = 0; state < waiting.length; state++)
+      if (this.#marks[state] === WAITING) waiting[count++] = state;
+    return waiting.subarray(0, count);
+  }
+}
