@@ -5,24 +5,69 @@ import type { Model } from "../model/definition/model.ts";
 import { type Goal, getFinishingGoal } from "../model/semantics/reachability.ts";
 import { describeWayToBound, findCutAction } from "../model/semantics/way-to-bound.ts";
 import type { CheckOptions, Result } from "../result.ts";
+import type { SearchedStates } from "../search/liveness/stuck-states.ts";
 import { runInSlices } from "../search/run-search.ts";
 import type { Search } from "../search/search.ts";
 import { buildStuckTrace } from "../trace/build-trace.ts";
+import {
+  addSkipped,
+  describePartialEngine,
+  explainAllowedDeadlock,
+  PROPERTIES_SELECTED,
+} from "./skipped-checks.ts";
 
-const MAX_STATES = 100_000;
+const MAX_STATES = 1_000_000;
+/** Up to this many states, the check may take as long as it needs. */
+const MAX_STATES_WITHOUT_BUDGET = 100_000;
+/** Beyond that it may take this many steps, which is about a second, and a quarter of the search's. */
+const BASE_STEPS = 2_000_000;
+/** Expanding a state with the reference semantics takes about as long as this many packed steps. */
+const STEPS_PER_DECODED_STATE = 500;
+const OVER_BUDGET = new Error("the check has used up its steps");
 
-const findGoal = (model: Model, result: Result, options: CheckOptions): Goal | undefined =>
-  result.verdict === "verified" &&
-  result.states <= MAX_STATES &&
-  options.properties === undefined &&
-  !model.skipsAudits
-    ? getFinishingGoal(model)
-    : undefined;
+const ADVICE = "check a smaller instance too, or declare the goal with alwaysReachable";
 
-const addAssumption = (result: Result, advice: string): Result => ({
-  ...result,
-  assumptions: [...(result.assumptions ?? []), `the spec can always still finish; ${advice}`],
-});
+/** The budget counts steps and not time, so that the result is the same on every machine. */
+const limitSteps = (search: Search): SearchedStates => {
+  if (search.states <= MAX_STATES_WITHOUT_BUDGET) return search;
+  let stepsLeft = BASE_STEPS + search.generated / 4;
+  const spend = (steps: number): void => {
+    stepsLeft -= steps;
+    if (stepsLeft < 0) throw OVER_BUDGET;
+  };
+  return {
+    cut: search.cut,
+    evaluateAt: (state, holds) => search.evaluateAt(state, holds),
+    traceTo: (state) => search.traceTo(state),
+    stateAt: (state) => {
+      spend(STEPS_PER_DECODED_STATE);
+      return search.stateAt(state);
+    },
+    createLazyGraph: (actions) => {
+      const graph = search.createLazyGraph(actions);
+      const hasStep: typeof graph.hasStep = (state, isWanted) => {
+        let steps = 0;
+        const isFound = graph.hasStep(state, (target) => {
+          steps++;
+          return isWanted(target);
+        });
+        spend(steps);
+        return isFound;
+      };
+      return { ...graph, hasStep };
+    },
+  };
+};
+
+const findGoal = (model: Model, { verdict }: Result): Goal | undefined =>
+  verdict === "verified" ? getFinishingGoal(model) : undefined;
+
+const skip = (result: Result, reason: string): Result =>
+  addSkipped(result, "finish", `the check that the spec can always finish, because ${reason}`);
+
+/** Returns why an option turns the check off, if one does. */
+const explainOption = (model: Model, { properties }: CheckOptions): string | undefined =>
+  explainAllowedDeadlock(model) ?? (properties === undefined ? undefined : PROPERTIES_SELECTED);
 
 const markInterrupted = ({ strength: _, ...result }: Result): Result => ({
   ...result,
@@ -33,7 +78,7 @@ const markInterrupted = ({ strength: _, ...result }: Result): Result => ({
 
 /**
  * Adds `stuckRun` to the result of an exhausted search if some state cannot finish, or an assumption
- * if the bounds or a limit leave that open. After an interruption, the result is incomplete.
+ * if the bounds leave that open. After an interruption, the result is incomplete.
  */
 export const checkFinishing = async (
   model: Model,
@@ -41,19 +86,24 @@ export const checkFinishing = async (
   result: Result,
   options: CheckOptions,
 ): Promise<Result> => {
-  const goal = findGoal(model, result, options);
+  const goal = findGoal(model, result);
   if (goal === undefined) return result;
+  const option = explainOption(model, options);
+  if (option !== undefined) return skip(result, option);
+  if (result.states > MAX_STATES) return skip(result, `there are over a million states; ${ADVICE}`);
+  if (model.skipsAudits) return result;
   const { checkCanFinish } = await import("../search/liveness/stuck-states.ts");
   function* addFindings(goal: Goal): Generator<number, Result> {
     // The bounds of a built-in instance are chosen on purpose, and its reader cannot change them.
-    const outcome = yield* checkCanFinish(model, search, goal, isFromCatalogue(model));
+    const outcome = yield* checkCanFinish(model, limitSteps(search), goal, isFromCatalogue(model));
     if (outcome.verdict === "reachable") return result;
     const run = search.traceTo(outcome.state);
     if (outcome.verdict === "stuck")
       return { ...result, stuckRun: buildStuckTrace(model, goal, run) };
     const cut = findCutAction(model, goal, run[run.length - 1]);
     const way = describeWayToBound(model, run, "finishes", cut);
-    return addAssumption(result, `that was not decided: ${way}`);
+    const assumption = `the spec can always still finish; that was not decided: ${way}`;
+    return { ...result, assumptions: [...(result.assumptions ?? []), assumption] };
   }
   const { value, ending } = await runInSlices(search, () => addFindings(goal), {
     limits: options,
@@ -62,17 +112,14 @@ export const checkFinishing = async (
   });
   if (value !== undefined) return value;
   if (ending === "interrupted") return markInterrupted(result);
-  if (typeof ending !== "object")
-    return addAssumption(result, "the check of that was stopped by a limit");
+  if (typeof ending !== "object") return skip(result, `it reached the ${ending} limit`);
+  if (ending.thrown === OVER_BUDGET) return skip(result, `it would take too long; ${ADVICE}`);
   const reason = ending.thrown instanceof Error ? ending.thrown.message : String(ending.thrown);
-  return addAssumption(result, `the check of that failed: ${reason}`);
+  return skip(result, `it failed: ${reason}`);
 };
 
 /** For a search that does not have all states at hand: says that the check was left out. */
 export const skipFinishing = (model: Model, result: Result, options: CheckOptions): Result =>
-  findGoal(model, result, options) === undefined || isFromCatalogue(model)
+  findGoal(model, result) === undefined
     ? result
-    : addAssumption(
-        result,
-        "to check that, use the default engine on one machine, without partial order reduction",
-      );
+    : skip(result, explainOption(model, options) ?? describePartialEngine(options));

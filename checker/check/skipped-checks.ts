@@ -1,9 +1,57 @@
 // A check that an option or a limit turns off is named in the result, under `skipped`.
-import type { Result, SkippedCheck } from "../result.ts";
+import { getProgramChecks } from "../../specs/language/process-metadata.ts";
+import type { Model } from "../model/definition/model.ts";
+import { listEnabledProperties } from "../model/definition/properties.ts";
+import type { CheckOptions, Result, SkippedCheck } from "../result.ts";
 
 /**
- * Records that a check was left out. The message names the check, and then says why it was left out
- * and how to get it. This edits the result, because spreading would drop the `stack` of an error.
+ * Records that a check was left out. The message has the form "WHAT, because WHY", and a report joins
+ * those with the same reason. This edits the result, to keep the `stack` of an error.
  */
 export const addSkipped = (result: Result, check: SkippedCheck["check"], message: string): Result =>
   Object.assign(result, { skipped: [...(result.skipped ?? []), { check, message }] });
+
+export const PROPERTIES_SELECTED = "only some properties were selected";
+
+/** Returns why the deadlock check is off, if the instance turns it off. */
+export const explainAllowedDeadlock = ({ instance }: Model): string | undefined => {
+  const { deadlockAllowed } = instance.options;
+  return deadlockAllowed === undefined ? undefined : `deadlock is allowed: ${deadlockAllowed}`;
+};
+
+/**
+ * Names what the options of the check and of the instance have left out of a verified result.
+ * Checks that have limits of their own, such as finish-check.ts, report for themselves.
+ */
+export const addSkippedByOptions = (
+  model: Model,
+  result: Result,
+  options: CheckOptions,
+): Result => {
+  if (result.verdict !== "verified") return result;
+  const add = (check: SkippedCheck["check"], names: readonly string[], reason: string): void => {
+    if (names.length > 0) addSkipped(result, check, `${names.join(", ")}, because ${reason}`);
+  };
+  const { properties } = options;
+  if (properties !== undefined) {
+    const others = listEnabledProperties(model.spec).filter((name) => !properties.includes(name));
+    add("properties", others, PROPERTIES_SELECTED);
+    if (getProgramChecks(model.spec).forbidden.length > 0)
+      add("program", ["the checks of how the parts are used"], PROPERTIES_SELECTED);
+  }
+  if (!model.deadlock)
+    add("deadlock", ["the deadlock check"], explainAllowedDeadlock(model) ?? PROPERTIES_SELECTED);
+  const unreached = (model.instance.options.optionalWitnesses ?? [])
+    .filter((name) => result.properties[name]?.verdict === "unwitnessed")
+    .map((name) => `the unreached witness ${name}`);
+  add("witnesses", unreached, "it is optional in this instance");
+  if (result.strength === undefined)
+    add("coverage", ["the coverage notes"], describePartialEngine(options));
+  return result;
+};
+
+/** Returns why a search that does not have every state at hand leaves a check out. */
+export const describePartialEngine = ({ engine, cluster }: CheckOptions): string => {
+  if (engine === "symbolic") return "the symbolic engine was used";
+  return cluster === undefined ? "partial order reduction was used" : "a cluster was used";
+};

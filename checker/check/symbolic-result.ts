@@ -3,7 +3,8 @@
 import type { SymbolicSearch } from "../engines/symbolic/symbolic-search.ts";
 import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
-import type { Mismatch, PropertyKind, PropertyResult, Result } from "../result.ts";
+import type { PropertyKind, PropertyResult, Result } from "../result.ts";
+import { addSkipped } from "./skipped-checks.ts";
 
 /** Returns the model without the properties that the symbolic engine cannot check. */
 export const restrictToSafety = (model: Model): Model => ({
@@ -55,15 +56,11 @@ export const completeSymbolicResult = (
   const names = Object.keys(properties).filter((name) => !Object.hasOwn(result.properties, name));
   // The checks that the checker added are not properties, but must be decided too.
   names.push(...search.tooWide.filter((name) => !Object.hasOwn(properties, name)));
+  skipExpectation(result, names);
   // Spreading would drop the non-enumerable `stack` of an error result.
   const completed: Result = Object.assign(
     result,
-    {
-      properties,
-      mismatches: result.mismatches.filter((mismatch) =>
-        isComparable(mismatch, model, result, names.length > 0),
-      ),
-    },
+    { properties },
     describeExactCounts(search),
     result.stoppedBy === undefined ? {} : { message: describeStop(result, search) },
     result.verdict === "verified" && names.length > 0
@@ -104,18 +101,15 @@ const describeExactCounts = (search: SymbolicSearch): Partial<Result> => {
   };
 };
 
-/** Whether a recorded figure describes the same search as this one. */
-const isComparable = (
-  mismatch: Mismatch,
-  { instance }: Model,
-  { depth, properties }: Result,
-  hasUnchecked: boolean,
-): boolean => {
-  const { symmetry, expect: { verdict = "verified" } = {} } = instance.options;
-  // The recorded search may have stopped at a property that this one did not check.
-  if (hasUnchecked && verdict === "violated") return false;
-  // Of several properties that fail at the same depth, the engines may name different ones first.
-  if (mismatch.what === "breaks")
-    return properties[mismatch.expected]?.verdict !== properties[mismatch.found].verdict;
-  return !symmetry && (mismatch.what !== "depth" || depth > 0);
+/** The recorded search may have stopped at a property that this one did not check. */
+const skipExpectation = (result: Result, unchecked: readonly string[]): void => {
+  if (unchecked.length === 0 || result.expected !== "violated" || result.mismatches.length === 0)
+    return;
+  const members = result.mismatches.map(({ what }) => `expect.${what}`).join(", ");
+  Object.assign(result, { mismatches: [] });
+  addSkipped(
+    result,
+    "expect",
+    `${members}, because the symbolic engine did not check ${unchecked.join(", ")}`,
+  );
 };

@@ -33,6 +33,7 @@ import {
 } from "../search/run-search.ts";
 import type { Finding, ProgramMistake, SearchCoverage, SearchSummary } from "../search/search.ts";
 import { buildStuckTrace, buildTrace } from "../trace/build-trace.ts";
+import { compareWithExpectation } from "./expectation.ts";
 
 /** Measures what a complete search did not exercise, which shows how much its verdict is worth. */
 export const measureStrength = (
@@ -180,11 +181,12 @@ const decideVerdict = (
       buildCounterexample(model, finding),
     );
     const { property } = findings[0];
+    const verdict = getFindingVerdict(findings[0]);
     return {
-      verdict: getFindingVerdict(findings[0]),
+      verdict,
       violations,
       ...describeStop(ending),
-      ...compareWithExpectation(model, search, ending, options, property),
+      ...compareWithExpectation({ model, search, ending, options }, verdict, property),
     };
   }
   const { outOfReach = [] } = model.instance.options;
@@ -206,7 +208,7 @@ const decideVerdict = (
   return {
     verdict,
     ...(strength && { strength }),
-    ...compareWithExpectation(model, search, ending, options, missing),
+    ...compareWithExpectation({ model, search, ending, options }, verdict, missing),
   };
 };
 
@@ -259,38 +261,6 @@ const describeStop = (ending: SearchOutcome, suggestsSymbolic = false): Partial<
   if (ending === "exhausted" || ending === "violated") return {};
   const hint = suggestsSymbolic && ending !== "interrupted" ? SYMBOLIC_HINT : "";
   return { stoppedBy: ending, message: STOP_MESSAGES[ending] + hint };
-};
-
-/**
- * Compares the search with the instance's `expect`. Those figures describe a default search, so
- * nothing is compared if the caller set limits, properties or a reduction.
- */
-const compareWithExpectation = (
-  { instance }: Model,
-  search: SearchSummary,
-  ending: SearchOutcome,
-  options: CheckOptions,
-  broken: string | undefined,
-): Partial<Result> => {
-  const { states, memory, seconds, properties, symmetry, keepGoing } = options;
-  const hasCustomOptions = [states, memory, seconds, properties, symmetry, keepGoing].some(
-    (option) => option !== undefined,
-  );
-  if (hasCustomOptions || options.partialOrder || (ending !== "exhausted" && ending !== "violated"))
-    return {};
-  const expect = instance.options.expect ?? {};
-  const counts = (["states", "generated", "depth"] as const).flatMap((what) => {
-    const [expected, found] = [expect[what], search[what]];
-    return expected === undefined || expected === found ? [] : [{ what, expected, found }];
-  });
-  // If no property is broken, the verdict already shows the difference.
-  const breaksOther =
-    expect.breaks !== undefined && broken !== undefined && expect.breaks !== broken;
-  return {
-    mismatches: breaksOther
-      ? [{ what: "breaks", expected: expect.breaks, found: broken }, ...counts]
-      : counts,
-  };
 };
 
 function* generateStateKeys({ variables }: Model, states: Iterable<PlainState>): Iterable<string> {

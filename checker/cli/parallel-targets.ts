@@ -5,6 +5,7 @@
 import type { Worker } from "node:worker_threads";
 import { createLocator, type InstanceLocator, isCloneable } from "../loader/instance-locator.ts";
 import { startWorker } from "../loader/start-worker.ts";
+import { adoptWarnings } from "../report/context.ts";
 import type { Progress, Result } from "../result.ts";
 import type { TargetOptions } from "./check-target.ts";
 import { handlePendingSignals } from "./interrupt.ts";
@@ -33,6 +34,7 @@ export type FromTargetWorker =
       readonly kind: "checked";
       readonly result: Result;
       readonly stack: string | undefined;
+      readonly warnings: readonly string[];
       readonly printed: CapturedOutput;
     }
   // The thread could not load the instance.
@@ -160,7 +162,8 @@ class TargetThread {
   #receive(message: FromTargetWorker): void {
     if (message.kind === "progress") return this.#job.onProgress(this.#index, message.progress);
     if (message.kind === "unfound") return this.#resolve(undefined);
-    const { result, stack, printed } = message;
+    const { result, stack, warnings, printed } = message;
+    adoptWarnings(this.#job.instances[this.#index], warnings);
     // Structured cloning drops the non-enumerable `stack` that `check` puts on an error result.
     if (stack !== undefined) Object.defineProperty(result, "stack", { value: stack });
     this.#resolve({ result, printed });

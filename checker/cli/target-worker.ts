@@ -2,6 +2,7 @@
 
 import { parentPort } from "node:worker_threads";
 import { type InstanceLocator, loadInstance } from "../loader/instance-locator.ts";
+import { listSourceWarnings } from "../report/context.ts";
 import type { Progress } from "../result.ts";
 import { checkTarget } from "./check-target.ts";
 import type {
@@ -42,7 +43,8 @@ const loadAndCheck = async (
     () => Atomics.load(searches, 0),
   );
   const { stack } = result as { readonly stack?: string };
-  return { kind: "checked", result, stack, printed: captured satisfies CapturedOutput };
+  const warnings = result.verdict === "error" ? [] : listSourceWarnings(instance, process.cwd());
+  return { kind: "checked", result, stack, warnings, printed: captured satisfies CapturedOutput };
 };
 
 parentPort!.on("message", async (message: ToTargetWorker) => {

@@ -82,14 +82,24 @@ export const createReportContext = (
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),
     listWarnings: (stuckRun) => {
-      // A test shows that the catalogue has no warnings, so its files need not be parsed.
-      const warnings = isFromCatalogue({ instance })
-        ? []
-        : listSpecWarnings(module, instance.spec, cwd);
+      const warnings = [...(adoptedWarnings.get(instance) ?? listSourceWarnings(instance, cwd))];
       if (stuckRun !== undefined) warnings.push(locateStuckWarning(stuckRun, instance, cwd));
       return removeAcceptedWarnings(warnings, cwd);
     },
   };
+};
+
+/** A test shows that the catalogue has no warnings, so its files need not be parsed. */
+export const listSourceWarnings = (instance: Instance<AnySpec>, cwd: string): string[] =>
+  isFromCatalogue({ instance })
+    ? []
+    : listSpecWarnings(findInstanceModule(instance), instance.spec, cwd);
+
+const adoptedWarnings = new WeakMap<Instance<AnySpec>, readonly string[]>();
+
+/** Takes the warnings from the thread that checked an instance, since only it has the audit's. */
+export const adoptWarnings = (instance: Instance<AnySpec>, warnings: readonly string[]): void => {
+  adoptedWarnings.set(instance, warnings);
 };
 
 /** The warning points to the step at which the first process waits, or else to the spec. */

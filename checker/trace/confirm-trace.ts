@@ -347,7 +347,7 @@ const listGoals = (model: Model, { property }: Trace): Goal[] => {
     return model.liveness
       .filter(({ name, isReachability }) => name === property && isReachability)
       .map((one) => getPropertyGoal(model, one));
-  const goal = getFinishingGoal(model);
+  const goal = model.deadlock ? getFinishingGoal(model) : undefined;
   if (goal === undefined) throw new ReplayMismatch("the instance is not required to finish.");
   return [goal];
 };

@@ -188,9 +188,8 @@ describe("an instance's expected results", () => {
     ]);
   });
 
-  test("are not compared for a mutant, or if the call sets limits or properties", async () => {
+  test("are not compared for a mutant, or if the call selects properties", async () => {
     expect((await checkWithReference(miscounted, { properties: [] })).mismatches).toEqual([]);
-    expect((await checkWithReference(miscounted, { states: 1_000 })).mismatches).toEqual([]);
     expect(
       (await checkWithReference(mutant(miscounted, "none", { breaks: "small" }))).mismatches,
     ).toEqual([]);

@@ -1,6 +1,7 @@
 // The expected result of checking an instance of the catalogue.
 import { expect } from "vitest";
 import { isScenario } from "../../checker/model/definition/scenario.ts";
+import { listOrderWarnings } from "../../checker/report/warnings/iteration-order.ts";
 import type { Result } from "../../checker/result.ts";
 import type { AnyInstance } from "./protocol-of.ts";
 
@@ -41,8 +42,12 @@ export const expectRecordedResult = (result: Result): void => {
   expect(result, result.message).toMatchObject({ verdict: result.expected, mismatches: [] });
 };
 
-/** Expects that the search exercised every action, refinement mapping and premise. */
+/**
+ * Expects that the search exercised every action, refinement mapping and premise, and that none of
+ * them depends on the order of a set.
+ */
 export const expectCoverage = (instance: AnyInstance, { verdict, strength }: Result): void => {
+  expect(listOrderWarnings(instance.spec, ".")).toEqual([]);
   // Coverage is meaningful only after a complete search.
   if (verdict !== "verified") return;
   const neverTaken = ACTIONS_NEVER_TAKEN[instance.target];

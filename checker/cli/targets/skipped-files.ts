@@ -29,6 +29,8 @@ export interface SkippedFile {
 export interface SkipOptions {
   /** The files whose scenarios are checked, or fail to load. Only `quorate check` has any. */
   readonly scenarioFiles?: readonly string[];
+  /** The flag because of which `quorate check` has none. */
+  readonly specOnlyFlag?: string;
   /** Whether the command uses a file's mutants and all its instances, not only the default ones. */
   readonly usesAllExports?: boolean;
 }
@@ -75,7 +77,7 @@ const findDeclarationLine = (path: string, variable: string): number => {
 export const findSkippedFiles = async (
   targets: readonly string[],
   sources: TargetSources,
-  { scenarioFiles, usesAllExports = false }: SkipOptions = {},
+  { scenarioFiles, specOnlyFlag, usesAllExports = false }: SkipOptions = {},
 ): Promise<SkippedFile[]> => {
   const { cwd, finder = new SpecFinder() } = sources;
   const contents = (await listFolders(targets, sources, finder)).map((each) => readFolder(each));
@@ -93,9 +95,10 @@ export const findSkippedFiles = async (
     if (reason !== undefined) unusedExports.set(path, reason);
     else checked.push(path);
   }
+  const flagReason = specOnlyFlag && `--${specOnlyFlag} leaves scenarios out.`;
   if (scenarioFiles === undefined)
     for (const path of finder.selectScenarioFiles(modules))
-      unusedExports.set(path, "only quorate check runs scenarios.");
+      unusedExports.set(path, flagReason ?? "only quorate check runs scenarios.");
 
   const isChecked = new Set(checked);
   const loaded = new Set([
@@ -135,8 +138,9 @@ export const findSkippedFiles = async (
   ];
   if (targets.length === 0)
     return skipped.filter(
-      ({ path, isSuspect }) =>
-        isSuspect && (finder.describe(path)!.isCandidate || missingImports.get(path)?.isExported),
+      ({ path, reason, isSuspect }) =>
+        reason === flagReason ||
+        (isSuspect && (finder.describe(path)!.isCandidate || missingImports.get(path)?.isExported)),
     );
   const omittedFolders = contents.flatMap((each) => each.omittedFolders);
   return [...skipped, ...explainOmittedFolders(omittedFolders, checked, cwd, finder)];

@@ -9,6 +9,8 @@ import { restoreCopyingLibraries } from "../effects/libraries.ts";
 import type { ScalarSchema } from "../schema/schema.ts";
 import { DETERMINISM_ADVICE } from "../semantics/determinism.ts";
 import type { IdConstant } from "./id-constants.ts";
+import { Iterations, type Variation } from "./iterations.ts";
+import type { OrderAudit } from "./order-audit.ts";
 import { OutsideWorld, restoreOutsideWorld, SAMPLE_COUNT } from "./outside-world.ts";
 import { DOMAIN_SOURCE, restoreDomains, ShadowRun } from "./shadow-run.ts";
 
@@ -59,8 +61,14 @@ export class FunctionAudit {
   readonly #constantAudit: ConstantAudit | undefined;
   /** The lists inside values that the current call edits. */
   readonly #editableLists = new Set<string>();
+  readonly #orderAudit: OrderAudit | undefined;
 
-  constructor(domains: readonly ScalarSchema[], constantAudit?: ConstantAudit) {
+  constructor(
+    domains: readonly ScalarSchema[],
+    constantAudit?: ConstantAudit,
+    orderAudit?: OrderAudit,
+  ) {
+    this.#orderAudit = orderAudit;
     this.#constantAudit = constantAudit;
     this.#domains = domains;
   }
@@ -71,6 +79,7 @@ export class FunctionAudit {
     if (this.accessed) for (const entry of real.log) this.accessed.add(entry);
     if (real.valueListings.length > 0) this.#noteValueListings(call, real);
     if (real.classifiedParts.size > 0) this.#rejectPrototypeTest(call, real);
+    this.#orderAudit?.check(real, (variation, count) => this.#runVaried(call, variation, count));
     if (this.#domains.length === 0) return real.result;
     const subject =
       this.#withTimeout(real.sources, () => this.#findTruthTest(call, real)) ??
@@ -98,6 +107,19 @@ export class FunctionAudit {
     withoutNulls.skipsMissingKeys = true;
     if (!this.#execute(withoutNulls, call).hasSameOutputs(real))
       for (const note of real.valueListings) note();
+  }
+
+  /** This does not count as work, so that it takes no calls away from the other audits. */
+  #runVaried(call: ShadowCall, variation: Variation, count?: number): ShadowRun | undefined {
+    return this.#withTimeout([`${variation} iterations`], () => {
+      const run = new ShadowRun();
+      run.iterations = new Iterations(variation, count);
+      run.editableLists = this.#editableLists;
+      run.execute(call, this.#domains);
+      // Another order can read other parts of the state.
+      if (this.accessed) for (const entry of run.log) this.accessed.add(entry);
+      return run;
+    });
   }
 
   /** Throws if the function sets a timer, or depends on randomness or the clock. */

@@ -57,6 +57,10 @@ export const buildProperties = (
   };
 };
 
+/** Lists the names of the properties that `when` does not leave out. */
+export const listEnabledProperties = (spec: AnySpec): string[] =>
+  Object.values(collectDeclaredProperties(spec).held).flatMap((kind) => kind.map(([name]) => name));
+
 type ForEachChoice = NonNullable<LivenessProperty["choice"]>;
 
 /**

@@ -3,7 +3,7 @@
 //
 // A state is stuck if no run from it gets to the goal or to a bound. Beyond a bound the goal may
 // still be reached, so nothing is known about a state that leads to one.
-import { AT, DONE, getProcessAction, getRole } from "../../../specs/language/process-metadata.ts";
+import { AT, DONE, getRole } from "../../../specs/language/process-metadata.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { callSpec, tryPredicate } from "../call-spec.ts";
 import type { Arguments, LivenessProperty, Model, ModelAction } from "../definition/model.ts";
@@ -40,7 +40,7 @@ export const getPropertyGoal = ({ actions }: Model, { name, of }: LivenessProper
  */
 export const getFinishingGoal = (model: Model): Goal | undefined => {
   const { terminal, spec } = model;
-  if (!model.deadlock || terminal === undefined) return undefined;
+  if (terminal === undefined) return undefined;
   const lacksTerminal = !declaresTerminal(spec.terminal);
   const areDone = lacksTerminal ? listEndingProcesses(model) : [];
   if (lacksTerminal && areDone.length === 0) return undefined;
@@ -67,10 +67,10 @@ const listEndingProcesses = ({ variables }: Model): ((state: Untyped) => boolean
       schema.keys.values.every((id) => state[name][id as string][AT] === DONE);
   });
 
-/** Whether the action is the crash of a process. */
+/** Whether the action is the crash or restart of a process, in a program or as a fault. */
 export const isCrash = ({ spec }: Model, { name }: ModelAction): boolean => {
-  const action = getProcessAction(spec.actions[name]);
-  return action !== undefined && action.step === undefined;
+  const { fault }: Untyped = spec.actions[name];
+  return fault === "crashes" || fault === "restarts";
 };
 
 export interface GoalStep {

@@ -53,6 +53,7 @@ export const callFunction = (name: string, site: CallSite): Value | undefined =>
     case "leadsTo":
     case "infinitelyOften":
     case "eventuallyAlways":
+    case "alwaysReachable":
     case "refinement":
       return site.scope.isInStep ? undefined : joinValues(values);
     case "forEach":

@@ -35,6 +35,8 @@ const MAX_ACTIVATIONS = 2;
 
 export class Interpreter {
   readonly seen: Observations = new Observations();
+  /** Whether a limit has kept a function from being examined at all. */
+  hasSkippedCalls = false;
   readonly #program: t.Node;
   readonly #stack: t.Function[] = [];
   #callCount = 0;
@@ -384,10 +386,10 @@ export class Interpreter {
   }
 
   #mayCall(node: t.Function): boolean {
+    const isWithinLimits = ++this.#callCount <= MAX_CALLS && this.#stack.length < MAX_CALL_DEPTH;
+    if (!isWithinLimits && !this.seen.functions.has(node)) this.hasSkippedCalls = true;
     return (
-      ++this.#callCount <= MAX_CALLS &&
-      this.#stack.length < MAX_CALL_DEPTH &&
-      this.#stack.filter((active) => active === node).length < MAX_ACTIVATIONS
+      isWithinLimits && this.#stack.filter((active) => active === node).length < MAX_ACTIVATIONS
     );
   }
 

@@ -25,6 +25,7 @@ import {
   findWrongMissingValues,
 } from "./comparisons.ts";
 import { Interpreter } from "./interpreter.ts";
+import { listOrderWarnings } from "./iteration-order.ts";
 import { findKeyTests, listAuditedKeyListings } from "./key-listings.ts";
 import { findJumpsWithoutReturn, findLostWrites } from "./lost-writes.ts";
 import { findMisspellings, type SpecSource } from "./misspellings.ts";
@@ -53,7 +54,10 @@ export const listSpecWarnings = (
       .sort((a, b) => a.node.start! - b.node.start!)
       .map(({ node, text }) => `${shortenPath(own.path, cwd)}:${node.loc!.start.line}: ${text}`);
   });
-  const audited = listSpecs(spec).flatMap((one) => listAuditedKeyListings(one, lines, cwd));
+  const audited = listSpecs(spec).flatMap((one) => [
+    ...listAuditedKeyListings(one, lines, cwd),
+    ...listOrderWarnings(one, cwd),
+  ]);
   return [...new Set([...lines, ...audited])];
 };
 
@@ -61,6 +65,9 @@ const listSpecs = (spec: AnySpec): AnySpec[] => [
   spec,
   ...Object.values<Untyped>(spec.refines ?? {}).flatMap((refinement) => refinement?.of?.spec ?? []),
 ];
+
+const SKIPPED_CALLS =
+  "only part of this spec was examined for likely mistakes, because its helpers make too many nested calls. The search is not affected.";
 
 const findWarnings = (source: SpecSource, spec: AnySpec): Warning[] => {
   const { text, program, call } = source;
@@ -78,5 +85,6 @@ const findWarnings = (source: SpecSource, spec: AnySpec): Warning[] => {
     ...findMisspellings(seen, source),
     ...findLostWrites(seen, text),
     ...findJumpsWithoutReturn(seen, text),
+    ...(interpreter.hasSkippedCalls ? [{ node: call, text: SKIPPED_CALLS }] : []),
   ];
 };

@@ -12,6 +12,12 @@ import { markStatesThatReach } from "./backward-search.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
+/** The members of a search that the default check uses. */
+export type SearchedStates = Pick<
+  Search,
+  "cut" | "createLazyGraph" | "evaluateAt" | "stateAt" | "traceTo"
+>;
+
 /** States are numbered breadth first, so the first stuck state has the shortest trace. */
 export type Reachability =
   /** "undecided": the state leads to a bound, but not to the goal. */
@@ -53,7 +59,7 @@ export function* findStuckState(
  */
 export function* checkCanFinish(
   model: Model,
-  search: Search,
+  search: SearchedStates,
   goal: Goal,
   acceptsBounds: boolean,
 ): Generator<number, Reachability> {
@@ -75,7 +81,7 @@ export function* checkCanFinish(
  */
 function* findUndecidedState(
   model: Model,
-  search: Search,
+  search: SearchedStates,
   goal: Goal,
   canFinish: Uint8Array,
 ): Generator<number, number> {
@@ -103,7 +109,7 @@ function* findUndecidedState(
  */
 function* excludeStatesAtBounds(
   model: Model,
-  search: Search,
+  search: SearchedStates,
   graph: LazyGraph,
   goal: Pick<Goal, "actions">,
   known: Uint8Array,

@@ -47,6 +47,16 @@ test("a correct folder passes quietly", async () => {
   });
 });
 
+test("a flag that leaves a project's scenarios out says so", async () => {
+  const cwd = createProject({
+    ...GOOD,
+    "specs/pay.scenario.js": `import "quorate/async"; ${NEVER_RUN}`,
+  });
+  expect((await runCli(cwd, "check", "--checkpoint", "saved")).stderr).toContain(
+    "note: specs/pay.scenario.js is not checked, because --checkpoint leaves scenarios out.",
+  );
+});
+
 test("an instance that two files export is checked once", async () => {
   const cwd = createProject({
     ...GOOD,

@@ -2,12 +2,13 @@
 import { describe, expect, test } from "vitest";
 import { examineSource } from "./list-warnings.ts";
 
-const HELPER_LINE = 5;
-const CASE_LINE = 24;
+const HELPER_LINE = 6;
+const CASE_LINE = 25;
 
 /** `members` are added to a spec or a program, and `helpers` come above it. */
 const examine = (members: string, helpers = "", declare = "spec") =>
   examineSource(`import { database, equal, forEach, ids, implies, instance, leadsTo, listOf, mapOf, oneOf, optional,
+  alwaysReachable, eventually, eventuallyAlways, infinitelyOften,
   partialMapOf, program, range, record, refinement, setOf, spec, tuple, union, unordered, variants, when } from "quorate";
 import { imported, library } from "./other.ts";
 const CANCELLED = { type: "Cancelled" } as const, Node = ids("node", 2), File = oneOf("a", "b"), isLarge = false;
@@ -109,6 +110,19 @@ describe("objects of the author's own", () => {
 });
 
 describe("missing values and keys", () => {
+  test.for([
+    "alwaysReachable(GOAL)",
+    "eventually(GOAL)",
+    "infinitelyOften(GOAL)",
+    "eventuallyAlways(GOAL)",
+    "leadsTo(GOAL, () => true)",
+    "leadsTo(() => true, GOAL)",
+    "when(true, forEach(File, () => alwaysReachable(GOAL)))",
+  ])("a comparison with undefined in %s gets a warning", (property) => {
+    const code = property.replace("GOAL", "(s) => s.owner !== undefined");
+    expectWarning(examine(`liveness: { elects: ${code} },`), "Compare with null");
+  });
+
   testInvariants([
     ["s.owner !== undefined", "Compare with null"],
     ['typeof s.owner === "undefined"', "Compare with null"],
@@ -279,4 +293,11 @@ spec({ name: "mixed", state: { net }, init: {}, actions: {}, invariants: { holds
   expect(warnings).toEqual(
     Array(count).fill(expect.stringContaining("cannot tell server1 from client1")),
   );
+});
+
+test("a helper that is nested too deeply to be examined gets a line", () => {
+  const chain = Array.from({ length: 60 }, (_, i) => `f${i} = (s) => f${i + 1}(s)`);
+  expect(examine("invariants: { holds: f0 },", `const ${chain.join()};`)).toEqual([
+    expect.stringContaining("only part of this spec was examined"),
+  ]);
 });

@@ -8,6 +8,7 @@ import { SLICE_MS } from "../../../../checker/search/run-search.ts";
 import {
   alwaysReachable,
   boolean,
+  crashes as crashFault,
   database,
   eventually,
   forEach,
@@ -20,6 +21,7 @@ import {
   program,
   range,
   record,
+  restarts,
   spec,
   when,
 } from "../../../../specs/language/index.ts";
@@ -123,6 +125,26 @@ describe("the default check", () => {
   test("a crash is no way to finish", async () => {
     const { stuckRun } = await check(instance(transfers, { crashes: true }));
     expect(stuckRun?.steps).toHaveLength(3);
+  });
+
+  const node = mapOf(Account, record({ isPolling: boolean }));
+
+  test.each([
+    ["restarts", restarts(node, { isPolling: false })],
+    ["crashes", crashFault(node, (one) => one.isPolling, { isPolling: false })],
+  ])("the fault %s is no way to finish", async (_, fault) => {
+    const joining = () =>
+      spec({
+        name: "joining",
+        state: { node },
+        init: { node: { isPolling: true } },
+        actions: { poll: { effect: () => {} }, fault },
+        terminal: (s) => !s.node.ann.isPolling,
+      });
+    const subject = instance(joining, {});
+    const { stuckRun } = await check(subject);
+    expect(stuckRun?.steps).toHaveLength(1);
+    expect(replay(stuckRun!, subject).confirmed).toBe(true);
   });
 
   test("a process that a guard blocks is found, although a loop keeps running", async () => {
@@ -247,11 +269,6 @@ describe("the default check", () => {
     const text = resultText(await check(instance(pollingJob, {})));
     expect(text).toContain("client repeats poll forever");
     expect(text).not.toMatch(/db\.(overwritten|active|locks)/);
-  });
-
-  test("the symbolic engine says that it left the check out", async () => {
-    const { assumptions } = await check(polling, { engine: "symbolic" });
-    expect(assumptions).toEqual([expect.stringContaining("can always still finish; to check")]);
   });
 });
 

@@ -1,0 +1,111 @@
+// Notes where a function would behave differently with a `Set` or a `Map`. Those iterate in the order
+// of insertion, which a state does not record: its sets and partial maps iterate in declared order.
+//
+// A call that iterates is run again in other orders (iterations.ts). Only its result and the state
+// after it are compared, so `for (const n of s.waiting) s.woken.add(n)` does not depend on the order.
+import { COLLECTION_KIND } from "../../../specs/language/equal.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
+import { hasMissingKeys, listChildSchemas, type Schema, type Untyped } from "../schema/schema.ts";
+import { recordLosses } from "../state/networks.ts";
+import { unwrapType } from "./id-types.ts";
+import type { IterationSite, Variation } from "./iterations.ts";
+import { findPartType, type ShadowRun } from "./shadow-run.ts";
+
+export interface OrderDependency extends IterationSite {
+  /** With "changes", the loop adds or removes members, and a `Set` would follow that. */
+  readonly kind: "order" | "changes";
+}
+
+/** Finding the line takes several runs, and later calls of a function mostly find the same one. */
+const MAX_LOCATED_CALLS = 16;
+
+/** Returns the dependencies that were found in a spec so far. */
+export const getOrderDependencies: (spec: object) => OrderDependency[] = memoizeByObject(
+  (_spec: object): OrderDependency[] => [],
+);
+
+export const holdsSetOrPartialMap = (type: Schema): boolean =>
+  type.kind === "set" || hasMissingKeys(type) || listChildSchemas(type).some(holdsSetOrPartialMap);
+
+/** Repeats a call. It returns undefined if the call does not end. */
+type Rerun = (variation: Variation, variedCount?: number) => ShadowRun | undefined;
+
+/** Examines the calls of one function. */
+export class OrderAudit {
+  readonly #found: OrderDependency[];
+  #locatedCalls = 0;
+
+  constructor(spec: object) {
+    this.#found = getOrderDependencies(spec);
+  }
+
+  check(real: ShadowRun, rerun: Rerun): void {
+    if (real.hasThrown || this.#locatedCalls >= MAX_LOCATED_CALLS) return;
+    for (const variation of real.iterations.relevant) {
+      const [varied, losses] = recordLosses(() => rerun(variation));
+      // Another order may overflow a set or a network. That is due to the bounds, not to the design.
+      if (varied === undefined || losses.size > 0 || (varied.hasThrown && variation !== "live"))
+        continue;
+      if (hasSameOutcome(real, varied)) continue;
+      this.#locatedCalls++;
+      this.#locate(variation, real, varied.iterations.count, rerun);
+    }
+  }
+
+  /** An iteration is to blame if the outcome changes when it is varied along with all earlier ones. */
+  #locate(variation: Variation, real: ShadowRun, count: number, rerun: Rerun): void {
+    const kind = variation === "live" ? "changes" : "order";
+    const varyFirst = (varied: number) => ({ varied, run: rerun(variation, varied) });
+    type Trial = ReturnType<typeof varyFirst>;
+    const bisect = (low: Trial, high: Trial): void => {
+      if (!low.run || !high.run || hasSameOutcome(low.run, high.run)) return;
+      if (high.varied - low.varied > 1) {
+        const middle = varyFirst((low.varied + high.varied) >> 1);
+        bisect(low, middle);
+        bisect(middle, high);
+        return;
+      }
+      const site = high.run.iterations.lastVaried;
+      if (site && !this.#found.some((one) => one.kind === kind && one.stack === site.stack))
+        this.#found.push({ ...site, kind });
+    };
+    bisect({ varied: 0, run: real }, varyFirst(count));
+  }
+}
+
+const hasSameOutcome = (one: ShadowRun, other: ShadowRun): boolean => {
+  if (one.hasThrown || other.hasThrown) return one.hasThrown === other.hasThrown;
+  const getValue = (run: ShadowRun): unknown => run.restore(run.outcome?.value ?? run.result);
+  return isSameValue(one.outcome?.type, getValue(one), getValue(other));
+};
+
+/** A function may give a set as an array, so only the type tells whether an order counts. */
+const isSameValue = (schema: Schema | undefined, a: Untyped, b: Untyped): boolean => {
+  // A partial map lacks a key, or has null for it.
+  if (Object.is(a ?? null, b ?? null) || a === b) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  const type = schema && unwrapType(schema);
+  if (type?.kind === "set" || type?.kind === "subsets")
+    return hasSameMembers(type.of, [...a], [...b]);
+  // The collections of a state are in a canonical order.
+  if (a[COLLECTION_KIND] && b[COLLECTION_KIND]) return isSameValue(undefined, [...a], [...b]);
+  if (type?.kind === "network") return hasSameMembers(undefined, [...a], [...b]);
+  if (Array.isArray(a) && Array.isArray(b) && a.length !== b.length) return false;
+  // A record of the state throws if it is asked for a field that it lacks.
+  const [left, right] = [{ ...a }, { ...b }];
+  return Object.keys({ ...left, ...right }).every((name) =>
+    isSameValue(type && findPartType(type, left, name), left[name], right[name]),
+  );
+};
+
+const hasSameMembers = (
+  type: Schema | undefined,
+  a: readonly unknown[],
+  b: readonly unknown[],
+): boolean => {
+  const isSubset = (some: readonly unknown[], all: readonly unknown[]): boolean =>
+    some.every(
+      (member, i) => member === all[i] || all.some((one) => isSameValue(type, member, one)),
+    );
+  return isSubset(a, b) && isSubset(b, a);
+};

@@ -1,0 +1,180 @@
+// Every option and limit that turns a check off is named in the result, and the others change nothing.
+import { expect, test } from "vitest";
+import { check, resultText } from "../../../checker/index.ts";
+import { formatResultJson } from "../../../checker/report/json-output.ts";
+import type { CheckOptions, Result, SkippedCheck } from "../../../checker/result.ts";
+import {
+  boolean,
+  database,
+  type InstanceOptions,
+  ids,
+  instance,
+  mapOf,
+  oneOf,
+  program,
+  range,
+  record,
+  spec,
+} from "../../../specs/language/index.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+
+const counters = ({ top = 2 }: { top?: number }) => {
+  const Node = ids("node", 2);
+  return spec({
+    name: "counters",
+    state: { count: mapOf(Node, range(0, top)), unused: range(0, 1) },
+    init: { count: 0, unused: 0 },
+    actions: {
+      raise: {
+        params: { n: Node },
+        guard: (s, { n }) => s.count[n] < top,
+        effect: (s, { n }) => void s.count[n]++,
+      },
+    },
+    symmetric: [Node],
+    terminal: (s) => Node.every((n) => s.count[n] === top),
+    invariants: { unchanged: (s) => s.unused === 0 },
+    witnesses: { isHigh: () => top > 1 },
+  });
+};
+
+type CheckName = SkippedCheck["check"];
+
+/** Also requires that the text and the JSON name each of the checks. */
+const listSkipped = (result: Result): CheckName[] => {
+  const { skipped = [] } = result;
+  const rows =
+    resultText(result)
+      .match(/^ +skipped .*/gm)
+      ?.join() ?? "";
+  for (const part of skipped.flatMap(({ message }) => message.split(", because ")))
+    expect(rows).toContain(part);
+  expect(JSON.parse(formatResultJson(result)).skipped).toEqual(result.skipped);
+  return skipped.map(({ check }) => check).sort();
+};
+
+/** The type requires a row for each new option. A cluster needs Redis, and has tests of its own. */
+const OPTIONS: {
+  [Name in Exclude<keyof CheckOptions, "cluster">]-?: [
+    value: () => CheckOptions[Name],
+    skipped: CheckName[],
+  ];
+} = {
+  states: [() => 1_000, []],
+  memory: [() => 1_000, []],
+  seconds: [() => 1_000, []],
+  all: [() => true, []],
+  keepGoing: [() => true, []],
+  hash: [() => true, []],
+  workers: [() => 1, []],
+  compress: [() => true, []],
+  profile: [() => true, []],
+  checkpoint: [temporaryFolder, []],
+  signal: [() => new AbortController().signal, []],
+  onProgress: [() => () => {}, []],
+  secondOpinion: [() => false, ["second-opinion"]],
+  symmetry: [() => true, ["expect"]],
+  properties: [() => ["unchanged"], ["deadlock", "expect", "finish", "properties"]],
+  partialOrder: [() => true, ["expect", "finish"]],
+  engine: [() => "symbolic", ["coverage", "finish"]],
+};
+
+test.for(Object.entries(OPTIONS))(
+  "the option %s names every check that it turns off",
+  async ([name, [getValue, skipped]]) => {
+    const result = await check(instance(counters, {}, { expect: { states: 1 } }), {
+      [name]: getValue(),
+    });
+    expect([result.verdict, listSkipped(result)]).toEqual(["verified", skipped]);
+    expect(result.mismatches).toHaveLength(skipped.includes("expect") ? 0 : 1);
+  },
+);
+
+test.for<[InstanceOptions<ReturnType<typeof counters>>, number, CheckName[]]>([
+  [{ deadlockAllowed: "counters stop" }, 2, ["deadlock", "finish"]],
+  [{ optionalWitnesses: ["isHigh"] }, 1, ["witnesses"]],
+  [{ optionalWitnesses: ["isHigh"] }, 2, []],
+])("an instance with %j and the top %i skips %j", async ([options, top, skipped]) => {
+  expect(listSkipped(await check(instance(counters, { top }, options)))).toEqual(skipped);
+});
+
+/** Has 2^bits states. If it cannot finish, the check must take all steps again. */
+const flags = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
+  const Bit = range(1, bits);
+  return spec({
+    name: "flags",
+    state: { isSet: mapOf(Bit, boolean) },
+    init: { isSet: false },
+    actions: { set: { params: { bit: Bit }, effect: (s, { bit }) => void (s.isSet[bit] = true) } },
+    terminal: (s) => s.isSet[1] && canFinish,
+  });
+};
+
+test.each([
+  [17, true, undefined],
+  [17, false, "it would take too long"],
+  [20, true, "there are over a million states"],
+])(
+  "with 2^%i states and canFinish %s, the reason to skip that check is: %s",
+  async (bits, canFinish, reason) => {
+    const result = await check(instance(flags, { bits, canFinish }), { secondOpinion: false });
+    const message = result.skipped?.find(({ check }) => check === "finish")?.message;
+    expect([result.verdict, message]).toEqual([
+      "verified",
+      reason && expect.stringContaining(reason),
+    ]);
+  },
+);
+
+test("selecting properties names the checks of a program's parts", async () => {
+  const holding = () =>
+    program({
+      name: "holding",
+      parts: {
+        db: database({
+          by: oneOf("client"),
+          isolation: "readCommitted",
+          tables: { rows: mapOf(oneOf("a"), record({ isSet: boolean })) },
+          init: { rows: { isSet: false } },
+        }),
+      },
+      processes: (process) => ({ client: process({ once: { end: (_, me) => me.db.rollback() } }) }),
+    });
+  expect(listSkipped(await check(instance(holding, {}), { properties: ["deadlock"] }))).toEqual([
+    "finish",
+    "program",
+  ]);
+});
+
+const stock = () =>
+  spec({
+    name: "stock",
+    state: { left: range(-1, 3) },
+    init: { left: 3 },
+    actions: { sell: { guard: (s) => s.left >= 0, effect: (s) => void s.left-- } },
+    invariants: { neverNegative: (s) => s.left >= 0, keepsReserve: (s) => s.left >= 2 },
+    terminal: () => true,
+  });
+const misnamed = instance(stock, {}, { expect: { verdict: "violated", breaks: "neverNegative" } });
+
+test.for<CheckOptions>([
+  { seconds: 60 },
+  { memory: 1_000 },
+  { states: 1_000 },
+  { keepGoing: true },
+  { symmetry: false },
+  { engine: "symbolic" },
+  { properties: ["neverNegative", "keepsReserve"] },
+])("another violation than the expected one is a mismatch with %j", async (options) => {
+  expect((await check(misnamed, options)).mismatches).toEqual([
+    { what: "breaks", expected: "neverNegative", found: "keepsReserve" },
+  ]);
+});
+
+test.for<CheckOptions>([{ properties: ["keepsReserve"] }, { keepGoing: true, states: 3 }])(
+  "the expected violation is named as skipped with %j",
+  async (options) => {
+    const result = await check(misnamed, options);
+    expect([result.mismatches, listSkipped(result)]).toEqual([[], ["expect"]]);
+  },
+);
