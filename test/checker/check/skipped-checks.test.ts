@@ -105,14 +105,21 @@ const flags = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
     name: "flags",
     state: { isSet: mapOf(Bit, boolean) },
     init: { isSet: false },
-    actions: { set: { params: { bit: Bit }, effect: (s, { bit }) => void (s.isSet[bit] = true) } },
+    actions: {
+      wait: { effect: () => {} },
+      set: {
+        params: { bit: Bit },
+        guard: (s, { bit }) => !s.isSet[bit],
+        effect: (s, { bit }) => void (s.isSet[bit] = true),
+      },
+    },
     terminal: (s) => s.isSet[1] && canFinish,
   });
 };
 
 test.each([
   [17, true, undefined],
-  [17, false, "it would take too long"],
+  [18, false, "it would take too long"],
   [20, true, "there are over a million states"],
 ])(
   "with 2^%i states and canFinish %s, the reason to skip that check is: %s",

@@ -1,11 +1,16 @@
 // `checkInParallel` spreads the targets of one command over threads. The targets here are two-phase
 // commit with two or three participants, and its faulty variant `commitsEarly`.
+
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import type * as Check from "../../../checker/check/check.ts";
 import type * as ParallelTargets from "../../../checker/cli/parallel-targets.ts";
+import type * as ResultText from "../../../checker/report/result-text.ts";
 import type { Result } from "../../../checker/result.ts";
 import type * as TwoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import type * as Language from "../../../specs/language/index.ts";
+import { createProject } from "./create-project.ts";
 import { importBuilt } from "./run-cli.ts";
 
 // A worker of the sources would first have to compile them.
@@ -72,6 +77,32 @@ test("two threads give the same results as one, in the same order", async () => 
   expect(parallel.inMainThread).toContain("two-phase-commit/nowhere");
   expect(parallel.inMainThread.length).toBeLessThan(instances.length);
   expect(parallel).toMatchObject({ started: instances.length, results: sequential.results });
+});
+
+const FIRST_MEMBER = `import { instancesOf, range, setOf, spec } from "quorate";
+const first = () => spec({ name: "first", state: { keys: setOf(range(0, 1)) }, init: { keys: [0, 1] },
+  actions: { wait: { guard: (s) => [...s.keys][0] === 0, effect() {} } } });
+export const only = instancesOf(import.meta.url)(first, {});`;
+
+test("a warning that the audit finds in another thread is reported", async () => {
+  const { resultText } = await importBuilt<typeof ResultText>("checker/report/result-text.ts");
+  const folder = createProject({ "first.js": FIRST_MEMBER });
+  const { only } = await import(pathToFileURL(join(folder, "first.js")).href);
+  const texts: string[] = [];
+  const job: ParallelTargets.ParallelCheck = {
+    instances: [instances[3], only],
+    options: {},
+    signal: new AbortController().signal,
+    checkInMainThread: async (subject) => {
+      expect(subject).not.toBe(only);
+      await new Promise((resolve) => setTimeout(resolve, 1));
+      return check(subject);
+    },
+    onProgress: () => {},
+    onResult: ({ result }, subject) => void texts.push(resultText(result, subject)),
+  };
+  await checkInParallel(job, 2, WORKER_START_DELAY_MS);
+  expect(texts[1]).toContain("first.js:3: the result depends on the order of keys");
 });
 
 test("no target is started after an interruption", async () => {

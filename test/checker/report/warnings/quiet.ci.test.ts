@@ -1,6 +1,9 @@
-// The specs of the catalogue and the manual are correct, so none may get a warning. None is searched.
+// The specs of the catalogue and the manual are correct, so none may get a warning.
+// test/specs/expect-instance.ts covers those of the catalogue that only a search can find.
 import { expect, test } from "vitest";
+import { check, instance } from "../../../../checker/index.ts";
 import { findInstanceModule } from "../../../../checker/report/context.ts";
+import { listOrderWarnings } from "../../../../checker/report/warnings/iteration-order.ts";
 import { listSpecWarnings } from "../../../../checker/report/warnings/spec-warnings.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { blocks } from "../../../docs/pages.ts";
@@ -21,12 +24,18 @@ const examples = blocks.filter(
   ({ kind, text }) => (kind === "file" || kind === "draft") && /\b(spec|program)\(\{/.test(text),
 );
 
-test("no spec of the manual gets a warning", () => {
+test("no spec of the manual gets a warning", async () => {
   expect(examples.length).toBeGreaterThan(10);
   for (const { page, name, text } of examples) {
     // An example that is a test file only has to build its spec.
     const { specs, warnings } = examineSource(text, { vitest: { test: () => {} } });
     expect(specs.length, `${page}: ${name}`).toBeGreaterThan(0);
     expect(warnings, `${page}: ${name}`).toEqual([]);
+    if (!/setOf|partialMapOf|parts:/.test(text)) continue;
+    await check(
+      instance(() => specs[0], {}),
+      { states: 300, secondOpinion: false },
+    );
+    expect(listOrderWarnings(specs[0], "."), `${page}: ${name}`).toEqual([]);
   }
 });
