@@ -2,7 +2,7 @@
 // variable. Pages need the types to print a list in brackets and a set in braces.
 import { getRole } from "../../specs/language/process-metadata.ts";
 import type { Model } from "../model/definition/model.ts";
-import { isScalar, type Schema } from "../model/schema/schema.ts";
+import { extendsType, type Schema } from "../model/schema/schema.ts";
 import type { Json, TraceStep } from "../result.ts";
 
 /** A schema reduced to JSON. */
@@ -10,6 +10,8 @@ export interface Shape {
   readonly kind: string;
   readonly of?: Shape;
   readonly fields?: Readonly<Record<string, Shape>>;
+  /** For an optional, a union or variants: the shape of a value that is an object or an array. */
+  readonly inner?: Shape;
   /** Set for the state of a sequential process, and of a ready-made part. */
   readonly role?: "process" | "part";
 }
@@ -24,7 +26,7 @@ export const getVariableShapes = ({ variables }: Model): Readonly<Record<string,
   Object.fromEntries(variables.map(({ name, schema }) => [name, toShape(schema)]));
 
 export const toShape = (schema: Schema): Shape => {
-  if (schema.kind === "optional" && !isScalar(schema)) return toShape(schema.of);
+  if (extendsType(schema)) return { kind: schema.kind, inner: toShape(schema.of) };
   switch (schema.kind) {
     case "map":
       return { kind: "map", of: toShape(schema.values) };
@@ -36,6 +38,13 @@ export const toShape = (schema: Schema): Shape => {
       const fields = Object.entries(schema.fields).map(([name, field]) => [name, toShape(field)]);
       const role = getRole(schema);
       return { kind: schema.kind, fields: Object.fromEntries(fields), ...(role && { role }) };
+    }
+    case "variants": {
+      const fields = Object.assign({}, ...Object.values(schema.shapes));
+      return {
+        kind: "variants",
+        inner: { ...toShape({ kind: "record", fields }), kind: "variant" },
+      };
     }
     default:
       return { kind: schema.kind };

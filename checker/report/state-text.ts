@@ -1,7 +1,8 @@
 // Formats a state, and the changes between two states, as lines of text.
 import type { Fields } from "../../specs/language/type.ts";
-import { asSchema, type Schema } from "../model/schema/schema.ts";
+import { asSchema, extendsType, type Schema } from "../model/schema/schema.ts";
 import type { Json } from "../result.ts";
+import { listEdits } from "./list-edits.ts";
 import {
   findCommonValue,
   formatValue,
@@ -68,23 +69,25 @@ const formatChanges = (
     return [
       `${path}: ${formatOptionalValue(before, schema)} -> ${formatOptionalValue(after, schema)}`,
     ];
-  if (isObject(before) && isObject(after) && isNested(schema, before))
-    return formatNestedChanges(path, before, after, schema);
-  if (isList(before) && isList(after)) return formatCollectionChanges(path, before, after, schema);
-  return [`${path}: ${formatValue(before, schema)} -> ${formatValue(after, schema)}`];
+  const type = unwrapOptional(schema);
+  if (isObject(before) && isObject(after) && isNested(type, before, after))
+    return formatNestedChanges(path, before, after, type);
+  const lines =
+    isList(before) && isList(after)
+      ? formatCollectionChanges(path, before, after, type)
+      : undefined;
+  return lines ?? [`${path}: ${formatValue(before, schema)} -> ${formatValue(after, schema)}`];
 };
+
+const unwrapOptional = (schema: Schema | undefined): Schema | undefined =>
+  schema !== undefined && extendsType(schema) ? unwrapOptional(schema.of) : schema;
 
 const formatOptionalValue = (value: Json | undefined, schema: Schema | undefined) =>
   value === undefined ? "absent" : formatValue(value, schema);
 
-/**
- * Whether to compare a value field by field. Without a type, any object but a message counts as a
- * record.
- */
-const isNested = (schema: Schema | undefined, value: JsonState): boolean =>
-  schema === undefined
-    ? typeof value.type !== "string"
-    : schema.kind === "map" || schema.kind === "record" || schema.kind === "ghost";
+/** Whether to compare two values field by field. Two different variants share no fields. */
+const isNested = (schema: Schema | undefined, before: JsonState, after: JsonState): boolean =>
+  (schema !== undefined && schema.kind !== "variants") || isSameValue(before.type, after.type);
 
 const formatNestedChanges = (
   path: string,
@@ -95,15 +98,21 @@ const formatNestedChanges = (
   [...new Set([...Object.keys(before), ...Object.keys(after)])].flatMap((name) =>
     schema?.kind === "map"
       ? formatChanges(`${path}[${name}]`, before[name], after[name], schema.values)
-      : formatChanges(`${path}.${name}`, before[name], after[name], getFieldSchema(schema, name)),
+      : formatChanges(
+          `${path}.${name}`,
+          before[name],
+          after[name],
+          getFieldSchema(schema, name, String(after.type)),
+        ),
   );
 
+/** Returns undefined if the collection is better shown whole. */
 const formatCollectionChanges = (
   path: string,
   before: readonly Json[],
   after: readonly Json[],
   schema: Schema | undefined,
-): string[] => {
+): string[] | undefined => {
   if (schema?.kind === "set" || schema?.kind === "network") {
     const element = getElementSchema(schema);
     // A sign before a number would look like arithmetic.
@@ -119,10 +128,13 @@ const formatCollectionChanges = (
       ),
     ];
   }
-  const whole = `${path}: ${formatValue(before, schema)} -> ${formatValue(after, schema)}`;
-  return whole.length <= 100 || schema?.kind !== "list"
-    ? [whole]
-    : formatListChanges(path, before, after, schema.of);
+  if (schema?.kind === "list") return formatListChanges(path, before, after, schema.of);
+  // A tuple of scalars, such as a ballot, reads as one value.
+  if (schema?.kind !== "tuple" || !after.some((item) => isObject(item) || isList(item)))
+    return undefined;
+  return schema.items.flatMap((item, i) =>
+    formatChanges(`${path}[${i}]`, before[i], after[i], item),
+  );
 };
 
 /** Each element of `others` removes one equal element of `values`. */
@@ -137,15 +149,15 @@ const subtractMultiset = (values: readonly Json[], others: readonly Json[]): Jso
   });
 };
 
-/** Formats the changes of a long list index by index. */
+/** For example `jobs: shift job1`, `log: push 2, 3` or `rows[1].status: open -> paid`. */
 const formatListChanges = (
   path: string,
   before: readonly Json[],
   after: readonly Json[],
   element: Schema,
 ): string[] =>
-  Array.from({ length: Math.max(before.length, after.length) }, (_, i) => i).flatMap((i) => {
-    if (i >= before.length) return [`${path}: + [${i}] ${formatValue(after[i], element)}`];
-    if (i >= after.length) return [`${path}: - [${i}] ${formatValue(before[i], element)}`];
-    return formatChanges(`${path}[${i}]`, before[i], after[i], element);
-  });
+  listEdits(before, after).flatMap((edit) =>
+    edit.kind === "changed"
+      ? formatChanges(`${path}[${edit.index}]`, edit.before, edit.after, element)
+      : `${path}: ${edit.operation} ${edit.items.map((item) => formatValue(item, element)).join(", ")}`,
+  );

@@ -1,8 +1,23 @@
 // Lists the enabled steps of a state, and explains why the others are disabled. It serves users
 // who step through a spec by hand.
 
+import {
+  AT,
+  DONE,
+  getGuardDescription,
+  getProcessAction,
+  SELF,
+} from "../../specs/language/process-metadata.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Arguments, Model, ModelAction, Parameter } from "../model/definition/model.ts";
+import type {
+  Arguments,
+  GuardCondition,
+  Model,
+  ModelAction,
+  Parameter,
+} from "../model/definition/model.ts";
+import type { Untyped } from "../model/schema/schema.ts";
+import { argumentsToJson } from "../model/semantics/json.ts";
 import { applyOrCut, CutStep } from "../model/semantics/overflow.ts";
 import type { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { findFailedCondition, listArguments } from "../model/semantics/step.ts";
@@ -22,7 +37,7 @@ export interface DisabledStep {
   readonly args?: Arguments;
   /** The name of the guard's condition that is false, if it has one. */
   readonly condition?: string;
-  /** The source text of that condition, after compilation to JavaScript. */
+  /** The source text of that condition, after compilation to JavaScript, if the user wrote it. */
   readonly text?: string;
   /** A phrase to print after the action's name, such as `everyonePrepared does not hold`. */
   readonly reason: string;
@@ -74,15 +89,9 @@ const tryStep = (
   try {
     const condition = findFailedCondition(model, action, state, args);
     if (condition !== undefined) {
-      const { name, holds } = condition;
-      const reason = `${name ?? "its guard"} does not hold`;
-      return {
-        action,
-        args,
-        ...(name === undefined ? {} : { condition: name }),
-        text: String(holds),
-        reason,
-      };
+      const { name } = condition;
+      const why = explainFalseCondition(model, state, action, args, condition);
+      return { action, args, ...(name === undefined ? {} : { condition: name }), ...why };
     }
     const after = applyOrCut(model, action, state, args);
     if (after instanceof CutStep)
@@ -94,6 +103,27 @@ const tryStep = (
   } catch (error) {
     return { action, args, reason: specErrorMessage(error) };
   }
+};
+
+const explainFalseCondition = (
+  { spec }: Model,
+  state: PlainState,
+  action: ModelAction,
+  args: Arguments,
+  { name, holds }: GuardCondition,
+): Pick<DisabledStep, "reason" | "text"> => {
+  const declared = spec.actions[action.name];
+  const { process, step } = getProcessAction(declared) ?? {};
+  if (process !== undefined && step !== undefined && name === AT) {
+    const id = argumentsToJson(action, args)[SELF];
+    const variable: Untyped = state[process];
+    const position = (id === undefined ? variable : variable[args[SELF] as string])[AT];
+    const actor = id === undefined ? process : `${process}[${id}]`;
+    return { reason: `${actor} is ${position === DONE ? "done" : `at ${position}`}` };
+  }
+  const description = getGuardDescription(declared);
+  if (description !== undefined) return { reason: description };
+  return { text: String(holds), reason: `${name ?? "its guard"} does not hold` };
 };
 
 /** An error in the spec is reported as the reason why a step is disabled. Others are rethrown. */

@@ -21,6 +21,7 @@ export const createDatabaseActions = (config: DatabaseConfig): Record<string, Cl
 const createSnapshotAction = (config: DatabaseConfig): ClientAction => ({
   environment: true,
   params: { client: config.by },
+  enabledIf: "the client is about to lock a row in its first statement",
   guard: (db, { client }, listRequests) => {
     if (db.active.has(client)) return false;
     const requests = listRequests!(client, "canLock");
@@ -42,6 +43,7 @@ const createMissAction = ({ by, rows }: DatabaseConfig): ClientAction => {
   return {
     environment: true,
     params: { client: by },
+    enabledIf: "the client waits for a row that was deleted and inserted again",
     guard: (db, { client }, listRequests) => listMissed(db, client, listRequests!).length > 0,
     effect: (db, { client }, listRequests) => {
       for (const [table, key] of listMissed(db, client, listRequests!)) db[INTERNAL].missed[client][table].add(key);
@@ -53,6 +55,7 @@ const createMissAction = ({ by, rows }: DatabaseConfig): ClientAction => {
 const createDeadlockAction = (config: DatabaseConfig): ClientAction => ({
   environment: true,
   params: { client: config.by },
+  enabledIf: "the client is among transactions that wait for each other's locks",
   guard: (db, { client }, listRequests) => {
     const listBlockers = (waiter: unknown): unknown[] => {
       const requests = listRequests!(waiter, "canLock");
@@ -72,6 +75,7 @@ const createDeadlockAction = (config: DatabaseConfig): ClientAction => ({
 const createConflictAction = (config: DatabaseConfig): ClientAction => ({
   environment: true,
   params: { client: config.by },
+  enabledIf: "the transaction has a conflict for which only some databases abort it",
   guard: (db, { client }) => {
     const transaction = openTransaction(config, db, client);
     if (transaction.isMarked("victims")) return false;

@@ -4,6 +4,7 @@ import type { Domain } from "./domain.ts";
 import { replaceMapLiterals } from "./map-literal.ts";
 import { suggestion } from "./nearest.ts";
 import type { InFlightMessages, MessageParameter, Network } from "./network.ts";
+import { describeGuard } from "./process-metadata.ts";
 import { SpecError } from "./spec-error.ts";
 import type { MapOf } from "./state.ts";
 import type { AnyType, Fields, Nothing } from "./type.ts";
@@ -77,7 +78,10 @@ export const duplicates = <M>(network: InFlight<M>, limits: { copies: number }):
     fault: "duplicates",
     upon: network,
     params: { message: network.any() },
-    guard: (flight: InFlightMessages<M>, { message }) => flight.copies(message) < copies,
+    guard: describeGuard(
+      (flight: InFlightMessages<M>, { message }: { message: M }) => flight.copies(message) < copies,
+      `fewer than ${copies} copies are in flight`,
+    ),
     effect: (flight: InFlightMessages<M>, { message }) => void flight.send(message),
   };
 };
@@ -131,7 +135,10 @@ export const crashes = <K extends PropertyKey, R, I>(
     throw new SpecError(
       "crashes: expected a function that tells whether a process is running: crashes(node, (n) => n.up, { up: false })",
     );
-  return { ...createResetFault("crashes", processes, volatile), guard: (held, { process }) => running(held[process]) };
+  return {
+    ...createResetFault("crashes", processes, volatile),
+    guard: describeGuard((held: Record<K, R>, { process }: { process: K }) => running(held[process]), "the process is running"),
+  };
 };
 
 /**

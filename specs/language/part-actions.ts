@@ -2,7 +2,7 @@
 import { listAllValues } from "./domain.ts";
 import type { ListRequests, PartAction, PartRequest, Parts } from "./part.ts";
 import { createContext, getFrame, listClients, type ProcessScope, type Untyped } from "./process-context.ts";
-import { AT, getProcessAction, IMPLICIT_ACTION, markPartEffect, SELF } from "./process-metadata.ts";
+import { AT, describeGuard, getProcessAction, IMPLICIT_ACTION, markPartEffect, SELF } from "./process-metadata.ts";
 import type { Fields } from "./type.ts";
 
 /** The members of a program that the steps of its parts depend on. */
@@ -36,11 +36,11 @@ export const compilePartActions = (parts: Parts, program: Omit<ProgramScope, "co
 };
 
 const compilePartAction = (part: string, action: PartAction<any>, program: ProgramScope): Untyped => {
-  const { params = {}, guard, effect, environment = false } = action;
+  const { params = {}, guard, effect, environment = false, enabledIf = `${part} allows it` } = action;
   if (!environment) {
     return {
       params,
-      guard: (s: Untyped, args: Untyped) => guard(s[part], args),
+      guard: describeGuard((s: Untyped, args: Untyped) => guard(s[part], args), enabledIf),
       effect: (s: Untyped, args: Untyped) => effect(s[part], args),
     };
   }
@@ -54,7 +54,7 @@ const compilePartAction = (part: string, action: PartAction<any>, program: Progr
   return {
     params,
     environment,
-    guard: (s: Untyped, args: Untyped) => guard(s[part], args, bindRequests(s)),
+    guard: describeGuard((s: Untyped, args: Untyped) => guard(s[part], args, bindRequests(s)), enabledIf),
     effect: (s: Untyped, args: Untyped) => effect(s[part], args, bindRequests(s)),
     [IMPLICIT_ACTION]: (steps: Untyped) => compilePartAction(part, action, { ...program, steps }),
   };

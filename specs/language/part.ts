@@ -46,6 +46,8 @@ export interface PartAction<P> {
   readonly environment?: boolean;
   /** The guard. It is given the part's variable, not the whole state. */
   guard(variable: any, args: P, listRequests?: ListRequests): boolean;
+  /** The guard in words, for reports: `"the lease is held"`. */
+  readonly enabledIf?: string;
   /** The effect. It is given the part's variable, not the whole state. */
   effect(variable: any, args: P, listRequests?: ListRequests): Nothing;
 }

@@ -89,3 +89,12 @@ export interface ProgramChecks {
 
 export const getProgramChecks = (spec: object): ProgramChecks =>
   (spec as { readonly [PROGRAM_CHECKS]?: ProgramChecks })[PROGRAM_CHECKS] ?? { forbidden: [], clocks: [], assumptions: [] };
+
+/** Words a guard that the user did not write, so that reports need not quote it: `the lease is held`. */
+export const describeGuard = <G extends object>(guard: G, enabledIf: string): G => Object.assign(guard, { enabledIf });
+
+/** Returns a phrase such as `only if the lease is held`, or undefined for a guard of the user's. */
+export const getGuardDescription = ({ guard }: Callbacks): string | undefined => {
+  const { enabledIf } = (guard ?? {}) as { readonly enabledIf?: unknown };
+  return typeof enabledIf === "string" ? `only if ${enabledIf}` : undefined;
+};

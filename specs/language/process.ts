@@ -15,7 +15,7 @@ import {
   startsEmpty,
   type Untyped,
 } from "./process-context.ts";
-import { AT, type Callbacks, DONE, PROCESS_ACTION, SELF, UNNAMED_GUARD } from "./process-metadata.ts";
+import { AT, type Callbacks, DONE, describeGuard, PROCESS_ACTION, SELF, UNNAMED_GUARD } from "./process-metadata.ts";
 import { SpecError } from "./spec-error.ts";
 import { mapOf, record } from "./state.ts";
 import { StepError } from "./step-error.ts";
@@ -265,7 +265,7 @@ const createCrashAction = (process: Process, crashes: true | Callback): Untyped 
     ...declareActor(process),
     environment: true,
     fault: "restarts",
-    ...(!isAlwaysPossible && { guard: canCrash }),
+    ...(!isAlwaysPossible && { guard: describeGuard(canCrash, "the process is not done, and has something to lose") }),
     effect: withSourceOf(crashes, (state, args) => {
       const returned = crashes === true ? undefined : crashes(state, createContext(process, state, args, {}));
       for (const part of listAffectedParts(args[SELF])) parts[part].onCrash?.(state[part], createClient(process, part, args));

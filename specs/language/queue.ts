@@ -74,6 +74,7 @@ export const queue = <V, Id extends PropertyKey>(
   };
   const expires = {
     params: { consumer: by },
+    enabledIf: "the consumer has a message that it has not acknowledged",
     guard: (q: Untyped, { consumer }: { consumer: Id }) => q.inFlight[consumer] !== null,
     effect: (q: Untyped, { consumer }: { consumer: Id }) => requeue(q, consumer),
   };

@@ -107,6 +107,7 @@ export const timers = <T extends Timers>(
     getCallTypes: ({ args: [name] }) => ({ args: [undefined, declared[name as string].each] }),
     actions: {
       Ticks: {
+        enabledIf: "a timer is running and none is overdue",
         guard: (clock) => deadlines.findRunning(clock) !== undefined && deadlines.findOverdue(clock) === undefined,
         effect: (clock) => {
           for (const { name, key } of all) if (isRunning(clock, name, key)) set(clock, name, key, get(clock, name, key)! - 1);

@@ -2,12 +2,16 @@
 // choice.
 import { createInterface } from "node:readline";
 import { buildModel } from "../../model/definition/build-model.ts";
-import {
-  formatShownChanges,
-  formatShownState,
-  omitHiddenVariables,
-} from "../../report/shown-state.ts";
+import { findInstanceModule } from "../../report/context.ts";
+import { describeDisabledSteps } from "../../report/disabled-steps.ts";
+import { evaluateExpression } from "../../report/page/evaluate.ts";
+import { buildExpressionScope } from "../../report/page/explore-page.ts";
+import { formatShownState, getShownState, omitHiddenBySpec } from "../../report/shown-state.ts";
+import { createOriginalTextFinder } from "../../report/source/original-text.ts";
+import { escapeControlCharacters, indent } from "../../report/text-layout.ts";
+import { formatStepLines } from "../../report/trace-text.ts";
 import { formatAction } from "../../report/value-text.ts";
+import { recordState } from "../../trace/derived-values.ts";
 import { followRoute, type Route } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
@@ -17,7 +21,8 @@ interface Terminal {
   readonly output: NodeJS.WritableStream;
 }
 
-const HELP = "number: take that step; b: back; r: list disabled steps; s: full state; q: quit";
+const HELP =
+  "number: take that step; b: back; r: list disabled steps; s: full state; p EXPRESSION: evaluate; q: quit";
 
 export const exploreInTerminal = async (
   instance: AnyInstance,
@@ -26,7 +31,8 @@ export const exploreInTerminal = async (
 ): Promise<number> => {
   const walker = new Walker(buildModel(instance, undefined, false), route.from);
   followRoute(walker, route.run);
-  const print = (...lines: readonly string[]) => output.write(`${lines.join("\n")}\n`);
+  const print = (...lines: readonly string[]) =>
+    output.write(`${lines.map(escapeControlCharacters).join("\n")}\n`);
   const lines = createInterface({ input, terminal: false });
   const prompt = () => output.write("> ");
   print(instance.target, HELP, "", ...formatPosition(walker, instance));
@@ -45,7 +51,11 @@ export const exploreInTerminal = async (
 const handleInput = (walker: Walker, instance: AnyInstance, command: string): readonly string[] => {
   const { possible } = walker.choices();
   if (command === "s") return formatShownState(walker.trace().steps.at(-1)!, instance.spec);
-  if (command === "r") return formatDisabledSteps(walker);
+  if (command === "r") return formatDisabledSteps(walker, instance);
+  if (command.startsWith("p ")) {
+    const state = getShownState(recordState(walker.model, walker.state));
+    return [evaluateExpression(command.slice(2), state, buildExpressionScope(walker.model))];
+  }
   if (command === "b") {
     if (walker.path.length === 0) return ["Already at the initial state."];
     return formatPosition(walker.back(), instance);
@@ -62,7 +72,7 @@ const handleInput = (walker: Walker, instance: AnyInstance, command: string): re
 
 /** Formats the last step with its changes, the violated properties, and the enabled steps. */
 const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[] => {
-  const trace = omitHiddenVariables(walker.trace(), spec.hidden);
+  const trace = omitHiddenBySpec(walker.trace(), spec);
   const violated = walker.violated();
   const [before, last] = trace.steps.slice(-2);
   return [
@@ -70,7 +80,7 @@ const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[
       ? ["initially", ...formatShownState(before, spec).map((text) => `  ${text}`)]
       : [
           `step ${trace.steps.length - 1}: ${formatAction(last.action, last.args)}`,
-          ...formatShownChanges(before, last, spec).map((text) => `  ${text}`),
+          ...formatStepLines(before, last, spec).map((text) => `  ${text}`),
         ]),
     ...(violated.length > 0 ? [`violated: ${violated.join(", ")}`] : []),
     ...(trace.kind === "deadlock" ? ["deadlock: no action of the protocol is enabled"] : []),
@@ -80,10 +90,13 @@ const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[
   ];
 };
 
-const formatDisabledSteps = (walker: Walker): readonly string[] =>
-  walker.refused().map(({ action, args, reason, condition, text }) => {
-    // The source text is shown only for a condition without a name.
-    const guard =
-      condition === undefined && text !== undefined ? `: ${text.replace(/\s+/g, " ")}` : "";
-    return `  ${args === undefined ? action : formatAction(action, args)}: ${reason}${guard}`;
-  });
+const formatDisabledSteps = (walker: Walker, instance: AnyInstance): readonly string[] => {
+  const findOriginal = createOriginalTextFinder(findInstanceModule(instance));
+  return describeDisabledSteps(walker, findOriginal).flatMap(
+    ({ call, reason, condition, text, reads }) => {
+      // The source text is shown only for a condition without a name.
+      const guard = condition === undefined && text !== undefined ? `: ${text}` : "";
+      return [`  ${call}: ${reason}${guard}`, ...indent(reads, 4)];
+    },
+  );
+};

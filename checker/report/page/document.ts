@@ -18,7 +18,9 @@ export const renderDocument = <Kind extends PageKind>(
   const [style, script] = [readStyle(), readScript(kind) + extraScript].map((text) =>
     text.replaceAll("\r\n", "\n"),
   );
-  const policy = `default-src 'none'; style-src ${formatCspHash(style)}; script-src ${formatCspHash(script)}; base-uri 'none'; form-action 'none'`;
+  // The explorer evaluates the expressions that its user types.
+  const evaluation = "explore" in data ? " 'unsafe-eval'" : "";
+  const policy = `default-src 'none'; style-src ${formatCspHash(style)}; script-src ${formatCspHash(script)}${evaluation}; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

@@ -1,14 +1,17 @@
 // The page of `quorate explore`: the trace so far, followed by links to the enabled steps.
 
+import { listIdDomains } from "../../model/audit/id-types.ts";
+import type { Model } from "../../model/definition/model.ts";
+import { formatScalar } from "../../model/schema/format.ts";
 import { buildState } from "../../model/state/build-state.ts";
 import type { Json } from "../../result.ts";
 import { recordState } from "../../trace/derived-values.ts";
 import { listRouteSegments } from "../../trace/route.ts";
 import { toNamedStep, type Walker } from "../../trace/walker.ts";
-import { getShownState } from "../shown-state.ts";
-import { formatAction } from "../value-text.ts";
+import { type DisabledStepText, describeDisabledSteps } from "../disabled-steps.ts";
+import { getShownShapes, getShownState } from "../shown-state.ts";
 import { renderDocument } from "./document.ts";
-import type { DisabledGroup, ExplorePosition } from "./page-data.ts";
+import type { DisabledGroup, ExplorePosition, ExpressionScope } from "./page-data.ts";
 import type { PageSources } from "./trace-data.ts";
 import { buildTraceData, diffJson } from "./trace-data.ts";
 
@@ -33,7 +36,8 @@ export const renderExplorePage = (
   const explore = {
     ...position,
     choices,
-    refused: groupDisabledSteps(walker.refused()),
+    refused: groupDisabledSteps(describeDisabledSteps(walker, sources.findOriginal)),
+    scope: buildExpressionScope(model),
     starts: position.taken.length > 0 ? [] : listInitialStates(walker, current),
     violated: walker.violated(),
     isTerminal: walker.isTerminal,
@@ -42,27 +46,21 @@ export const renderExplorePage = (
   return renderDocument({ ...buildTraceData(trace, model, sources), explore }, title, "trace");
 };
 
-interface DisabledStep {
-  readonly action: string;
-  readonly args?: { readonly [name: string]: Json };
-  readonly reason: string;
-  readonly text?: string;
-}
+export const buildExpressionScope = (model: Model): ExpressionScope => ({
+  shapes: getShownShapes(model),
+  ids: Object.fromEntries(
+    listIdDomains(model).map((ids) => [ids.title, ids.values.map((id) => formatScalar(ids, id))]),
+  ),
+});
 
 /** Groups disabled steps by action and reason, so that each reason takes one row. */
-const groupDisabledSteps = (refused: readonly DisabledStep[]) => {
+const groupDisabledSteps = (refused: readonly DisabledStepText[]) => {
   const groups = new Map<string, DisabledGroup>();
-  for (const { action, args, reason, text } of refused) {
-    const key = JSON.stringify([action, reason]);
-    const group = groups.get(key) ?? {
-      action,
-      reason,
-      ...(text === undefined ? {} : { text }),
-      calls: [],
-    };
+  for (const { action, call, reason, text, reads } of refused) {
+    const key = JSON.stringify([action, reason, reads]);
+    const group = groups.get(key) ?? { action, reason, text, reads, calls: [] };
     groups.set(key, group);
-    if (args !== undefined && Object.keys(args).length > 0)
-      group.calls.push(formatAction(action, args));
+    if (call !== action && call !== `${action}()`) group.calls.push(call);
   }
   return [...groups.values()];
 };

@@ -86,6 +86,13 @@ export interface TraceFacts {
   readonly because: readonly Reason[];
   readonly fairness?: readonly FairnessAdvice[] | undefined;
   readonly databases?: DatabaseLanes;
+  /** Set if the steps of a program call its parts. */
+  readonly parts?: {
+    /** The calls of each step, such as `db.select(stock, pen) returns 2`. */
+    readonly calls: readonly (readonly string[])[];
+    /** The fields, such as `db.locks`, whose changes the calls already explain. */
+    readonly bookkeeping: readonly string[];
+  };
 }
 
 export interface TraceData extends Pick<Trace, "target" | "mutant" | "kind" | "property" | "loop"> {
@@ -125,11 +132,20 @@ export interface EnabledStep extends PageStep {
 export interface DisabledGroup {
   readonly action: string;
   readonly reason: string;
-  readonly text?: string;
+  readonly text: string | undefined;
+  readonly reads: readonly string[];
   readonly calls: string[];
 }
 
+/** What an expression needs beside the state. */
+export interface ExpressionScope {
+  readonly shapes: Readonly<Record<string, Shape>>;
+  /** The names of the ids of each kind. */
+  readonly ids: Readonly<Record<string, readonly string[]>>;
+}
+
 export interface ExploreData extends ExplorePosition {
+  readonly scope: ExpressionScope;
   readonly choices: readonly EnabledStep[];
   readonly refused: readonly DisabledGroup[];
   /** The initial states, as changes to the current one. */

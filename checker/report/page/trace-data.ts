@@ -1,6 +1,7 @@
 // The data that the page of a trace shows. It can also be built in a browser.
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { getProgramParts } from "../../../specs/language/process-metadata.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { stateFromJson } from "../../model/semantics/json.ts";
 import type { Json, Trace } from "../../result.ts";
@@ -9,6 +10,7 @@ import { NO_COLORS } from "../colors.ts";
 import { createReportContext, findInstanceModule, type ReportContext } from "../context.ts";
 import { explainViolation, formatReasons } from "../explanation.ts";
 import { describeFairnessAdvice } from "../fairness-text.ts";
+import { formatPartCalls } from "../process-text.ts";
 import { getShownShapes, getShownState } from "../shown-state.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "../source/definitions.ts";
 import { getVariableShapes, isSameJson } from "../state-shape.ts";
@@ -37,6 +39,7 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
     ...(derived && { derived: Object.keys(derived) }),
     messages,
     transfers,
+    ...describeParts(trace, model),
     steps: events,
     ...(definition && {
       source: { at: definition.at, text: definition.text, says: definition.says },
@@ -61,6 +64,14 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
     steps,
     ...(hidden.length > 0 && { hidden }),
   };
+};
+
+const describeParts = ({ steps }: Trace, { spec }: Model): Pick<TraceFacts, "parts"> => {
+  if (!steps.some(({ calls }) => calls !== undefined)) return {};
+  const bookkeeping = Object.entries(getProgramParts(spec)).flatMap(([name, part]) =>
+    (part.bookkeeping ?? []).map((field) => `${name}.${field}`),
+  );
+  return { parts: { calls: steps.map(formatPartCalls), bookkeeping } };
 };
 
 /** A trace that an earlier release saved does not record what a liveness property read. */
@@ -94,6 +105,7 @@ const listKeys = (value: Json): string[] | undefined =>
 export interface PageSources {
   readonly property: DefinitionFinder;
   readonly action: DefinitionFinder;
+  readonly findOriginal?: ReportContext["findOriginal"];
   readonly explain: (trace: Trace) => Pick<TraceFacts, "why" | "fullExplanation">;
 }
 
@@ -111,6 +123,7 @@ export const createPageSources = (instance: Instance<AnySpec>, cwd: string): Pag
   };
   return {
     property: context.findDefinition,
+    findOriginal: context.findOriginal,
     action: createDefinitionFinder(findInstanceModule(instance), instance.spec, cwd, ["actions"]),
     explain: (trace) => (trace.kind === undefined ? { why: [] } : explain(trace, context)),
   };

@@ -3,10 +3,12 @@
 // expression, and error-location.ts finds where an error was thrown.
 
 import { getProcessAction } from "../../../specs/language/process-metadata.ts";
+import { getHelperCall } from "../../../specs/language/property.ts";
 import { DECLARED } from "../../../specs/language/spec.ts";
 import { readModuleSources, type SourceText } from "../../loader/source-text.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { basename, relative } from "../../platform/files.ts";
+import { findHelperCall } from "./helper-calls.ts";
 import { findInAnyText, findOriginalText } from "./original-text.ts";
 import {
   buildOutline,
@@ -102,8 +104,10 @@ export const createDefinitionFinder = (
     // Several processes may have a step of this name.
     const ofProcess = step === undefined ? [] : entries.filter(({ owner }) => owner === process);
     const entry = chooseEntry(ofProcess.length > 0 ? ofProcess : entries, running);
-    if (entry === undefined) return undefined;
-    const { source, node } = entry;
+    const call = getHelperCall(running);
+    const found = (call && !isWrittenOut(entry) && findHelperCall(sources, call)) || entry;
+    if (found === undefined) return undefined;
+    const { source, node } = found;
     const relativePath = relative(cwd, source.path);
     const says = findCommentAbove(source.text, node);
     // A quantifier may be in a helper that the property calls, so search the whole files too.
@@ -148,6 +152,12 @@ const findEntries = (
     .filter(({ name }) => name === property)
     .map((entry) => ({ ...entry, source, isOwn: ownCall !== undefined && entry.call === ownCall }));
 };
+
+/** Whether the entry is more than the name of a value that is defined elsewhere. */
+const isWrittenOut = (entry: Entry | undefined): boolean =>
+  entry !== undefined &&
+  (entry.node.type !== "ObjectProperty" ||
+    !["Identifier", "MemberExpression"].includes(entry.node.value.type));
 
 const isInlineFunction = ({ node }: Entry): boolean =>
   node.type === "ObjectProperty" && node.value.type === "ArrowFunctionExpression";

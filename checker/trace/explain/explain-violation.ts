@@ -6,7 +6,11 @@
 // predicate's source). A deadlock is explained by its false guards.
 
 import { withExplanationListener } from "../../../specs/language/explain.ts";
-import { AT, getProcessAction } from "../../../specs/language/process-metadata.ts";
+import {
+  AT,
+  getGuardDescription,
+  getProcessAction,
+} from "../../../specs/language/process-metadata.ts";
 import type {
   Arguments,
   GuardCondition,
@@ -155,7 +159,7 @@ export const explainDeadlock = (model: Model, state: PlainState): ViolationExpla
     if (action.environment) return [];
     return choices.length === 0
       ? [{ action: action.name, choices: 0 }]
-      : [...countByCondition].map((one) => describeFailedGuard(action, ...one));
+      : [...countByCondition].map((one) => describeFailedGuard(model, action, ...one));
   });
   return {
     because: [],
@@ -167,12 +171,13 @@ export const explainDeadlock = (model: Model, state: PlainState): ViolationExpla
 };
 
 const describeFailedGuard = (
+  { spec }: Model,
   { name }: ModelAction,
   condition: GuardCondition,
   choices: number,
 ): DisabledAction => ({
   action: name,
   ...(condition.name === undefined ? {} : { condition: condition.name }),
-  text: String(condition.holds),
+  text: getGuardDescription(spec.actions[name]) ?? String(condition.holds),
   choices,
 });

@@ -14,9 +14,9 @@ import {
   wrapLines,
 } from "../../../checker/report/page/browser/captions.ts";
 import { listFieldValues } from "../../../checker/report/page/browser/process-state.ts";
-import { formatNewValue, formatValue } from "../../../checker/report/page/browser/values.ts";
 import { NO_SOURCES } from "../../../checker/report/page/trace-data.ts";
 import { renderTracePage } from "../../../checker/report/page/trace-page.ts";
+import { formatNewValue, formatValue } from "../../../checker/report/page/values.ts";
 import {
   type AnySpec,
   eventually,

@@ -38,6 +38,7 @@ import { openBrowser, openPage } from "./browser.ts";
 import { withActions } from "./lost-update.ts";
 import { ring } from "./ring.ts";
 import { sending } from "./sending.ts";
+import { twoClerks } from "./shop.ts";
 
 const folder = temporaryFolder("suite");
 const savePage = (name: string, text: string): string => {
@@ -145,7 +146,7 @@ describe("in Chromium", () => {
     expect(await readBox("server1", 0)).toMatch(/^role=leader.*currentTerm=3.*log=\[\{term: 1,/);
     expect(await readBox("server2", 0)).toMatch(/^role=follower.*currentTerm=3.*log=\[\]/);
     expect(await readBox("server3", 0)).toMatch(/^role=follower.*currentTerm=2.*log=\[\{term: 2,/);
-    expect(await readBox("server2", 4)).toMatch(/^log=\[\{term: 1,/);
+    expect(await readBox("server2", 4)).toMatch(/^log: push \{term: 1,/);
     expect(await readBox("server3", 11)).toMatch(/^role=leader.*nextIndex\[server1\]=2/);
 
     const why = await page.locator(".why").innerText();
@@ -246,6 +247,9 @@ describe("in Chromium", () => {
     expect(await page.locator(".next table").innerText()).toContain(
       "everyonePrepared does not hold",
     );
+    // The digit must not take a step.
+    await page.getByLabel("Evaluate").pressSequentially("s.rm[rm1].state\n");
+    expect(await page.locator("output").innerText()).toBe("prepared");
     await page.goBack();
     expect(page.url()).toMatch(/run=rmPrepare\.rmPrepare$/);
     await page.goto(`${base}${getInstancePath(withMarkup)}`);
@@ -253,6 +257,24 @@ describe("in Chromium", () => {
     expect(problems.filter((one) => !one.includes("favicon"))).toEqual([]);
     await page.close();
     server.close();
+  });
+
+  test("a program's page shows its database calls, and every change without scrolling", async () => {
+    const html = renderTracePage(
+      await findTrace(twoClerks, "nothingSold"),
+      twoClerks,
+      NO_SOURCES,
+      "",
+    );
+    expect(html).not.toContain("unsafe-eval");
+    const { page } = await openPage(browser, savePage("shop.html", html));
+    expect(await page.locator(".step .call").innerText()).toBe("db.commit()");
+    const text = (await page.locator(".run").innerText()).replace(/\s+/g, " ");
+    expect(text).toContain("db.update(stock, pen, 1)");
+    expect(text).toContain("audit.counterNumber8: 1");
+    expect(text).not.toContain("locks");
+    expect(await page.locator(".run").evaluate((run) => run.scrollWidth - run.clientWidth)).toBe(0);
+    await page.close();
   });
 
   test("the results page has a state graph that works by keyboard", async () => {

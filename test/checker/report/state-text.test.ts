@@ -85,11 +85,11 @@ describe("formatStateChanges prints", () => {
       expected: ["server[node1].met: - node1", "server[node1].met: + node2"],
     },
     {
-      name: "a short list as a whole",
+      name: "a pushed row",
       variable: "log",
       before: [],
       after: [{ term: 1, by: "node1" }],
-      expected: ["log: [] -> [{term: 1, by: node1}]"],
+      expected: ["log: push {term: 1, by: node1}"],
     },
     {
       name: "a subset as one value",
@@ -131,11 +131,11 @@ describe("formatStateChanges prints", () => {
     test(name, () => expect(formatChange(variable, before, after)).toEqual(expected));
   }
 
-  test("a long list by index", () => {
+  test("an edited row by its index", () => {
     const entry = (term: number) => ({ term, by: "node1" });
     const before = [entry(1), entry(2), entry(3), entry(4)];
     expect(formatChange("log", before, [entry(1), entry(5), entry(3), entry(4), entry(6)])).toEqual(
-      ["log[1].term: 2 -> 5", "log: + [4] {term: 6, by: node1}"],
+      ["log[1].term: 2 -> 5", "log: push {term: 6, by: node1}"],
     );
     expect(formatChange("log", [...before, entry(6)], before)).toEqual([
       "log: - [4] {term: 6, by: node1}",

@@ -61,9 +61,7 @@ test("--hide omits variables and fields from a trace", async () => {
   expect(withoutLog).not.toContain("log");
   expect(withoutLog).toContain("node[node1].turn: 0 -> 1");
   expect(await formatTrace(LONG_TRACE, ["node"])).not.toContain("node");
-  expect(await formatTrace(LONG_TRACE, ["x", "node.turn"])).toContain(
-    "node[node1].log: [0, 1, 2] -> [2, 1, 0]",
-  );
+  expect(await formatTrace(LONG_TRACE, ["x", "node.turn"])).toContain("node[node1].log[0]: 0 -> 2");
 });
 
 test("--hide rejects a misspelled variable", () => {

@@ -1,11 +1,11 @@
 // The arrows of the messages in the diagram of a trace, with their labels and tooltips.
 
 import type { TracedMessage } from "../../trace-events.ts";
+import { formatValue, getMessageType, listMessageFields } from "../values.ts";
 import { el, svg } from "./dom.ts";
 import { type Label, type Layout, LINE_HEIGHT } from "./layout.ts";
 import type { Arrow, TransferGroup } from "./messages.ts";
 import type { Point, Route } from "./routes.ts";
-import { formatValue, getMessageType, listMessageFields } from "./values.ts";
 
 export type ArrowHandler = (arrow: Arrow, isByKeyboard: boolean) => void;
 

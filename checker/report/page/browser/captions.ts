@@ -5,8 +5,6 @@ import { INTERNAL } from "../../../../specs/language/process-metadata.ts";
 import type { Json, StateRead } from "../../../result.ts";
 import type { Process, Shape } from "../../state-shape.ts";
 import type { State, TraceData, TraceFacts } from "../page-data.ts";
-import { isHidden, listShownReads, omitHiddenFields } from "./hidden.ts";
-import { type FieldValue, getProcessShape } from "./process-state.ts";
 import {
   type Change,
   formatMapKey,
@@ -14,12 +12,15 @@ import {
   formatNewValue,
   formatValue,
   getAtPath,
+  getMaxWholeLength,
   isObject,
   isSame,
   listChanges,
   MAX_WHOLE_COLLECTION,
   subtract,
-} from "./values.ts";
+} from "../values.ts";
+import { isHidden, listShownReads, omitHiddenFields } from "./hidden.ts";
+import { type FieldValue, getProcessShape } from "./process-state.ts";
 
 /** The name of a process. The lane `undefined` has the steps that no process takes. */
 export type LaneName = string | undefined;
@@ -37,6 +38,10 @@ const startsWith = (path: readonly string[], prefix: readonly string[]) =>
   prefix.every((name, i) => path[i] === name);
 
 // Steps
+
+/** A picture has its author's notes in place of the calls. */
+export const getShownParts = ({ facts, annotations }: TraceData): TraceFacts["parts"] =>
+  annotations === undefined ? facts.parts : undefined;
 
 /** Lists the arguments of a step that its lane and its arrows do not already show. */
 export const listExtraArgs = ({ steps, facts }: TraceData, step: number): [string, Json][] => {
@@ -85,8 +90,9 @@ const listSharedVariables = ({ shapes, processes }: TraceFacts) =>
 const formatKey = (path: string) =>
   path === "" ? "" : `${path.replace(/^\[([^\]]*)\]|^\./, "$1")}: `;
 
-const describeChange = ([path, old, now, shape]: Change) => {
+const describeChange = ([path, old, now, shape, operation]: Change) => {
   const key = formatKey(path);
+  if (operation !== undefined) return [key + operation];
   if (
     shape?.kind !== "set" ||
     !Array.isArray(old) ||
@@ -152,18 +158,34 @@ export const buildColumns = (data: TraceData, states: readonly State[]): Track[]
     const isConstant = values.every((value) => isSame(value, values[0]));
     const isDull = isConstant && (isGhost || isBlank(values[0]));
     if (isHidden(data, path) || (isDull && !isNeeded)) return [];
+    if (reads.length === 0 && getShownParts(data)?.bookkeeping.includes(path.join("."))) return [];
     const cells = values.map((value, step) =>
       step === 0
         ? describeValue(value, shape)
-        : listChanges("", values[step - 1], value, shape).flatMap(describeChange),
+        : listChanges("", values[step - 1], value, shape, getMaxWholeLength(data)).flatMap(
+            describeChange,
+          ),
     );
-    const rank = isDerived ? 2 : Number(reads.length > 0);
+    // Columns stay in place while the user explores.
+    const comesLast = isConstant && reads.length === 0 && !data.explore && !data.annotations;
+    const rank = isDerived ? 2 : Number(reads.length > 0) - Number(comesLast);
     return [{ rank, column: { name: path.join("."), cells, reads } }];
   });
   return columns
     .sort((a, b) => b.rank - a.rank)
     .map(({ column }) => column)
     .map((column) => (column.reads.length > MAX_COLUMN_READS ? { ...column, reads: [] } : column));
+};
+
+/** Joins columns into one, in which each line names its variable. */
+export const mergeColumns = (columns: readonly Track[], name: string): Track => {
+  const collect = (getLines: (column: Track) => readonly string[]) =>
+    columns.flatMap((column) => getLines(column).map((line) => `${column.name}: ${line}`));
+  return {
+    name,
+    cells: columns[0].cells.map((_, step) => collect(({ cells }) => cells[step])),
+    reads: collect(({ reads }) => reads),
+  };
 };
 
 /** Describes what the property read of one process. */

@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../result.ts";
 import type { DatabaseLanes } from "../page-data.ts";
+import { type JsonObject, subtract } from "../values.ts";
 import { type Child, el } from "./dom.ts";
-import { type JsonObject, subtract } from "./values.ts";
 
 type Tables = Readonly<Record<string, readonly JsonObject[]>>;
 

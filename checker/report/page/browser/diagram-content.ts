@@ -2,10 +2,12 @@
 
 import type { StepEvent } from "../../trace-events.ts";
 import type { State, TraceData, TraceFacts } from "../page-data.ts";
+import { formatValue } from "../values.ts";
 import {
   buildColumns,
   describeAction,
   describeProcessReads,
+  getShownParts,
   type LaneName,
   listCulprits,
   listExtraArgs,
@@ -13,21 +15,20 @@ import {
 import type { DiagramContent } from "./layout.ts";
 import { groupTransfers, listSendings } from "./messages.ts";
 import { listFieldValues } from "./process-state.ts";
-import { formatValue } from "./values.ts";
 
 const FAULTS = ["crashes", "restarts", "loses", "duplicates"];
 
 export const isFault = ({ environment, fault }: StepEvent): boolean =>
   environment || FAULTS.includes(fault ?? "");
 
-/** With more processes than this, those that take no part in the trace give up their lanes. */
+/** With more lanes and columns than this, the processes that take no part give up their lanes. */
 const MAX_LANES_WITH_IDLE = 10;
 
-const listIdleProcesses = (data: TraceData): string[] => {
+const listIdleProcesses = (data: TraceData, columnCount: number): string[] => {
   const { processes, messages, steps, transfers = [] } = data.facts;
   // The explore page keeps every lane, so that the lanes stay in place from step to step.
   const keepsAll = data.explore !== undefined || data.annotations?.lanes !== undefined;
-  if (processes.length <= MAX_LANES_WITH_IDLE || keepsAll) return [];
+  if (processes.length + columnCount <= MAX_LANES_WITH_IDLE || keepsAll) return [];
   const active = new Set<unknown>([
     ...steps.flatMap(listParticipants),
     ...[...messages, ...transfers].flatMap(({ from, to }) => [from, to]),
@@ -82,10 +83,14 @@ const nameLane = ({ facts, annotations }: TraceData, name: LaneName, isOnly: boo
   return process !== undefined && /^\d+$/.test(name) ? process.at.join(" ") : name;
 };
 
+/** Leaves out a long row, which would fill the lane. The panel has the whole call. */
+const shortenCall = (call: string): string => call.replace(/\{.{24,}\}/, "{…}");
+
 export const buildContent = (data: TraceData, states: readonly State[]): DiagramContent => {
   const { facts, steps } = data;
   const isRace = facts.messages.length === 0 && (facts.transfers ?? []).length === 0;
-  const idleProcesses = listIdleProcesses(data);
+  const columns = buildColumns(data, states);
+  const idleProcesses = listIdleProcesses(data, data.annotations ? 0 : columns.length);
   const laneNames = listLanes(data, isRace).filter(
     (name) => !idleProcesses.some((idle) => idle === name),
   );
@@ -99,7 +104,8 @@ export const buildContent = (data: TraceData, states: readonly State[]): Diagram
         const stored = fields[step] ?? [];
         const isNamedHere = isRace && step > 0 && by === name;
         const action = isNamedHere ? describeAction(data, step, stored) : [];
-        return [...action, ...stored.map(({ text }) => text)];
+        const calls = by === name ? (getShownParts(data)?.calls[step] ?? []) : [];
+        return [...action, ...calls.map(shortenCall), ...stored.map(({ text }) => text)];
       }),
       reads: process === undefined ? [] : describeProcessReads(data, process),
     };
@@ -113,7 +119,7 @@ export const buildContent = (data: TraceData, states: readonly State[]): Diagram
     sendings: listSendings(data, getLane),
     transfers: groupTransfers(data, getLane),
     notes: steps.map((_, step) => data.annotations?.notes[step] ?? ""),
-    columns: buildColumns(data, states),
+    columns,
     actorLanes: facts.steps.map(({ by, environment, fault }, step) =>
       step === 0 || fault === "loses" || (by === undefined && environment)
         ? -1

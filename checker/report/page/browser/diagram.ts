@@ -6,13 +6,15 @@
 import type { StepEvent } from "../../trace-events.ts";
 import { isWitnessRun } from "../../witness-run.ts";
 import type { State, TraceData } from "../page-data.ts";
+import { formatAction } from "../values.ts";
 import type { ArrowHandler } from "./arrows.ts";
-import { listCulprits } from "./captions.ts";
+import { listCulprits, mergeColumns } from "./captions.ts";
 import { drawCanvas } from "./diagram-canvas.ts";
 import { buildContent, formatExtraArgs, isFault } from "./diagram-content.ts";
 import { type Attributes, type Child, el, svg } from "./dom.ts";
 import {
   countWrappedLines,
+  type DiagramContent,
   LANE_INSET,
   type Layout,
   LINE_HEIGHT,
@@ -20,7 +22,6 @@ import {
   type SizedTrack,
 } from "./layout.ts";
 import { createLegend } from "./legend.ts";
-import { formatAction } from "./values.ts";
 
 export interface Diagram {
   readonly nodes: readonly HTMLElement[];
@@ -227,6 +228,30 @@ const fillReads = (
   place(footer, { height: lines === 0 ? 0 : lines * LINE_HEIGHT + 12 });
 };
 
+/** Merges as few of the last columns as it takes to keep all of them in view, if that is possible. */
+const layOutInView = (content: DiagramContent, width: number, freeHeight: number): Layout => {
+  const separate = layOut(content, width, freeHeight);
+  if (separate.width <= width) return separate;
+  let right = separate.width;
+  for (let kept = content.columns.length - 1; kept >= 0; kept--) {
+    // The merged column is at least as wide as the first one in it.
+    const canFit = right <= width;
+    right -= separate.columns[kept].width;
+    if (!canFit) continue;
+    const merged = mergeColumns(
+      content.columns.slice(kept),
+      kept > 0 ? "other variables" : "variables",
+    );
+    const layout = layOut(
+      { ...content, columns: [...content.columns.slice(0, kept), merged] },
+      width,
+      freeHeight,
+    );
+    if (layout.width <= width) return layout;
+  }
+  return separate;
+};
+
 /** `select(step)` is called when the reader chooses a step. */
 export const createDiagram = (
   data: TraceData,
@@ -275,7 +300,7 @@ export const createDiagram = (
     place(band, { top: layout.tops[step], height: layout.heights[step] });
   };
   const draw = (width: number, freeHeight: number) => {
-    layout = layOut(content, width, freeHeight);
+    layout = (data.annotations ? layOut : layOutInView)(content, width, freeHeight);
     sizeRows(rows, layout);
     for (const node of [heads, band, footer]) place(node, { width: layout.width });
     const tracks = listTracks(layout, content.isRace);

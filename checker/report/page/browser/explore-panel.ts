@@ -1,9 +1,10 @@
 // Renders the panel of enabled and disabled steps on the page of `quorate explore`. Each step is a
 // link, because the URL contains the whole path.
 
+import { evaluateExpression } from "../evaluate.ts";
 import type { EnabledStep, ExploreData, Patch, State, TraceFacts } from "../page-data.ts";
+import { applyPatch, formatAction, formatValue, listChanges, subtract } from "../values.ts";
 import { code, el } from "./dom.ts";
-import { applyPatch, formatAction, formatValue, listChanges, subtract } from "./values.ts";
 
 export interface ExplorePanel {
   readonly panel: HTMLElement;
@@ -12,6 +13,26 @@ export interface ExplorePanel {
   /** Returns the URL that a key navigates to, or undefined if the key is not a shortcut. */
   urlForKey(key: string): string | undefined;
 }
+
+const createEvaluator = ({ scope, taken }: ExploreData, current: State): HTMLElement => {
+  const output = el("output", { class: "code" });
+  const input = el("input", {
+    name: "expression",
+    class: "code",
+    placeholder: `s.${Object.keys(current)[0]}`,
+    spellcheck: "false",
+    keydown: ({ key }) => {
+      if (key === "Enter")
+        output.value = evaluateExpression(input.value.trim() || input.placeholder, current, scope);
+    },
+  });
+  return el(
+    "div",
+    { class: "evaluate" },
+    el("label", {}, `Evaluate at step ${taken.length}`, input),
+    output,
+  );
+};
 
 export const createExplorePanel = (
   explore: ExploreData,
@@ -36,11 +57,12 @@ export const createExplorePanel = (
     );
     // Consecutive fields of one process name it only once: `server2.role = candidate, term = 2`.
     let owner: string | undefined;
-    const texts = found.map(([whole, old, value, shape]) => {
+    const texts = found.map(([whole, old, value, shape, operation]) => {
       const [, process, field] = /^[^.[]+\[([^\]]+)\](\..+)$/s.exec(whole) ?? [];
       const path =
         process === undefined ? whole : process === owner ? field.slice(1) : `${process}${field}`;
       owner = process;
+      if (operation !== undefined) return `${path}: ${operation}`;
       if (!Array.isArray(old) || !Array.isArray(value) || shape?.kind === "list")
         return `${path} = ${formatValue(value, shape)}`;
       const [removed, added] = [subtract(old, value), subtract(value, old)];
@@ -84,6 +106,7 @@ export const createExplorePanel = (
         el("a", { href: buildUrl(taken.slice(0, -1)) }, `Undo step ${taken.length}`),
     ),
     choices.length === 0 ? el("p", {}, emptyText) : el("ul", {}, choices.map(renderChoice)),
+    createEvaluator(explore, current),
     refused.length > 0 &&
       el(
         "details",
@@ -92,7 +115,7 @@ export const createExplorePanel = (
         el(
           "table",
           {},
-          refused.map(({ action, reason, text, calls }) =>
+          refused.map(({ action, reason, text, reads, calls }) =>
             el(
               "tr",
               {},
@@ -101,7 +124,13 @@ export const createExplorePanel = (
                 { scope: "row" },
                 calls.length === 0 ? action : calls.map((call) => el("div", {}, call)),
               ),
-              el("td", {}, reason, text !== undefined && el("small", {}, code(text))),
+              el(
+                "td",
+                {},
+                reason,
+                text !== undefined && el("small", {}, code(text)),
+                reads.map((line) => el("small", {}, code(line))),
+              ),
             ),
           ),
         ),

@@ -4,8 +4,8 @@ import type { FairnessAdvice } from "../../fairness-text.ts";
 import { isWitnessRun } from "../../witness-run.ts";
 import type { TraceData, TraceFacts } from "../page-data.ts";
 import type { Reason } from "../reasons.ts";
+import { formatValue } from "../values.ts";
 import { type Child, code, el } from "./dom.ts";
-import { formatValue } from "./values.ts";
 
 const joinList = (parts: readonly Child[]) =>
   parts.flatMap((part, i) => [i === 0 ? "" : i < parts.length - 1 ? ", " : " and ", part]);

@@ -4,7 +4,7 @@
 import type { Json, StateRead } from "../../../result.ts";
 import type { Shape } from "../../state-shape.ts";
 import type { TraceData } from "../page-data.ts";
-import { isObject } from "./values.ts";
+import { isObject } from "../values.ts";
 
 /** Whether a path is hidden, by itself or as part of something that is. */
 export const isHidden = ({ hidden = [] }: TraceData, path: readonly string[]): boolean =>

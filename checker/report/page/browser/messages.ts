@@ -3,8 +3,8 @@
 
 import type { TracedMessage } from "../../trace-events.ts";
 import type { TraceData } from "../page-data.ts";
+import { formatValue, getMessageType, isSame, listMessageFields } from "../values.ts";
 import { isHidden, omitHiddenFields } from "./hidden.ts";
-import { formatValue, getMessageType, isSame, listMessageFields } from "./values.ts";
 
 type GetLane = (name: unknown) => number;
 

@@ -3,15 +3,16 @@
 import type { Json } from "../../../result.ts";
 import type { Process, Shape } from "../../state-shape.ts";
 import type { State, TraceData } from "../page-data.ts";
-import { isHidden, omitHiddenFields } from "./hidden.ts";
 import {
   formatNewValue,
   formatValue,
   getAtPath,
+  getMaxWholeLength,
   isSame,
   type JsonObject,
   listChanges,
-} from "./values.ts";
+} from "../values.ts";
+import { isHidden, omitHiddenFields } from "./hidden.ts";
 
 /** A field of a process and its value. `text` is `name=value`. */
 export interface FieldValue {
@@ -45,14 +46,19 @@ const describeField = (
   name: string,
   old: Json | undefined,
   now: Json,
-  shape?: Shape,
+  shape: Shape | undefined,
+  maxWholeLength: number,
 ): FieldValue[] =>
   old === undefined
     ? [{ value: now, text: `${name}=${formatValue(now, shape)}` }]
-    : listChanges(name, old, now, shape).map(([path, before, value, of]) => ({
-        value,
-        text: `${path}=${formatNewValue(before, value, of)}`,
-      }));
+    : listChanges(name, old, now, shape, maxWholeLength).map(
+        ([path, before, value, of, operation]) => ({
+          value,
+          text: operation
+            ? `${path}: ${operation}`
+            : `${path}=${formatNewValue(before, value, of)}`,
+        }),
+      );
 
 /**
  * Lists for each step the fields of a process that it changed, and for step 0 their initial values.
@@ -92,6 +98,8 @@ export const listFieldValues = (
     return shown
       .filter((name) => Object.hasOwn(now, name) && !isSame(old[name], now[name]))
       .filter((name) => read.has(name) || counter === undefined || now[name] !== null)
-      .flatMap((name) => describeField(name, old[name], now[name], fields[name]));
+      .flatMap((name) =>
+        describeField(name, old[name], now[name], fields[name], getMaxWholeLength(data)),
+      );
   });
 };

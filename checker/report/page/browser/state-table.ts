@@ -3,8 +3,8 @@
 import type { Json } from "../../../result.ts";
 import type { Shape } from "../../state-shape.ts";
 import type { State } from "../page-data.ts";
+import { formatValue, isObject, isSame, type JsonObject } from "../values.ts";
 import { type Child, el } from "./dom.ts";
-import { formatValue, isObject, isSame, type JsonObject } from "./values.ts";
 
 const createCell = (value: Json, old: Json, shape?: Shape) =>
   el(

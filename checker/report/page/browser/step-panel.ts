@@ -1,13 +1,10 @@
 // The panel with the details of the selected step: its messages, changes, source and state.
 
+import { INTERNAL } from "../../../../specs/language/process-metadata.ts";
 import type { Json } from "../../../result.ts";
 import type { Shape } from "../../state-shape.ts";
 import type { StepEvent, TracedMessage } from "../../trace-events.ts";
 import type { PageStep, State, TraceData, TraceFacts } from "../page-data.ts";
-import { renderTables } from "./database-tables.ts";
-import { type Child, code, el, toNodes } from "./dom.ts";
-import type { ExplorePanel } from "./explore-panel.ts";
-import { renderVariable } from "./state-table.ts";
 import {
   formatAction,
   formatMemberChange,
@@ -16,7 +13,11 @@ import {
   isSame,
   listChanges,
   subtract,
-} from "./values.ts";
+} from "../values.ts";
+import { renderTables } from "./database-tables.ts";
+import { type Child, code, el, toNodes } from "./dom.ts";
+import type { ExplorePanel } from "./explore-panel.ts";
+import { renderVariable } from "./state-table.ts";
 import { renderWhy } from "./why.ts";
 
 export interface StepPanel {
@@ -28,7 +29,12 @@ export interface StepPanel {
 const link = (step: number) => el("a", { href: `#step-${step}` }, `step ${step}`);
 
 /** Renders the changes grouped by process or variable, so that each name appears once. */
-const renderChanges = ({ processes, shapes, databases }: TraceFacts, before: State, now: State) => {
+const renderChanges = (
+  { processes, shapes, databases, parts }: TraceFacts,
+  before: State,
+  now: State,
+  hasCalls: boolean,
+) => {
   const groups = [
     ...processes,
     ...Object.keys(now)
@@ -38,20 +44,29 @@ const renderChanges = ({ processes, shapes, databases }: TraceFacts, before: Sta
   return groups.flatMap(({ name, at: path }) => {
     const shape = path.length === 2 ? shapes[path[0]].of : shapes[path[0]];
     if (shape?.kind === "network" || databases?.names.includes(name)) return [];
-    const found = listChanges("", getAtPath(before, path), getAtPath(now, path), shape);
+    const found = listChanges("", getAtPath(before, path), getAtPath(now, path), shape).filter(
+      ([field]) => {
+        const [, first] = field.split(/[.[]/);
+        return first !== INTERNAL && !(hasCalls && parts?.bookkeeping.includes(`${name}.${first}`));
+      },
+    );
     return found.length === 0
       ? []
       : [
           el(
             "tbody",
             {},
-            found.map(([field, old, value, inner], i) =>
+            found.map(([field, old, value, inner, operation], i) =>
               el(
                 "tr",
                 {},
                 el("th", { scope: "row" }, i === 0 && el("b", {}, name), " "),
                 el("th", { scope: "row" }, field.replace(/^\./, "")),
-                el("td", {}, renderDifference(old, value, inner)),
+                el(
+                  "td",
+                  {},
+                  operation ? el("ins", {}, operation) : renderDifference(old, value, inner),
+                ),
               ),
             ),
           ),
@@ -111,7 +126,8 @@ const renderEffects = (
     ...lost.map((message) => renderMessage("lost", message, describeOrigin(message))),
     ...sent.map((message) => renderMessage("sent", message, describeFate(message))),
   ];
-  const changeRows = renderChanges(facts, states[index - 1], states[index]);
+  const calls = facts.parts?.calls[index] ?? [];
+  const changeRows = renderChanges(facts, states[index - 1], states[index], calls.length > 0);
   const { databases } = facts;
   const tables =
     databases?.names.flatMap((name) =>
@@ -125,6 +141,10 @@ const renderEffects = (
     ),
     el("p", {}, describeActor(facts.steps[index])),
     why,
+    calls.length > 0 && [
+      el("h3", {}, "Calls"),
+      calls.map((call) => el("div", { class: "call" }, code(call))),
+    ],
     messageRows.length > 0 && [
       el("h3", {}, "Messages"),
       el("table", { class: "messages" }, messageRows),

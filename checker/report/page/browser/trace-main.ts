@@ -2,6 +2,7 @@
 // the selected step's details. This file connects them to the keyboard, the URL and the window.
 
 import { isWitnessRun } from "../../witness-run.ts";
+import { applyPatch } from "../values.ts";
 import { hideTooltip } from "./arrows.ts";
 import { createDiagram } from "./diagram.ts";
 import { el, readPageData } from "./dom.ts";
@@ -9,7 +10,6 @@ import { createExplorePanel } from "./explore-panel.ts";
 import { createHeader } from "./header.ts";
 import { createHelpDialog } from "./help.ts";
 import { createStepPanel } from "./step-panel.ts";
-import { applyPatch } from "./values.ts";
 
 const data = readPageData<"trace">();
 const last = data.steps.length - 1;
@@ -46,6 +46,7 @@ const select = (step: number, url: "replace" | "keep" = "replace"): void => {
   diagram.highlight(selected);
   if (url === "replace") updateUrl();
   scrollToSelection();
+  if (!isFirst && !phone.matches) scrollToChanges();
   stepPanel.showStep(selected);
   hideTooltip();
 };
@@ -75,6 +76,16 @@ const scrollToSelection = () => {
   if (below > 0 && above > 0) run.scrollTop += Math.min(below, above);
 };
 
+/** If the lanes alone fill the window, scrolls sideways to what the selected step changed. */
+const scrollToChanges = () => {
+  const boxes = Array.from(run.querySelectorAll(`.cell[data-step="${selected}"]`), (cell) =>
+    cell.getBoundingClientRect(),
+  );
+  if (selected === 0 || boxes.length === 0) return;
+  const edge = run.getBoundingClientRect().left + run.clientWidth;
+  run.scrollLeft += Math.max(...boxes.map(({ right }) => right)) - edge;
+};
+
 /** Scrolls a little, so that the page does not open with a row half hidden under the headings. */
 const alignTopRow = () => {
   const [heads] = diagram.nodes;
@@ -98,6 +109,7 @@ const alignTopRow = () => {
 
 document.addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || help.open) return;
+  if (event.target instanceof HTMLInputElement) return;
   if (event.key === "Escape") return hideTooltip();
   if (event.key === "?") return help.showModal();
   const url = explorer?.urlForKey(event.key);

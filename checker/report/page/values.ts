@@ -1,12 +1,20 @@
 // Compares JSON values, and formats them as the command line does. Nothing here touches the DOM.
 
-import type { Json } from "../../../result.ts";
-import type { Shape } from "../../state-shape.ts";
-import type { TracedMessage } from "../../trace-events.ts";
-import type { PageStep, Patch, State } from "../page-data.ts";
+import type { Json } from "../../result.ts";
+import { listEdits } from "../list-edits.ts";
+import type { Shape } from "../state-shape.ts";
+import type { TracedMessage } from "../trace-events.ts";
+import type { PageStep, Patch, State, TraceData } from "./page-data.ts";
 
 export type JsonObject = { readonly [name: string]: Json };
-export type Change = readonly [path: string, before: Json, after: Json, shape: Shape | undefined];
+/** `operation` is set if items were added to a list or removed from it, as in `push 1, 2`. */
+export type Change = readonly [
+  path: string,
+  before: Json,
+  after: Json,
+  shape: Shape | undefined,
+  operation?: string,
+];
 type Value = Json | undefined;
 
 export const isObject = (value: Value): value is JsonObject =>
@@ -36,7 +44,11 @@ export const formatMapKey = (key: string): string =>
 const formatFields = (fields: JsonObject) =>
   Object.entries(fields).map(([name, value]) => `${name}=${formatValue(value)}`);
 
-export const formatValue = (value: Value, shape?: Shape): string => {
+export const unwrapShape = (shape: Shape | undefined): Shape | undefined =>
+  shape?.inner ? unwrapShape(shape.inner) : shape;
+
+export const formatValue = (value: Value, declared?: Shape): string => {
+  const shape = unwrapShape(declared);
   if (Array.isArray(value)) {
     const inner = value.map((each) => formatValue(each, shape?.of)).join(", ");
     return shape?.kind === "set" || shape?.kind === "network" ? `{${inner}}` : `[${inner}]`;
@@ -118,24 +130,54 @@ const setAtPath = (value: Json, [name, ...rest]: readonly string[], newValue: Js
 export const applyPatch = (state: State, patch: Patch): State =>
   patch.reduce((patched, [path, value]) => setAtPath(patched, path, value) as State, state);
 
-/** Lists the changed fields of records and maps. */
-export const listChanges = (path: string, before: Json, after: Json, shape?: Shape): Change[] => {
+const MAX_WHOLE_LENGTH = 24;
+
+/** A diagram shows a short value whole. So does a picture with any value, since it has no panel. */
+export const getMaxWholeLength = ({ annotations }: TraceData): number =>
+  annotations === undefined ? MAX_WHOLE_LENGTH : Infinity;
+
+/**
+ * Lists the changes at any depth. A list, an optional or a variant counts as one value if its text
+ * has at most `maxWholeLength` characters.
+ */
+export const listChanges = (
+  path: string,
+  before: Json,
+  after: Json,
+  declared?: Shape,
+  maxWholeLength = 0,
+): Change[] => {
   if (isSame(before, after)) return [];
-  const isMap = shape?.kind === "map";
-  if (
-    isObject(before) &&
-    isObject(after) &&
-    (isMap || shape?.kind === "record" || shape?.kind === "ghost")
-  )
-    return Object.keys(after).flatMap((name) =>
-      listChanges(
-        isMap ? `${path}[${formatMapKey(name)}]` : `${path}.${name}`,
-        before[name],
-        after[name],
-        isMap ? shape.of : shape.fields?.[name],
-      ),
-    );
-  return [[path, before, after, shape]];
+  const shape = unwrapShape(declared);
+  const whole: Change[] = [[path, before, after, shape]];
+  const mayBeWhole = shape !== declared || shape?.kind === "list";
+  if (mayBeWhole && formatValue(after, shape).length <= maxWholeLength) return whole;
+  if (shape?.kind === "list" && Array.isArray(before) && Array.isArray(after))
+    return listEdits(before, after).flatMap((edit): Change[] => {
+      if (edit.kind === "changed")
+        return listChanges(
+          `${path}[${edit.index}]`,
+          edit.before,
+          edit.after,
+          shape.of,
+          maxWholeLength,
+        );
+      const items = edit.items.map((item) => formatValue(item, shape.of));
+      return [[path, before, after, shape, `${edit.operation} ${items.join(", ")}`]];
+    });
+  if (shape === undefined || !isObject(before) || !isObject(after)) return whole;
+  const isMap = shape.kind === "map";
+  const isSameVariant = shape.kind === "variant" && before.type === after.type;
+  if (!isMap && !isSameVariant && shape.kind !== "record" && shape.kind !== "ghost") return whole;
+  return Object.keys(after).flatMap((name) =>
+    listChanges(
+      isMap ? `${path}[${formatMapKey(name)}]` : `${path}.${name}`,
+      before[name],
+      after[name],
+      isMap ? shape.of : shape.fields?.[name],
+      maxWholeLength,
+    ),
+  );
 };
 
 /** Multiset difference: each element of `others` removes one equal element of `values`. */

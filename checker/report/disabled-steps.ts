@@ -1,0 +1,63 @@
+// Words the disabled steps for the explorer, in the terminal and on its page.
+import { AT, getProcessAction, INTERNAL, SELF } from "../../specs/language/process-metadata.ts";
+import { argumentsToJson } from "../model/semantics/json.ts";
+import type { DisabledStep } from "../search/enabled-steps.ts";
+import { explainCondition } from "../trace/explain/failed-guard.ts";
+import type { Walker } from "../trace/walker.ts";
+import { formatReads } from "./read-text.ts";
+import { decodeEscapes, type OriginalTextFinder } from "./source/original-text.ts";
+import { formatAction } from "./value-text.ts";
+
+export interface DisabledStepText {
+  readonly action: string;
+  /** The action with the arguments that matter. */
+  readonly call: string;
+  readonly reason: string;
+  /** The name of the false condition, if it has one. */
+  readonly condition: string | undefined;
+  /** The source of that condition, if the user wrote it. */
+  readonly text: string | undefined;
+  /** For a step of a program: the values that the condition read. */
+  readonly reads: readonly string[];
+}
+
+export const describeDisabledSteps = (
+  walker: Walker,
+  findOriginal: OriginalTextFinder | undefined,
+): DisabledStepText[] => {
+  const { refused } = walker.choices();
+  const sources = new Map<string | undefined, string>();
+  for (const { text } of refused)
+    if (text !== undefined && !sources.has(text))
+      sources.set(text, findOriginal?.(text) ?? decodeEscapes(text.replace(/\s+/g, " ")));
+  const described = refused.map((step): DisabledStepText => {
+    const { action, args, reason, condition, text } = step;
+    const isStep = getProcessAction(walker.model.spec.actions[action.name])?.step !== undefined;
+    // If the process is elsewhere, its choices make no difference.
+    const shown = Object.entries(args ? argumentsToJson(action, args) : {}).filter(
+      ([name]) => !isStep || condition !== AT || name === SELF,
+    );
+    return {
+      action: action.name,
+      call: args ? formatAction(action.name, Object.fromEntries(shown)) : action.name,
+      reason,
+      condition,
+      text: sources.get(text),
+      reads: isStep && text !== undefined ? describeReads(walker, step) : [],
+    };
+  });
+  return [...new Map(described.map((step) => [step.call, step])).values()];
+};
+
+const describeReads = (
+  { model, state }: Walker,
+  { action, args = {}, condition }: DisabledStep,
+): string[] => {
+  const failed = action.conditions.find(({ name }) => name === condition)!;
+  const { reads = [] } = explainCondition(model, action, args, failed, state);
+  return formatReads(
+    reads.filter(({ path }) => !path.includes(INTERNAL)),
+    new Set(),
+    model.spec,
+  );
+};

@@ -1,0 +1,60 @@
+// Finds the call of `eventually` or a similar helper that made a property. That locates a property
+// which is imported or has a computed name, and so is not written in its section.
+import type { CallExpression, Node } from "@babel/types";
+import type { HelperCall } from "../../../specs/language/property.ts";
+import type { SourceText } from "../../loader/source-text.ts";
+import { findOriginalText } from "./original-text.ts";
+import { getCalleeName } from "./outline.ts";
+import { listDescendants, parseSource } from "./syntax-tree.ts";
+
+/** Vitest and CommonJS builds turn an imported `leadsTo` into `(0, import_quorate.leadsTo)`. */
+const IMPORT_PREFIX = /(?:(?<=\()0,\s*)?\b(?:__vi\w*_import_\d+__|import_\w+)\./g;
+
+const isInline = ({ type }: Node): boolean => type.endsWith("FunctionExpression");
+
+/** Returns nothing if two calls fit equally well, because a wrong quote is worse than none. */
+export const findHelperCall = (
+  sources: readonly SourceText[],
+  { helper, functions }: HelperCall,
+): { readonly source: SourceText; readonly node: Node } | undefined => {
+  const candidates = sources.flatMap((source) =>
+    listCalls(source.text, helper).map((node) => {
+      const written = node.arguments.slice(-functions.length);
+      const matches = written.filter((argument, i) =>
+        argument.type === "Identifier"
+          ? argument.name === functions[i].name
+          : isWrittenAs(String(functions[i]), source.text, argument),
+      );
+      return { source, node, matches: matches.length, isComputed: !written.some(isInline) };
+    }),
+  );
+  const [best, second] = candidates.sort((a, b) => b.matches - a.matches);
+  if (best === undefined || best.matches === second?.matches) return undefined;
+  return best.matches > 0 || best.isComputed ? best : undefined;
+};
+
+const listCalls = (text: string, helper: string): CallExpression[] => {
+  const tree = text.includes(helper) ? parseSource(text) : undefined;
+  return (tree ? listDescendants(tree) : [])
+    .filter((node) => node.type === "CallExpression")
+    .filter((node) => getCalleeName(node) === helper);
+};
+
+/** Whether the compiled function is this whole arrow function, and not just a part of its body. */
+const isWrittenAs = (compiled: string, text: string, node: Node): boolean => {
+  if (node.type !== "ArrowFunctionExpression") return false;
+  const characters = text.slice(node.body.start!, node.body.end!).split("");
+  const erase = (start: number, end: number) =>
+    characters.fill("", start - node.body.start!, end - node.body.start!);
+  // The compiler removes types, as in `(n) => eventually((s: State) => ...)`.
+  for (const part of listDescendants(node.body)) {
+    if (part.type === "TSTypeAnnotation" || part.type === "TSTypeParameterInstantiation")
+      erase(part.start!, part.end!);
+    if (part.type === "TSAsExpression") erase(part.expression.end!, part.end!);
+  }
+  const body = characters.join("");
+  return (
+    findOriginalText(compiled.replace(IMPORT_PREFIX, ""), `() => ${body}`) ===
+    body.replace(/\s+/g, " ")
+  );
+};
