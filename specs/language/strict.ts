@@ -16,18 +16,26 @@ const IMMER_SYMBOLS = [IMMER_STATE, IMMER_DRAFTABLE];
 
 /**
  * Creates a prototype that calls `onUnknown` when a missing member is read. JavaScript consults the prototype only after the
- * object itself, so reading an existing member costs nothing.
+ * object itself, so reading an existing member costs nothing. `onAdd` is called before a missing member is assigned.
  */
-export const createStrictPrototype = (base: object, onUnknown: (name: string, receiver: object) => undefined): object => {
+export const createStrictPrototype = (
+  base: object,
+  onUnknown: (name: string, receiver: object) => undefined,
+  onAdd?: (receiver: object) => void,
+): object => {
   const fallback = new Proxy(base, {
     get: (target, name, receiver) =>
       typeof name === "symbol" || name in target || isProbedName(name)
         ? Reflect.get(target, name, receiver)
         : onUnknown(name, receiver),
-    set: (target, name, value, receiver) =>
-      Reflect.set(target, name, value, receiver) ||
-      redirectWrite(receiver, String(name), value) ||
-      rejectWrite(new TypeError(`Cannot add property ${String(name)}, object is not extensible`)),
+    set: (target, name, value, receiver) => {
+      onAdd?.(receiver);
+      return (
+        Reflect.set(target, name, value, receiver) ||
+        redirectWrite(receiver, String(name), value) ||
+        rejectWrite(new TypeError(`Cannot add property ${String(name)}, object is not extensible`))
+      );
+    },
   });
   const prototype = Object.create(
     fallback,

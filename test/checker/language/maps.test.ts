@@ -40,26 +40,6 @@ test("a map may have the key length", () => {
   );
 });
 
-test.each([
-  ["names", oneOf("a", "b"), () => ({ a: 1, b: 1 })],
-  ["numbers", Bit, () => [1, 1]],
-])("a partial map of %s keeps its methods after it is assigned", (_, Key: Untyped, createFull) => {
-  const [first, second] = Key.values;
-  const effect = (s: Untyped) => {
-    s.cache = createFull();
-    if (s.cache.has(second)) s.cache.delete(first);
-  };
-  return expectVerified(
-    {
-      state: { cache: partialMapOf(Key, Bit) },
-      init: { cache: null },
-      actions: { reload: { effect } },
-      invariants: { isEvicted: (s: Untyped) => !s.cache.has(first) },
-    },
-    2,
-  );
-});
-
 test("optional rejects a record that holds a map", () => {
   expect(() => optional(record({ map: mapOf(Bit, Bit) }) as Untyped)).toThrow(
     "expected a type of immutable values, got map",

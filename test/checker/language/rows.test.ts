@@ -1,4 +1,4 @@
-// Wide optional records, lists and sets inside rows, and the methods of sets and partial maps.
+// Wide optional records, lists and sets inside rows, and names that a map may lack.
 import { describe, expect, test } from "vitest";
 import { createCodec } from "../../../checker/engines/compiled/state/encoding/codec.ts";
 import { check, follow, replay, simulate } from "../../../checker/index.ts";
@@ -195,73 +195,6 @@ const runOnce = async (type: Untyped, init: unknown, effect: (s: Untyped) => boo
 };
 
 const Small = setOf(range(0, 3));
-
-test.each([
-  ["a bit set", Small, [1, 2], (s: Untyped) => s.x],
-  ["a sparse set", setOf(range(0, 599), { atMost: 3 }), [1, 2], (s: Untyped) => s.x],
-  [
-    "a set in a row",
-    listOf(record({ tags: Small }), { atMost: 1 }),
-    [{ tags: [2, 1] }],
-    (s: Untyped) => s.x[0].tags,
-  ],
-])("%s has the methods of Set", async (_, type, init, select) => {
-  const effect = (s: Untyped) => {
-    const set = select(s);
-    const other = new Set([2, 3]);
-    const visited: number[] = [];
-    set.forEach((member: number) => visited.push(member));
-    const lists = [
-      visited,
-      set.values(),
-      set.keys(),
-      set.entries(),
-      set.union(other),
-      set.intersection(other),
-      set.difference(other),
-      set.symmetricDifference(other),
-    ];
-    const answers = [
-      set.isSubsetOf([1, 2, 3]),
-      set.isSubsetOf(other),
-      set.isSupersetOf([1]),
-      set.isSupersetOf(other),
-      set.isDisjointFrom([0]),
-      set.isDisjointFrom(other),
-      set.delete(1),
-      set.delete(1),
-    ];
-    return (
-      lists.map((list) => [...list]).join(" ") === "1,2 1,2 1,2 1,1,2,2 1,2,3 2 1 1,3" &&
-      answers.every((answer, i) => answer === (i % 2 === 0)) &&
-      equal(set, new Set([2]))
-    );
-  };
-  expect(await runOnce(type, init, effect)).toEqual(["verified"]);
-});
-
-test.each([
-  ["ids", ids("node", 3)],
-  ["numbers from 0", range(0, 2)],
-  ["strings", oneOf("a", "b", "c")],
-])("the methods of a partial map over %s skip missing keys", async (_, Key: Untyped) => {
-  const effect = ({ x }: Untyped) => {
-    const [first, second, third] = Key.values;
-    x.set(third, { cents: 7, paid: 0 });
-    x[first] = { cents: 5, paid: 0 };
-    x.get(first).paid++;
-    const rows = [
-      { cents: 5, paid: 1 },
-      { cents: 7, paid: 0 },
-    ];
-    const seen = [x.size, x.keys(), x.values(), x.entries()[1], x.get(second)];
-    const isRight = equal(seen, [2, [first, third], rows, [third, rows[1]], undefined]);
-    x.clear();
-    return isRight && x.size === 0;
-  };
-  const type = partialMapOf(Key, record({ cents: Cents, paid: Cents }));
-  expect(await runOnce(type, {}, effect)).toEqual(["verified"]);
-});
 
 test("a key of a partial map hides the method of its name", async () => {
   const type = partialMapOf(oneOf("size", "get"), boolean);

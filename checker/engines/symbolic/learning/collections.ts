@@ -90,6 +90,8 @@ class BitCollection {
   readonly #layout: CollectionCells;
   readonly #bits: BitAccess;
   readonly #ranks: ReadonlyMap<unknown, number>;
+  /** For each quantifier that an effect is running, the old values of the bits written since. */
+  readonly #overwritten: Map<number, number>[] = [];
   readonly quantifiers: Quantifiers;
   /** All members, with a message repeated for each copy. */
   readonly all: Selection;
@@ -109,12 +111,12 @@ class BitCollection {
    * Describes the copies that are present of the members with these ranks. It reads no bits yet: a
    * `Selection` does so only when a quantifier or a loop asks for them.
    */
-  #select(ranks: readonly number[]): Selection {
+  #select(ranks: readonly number[], oldBits?: ReadonlyMap<number, number>): Selection {
     const { cells, members } = this.#layout;
     const select = (copies: readonly Copy[]) =>
       this.quantifiers.select(
         copies.map(({ rank }) => members[rank]),
-        (i) => this.#hasCopy(copies[i]),
+        (i) => this.#hasCopy(copies[i], oldBits),
       );
     const distinct = select(ranks.map((rank) => ({ rank, index: 0 })));
     if (ranks.every((rank) => cells[rank].width === 1)) return distinct;
@@ -133,10 +135,31 @@ class BitCollection {
   }
 
   /** Reads the earlier copies first, so that no path assumes a second copy without a first one. */
-  #hasCopy({ rank, index }: Copy): boolean {
+  #hasCopy({ rank, index }: Copy, oldBits?: ReadonlyMap<number, number>): boolean {
     const { firstBit } = this.#layout.cells[rank];
-    for (let i = 0; i <= index; i++) if (this.#bits.read(firstBit + i) !== 1) return false;
+    for (let bit = firstBit; bit <= firstBit + index; bit++)
+      if ((oldBits?.get(bit) ?? this.#bits.read(bit)) !== 1) return false;
     return true;
+  }
+
+  /**
+   * Runs a quantifier of an effect over the present members, even if its predicate changes them.
+   * Listing them first would take a path for each possible content.
+   */
+  withSnapshot<T>(quantify: (members: Selection) => T): T {
+    const oldBits = new Map<number, number>();
+    this.#overwritten.push(oldBits);
+    try {
+      return quantify(this.#select([...this.#layout.members.keys()], oldBits));
+    } finally {
+      this.#overwritten.pop();
+    }
+  }
+
+  #write(bit: number, value: number): void {
+    for (const oldBits of this.#overwritten)
+      if (!oldBits.has(bit)) oldBits.set(bit, this.#bits.read(bit));
+    this.#bits.write(bit, value);
   }
 
   /** Returns the bits of a member, or undefined if the value is not of the members' type. */
@@ -181,7 +204,7 @@ class BitCollection {
   addMember(value: unknown): void {
     const { firstBit } = this.#requireCell(value);
     // With no size to update, the old bit does not matter, and reading it would add a path.
-    if (!this.#layout.total) this.#bits.write(firstBit, 1);
+    if (!this.#layout.total) this.#write(firstBit, 1);
     else if (!this.#bits.read(firstBit)) this.addCopy(value);
   }
 
@@ -201,7 +224,7 @@ class BitCollection {
     // that, the union of all steps would have to tell apart which messages are present, and would
     // grow exponentially.
     this.#bits.read(bit, 0);
-    this.#bits.write(bit, 1);
+    this.#write(bit, 1);
     writeNumber(this.#bits, total!, size + 1);
   }
 
@@ -209,7 +232,7 @@ class BitCollection {
   removeMember(value: unknown): void {
     const cell = this.#findCell(value);
     if (this.#layout.total) this.removeCopy(value);
-    else if (cell) this.#bits.write(cell.firstBit, 0);
+    else if (cell) this.#write(cell.firstBit, 0);
   }
 
   /** Removes the last copy from a collection that stores its size. Returns false if it has none. */
@@ -218,27 +241,31 @@ class BitCollection {
     const { size } = this;
     // Learning also runs on invalid states, whose size does not match their members.
     if (size === 0) return false;
-    this.#bits.write(this.#requireCell(value).firstBit + this.countCopies(value, size) - 1, 0);
+    this.#write(this.#requireCell(value).firstBit + this.countCopies(value, size) - 1, 0);
     writeNumber(this.#bits, this.#layout.total!, size - 1);
     return true;
   }
 
   clear(): void {
     const { cells, total } = this.#layout;
-    for (const { firstBit } of cells) this.#bits.write(firstBit, 0);
+    for (const { firstBit } of cells) this.#write(firstBit, 0);
     if (total) writeNumber(this.#bits, total, 0);
   }
 }
 
 /** The methods that every kind of collection has. They only read. */
-const createCommonMethods = (collection: BitCollection) => {
+const createCommonMethods = (collection: BitCollection, isDraft: boolean) => {
   const { all, quantifiers } = collection;
+  const quantify = (name: "every" | "some" | "count" | "filter", predicate: Predicate): Untyped => {
+    const test = quantifiers.requireBoolean(predicate);
+    return isDraft ? collection.withSnapshot((members) => members[name](test)) : all[name](test);
+  };
   return {
     has: (value: unknown) => collection.has(value),
-    every: (holds: Predicate) => all.every(quantifiers.requireBoolean(holds)),
-    some: (holds: Predicate) => all.some(quantifiers.requireBoolean(holds)),
-    count: (keep: Predicate) => all.count(quantifiers.requireBoolean(keep)),
-    filter: (keep: Predicate) => quantifiers.toArray(all.filter(quantifiers.requireBoolean(keep))),
+    every: (holds: Predicate) => quantify("every", holds),
+    some: (holds: Predicate) => quantify("some", holds),
+    count: (keep: Predicate) => quantify("count", keep),
+    filter: (keep: Predicate) => quantifiers.toArray(quantify("filter", keep)),
     [Symbol.iterator]: () => all.list().values(),
   };
 };
@@ -282,10 +309,14 @@ export const createCollectionAccessors = (
   const { schema } = layout.part;
   const collection = new BitCollection(layout, bits, quantifiers);
   const { reading, writing } = createMethodsOfKind(collection, schema);
-  const createAccessor = (extraMethods: object): object => {
-    const methods: Untyped = { ...createCommonMethods(collection), ...reading, ...extraMethods };
+  const createAccessor = (isDraft: boolean): object => {
+    const methods: Untyped = {
+      ...createCommonMethods(collection, isDraft),
+      ...reading,
+      ...(isDraft && writing),
+    };
     Object.defineProperty(methods, "size", { get: () => collection.size });
     return registerSelection(wrapCollection(Object.create(methods), schema), collection.all);
   };
-  return { view: createAccessor({}), draft: createAccessor(writing) };
+  return { view: createAccessor(false), draft: createAccessor(true) };
 };

@@ -7,7 +7,6 @@
 
 import { INSPECT } from "../../../../../specs/language/inspect.ts";
 import { requestRerun } from "../../../../model/effects/checked-writes.ts";
-import { isDense } from "../../../../model/schema/schema.ts";
 import { SpecRuleError, throwUncatchable } from "../encoding/errors.ts";
 import type { MapLayout, PartLayout, RecordLayout } from "../encoding/layout.ts";
 import { findGhosts } from "../encoding/masks.ts";
@@ -97,25 +96,8 @@ const createMemberAccessors = (
     return { view: { name, array: view }, draft: { name, array: draft } };
   }
   const { view, draft } = createPartAccessors(part, store, ghosts);
-  const isMapOfLists =
-    part.kind === "map" &&
-    part.items.every((item) => item.kind === "array" && item.schema.kind === "list");
-  const assign = isMapOfLists
-    ? (value: unknown) => assignLists(part, draft as Lists, value)
-    : requestRerun;
-  return { view: { name, part: view }, draft: { name, part: draft, assign } };
-};
-
-type Lists = Record<string, unknown>;
-
-/** Lets an effect assign a whole map of lists, although each list is stored separately. */
-const assignLists = ({ keys }: MapLayout, draft: Lists, value: unknown): void => {
-  if (value === draft) return;
-  const names = keys.values.map(String);
-  const hasSameShape =
-    typeof value === "object" && value !== null && (!Array.isArray(value) || isDense(keys));
-  if (!hasSameShape || Object.keys(value).length !== names.length) requestRerun();
-  for (const name of names) draft[name] = (value as Lists)[name];
+  // The effect may still hold the old part, which an assignment in place would change.
+  return { view: { name, part: view }, draft: { name, part: draft, assign: requestRerun } };
 };
 
 /** Arrays are reached through getters, so a map of arrays is built as a record of its keys. */

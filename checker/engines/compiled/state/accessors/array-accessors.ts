@@ -58,6 +58,7 @@ const defineArrayClasses = (
     #mask: number;
     #table: (ArrayValue | undefined)[] | undefined;
     #cache = new Map<number, ArrayValue>();
+    #last: ArrayValue | undefined;
     constructor(codec: ArrayCodec) {
       const { whole } = codec.part;
       this.#codec = codec;
@@ -70,7 +71,7 @@ const defineArrayClasses = (
           : undefined;
     }
     read(): ArrayValue {
-      if (this.#word < 0) return this.#decode();
+      if (this.#word < 0) return this.#readWide();
       const bits = store.read(this.#word, this.#shift, this.#mask);
       if (this.#table !== undefined) return (this.#table[bits] ??= this.#decode());
       let value = this.#cache.get(bits);
@@ -80,6 +81,12 @@ const defineArrayClasses = (
         this.#cache.set(bits, value);
       }
       return value;
+    }
+    /** Two reads in one state must give the same object, because `===` compares variables. */
+    #readWide(): ArrayValue {
+      if (this.#last === undefined || !this.#codec.isCurrent(this.#last))
+        this.#last = this.#decode();
+      return this.#last;
     }
     #decode(): ArrayValue {
       const value = this.#codec.empty();
@@ -93,19 +100,31 @@ const defineArrayClasses = (
     /** `#own`, or the array that the effect assigned, so that later changes to that one count. */
     #array: ArrayValue;
     #isLoaded = false;
+    /** Whether an effect has had `#own` since that was last stored, which checks its keys. */
+    #isUnchecked = false;
+    #isMap: boolean;
     constructor(codec: ArrayCodec) {
       this.#codec = codec;
-      this.#own = guardFromImmer(codec.empty());
-      this.#array = this.#own;
-      drafts.add(this.#own);
+      this.#isMap = codec.part.schema.kind === "map";
+      this.#array = this.#own = this.#createOwn();
+    }
+    #createOwn(): ArrayValue {
+      const own = guardFromImmer(this.#codec.createDraft());
+      drafts.add(own);
+      return own;
     }
     read(): ArrayValue {
-      if (!this.#isLoaded) {
-        this.#codec.load(this.#own);
-        this.#isLoaded = true;
-        loaded.push(this);
-      }
+      if (!this.#isLoaded) this.#load();
+      // An assigned object lacks a map's methods, its order of keys and its errors for other keys.
+      else if (this.#isMap && this.#array !== this.#own) rerun();
       return this.#array;
+    }
+    #load(): void {
+      if (this.#isUnchecked && this.#codec.hasLostKey(this.#own))
+        this.#array = this.#own = this.#createOwn();
+      this.#codec.load(this.#own);
+      this.#isLoaded = this.#isUnchecked = true;
+      loaded.push(this);
     }
     assign(value: ArrayValue): void {
       if (value === this.#array && this.#isLoaded) return;
@@ -115,12 +134,12 @@ const defineArrayClasses = (
       if (!this.#isLoaded) loaded.push(this);
       this.#isLoaded = true;
       this.#array = value;
-      this.#codec.addMethods(value);
     }
     writeBack(): void {
       const array = this.#array;
       this.discard();
       this.#codec.store(array);
+      if (array === this.#own) this.#isUnchecked = false;
     }
     discard(): void {
       this.#isLoaded = false;
@@ -166,9 +185,11 @@ export const createArrayAccessors = (
   if (!hasObjectValues(element)) return { view, draft: { read: () => plainDraft.read(), assign } };
   const draft = { read: () => withInternedElements(plainDraft.read(), element), assign };
   if (store !== tracingStore || tracedCodec === undefined) return { view, draft };
-  // An effect that assigns the whole map replaces the codec's array.
-  const isInDraft = (key: string) =>
-    plainDraft.read() !== tracedCodec.empty() || tracedCodec.isLoaded(key);
+  const isInDraft = (key: string) => {
+    // Loading the draft makes the codec forget what an earlier effect has used.
+    plainDraft.read();
+    return tracedCodec.isLoaded(key);
+  };
   return {
     view: { read: withFieldReads(part, () => view.read()) },
     draft: { ...draft, read: withFieldReads(part, draft.read, isInDraft) },

@@ -4,16 +4,14 @@
 // That keeps a memo independent of the other elements.
 
 import { makePrintable } from "../../../../../specs/language/inspect.ts";
+import { requestRerun } from "../../../../model/effects/checked-writes.ts";
 import {
   hasMissingKeys,
   isArrayMap,
   isDense,
-  isPartialMap,
   isScalar,
-  type MapSchema,
   type Schema,
 } from "../../../../model/schema/schema.ts";
-import { addMapMethods } from "../../../../model/state/map-methods.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { type Codec, isNarrow } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
@@ -64,11 +62,24 @@ export class ArrayCodec {
     if (Array.isArray(value) ? !mayBeArray : this.keys === undefined) return false;
     return Boolean(length) || (this.keys ? Object.keys(value) : value).length === items.length;
   }
-  /** Gives an assigned partial map the methods that the effect may go on to call. */
-  addMethods(value: ArrayValue): void {
-    const { schema } = this.part;
-    if (isPartialMap(schema) && !("has" in value) && Object.isExtensible(value))
-      addMapMethods(schema as MapSchema, value);
+  /** Returns the object that effects edit. That of a map has all its keys from the start. */
+  createDraft(): ArrayValue {
+    const draft = this.empty();
+    const { length, items } = this.part;
+    if (!length) for (const i of items.keys()) draft[this.keys?.[i] ?? i] = undefined;
+    return draft;
+  }
+  /** Whether an effect has deleted a key from the draft of a map. */
+  hasLostKey(draft: ArrayValue): boolean {
+    return !this.part.length && Object.keys(draft).length < this.part.items.length;
+  }
+  /** Whether a decoded array has the elements that the state has now. */
+  isCurrent(array: ArrayValue): boolean {
+    const count = this.length;
+    if (!this.keys && array.length !== count) return false;
+    for (let i = 0; i < count; i++)
+      if (array[this.keys ? this.keys[i] : i] !== this.element(i)) return false;
+    return true;
   }
   get length(): number {
     const { length, items } = this.part;
@@ -152,7 +163,7 @@ export class TracedArrayCodec extends ArrayCodec {
   readonly #indexByKey = new Map<PropertyKey, number>(
     this.part.items.map((_, i) => [String(this.keys?.[i] ?? i), i]),
   );
-  readonly #target = makePrintable(super.empty());
+  readonly #target = makePrintable(this.empty());
   readonly #proxy = createElementsProxy(this.#target, getElementType(this.part), this.#traps());
   /** The length in the packed state, when the array was loaded. */
   #length = 0;
@@ -160,8 +171,13 @@ export class TracedArrayCodec extends ArrayCodec {
   readonly #isLoaded: boolean[] = [];
   readonly #isChanged: boolean[] = [];
 
-  override empty(): ArrayValue {
+  override createDraft(): ArrayValue {
     return this.#proxy;
+  }
+
+  /** The proxy lets no key of a map be deleted. */
+  override hasLostKey(): boolean {
+    return false;
   }
 
   /** Whether the draft has read or changed the element with this key. */
@@ -186,9 +202,10 @@ export class TracedArrayCodec extends ArrayCodec {
 
   #traps(): ProxyHandler<ArrayValue> {
     return {
-      get: (target, name) => {
+      get: (target, name, proxy) => {
         this.#loadElement(name);
-        return target[name];
+        // A getter, such as `size`, must read through the proxy too, or it would see placeholders.
+        return Reflect.get(target, name, proxy);
       },
       getOwnPropertyDescriptor: (target, name) => {
         this.#loadElement(name);
@@ -199,6 +216,7 @@ export class TracedArrayCodec extends ArrayCodec {
         return Reflect.set(target, name, value);
       },
       deleteProperty: (target, name) => {
+        if (!this.part.length) requestRerun();
         this.#markChanged(name, undefined);
         return Reflect.deleteProperty(target, name);
       },

@@ -110,7 +110,7 @@ export const createQueryPlanner = (
       words: Int32Array.from(masks.keys()),
       masks: Int32Array.from(masks.values()),
       last: new Int32Array(masks.size),
-      found: Object.freeze([]),
+      found: [],
     };
     plans.set(key, created);
     return created;
@@ -223,10 +223,14 @@ const defineBitsetClasses = (
     }
     /** Lists the sent messages that can affect a quantifier, if a trace can tell them apart. */
     #listRelevant(holds: MemberPredicate, neutral: boolean): unknown[] | undefined {
-      return this.#findQueries?.(holds, neutral)?.flatMap((query) => this.where(query));
+      return this.#findQueries?.(holds, neutral)?.flatMap((query) => this.#find(query));
+    }
+    /** In an effect, a predicate may change the collection. It is still asked about the old members. */
+    #takeSnapshot(): unknown[] | undefined {
+      return this instanceof BitsDraft ? this.members() : undefined;
     }
     some(holds: MemberPredicate): boolean {
-      const relevant = this.#listRelevant(holds, false);
+      const relevant = this.#listRelevant(holds, false) ?? this.#takeSnapshot();
       if (relevant !== undefined) return relevant.some((value) => requireBoolean(holds(value)));
       for (let word = this.#firstBit >>> 5; word << 5 < this.#firstBit + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
@@ -241,7 +245,7 @@ const defineBitsetClasses = (
       return false;
     }
     every(holds: MemberPredicate): boolean {
-      const relevant = this.#listRelevant(holds, true);
+      const relevant = this.#listRelevant(holds, true) ?? this.#takeSnapshot();
       if (relevant !== undefined) return relevant.every((value) => requireBoolean(holds(value)));
       for (let word = this.#firstBit >>> 5; word << 5 < this.#firstBit + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
@@ -262,7 +266,11 @@ const defineBitsetClasses = (
     count(keep: MemberPredicate): number {
       return this.filter(keep).length;
     }
-    where(query: Record<string, unknown>): readonly unknown[] {
+    /** The caller may edit the result, so it gets a copy of the cached one. */
+    where(query: Record<string, unknown>): unknown[] {
+      return this.#find(query).slice();
+    }
+    #find(query: Record<string, unknown>): readonly unknown[] {
       const queries = this.#queries!;
       const key = keyOf!(query, queries.sizes, queries.codecs);
       if (key === unknownField)
@@ -284,7 +292,7 @@ const defineBitsetClasses = (
             this.#member((words[i] << 5) + 31 - Math.clz32(bits & -bits) - this.#firstBit),
           );
       }
-      plan.found = Object.freeze(found);
+      plan.found = found;
       return found;
     }
     [Symbol.iterator](): IterableIterator<unknown> {

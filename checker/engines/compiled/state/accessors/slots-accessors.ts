@@ -83,8 +83,12 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
     #listRelevant(holds: MemberPredicate, neutral: boolean): unknown[] | undefined {
       return this.#findQueries?.(holds, neutral)?.flatMap((query) => this.where(query));
     }
+    /** In an effect, a predicate may change the collection. It is still asked about the old members. */
+    #takeSnapshot(): unknown[] | undefined {
+      return this instanceof SlotsDraft ? this.#listAll() : undefined;
+    }
     some(holds: MemberPredicate): boolean {
-      const relevant = this.#listRelevant(holds, false);
+      const relevant = this.#listRelevant(holds, false) ?? this.#takeSnapshot();
       if (relevant !== undefined) return relevant.some((value) => requireBoolean(holds(value)));
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
         for (let copies = this.#slots.copiesAt(i); copies > 0; copies--)
@@ -92,7 +96,7 @@ const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
       return false;
     }
     every(holds: MemberPredicate): boolean {
-      const relevant = this.#listRelevant(holds, true);
+      const relevant = this.#listRelevant(holds, true) ?? this.#takeSnapshot();
       if (relevant !== undefined) return relevant.every((value) => requireBoolean(holds(value)));
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
         for (let copies = this.#slots.copiesAt(i); copies > 0; copies--)

@@ -4,6 +4,7 @@
 import { COLLECTION_KIND } from "../../../../../specs/language/equal.ts";
 import { SET_METHODS } from "../../../../../specs/language/set-methods.ts";
 import { createStrictPrototype } from "../../../../../specs/language/strict.ts";
+import { DRAFT_ARRAYS, requestRerun } from "../../../../model/effects/checked-writes.ts";
 import { rerunOnImmer } from "../../../../model/effects/libraries.ts";
 import { memoizeByObject } from "../../../../model/schema/memoize.ts";
 import {
@@ -23,13 +24,25 @@ const rejectUnknownKey = (name: string): never => {
   throw new SpecRuleError(`the spec read ${name}, which does not exist in that part of the state`);
 };
 
-export const STRICT_OBJECT = createStrictPrototype(Object.prototype, rejectUnknownKey);
+/** A key that an effect deletes and assigns again would come last. A working copy keeps its place. */
+const rerunIfDraft = (map: object): void => {
+  if (DRAFT_ARRAYS.has(map)) requestRerun();
+};
+
+export const STRICT_OBJECT = createStrictPrototype(
+  Object.prototype,
+  rejectUnknownKey,
+  rerunIfDraft,
+);
 // Node's isDeepStrictEqual reads `size` of every array. A spec that caught the resulting error
 // would treat all maps as equal, so that error is uncatchable.
-const STRICT_ARRAY = createStrictPrototype(Array.prototype, (name) =>
-  name === "size"
-    ? throwUncatchable(new SpecRuleError(`the map has no key "size". ${SIZE_HINT}`))
-    : rejectUnknownKey(name),
+const STRICT_ARRAY = createStrictPrototype(
+  Array.prototype,
+  (name) =>
+    name === "size"
+      ? throwUncatchable(new SpecRuleError(`the map has no key "size". ${SIZE_HINT}`))
+      : rejectUnknownKey(name),
+  rerunIfDraft,
 );
 const STRICT_MAP = rerunOnImmer(Object.create(STRICT_OBJECT));
 const STRICT_RECORD = rerunOnImmer(Object.create(STRICT_OBJECT));

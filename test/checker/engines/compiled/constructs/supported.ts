@@ -1,4 +1,4 @@
-// Constructs that both engines support, with the same results.
+// Constructs that both engines support, with the same results. ../../members/ covers single members.
 import type { Construct, Loose } from "../specimens/servers.ts";
 import { serverEffect, serverGuard } from "./builders.ts";
 
@@ -19,18 +19,6 @@ export const SUPPORTED: Readonly<Record<string, Construct>> = {
       s.few.add({ type: "Said", n: 0 });
     },
   },
-  "queries in an effect, before and after a change": {
-    guard: (s) => s.count === 2,
-    effect: (s) => {
-      if (
-        s.said.where({ type: "Said" }).length + s.wire.where({ type: "Ask", round: 1 }).length !==
-        1
-      )
-        return;
-      s.said.add({ type: "Said", n: 1 });
-      s.count = s.said.where({ type: "Said", n: 1 }).length;
-    },
-  },
   "queries by a value that nothing has": {
     guard: serverGuard(
       (_self, s) =>
@@ -40,77 +28,11 @@ export const SUPPORTED: Readonly<Record<string, Construct>> = {
     ),
     effect: serverEffect((self) => (self.term = 1)),
   },
-  "a record spread, listed and serialised": {
-    guard: serverGuard(
-      (self) =>
-        ({ ...self }).term === 0 &&
-        Object.hasOwn(self, "role") &&
-        Object.values(self).length === 13,
-    ),
-    effect: serverEffect((self, s) => {
-      const { log, ...rest } = self;
-      log[0] = rest.term;
-      self.term = (JSON.stringify(self).length + String(s.wire).length) % 3;
-    }),
-  },
   "destructuring, parts held in constants": {
     effect: serverEffect((self) => {
       const { term, log, latest } = self;
       if (log.length > term) latest.term = log.at(-1);
     }),
-  },
-  "at, length, includes, reduce in a guard": {
-    guard: serverGuard(
-      ({ log, term }) =>
-        log.at(-1) === 0 &&
-        log.length > term &&
-        !log.includes(1) &&
-        log.reduce((a: number, b: number) => a + b, 0) === 2,
-    ),
-    effect: serverEffect((self) => (self.term = 1)),
-  },
-  "push, pop, unshift, shift": {
-    effect: serverEffect(({ log }) => {
-      log.push(log.shift());
-      log.unshift(log.pop());
-      if (log.length < 3) log.push(0);
-    }),
-  },
-  "an element assigned, a length assigned": {
-    effect: serverEffect(({ log }) => {
-      log[0] = 1;
-      log.length = 1;
-    }),
-  },
-  "splice, sort, reverse, fill, copyWithin": {
-    effect: serverEffect(({ log }) => {
-      log.sort();
-      log.reverse();
-      log.splice(1, 1, 0);
-      log.fill(1, 1);
-      log.copyWithin(0, 1);
-    }),
-  },
-  "toSorted, with, toSpliced, flatMap, slice": {
-    effect: serverEffect((self) => {
-      self.log = self.log
-        .toSorted()
-        .with(0, 1)
-        .toSpliced(1, 1)
-        .flatMap((x: number) => [x, 2])
-        .slice(0, 3);
-    }),
-  },
-  "entries, keys, for of, forEach, find": {
-    guard: serverGuard(({ log }) => {
-      let sum = 0;
-      for (const [i, x] of log.entries()) sum += i * x;
-      log.forEach((x: number) => {
-        sum += x;
-      });
-      return sum + [...log.keys()].length + (log.find((x: number) => x === 0) ?? 5) < 6;
-    }),
-    effect: serverEffect((self) => (self.term = 2)),
   },
   "a fresh list assigned, then changed": {
     effect: serverEffect((self) => {
@@ -132,16 +54,6 @@ export const SUPPORTED: Readonly<Record<string, Construct>> = {
     effect: serverEffect((self, s, { i, m }) => {
       self.log = i === m.from ? m.log : EMPTY;
       s.count = 0;
-    }),
-  },
-  "Object.assign onto a record": {
-    effect: serverEffect((self) => Object.assign(self, { term: 1, role: "leader", log: [2] })),
-  },
-  "a map of values mapped, assigned, spread": {
-    effect: serverEffect((self, s) => {
-      self.next = Object.values<number>(self.next).map((n) => 2 - n);
-      s.by = { ...s.by, r: 2 };
-      s.by.l = Object.values(s.by).length;
     }),
   },
   "an element deleted and set anew, a length that grows again": {
@@ -180,29 +92,6 @@ export const SUPPORTED: Readonly<Record<string, Construct>> = {
       s.by.l += 9;
     }),
   },
-  "a map of lists assigned": {
-    effect: serverEffect((self, _s, { j }) => {
-      self.logs = [[true], []];
-      self.logs[j].length = 0;
-    }),
-  },
-  "a map of records iterated": {
-    effect: serverEffect((_self, s) => {
-      for (const server of Object.values<Loose>(s.server)) server.term = 1;
-      Object.values(s.server).forEach((server: Loose) => {
-        server.up = !server.up;
-      });
-      s.count = Object.values(s.server).length;
-    }),
-  },
-  "sets spread, copied and queried": {
-    effect: serverEffect((self, s, { i, j }) => {
-      self.wide.clear();
-      self.votes.assign([...self.votes, j]);
-      s.server[j].votes.assign(self.votes);
-      if (self.votes.some((v: Loose) => v === i)) self.wide.add(self.votes.size);
-    }),
-  },
   "a record of the state as an element": {
     effect: serverEffect((self) => {
       if (self.entries.length < 2) self.entries.push(self.latest);
@@ -233,19 +122,6 @@ export const SUPPORTED: Readonly<Record<string, Construct>> = {
       s.wire.consume(m);
       if (s.wire.size === 0) s.wire.send({ ...m, round: 2 });
     }),
-  },
-  "a composite value assigned": {
-    effect: serverEffect((self, _s, { j }) => {
-      self.pair = [self.term, !self.pair[1]];
-      self.quorum = [j];
-      self.votedFor = self.votedFor === null ? j : null;
-    }),
-  },
-  "lists compared by identity": {
-    guard: serverGuard(
-      ({ log }, s, { i }) => s.server[0].log !== s.server[1].log && s.server[i].log === log,
-    ),
-    effect: serverEffect((self) => (self.term = 2)),
   },
   "an empty effect": { effect: () => undefined },
   "an exception caught": {
