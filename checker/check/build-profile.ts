@@ -1,6 +1,13 @@
-// Builds the fields that `--profile` adds to a result.
-import type { Result } from "../result.ts";
+// Builds the fields that `--profile` adds to a result. A limit adds `growth` too.
+import {
+  getProcessAction,
+  isPartEffect,
+  PROGRAM_CHECKS,
+} from "../../specs/language/process-metadata.ts";
+import type { Model } from "../model/definition/model.ts";
+import type { CheckOptions, Result } from "../result.ts";
 import type { Search, SearchTimes } from "../search/search.ts";
+import { findCapturedConstants } from "./node-features.ts";
 
 const MAX_PROFILE_ENTRIES = 5;
 /** With fewer paths, a memo is as good as a diagram, so its lack needs no explanation. */
@@ -8,7 +15,41 @@ const MIN_PATHS_TO_EXPLAIN = 1_000;
 
 const round = (seconds: number): number => Number(seconds.toFixed(3));
 
-export const buildProfile = (search: Search): Pick<Result, "profile" | "width"> => {
+/** Below this, a search that ends early says too little about how its states grow. */
+const MIN_STATES_FOR_GROWTH = 1_000;
+
+/** An internal option of `check` for callers that show no report. */
+export const NO_GROWTH_OPTION: unique symbol = Symbol("no growth report");
+
+export const buildGrowth = async (
+  model: Model,
+  search: Search,
+  { verdict, stoppedBy, states }: Result,
+  options: CheckOptions,
+): Promise<Pick<Result, "growth">> => {
+  const isTooLarge =
+    verdict === "incomplete" && stoppedBy !== undefined && states >= MIN_STATES_FOR_GROWTH;
+  const isWanted = options.profile ? verdict !== "error" && states > 0 : isTooLarge;
+  if (!isWanted || NO_GROWTH_OPTION in options || !search.createProjectionCounter) return {};
+  const { explainGrowth } = await import("./growth/explain-growth.ts");
+  const captured = PROGRAM_CHECKS in model.spec ? await findCapturedConstants(model) : undefined;
+  return {
+    growth: explainGrowth(model, search, search.createProjectionCounter(), captured?.sources),
+  };
+};
+
+/** Whether the author could act on the reason why an action or property was not translated. */
+const isAboutAuthorsCode = ({ spec, witnesses }: Model, of: string, reason: string): boolean => {
+  if (witnesses.some(({ name, mistake }) => mistake && of === `${spec.name}: ${name}`))
+    return false;
+  if (!Object.hasOwn(spec.actions, of)) return true;
+  const action = spec.actions[of];
+  if ("fault" in action || isPartEffect(action.effect)) return false;
+  // The guard of a step runs inside the code that provides `me`, which is what would be quoted.
+  return getProcessAction(action) === undefined || !reason.endsWith("rewrite that");
+};
+
+export const buildProfile = (model: Model, search: Search): Pick<Result, "profile" | "width"> => {
   const costs = [...(search.costs?.() ?? [])].sort(
     (one, other) => other.milliseconds - one.milliseconds,
   );
@@ -24,6 +65,7 @@ export const buildProfile = (search: Search): Pick<Result, "profile" | "width"> 
         ...(diagrams && { diagramNodes: diagrams.nodes }),
         ...(!diagrams &&
           whyNotTranslated &&
+          isAboutAuthorsCode(model, of, whyNotTranslated) &&
           (learnt >= MIN_PATHS_TO_EXPLAIN || !isRemembered) && { whyNotTranslated }),
       })),
   };

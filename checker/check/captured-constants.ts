@@ -45,6 +45,8 @@ export interface CapturedConstants {
   readonly replaceable: readonly IdConstant[];
   /** The names of those that an audit cannot replace, such as a plain number or a frozen array. */
   readonly fixed: readonly string[];
+  /** The text of each function that was searched: those of the spec, and their helpers. */
+  readonly sources: readonly string[];
 }
 
 /** A spec that reaches more, for example through a large library, is not examined. */
@@ -145,7 +147,7 @@ class ConstantFinder {
       else this.#visitFunction(fn);
     }
     const replaceable = [...this.#slots].map(([name, slots]) => ({ name, slots }));
-    return { replaceable, fixed: [...this.#fixed] };
+    return { replaceable, fixed: [...this.#fixed], sources: [...this.#functions].map(String) };
   }
 
   /**

@@ -192,8 +192,7 @@ const decideVerdict = (
   const { outOfReach = [] } = model.instance.options;
   const reachedWitness = outOfReach.find((name) => search.witnessed.has(name));
   if (reachedWitness !== undefined) return reportReachedWitness(model, search, reachedWitness);
-  if (ending !== "exhausted")
-    return { verdict: "incomplete", ...describeStop(ending, search.engine !== "symbolic") };
+  if (ending !== "exhausted") return { verdict: "incomplete", ...describeStop(ending) };
   const exempt = listExemptWitnesses(model.instance.options);
   const missing = listDeclaredWitnesses(model).find(
     ({ name }) => !search.witnessed.has(name) && !exempt.includes(name),
@@ -251,16 +250,13 @@ const STOP_MESSAGES = {
   interrupted: "the search was interrupted",
 } as const;
 
-const SYMBOLIC_HINT = ". For safety properties, --engine symbolic may get further";
-
-const describeStop = (ending: SearchOutcome, suggestsSymbolic = false): Partial<Result> => {
+const describeStop = (ending: SearchOutcome): Partial<Result> => {
   if (typeof ending === "object")
     return {
       message: ending.thrown instanceof Error ? ending.thrown.message : String(ending.thrown),
     };
   if (ending === "exhausted" || ending === "violated") return {};
-  const hint = suggestsSymbolic && ending !== "interrupted" ? SYMBOLIC_HINT : "";
-  return { stoppedBy: ending, message: STOP_MESSAGES[ending] + hint };
+  return { stoppedBy: ending, message: STOP_MESSAGES[ending] };
 };
 
 function* generateStateKeys({ variables }: Model, states: Iterable<PlainState>): Iterable<string> {

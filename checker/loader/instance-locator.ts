@@ -6,6 +6,7 @@ import {
   instancesOf,
   type Mutant,
 } from "../../specs/language/index.ts";
+import { getSpecFunction } from "../../specs/language/instance.ts";
 import { findSharedBounds, getDeclaredOptions } from "../model/definition/declared-options.ts";
 import { listInstances } from "./exported-instances.ts";
 import { importModule, type Module } from "./import-module.ts";
@@ -97,7 +98,7 @@ const findExported = (locator: InstanceLocator, module: Module): AnyInstance | u
 };
 
 /**
- * Rebuilds an instance that is not exported by calling an exported spec function with its
+ * Rebuilds an instance that is not exported by calling a spec function of the module with its
  * constants. This works if its options contain no functions, or if those come from the `bounds` of
  * an exported instance.
  */
@@ -113,7 +114,10 @@ const rebuildFromSpec = (
   const shared = findSharedBounds(
     listInstances(module).filter((instance) => instance.spec.name === spec),
   );
-  for (const createSpec of Object.values(module)) {
+  for (const createSpec of new Set([
+    ...Object.values(module),
+    ...listInstances(module).map(getSpecFunction),
+  ])) {
     if (typeof createSpec !== "function") continue;
     try {
       const candidate = createSpec(constants);

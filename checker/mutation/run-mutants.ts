@@ -5,6 +5,7 @@
 // the larger instances by random search (random-search.ts).
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { NO_GROWTH_OPTION } from "../check/build-profile.ts";
 import { check } from "../check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../check/engine.ts";
 import type { Untyped } from "../model/schema/schema.ts";
@@ -14,6 +15,9 @@ import { findSiteIds, type Site } from "./instrument.ts";
 import { MAX_EVALUATIONS, OBSERVED, type Observations, type Probes } from "./probes.ts";
 import { searchRandomly } from "./random-search.ts";
 import type { KillCause, MutantOutcome, SurvivorKind } from "./results.ts";
+
+/** Many of these checks end at a limit, and nobody reads their reports. */
+const QUIET = { [NO_GROWTH_OPTION]: true };
 
 type AnyInstance = Instance<AnySpec>;
 type Callback = (...args: unknown[]) => unknown;
@@ -79,7 +83,7 @@ export const planMutants = async (
       (instance.options.expect?.states ?? 0) > options.states && !options.symmetry;
     const result = isKnownTooLarge
       ? undefined
-      : await check(instance, { ...options, secondOpinion: false });
+      : await check(instance, { ...options, ...QUIET, secondOpinion: false });
     if (result === undefined || result.verdict === "incomplete") leftOut.push(instance);
     else if (result.verdict === result.expected && result.verdict !== "error")
       baselines.push({ instance, result, observations });
@@ -244,7 +248,7 @@ const checkMutant = async (
     // If the change would not have altered any value in the original search, skip the search.
     if (!((observations.get(site.id) ?? 0) & OBSERVED[change])) continue;
     probes.activate(site.id, change);
-    const result = await check(instance, mutantOptions);
+    const result = await check(instance, { ...mutantOptions, ...QUIET });
     const { target } = instance;
     if (probes.looped) {
       undecided ??= {

@@ -11,6 +11,12 @@ export interface FairnessAdvice {
   readonly literals: readonly string[];
 }
 
+const UNFINISHED_SEARCH: FairnessAdvice = {
+  summary:
+    "the search has not ended, so an assumption may only put the loop off. For advice on all runs, check a smaller instance, or pass --keep-going",
+  literals: [],
+};
+
 /** Lists alternatives. There are none if a limit stopped the search for advice. */
 export const describeFairnessAdvice = (
   why: ViolationExplanation,
@@ -20,6 +26,7 @@ export const describeFairnessAdvice = (
     describeForcedSteps(why),
     describeEndlessFaults(why, spec),
     describeMissingFairness(why, spec),
+    why.exploredRunsOnly && UNFINISHED_SEARCH,
   ].filter((advice) => advice !== undefined);
 
 const formatClaim = ({ boundedRunsOnly, exploredRunsOnly }: ViolationExplanation): string => {

@@ -19,6 +19,8 @@ export interface ProcessScope {
   readonly locals: Fields;
   /** The values of the locals that the author initialized. */
   readonly initial: Untyped;
+  /** For some locals, the positions at which the author has them reset. */
+  readonly resetAt: Readonly<Record<string, readonly string[]>>;
   readonly parts: Parts;
   /** The name of each step's action. */
   readonly actionNames: Readonly<Record<string, string>>;
@@ -147,7 +149,7 @@ const getMember = (context: StepContext, key: string | symbol): unknown => {
   const value = getFrame(scope, state, args)[key];
   if (value === null && canBeUnset(scope.locals[key]))
     throw new StepError(
-      `me.${key} is not set. It is cleared whenever ${scope.name} reaches its first step. Assign it in an earlier step, or give the process init: { ${key}: ... }.`,
+      `me.${key} is not set. It is cleared whenever ${scope.name} reaches its first step${Object.hasOwn(scope.resetAt, key) ? " or one that resetAt lists" : ""}. Assign it in an earlier step, or give the process init: { ${key}: ... }.`,
     );
   return value;
 };

@@ -31,6 +31,8 @@ export interface ProcessAction {
     readonly written: Callbacks;
     /** Returns the members of the action for another guard and effect. */
     readonly compile: (written: Callbacks) => Callbacks;
+    /** Whether a local keeps its value if the process goes on to a step, or past the last one. */
+    readonly keeps: (local: string, target: string | undefined) => boolean;
   };
 }
 

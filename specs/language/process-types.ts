@@ -112,8 +112,10 @@ export type DeclareProcess<S, P extends Parts> = <
   readonly each?: Domain<Id>;
   /** Private variables, used as `me.name`. Those without an `init` are cleared after the last step. */
   readonly locals?: L;
-  /** The initial values of some locals: `{ tries: 0 }`. Only a crash resets these. */
+  /** The initial values of some locals: `{ tries: 0 }`. Only a crash and `resetAt` reset these. */
   readonly init?: { readonly [K in Initialized]: NoInfer<K extends keyof L ? Initial<L>[K] : never> };
+  /** Resets a local on arrival at these steps, so that an old value does not multiply the states: `{ tries: ["save"] }`. */
+  readonly resetAt?: NoInfer<{ readonly [K in keyof L]?: readonly ScopeOf<S, P, Id, L, Loop, Once>["position"][] }>;
   /** Atomic steps in order. The first follows the last. */
   readonly loop?: Steps<NoInfer<ScopeOf<S, P, Id, L, Loop, Once>>, Loop, C>;
   /** Atomic steps in order. After the last, the process is at `"done"`. */

@@ -48,7 +48,7 @@ interface Process extends ProcessScope {
 
 type Callback = (state: Untyped, args: Untyped) => unknown;
 
-const PROCESS_MEMBERS = ["each", "locals", "init", "loop", "once", "crashes", "fair"];
+const PROCESS_MEMBERS = ["each", "locals", "init", "loop", "once", "crashes", "fair", "resetAt"];
 const STEP_MEMBERS = ["when", "choose", "guard", "effect", "fair"];
 const RESERVED_NAMES = [AT, SELF, "id", "goto"];
 
@@ -91,6 +91,7 @@ export const compileProcess = (
     initial,
     parts,
     actionNames,
+    resetAt: declared.resetAt ?? {},
     ...planControlFlow(location, steps, once !== undefined),
   };
 
@@ -166,17 +167,21 @@ const hasInitialValue = (type: Untyped, value: any, initial: any): boolean => {
 const survivesRetry = ({ locals, initial }: Process, local: string): boolean =>
   Object.hasOwn(initial, local) || !canBeUnset(locals[local]);
 
+const getPosition = ({ targets, first }: Process, step: string | undefined): string => targets[step ?? DONE] ?? first;
+
+/** Whether a local keeps its value on a move to a step, or past the last one. */
+const isKept = (process: Process, local: string, step: string | undefined): boolean => {
+  const { first, trailing, initial, resetAt } = process;
+  const position = getPosition(process, step);
+  if (Object.hasOwn(resetAt, local) && resetAt[local].includes(position)) return false;
+  if (step === undefined || step === DONE || trailing.includes(step)) return Object.hasOwn(initial, local);
+  return position !== first || survivesRetry(process, local);
+};
+
 /** Moves to a step, or past the last one. Clearing locals keeps stale values from multiplying the states. */
 const moveTo = (process: Process, frame: Untyped, step: string | undefined): void => {
-  const { first, targets, trailing, locals, initial } = process;
-  const isEnd = step === undefined || step === DONE || trailing.includes(step);
-  const position = targets[step ?? DONE] ?? first;
-  frame[AT] = position;
-  if (!isEnd && position !== first) return;
-  for (const local of Object.keys(locals)) {
-    const isKept = isEnd ? Object.hasOwn(initial, local) : survivesRetry(process, local);
-    if (!isKept) resetLocal(process, frame, local);
-  }
+  frame[AT] = getPosition(process, step);
+  for (const local of Object.keys(process.locals)) if (!isKept(process, local, step)) resetLocal(process, frame, local);
 };
 
 /** Reports and automatic mutants read the text of guards and effects, so a wrapper shows the author's function. */
@@ -188,11 +193,12 @@ const declareActor = ({ each }: Process, choices: Untyped = {}) =>
 
 const createStepAction = (process: Process, label: string, following: string | undefined, step: Untyped): Untyped => {
   const choices = Object.keys(step.choose ?? {});
+  const keeps = (local: string, target: string | undefined) => isKept(process, local, target);
   const compile = (written: Callbacks): Callbacks =>
     ({
       guard: compileGuard(process, label, choices, written),
       effect: compileEffect(process, following, choices, written.effect as Callback | undefined),
-      [PROCESS_ACTION]: { process: process.name, step: { label, written, compile } },
+      [PROCESS_ACTION]: { process: process.name, step: { label, written, compile, keeps } },
     }) as Callbacks;
   return {
     ...(Object.hasOwn(step, "when") && { when: step.when }),
@@ -295,6 +301,21 @@ export const validateProcess = (location: string, declared: Untyped): void => {
   if (!["undefined", "boolean", "function"].includes(typeof crashes))
     throw new SpecError(`${location}.crashes: expected true, false or a function.`);
   validateFairness(location, fair);
+  validateResets(`${location}.resetAt`, declared);
+};
+
+const validateResets = (location: string, { resetAt = {}, locals = {}, loop, once }: Untyped): void => {
+  if (!isRecord(resetAt) || !Object.values(resetAt).every(Array.isArray))
+    throw new SpecError(`${location}: expected a list of steps for each local, such as { tries: ["save"] }.`);
+  const positions = loop ? Object.keys(loop) : [...Object.keys(once), DONE];
+  for (const [local, steps] of Object.entries<string[]>(resetAt)) {
+    if (!Object.hasOwn(locals, local))
+      throw new SpecError(`${location}: "${local}" is not a local. Declare its type under locals.`);
+    for (const step of steps) {
+      if (!positions.includes(step))
+        throw new SpecError(`${location}.${local}: unknown step "${step}"; ${suggestion(String(step), positions, "steps")}`);
+    }
+  }
 };
 
 const validateStep = (location: string, label: string, step: Untyped, parts: Parts): void => {

@@ -3,6 +3,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type AnySpec, instancesOf } from "../../../specs/language/index.ts";
+import { getSpecFunction } from "../../../specs/language/instance.ts";
 import { findNearestNames, suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import {
@@ -110,8 +111,24 @@ const findNamedExport = ({ exports, name }: ResolvedTarget) => {
 };
 
 type SpecFunction = (constants: unknown) => unknown;
+type NamedFunction = readonly [exported: string, createSpec: SpecFunction];
 
-/** Finds the one exported function that returns a spec for these constants when `call` calls it. */
+/** Lists the spec functions that only instances know, each with the name of one of those. */
+const listUnexportedFunctions = (
+  { exports }: ResolvedTarget,
+  template: AnyInstance | undefined,
+): NamedFunction[] => {
+  const known = new Set(exports.functions.values());
+  return [...exports.instances].flatMap(([exported, instance]): NamedFunction[] => {
+    const createSpec = getSpecFunction(instance);
+    if (createSpec === undefined || known.has(createSpec) || instance !== (template ?? instance))
+      return [];
+    known.add(createSpec);
+    return [[exported, createSpec]];
+  });
+};
+
+/** Finds the one function that returns a spec for these constants when `call` calls it. */
 export const findSpecFunction = (
   resolved: ResolvedTarget,
   constants: unknown,
@@ -120,17 +137,29 @@ export const findSpecFunction = (
   const { text, exports } = resolved;
   const { template, functionName } = findNamedExport(resolved);
   const specName = template?.spec.name ?? resolved.specName;
-  const candidates = [...exports.functions].filter(
-    ([exported]) => functionName === undefined || exported === functionName,
-  );
-  const attempts = candidates.map(([exported, createSpec]) => ({
-    exported,
-    specOf: createSpec,
-    ...attempt(() => call(createSpec)),
-  }));
-  const specs = attempts.filter(
-    ({ value }) => isSpec(value) && (specName === undefined || value.name === specName),
-  );
+  const tryEach = (candidates: readonly NamedFunction[]) =>
+    candidates.map(([exported, createSpec]) => ({
+      exported,
+      specOf: createSpec,
+      ...attempt(() => call(createSpec)),
+    }));
+  const isWanted = ({ value }: { readonly value?: unknown }) =>
+    isSpec(value) && (specName === undefined || value.name === specName);
+  const unexported =
+    functionName === undefined && resolved.isFile
+      ? listUnexportedFunctions(resolved, template)
+      : [];
+  // An exported function may make another spec of the same name, such as a fixed version.
+  const attempts =
+    template !== undefined && unexported.length > 0
+      ? []
+      : tryEach(
+          [...exports.functions].filter(
+            ([exported]) => functionName === undefined || exported === functionName,
+          ),
+        );
+  if (!attempts.some(isWanted)) attempts.unshift(...tryEach(unexported));
+  const specs = attempts.filter(isWanted);
   const [first] = specs;
   if (specs.length === 1) return first.specOf;
   const given = JSON.stringify(constants);

@@ -1,8 +1,10 @@
 // Finds the instance that a saved trace belongs to, even if the spec or the trace has moved.
+
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AnySpec, instancesOf } from "../../../specs/language/index.ts";
+import { getSpecFunction } from "../../../specs/language/instance.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Trace } from "../../result.ts";
 import { quoteForShell, toPortablePath } from "../paths.ts";
@@ -136,7 +138,8 @@ const recreateInstance = (
     target.slice(0, target.indexOf("/")),
     target.slice(target.indexOf("/") + 1),
   ];
-  for (const createSpec of exports.functions.values()) {
+  const ofInstances = [...exports.instances.values()].flatMap((one) => getSpecFunction(one) ?? []);
+  for (const createSpec of new Set([...exports.functions.values(), ...ofInstances])) {
     try {
       const candidate = createSpec(constants);
       if (!isSpec(candidate) || candidate.name !== spec) continue;

@@ -2,6 +2,7 @@
 // variables that they capture.
 import { createHash } from "node:crypto";
 import { types } from "node:util";
+import { SPEC_FUNCTION } from "../../../specs/language/instance.ts";
 import { DECLARED } from "../../../specs/language/spec.ts";
 import { isNative } from "./built-ins.ts";
 import { findFreeVariables, IMPORT, THIS } from "./free-variables.ts";
@@ -149,6 +150,7 @@ function* listTypedArrayEntries(array: NodeJS.TypedArray): Generator<Entry> {
  */
 const isSourceLocation = (holder: object, key: PropertyKey): boolean =>
   key === DECLARED ||
+  key === SPEC_FUNCTION ||
   (key === "address" && Object.getOwnPropertyDescriptor(holder, "kind")?.value === "instance");
 
 /** A variant's functions may capture the whole spec that it extends, including these members. */

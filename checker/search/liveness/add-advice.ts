@@ -82,6 +82,8 @@ function* advise(
   if (sufficient.length > 0) return { ...finding, sufficient, ...faultAdvice, ...scope };
   const survivor = yield* withFullFairness(model);
   if (survivor === undefined) {
+    // Enough fairness drives almost any run out of a partial graph, which says little.
+    if (faultAdvice && scope.exploredRunsOnly) return { ...finding, ...faultAdvice, ...scope };
     const together = yield* findJointFairness(model, graph, labels, cases);
     return { ...finding, together, ...faultAdvice, ...scope };
   }

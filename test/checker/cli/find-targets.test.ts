@@ -247,6 +247,26 @@ describe("--constants", () => {
       await getErrorMessage(withConstants({ lamps: 2, bright: true }, "x/lamp.ts#two")),
     ).toContain('unknown constant "bright"; the only constant is lamps.');
   });
+  test("resize an instance whose spec function is not exported", async () => {
+    const lit = (constants: { lamps: number }) => ({ ...lamp(constants), init: { on: true } });
+    const hidden = instance(lit, { lamps: 2 });
+    const resize = (module: Record<string, unknown>, target: string) =>
+      findTargets(
+        { targets: [target], constants: { lamps: 5 } },
+        { ...sources, load: async (path) => classifyExports(module, path) },
+      );
+    const resized = [{ target: "lamp/5", spec: { init: { on: true } } }];
+    expect(await resize({ hidden }, "x/lit.ts")).toMatchObject(resized);
+    expect(await resize({ hidden, lamp }, "x/lit.ts#hidden")).toMatchObject(resized);
+    expect(await getErrorMessage(resize({ hidden, two }, "x/lit.ts"))).toContain(
+      "has several specs",
+    );
+    // This function would ignore the constants.
+    const fixed = instance(() => lit({ lamps: 2 }), {});
+    expect(await getErrorMessage(resize({ fixed }, "x/lit.ts#fixed"))).toContain(
+      "exports no spec function",
+    );
+  });
   test("are rejected without a spec function, or if they are invalid or misspelled", async () => {
     expect(await getErrorMessage(withConstants({ lamps: 5 }))).toContain(
       "--constants needs a target",

@@ -1,0 +1,117 @@
+// Finds the positions at which a local still has a value that nothing will read. Compilers call this
+// live-variable analysis. It works on the source, since a search that was cut short may have missed
+// the one branch that reads the value. Steps with `when` count both as present and as left out, so
+// that the result also holds for other constants.
+import {
+  AT,
+  DONE,
+  getProcessAction,
+  getRole,
+  type ProcessAction,
+} from "../../../specs/language/process-metadata.ts";
+import type { Model } from "../../model/definition/model.ts";
+import type { Untyped } from "../../model/schema/schema.ts";
+import { ANY_STEP, analyzeStep, type FlowPath, NEXT_STEP } from "./step-flow.ts";
+
+export interface DeadLocal {
+  readonly process: string;
+  readonly local: string;
+  /** All positions at which its value does not matter. */
+  readonly positions: readonly string[];
+  /** Those of them that the process can enter with a value. */
+  readonly resetAt: readonly string[];
+}
+
+type Step = NonNullable<ProcessAction["step"]> & { readonly action: Untyped };
+
+/** `sources` has the text of all the spec's functions, with their helpers. */
+export const findDeadLocals = (
+  { spec, variables }: Model,
+  sources: readonly string[],
+): DeadLocal[] => {
+  const actions = Object.values<Untyped>(spec.actions);
+  const stepSources = listSteps(actions)
+    .flatMap((step) => [...listGuards(step), step.written.effect])
+    .map(String);
+  const otherCode = sources.filter((source) => !stepSources.includes(source)).join("\n");
+  return variables.flatMap(({ name: process, schema }) => {
+    const frame: Untyped = schema.kind === "map" ? schema.values : schema;
+    if (getRole(frame) !== "process") return [];
+    const own = actions.filter((action) => getProcessAction(action)?.process === process);
+    // Only a crash with an effect of the author's has a `toString` of its own.
+    const crash = own.find((action) => action.fault && Object.hasOwn(action.effect, "toString"));
+    const isReadElsewhere = (local: string): boolean =>
+      analyzeStep(crash?.effect, local).reads ||
+      (mayReadField(otherCode, process) && mayReadField(otherCode, local));
+    const ends = frame.fields[AT].values.includes(DONE);
+    return Object.keys(frame.fields)
+      .filter((local) => local !== AT && !isReadElsewhere(local))
+      .map((local) => ({ process, local, ...findDeadPositions(listSteps(own), ends, local) }))
+      .filter(({ resetAt }) => resetAt.length > 0);
+  });
+};
+
+const listSteps = (actions: readonly Untyped[]): Step[] =>
+  actions.flatMap((action) => {
+    const step = getProcessAction(action)?.step;
+    return step === undefined ? [] : [{ ...step, action }];
+  });
+
+const listGuards = ({ written: { guard = {} } }: Step): unknown[] =>
+  typeof guard === "function" ? [guard] : Object.values(guard as object);
+
+/** Looks for `.name`, for the name in quotes, and for the name in a destructuring pattern. */
+const mayReadField = (code: string, name: string): boolean =>
+  !/^\w+$/.test(name) || new RegExp(`[."'\`]${name}\\b|[{,]\\s*${name}\\s*[,}:=]`).test(code);
+
+const findDeadPositions = (
+  steps: readonly Step[],
+  ends: boolean,
+  local: string,
+): Pick<DeadLocal, "positions" | "resetAt"> => {
+  const labels = [...steps.map(({ label }) => label), ...(ends ? [DONE] : [])];
+  const isOptional = (index: number) => steps[index]?.action.when !== undefined;
+  /** Lists the positions at which a move to the step with this index can arrive with the value. */
+  const listArrivals = (index: number): string[] => {
+    const arrivals: string[] = [];
+    for (let i = index; i <= index + steps.length; i++) {
+      const position = i % labels.length;
+      // What `keeps` says about an optional step, or the one after it, depends on the constants.
+      const mayVary = i > index || isOptional(position) || (position > 0 && isOptional(0));
+      if (mayVary || steps[0].keeps(local, labels[i])) arrivals.push(labels[position]);
+      if (!isOptional(position)) break;
+    }
+    return arrivals;
+  };
+  const resolve = (target: FlowPath["target"], from: number): string[] => {
+    if (target === NEXT_STEP) return listArrivals(from + 1);
+    return target === ANY_STEP || !labels.includes(target)
+      ? labels
+      : listArrivals(labels.indexOf(target));
+  };
+  const flows = steps.map((step, index) => {
+    const isChosen = Object.hasOwn(step.action.params, local);
+    const { reads, uses, exits } = analyzeStep(step.written.effect, local);
+    const passing = isChosen ? [] : exits.filter(({ isAssigned }) => !isAssigned);
+    return {
+      label: step.label,
+      reads:
+        !isChosen && (reads || listGuards(step).some((guard) => analyzeStep(guard, local).reads)),
+      mayWrite: isChosen || uses,
+      passesTo: passing.flatMap(({ target }) => resolve(target, index)),
+      successors: exits.flatMap(({ target }) => resolve(target, index)),
+    };
+  });
+  // A set's iterator also visits the members that are added during the loop.
+  const live = new Set(flows.filter(({ reads }) => reads).map(({ label }) => label));
+  for (const position of live)
+    for (const { label, passesTo } of flows) if (passesTo.includes(position)) live.add(label);
+  const withValue = new Set(
+    flows.flatMap(({ mayWrite, successors }) => (mayWrite ? successors : [])),
+  );
+  for (const position of withValue)
+    if (live.has(position))
+      for (const next of flows[labels.indexOf(position)].successors) withValue.add(next);
+  const positions = labels.filter((label) => !live.has(label));
+  return { positions, resetAt: positions.filter((label) => withValue.has(label)) };
+};

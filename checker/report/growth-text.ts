@@ -1,0 +1,20 @@
+// Formats what multiplies the states of a search, and what to try.
+import type { Result } from "../result.ts";
+import { escapeControlCharacters, formatCount, type Row } from "./text-layout.ts";
+
+export const buildGrowthRows = ({ growth, states }: Result): Row[] => {
+  if (growth === undefined || growth.factors.length === 0) return [];
+  const { factors, advice } = growth;
+  const width = factors[0].factor.toFixed(1).length;
+  const lines = [
+    `what multiplies the ${growth.states < states ? "first " : ""}${formatCount(growth.states, "state")}`,
+    ...factors.map(
+      ({ of, kind, factor, values }) =>
+        `${factor.toFixed(1).padStart(width)} times  ${kind} ${escapeControlCharacters(of)}, with ${formatCount(values, "value")}`,
+    ),
+  ];
+  return [
+    ["growth", lines.join("\n")],
+    ...advice.map((text): Row => ["try", escapeControlCharacters(text)]),
+  ];
+};

@@ -1,0 +1,134 @@
+// `finitelyOften` assumes that faults end. fixpoint.ci.test.ts checks its meaning on generated specs.
+import { expect, test } from "vitest";
+import { replay } from "../../../../checker/check/replay.ts";
+import { resultText } from "../../../../checker/report/result-text.ts";
+import {
+  boolean,
+  eventually,
+  ids,
+  instance,
+  lease,
+  mutant,
+  program,
+  refinement,
+} from "../../../../specs/language/index.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
+
+const Worker = ids("worker", 2);
+
+interface Options {
+  readonly finite?: readonly ("lockExpires" | "workerCrashes")[];
+  readonly crashes?: boolean;
+  readonly isFair?: boolean;
+  readonly saves?: boolean;
+  readonly releases?: boolean;
+}
+
+const fenced = ({
+  finite = [],
+  crashes = true,
+  isFair = true,
+  saves = true,
+  releases = true,
+}: Options) =>
+  program({
+    name: "fenced",
+    state: { saved: boolean },
+    init: { saved: false },
+    parts: { lock: lease({ by: Worker }) },
+    processes: (process) => ({
+      worker: process({
+        each: Worker,
+        crashes,
+        fair: isFair && "strong",
+        loop: {
+          acquire: {
+            guard: (s, me) => me.lock.isFree() && !s.saved,
+            effect: (_, me) => me.lock.acquire(),
+          },
+          save: (s, me) => {
+            if (saves && me.lock.isMine()) s.saved = true;
+          },
+          release: (_, me) => {
+            if (releases) me.lock.release();
+          },
+        },
+      }),
+    }),
+    terminal: (s) => s.saved,
+    finitelyOften: finite,
+    liveness: { saves: eventually((s) => s.saved) },
+  });
+
+const endless = instance(fenced, {});
+const ending = instance(fenced, { finite: ["lockExpires"] });
+const getReport = async (options: Options) =>
+  resultText(await checkQuickly(instance(fenced, options)));
+
+test("the line that the report offers verifies the design, and adds no states", async () => {
+  const before = await checkQuickly(endless);
+  expect(resultText(before)).toContain("the loop needs lockExpires to happen forever");
+  expect(resultText(before)).toContain('finitelyOften: ["lockExpires"],');
+  expect(resultText(before)).not.toContain("no fairness");
+  // A lease must still expire after the crash of its holder, so it has kept its fairness.
+  const after = await checkQuickly(ending);
+  expect(after).toMatchObject({ verdict: "verified", states: before.states });
+  expect(resultText(after)).toMatch(
+    /assumes +for liveness, lockExpires is taken only finitely often/,
+  );
+});
+
+test("the offered line keeps the actions that the spec already lists", async () => {
+  expect(await getReport({ finite: ["workerCrashes"] })).toContain(
+    'finitelyOften: ["workerCrashes", "lockExpires"],',
+  );
+});
+
+test("the report names both faults and fairness if neither is enough", async () => {
+  expect(await getReport({ isFair: false, crashes: false })).toMatch(
+    /all of this\n +finitelyOften: \["lockExpires"\],\n +fair: "weak" on the process worker/,
+  );
+});
+
+test("a livelock that needs no fault is shown without one", async () => {
+  const [{ steps, loop, why }] = (await checkQuickly(instance(fenced, { saves: false })))
+    .violations;
+  expect(why?.fullyFair).toBe(true);
+  expect(why?.finitelyOften).toBeUndefined();
+  expect(new Set(steps.slice(loop! + 1).map(({ action }) => action))).toEqual(
+    new Set(["acquire", "save", "release"]),
+  );
+});
+
+test("a broken design that lets every lease expire does not pass for lack of runs", async () => {
+  const report = await getReport({ finite: ["lockExpires"], saves: false, releases: false });
+  expect(report).toMatch(/^violated/m);
+  expect(report).toContain("finitelyOften cannot stop lockExpires here");
+});
+
+test("a mutant can drop the assumption, and its loop does not replay with it", async () => {
+  const dropped = mutant(ending, "endless expiry", { finitelyOften: [], breaks: "saves" });
+  const [trace] = (await checkQuickly(dropped)).violations;
+  expect(replay(trace, dropped)).toMatchObject({ confirmed: true });
+  expect(JSON.stringify(replay(trace, { ...dropped, spec: ending.spec }))).toContain(
+    "the loop takes lockExpires, which the spec lists in finitelyOften",
+  );
+});
+
+test("an unknown action is an error", async () => {
+  expect(await getReport({ finite: ["expires" as never] })).toContain(
+    'fenced.finitelyOften: unknown action "expires"',
+  );
+});
+
+test("fairRefinement rejects an abstract spec with finite actions", async () => {
+  const refines = { same: refinement(ending, (s: never) => s) };
+  const refining = instance(
+    () => ({ ...endless.spec, refines }) as never,
+    {},
+    { fairRefinement: true },
+  );
+  expect((await checkQuickly(refining)).message).toContain(
+    "fairRefinement cannot check the finitelyOften of fenced",
+  );
+});
