@@ -17,6 +17,10 @@ const round = (seconds: number): number => Number(seconds.toFixed(3));
 
 /** Below this, a search that ends early says too little about how its states grow. */
 const MIN_STATES_FOR_GROWTH = 1_000;
+/** Measuring this many takes about a second, which is too long after Ctrl-C or a short time limit. */
+const MAX_MEASURED_STATES = 1_000_000;
+const MAX_HURRIED_STATES = 200_000;
+const SHORT_LIMIT_SECONDS = 10;
 
 /** An internal option of `check` for callers that show no report. */
 export const NO_GROWTH_OPTION: unique symbol = Symbol("no growth report");
@@ -24,7 +28,7 @@ export const NO_GROWTH_OPTION: unique symbol = Symbol("no growth report");
 export const buildGrowth = async (
   model: Model,
   search: Search,
-  { verdict, stoppedBy, states }: Result,
+  { verdict, stoppedBy, states, seconds }: Result,
   options: CheckOptions,
 ): Promise<Pick<Result, "growth">> => {
   const isTooLarge =
@@ -32,9 +36,14 @@ export const buildGrowth = async (
   const isWanted = options.profile ? verdict !== "error" && states > 0 : isTooLarge;
   if (!isWanted || NO_GROWTH_OPTION in options || !search.createProjectionCounter) return {};
   const { explainGrowth } = await import("./growth/explain-growth.ts");
+  const isHurried =
+    stoppedBy === "interrupted" || (stoppedBy === "time" && seconds < SHORT_LIMIT_SECONDS);
+  const counter = search.createProjectionCounter(
+    isHurried ? MAX_HURRIED_STATES : MAX_MEASURED_STATES,
+  );
   const captured = PROGRAM_CHECKS in model.spec ? await findCapturedConstants(model) : undefined;
   return {
-    growth: explainGrowth(model, search, search.createProjectionCounter(), captured?.sources),
+    growth: explainGrowth(model, search, counter, captured?.sources),
   };
 };
 

@@ -102,7 +102,7 @@ test("the symbolic engine is suggested only for many processes that send message
       actions: {
         vote: {
           params: { voter: Voter },
-          effect: (s, { voter }) => void s.sent.send({ type: "Vote", voter }),
+          effect: (s, { voter }) => void s.sent.add({ type: "Vote", voter }),
         },
       },
     });

@@ -7,9 +7,9 @@ import type { BitField } from "../state/encoding/bit-fields.ts";
 import type { PartLayout, ValueLayout } from "../state/encoding/layout.ts";
 import type { Stepper } from "./stepper.ts";
 
-/** These keep one count at about 20 milliseconds. */
-const MAX_STATES = 1_000_000;
+/** Each count reads all the words, so fewer states are counted if they are wide. */
 const MAX_WORDS = 8_000_000;
+/** Enough for a few million states. */
 const BITMAP_BITS = 2 ** 23;
 
 /** Bits that are ignored only while a process is at some positions. */
@@ -19,11 +19,11 @@ interface ConditionalMask {
   readonly mask: Int32Array;
 }
 
-export const createProjectionCounter = ({
-  kernel,
-  layout: { root, words },
-}: Stepper): ProjectionCounter => {
-  const states = Math.min(kernel.count, MAX_STATES, Math.floor(MAX_WORDS / words));
+export const createProjectionCounter = (
+  { kernel, layout: { root, words } }: Stepper,
+  maxStates: number,
+): ProjectionCounter => {
+  const states = Math.min(kernel.count, maxStates, Math.floor(MAX_WORDS / words));
   const arena = kernel.arena(0, states).slice(0, states * words);
   const listConditions = ({ path, positions }: StatePart): ConditionalMask[] => {
     if (positions === undefined) return [];
