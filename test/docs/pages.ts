@@ -38,10 +38,9 @@ export const textOf = (page: string): string => readFileSync(join(TOP, page), "u
 export interface Block {
   /**
    * `file`: to be saved under its name; `draft`: a version of a file that its page changes later;
-   * `quote`: part of a source file; `console`: commands and what they print; `sh`: commands;
-   * `sql`: a pattern's recipe, which protocols/recipes.ci.test.ts runs.
+   * `quote`: part of a source file; `console`: commands and what they print; `sh`: commands.
    */
-  readonly kind: "file" | "draft" | "quote" | "console" | "sh" | "sql" | "unknown";
+  readonly kind: "file" | "draft" | "quote" | "console" | "sh" | "unknown";
   /** The name of the saved or quoted file, or the first line of a block of commands. */
   readonly name: string;
   readonly text: string;
@@ -59,8 +58,7 @@ const parseBlock = (info: string, text: string): Block => {
   if (file !== undefined) return { kind: "file", name: file, text };
   if ((language === "ts" || language === "py") && quoted)
     return { kind: "quote", name: quoted[1], text: text.replace(QUOTED, "") };
-  if (language === "console" || language === "sh" || language === "sql")
-    return { kind: language, name: first, text };
+  if (language === "console" || language === "sh") return { kind: language, name: first, text };
   return { kind: "unknown", name: `${info}: ${first}`, text };
 };
 

@@ -1,360 +1,410 @@
-// Runs the SQL on the pages of the patterns on a real PostgreSQL server, at its default isolation
-// level. Two clients race in every order of their statements. Each recipe must hold in all orders,
-// and each mistake that its page warns of must fail in some order.
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { topics } from "../../../specs/topics.ts";
-import { type RealPostgres, startPostgres } from "../../checker/async/fakes/real-postgres.ts";
-import { textOf } from "../pages.ts";
-import { type Client, connectRacers, type Outcome, type Race, type Values } from "./sql-race.ts";
+// Checks the code on the patterns' pages on a real PostgreSQL. Processes run in every order, except
+// within `runAlone` and `inOrder`. Each mistake that a page warns of must fail in its scenario.
+import assert from "node:assert/strict";
+import { fakeRedis } from "../../../checker/async/index.ts";
+import { sleep } from "../../checker/async/outcomes.ts";
+import { type Database, testRecipe } from "./recipes.ts";
 
-const UNIQUE_VIOLATION = "23505";
-const SERIALIZATION_FAILURE = "40001";
+/** A schedule has at most one fault, so the second attempt must succeed. */
+const retryOnce = <Result>(attempt: () => Promise<Result>): Promise<Result> =>
+  attempt().catch(attempt);
 
-let server: RealPostgres;
-let runRace: (race: Race) => Promise<Outcome[]>;
-beforeAll(async () => {
-  server = await startPostgres();
-  runRace = await connectRacers(server);
-});
-afterAll(() => server?.close());
+const ACCOUNT = "INSERT INTO accounts VALUES (1, 0)";
+const BALANCE = "SELECT balance FROM accounts";
+const payment = { key: "a", account: 1, amount: 10 };
 
-/** Lists the distinct outcomes of a race, each as "observed value: the clients' endings". */
-const listOutcomes = async (race: Race): Promise<string[]> => {
-  const outcomes = await runRace(race);
-  const texts = outcomes.map(({ observed, endings }) => `${observed}: ${endings.join(" ")}`);
-  return [...new Set(texts)].sort();
-};
-
-/** Lists the distinct values that the race's query observes. */
-const listObserved = async (race: Race): Promise<string[]> =>
-  [...new Set((await runRace(race)).map(({ observed }) => String(observed)))].sort();
-
-/** Returns the paragraphs of the SQL on a page. */
-const readRecipe = (page: string): string[] =>
-  /^```sql\n([\s\S]*?)^```/m.exec(textOf(`docs/protocols/${page}.md`))![1].split("\n\n");
-
-/** Makes a mistake in a recipe, and fails if the page no longer has the text to replace. */
-const edit = (sql: string, from: string | RegExp, to: string): string => {
-  expect(sql).toMatch(from);
-  return sql.replace(from, to);
-};
-
-const dropPrimaryKey = (tables: string, table: string): string =>
-  edit(tables, new RegExp(`(CREATE TABLE ${table} .*?) PRIMARY KEY`), "$1");
-
-/** A client that crashes just before its commit. */
-const crash = (sql: string): string => edit(sql, /^COMMIT;/m, "ROLLBACK;");
-
-/** Keeps the locks of a single statement for a while, so that the other client can wait for them. */
-const inTransaction = (sql: string): string => `BEGIN;\n${sql}\nCOMMIT;`;
-
-const pair = (first: string, second: string, values: Values): [Client, Client] => [
-  { sql: first, values },
-  { sql: second, values },
-];
-
-test("the server's default level is read committed", async () => {
-  const { rows } = await (await server.connect()).query("SHOW transaction_isolation");
-  expect(rows).toEqual([{ transaction_isolation: "read committed" }]);
+testRecipe("idempotency-keys", "concurrent payments are credited once for each key", {
+  rows: ACCOUNT,
+  async scenario({ world, recipe, start, readFinal }) {
+    const key = world.choose(["a", "b"]);
+    start("first", (db) => recipe.creditPayment(db, payment));
+    start("second", (db) => recipe.creditPayment(db, { ...payment, key }));
+    assert.deepEqual(await readFinal(BALANCE), [key === "a" ? 10 : 20], "wrong balance");
+  },
+  broken: {
+    "the keys have no unique index": {
+      edit: ["INTO payments", "INTO unindexed"],
+      failure: "wrong balance",
+    },
+  },
 });
 
-test("the pages with SQL are those that are tested here", () => {
-  const pages = topics.filter(({ name }) => textOf(`docs/protocols/${name}.md`).includes("```sql"));
-  expect(pages.map(({ name }) => name).sort()).toEqual([
-    "idempotency-keys",
-    "job-queue",
-    "optimistic-concurrency",
-    "outbox",
-    "saga",
-    "schema-migration",
-  ]);
+testRecipe("idempotency-keys", "a retry after a broken connection credits once", {
+  rows: ACCOUNT,
+  faults: { lose: 1 },
+  async scenario({ recipe, start, readFinal }) {
+    start("handler", (db) => retryOnce(() => recipe.creditPayment(db, payment)));
+    assert.deepEqual(await readFinal(BALANCE), [10], "wrong balance");
+  },
+  broken: {
+    "the key is committed alone": { edit: ["tx.query", "db.query"], failure: "wrong balance" },
+  },
 });
 
-describe("outbox", () => {
-  const [tables, save, relay, consume] = readRecipe("outbox");
-  const values = { order_id: 1 };
-  const consumers: Race = {
-    tables,
-    clients: pair(consume, consume, values),
-    observe: "SELECT count(*) FROM emails",
-  };
-  const serviceAndRelay: Race = {
-    tables,
-    clients: [{ sql: save, values }, { sql: relay }],
-    observe:
-      "SELECT (SELECT count(*) FROM orders) || ' saved, ' || count(*) || ' left' FROM outbox",
-  };
-
-  test("the event of a saved order is published, or stays in the outbox", async () => {
-    expect(await listOutcomes(serviceAndRelay)).toEqual([
-      "1 saved, 0 left: done done",
-      "1 saved, 1 left: done skipped",
-    ]);
-  });
-
-  test("nothing is published if the service crashes before its commit", async () => {
-    const clients = [{ sql: crash(save), values }, { sql: relay }] as const;
-    expect(await listOutcomes({ ...serviceAndRelay, clients })).toEqual([
-      "0 saved, 0 left: done skipped",
-    ]);
-  });
-
-  test("two consumers apply an event once", async () => {
-    expect(await listOutcomes(consumers)).toEqual(["1: done skipped", "1: skipped done"]);
-  });
-
-  test("if one consumer crashes, the other applies the event", async () => {
-    const clients = pair(crash(consume), consume, values);
-    expect(await listObserved({ ...consumers, clients })).toEqual(["1"]);
-  });
-
-  test("without the unique index, the event is applied twice", async () => {
-    const unindexed = dropPrimaryKey(tables, "processed");
-    expect(await listObserved({ ...consumers, tables: unindexed })).toEqual(["2"]);
-  });
-
-  test("a lookup in the same transaction does not replace the index", async () => {
-    const lookUp = edit(
-      consume,
-      /INSERT INTO processed .*\n(-- If .*)/,
-      "SELECT WHERE NOT EXISTS (SELECT FROM processed WHERE order_id = :order_id);\n$1\nINSERT INTO processed VALUES (:order_id);",
-    );
-    const race = {
-      tables: dropPrimaryKey(tables, "processed"),
-      clients: pair(lookUp, lookUp, values),
-    };
-    expect(await listObserved({ ...consumers, ...race })).toEqual(["1", "2"]);
-  });
+testRecipe("idempotency-keys", "a payment that precedes its account is credited by a retry", {
+  async scenario({ world, recipe, start, runAlone, readFinal }) {
+    start("signup", (db) => db.query(ACCOUNT));
+    start("handler", (db) => recipe.creditPayment(db, payment).catch(() => {}));
+    await world.settled();
+    await runAlone((db) => recipe.creditPayment(db, payment));
+    assert.deepEqual(await readFinal(BALANCE), [10], "wrong balance");
+  },
+  broken: {
+    "a missing account is ignored": {
+      edit: ["credited.rowCount === 0", "false"],
+      failure: "wrong balance",
+    },
+  },
 });
 
-describe("idempotency keys", () => {
-  const [tables, credit] = readRecipe("idempotency-keys");
-  const values = { key: "a", account: 1, amount: 10 };
-  const duplicates: Race = {
-    tables,
-    rows: "INSERT INTO accounts VALUES (1, 0)",
-    clients: pair(credit, credit, values),
-    observe: "SELECT balance FROM accounts",
-  };
-  const twoPayments = (sql: string): Race => ({
-    ...duplicates,
-    clients: [
-      { sql, values },
-      { sql, values: { ...values, key: "b" } },
-    ],
-  });
-  const insertLast = (): [Client, Client] => {
-    const lookUp = "SELECT WHERE NOT EXISTS (SELECT FROM payments WHERE key = :key);";
-    const insert = "INSERT INTO payments VALUES (:key);\nCOMMIT;";
-    const sql = edit(edit(credit, /INSERT .*/, lookUp), /^COMMIT;/m, insert);
-    return pair(sql, sql, values);
-  };
-
-  test("a payment that arrives twice is credited once", async () => {
-    expect(await listOutcomes(duplicates)).toEqual(["10: done skipped", "10: skipped done"]);
-  });
-
-  test("if one handler crashes, the other credits the payment", async () => {
-    const clients = pair(crash(credit), credit, values);
-    expect(await listObserved({ ...duplicates, clients })).toEqual(["10"]);
-  });
-
-  test("two different payments are both credited", async () => {
-    expect(await listOutcomes(twoPayments(credit))).toEqual(["20: done done"]);
-  });
-
-  test("a key that is inserted last is safe too, because the duplicate fails", async () => {
-    expect(await listOutcomes({ ...duplicates, clients: insertLast() })).toEqual([
-      `10: ${UNIQUE_VIOLATION} done`,
-      `10: done ${UNIQUE_VIOLATION}`,
-      "10: done skipped",
-      "10: skipped done",
-    ]);
-  });
-
-  test("without the unique index, a payment is credited twice in either order", async () => {
-    const race = { ...duplicates, tables: dropPrimaryKey(tables, "payments") };
-    expect(await listObserved(race)).toEqual(["20"]);
-    expect(await listObserved({ ...race, clients: insertLast() })).toEqual(["10", "20"]);
-  });
-
-  test("reading the balance and then writing it loses a payment", async () => {
-    const sql = edit(
-      credit,
-      "UPDATE accounts SET balance = balance",
-      "SELECT balance FROM accounts;\nUPDATE accounts SET balance = CAST(:balance AS int)",
-    );
-    expect(await listObserved(twoPayments(sql))).toEqual(["10", "20"]);
-  });
-});
-
-describe("job queue", () => {
-  const [tables, claim, heartbeat, commit] = readRecipe("job-queue");
-  /** With a timeout of 0, every worker is late. */
-  const workers = (sql: string, timeout: string): Race => ({
-    tables,
-    rows: "INSERT INTO jobs (id) VALUES (1)",
-    clients: [
-      { sql, values: { worker: "a", result: "a", timeout } },
-      { sql, values: { worker: "b", result: "b", timeout } },
-    ],
-    observe: "SELECT count(*) FROM results",
-  });
-
-  test("only one worker claims a job that has not timed out", async () => {
-    const sql = [inTransaction(claim), heartbeat].join("\n");
-    expect(await listOutcomes(workers(sql, "1 hour"))).toEqual([
-      "0: done skipped",
-      "0: skipped done",
-    ]);
-  });
-
-  test("a heartbeat hides the job again", async () => {
-    const { clients, ...race } = workers(heartbeat, "1 hour");
-    expect(
-      await listOutcomes({
-        ...race,
-        rows: "INSERT INTO jobs (id, owner) VALUES (1, 'a')",
-        clients: [
-          { sql: heartbeat, values: { ...clients[0].values, id: 1 } },
-          { ...clients[1], sql: claim },
-        ],
-        observe: "SELECT owner FROM jobs",
-      }),
-    ).toEqual(["a: done skipped", "b: done done"]);
-  });
-
-  test("two late workers commit a job once", async () => {
-    expect(await listObserved(workers(`${claim}\n${commit}`, "0"))).toEqual(["1"]);
-  });
-
-  test("if a SELECT checks the owner, both workers can commit", async () => {
-    const unlocked = edit(
-      commit,
-      /UPDATE jobs SET done = true (WHERE .*)\n(-- If .*)/,
-      "SELECT FROM jobs $1\n$2\nUPDATE jobs SET done = true WHERE id = :id;",
-    );
-    expect(await listObserved(workers(`${claim}\n${unlocked}`, "0"))).toEqual(["1", "2"]);
-  });
-});
-
-describe("saga", () => {
-  const [tables, request, compensate] = readRecipe("saga");
-  const values = { saga: 1, item: "lamp" };
-  const race: Race = {
-    tables,
-    rows: "INSERT INTO stock VALUES ('lamp', 0)",
-    clients: pair(request, compensate, values),
-    observe: "SELECT reserved FROM stock",
-  };
-
-  test("a compensated request leaves nothing reserved, whichever arrives first", async () => {
-    expect(await listOutcomes(race)).toEqual(["0: done done", "0: skipped skipped"]);
-  });
-
-  test("a repeated request reserves once", async () => {
-    expect(await listObserved({ ...race, clients: pair(request, request, values) })).toEqual(["1"]);
-  });
-
-  test("a repeated compensation releases once", async () => {
-    const rows = "INSERT INTO stock VALUES ('lamp', 1); INSERT INTO calls VALUES (1, 'applied')";
-    const clients = pair(compensate, compensate, values);
-    expect(await listObserved({ ...race, rows, clients })).toEqual(["0"]);
-  });
-
-  test("if an early compensation is not recorded, stock stays reserved", async () => {
-    const clients = pair(request, edit(compensate, /INSERT .*/, ""), values);
-    expect(await listObserved({ ...race, clients })).toEqual(["0", "1"]);
-  });
-
-  test("without the unique index, stock stays reserved", async () => {
-    const unindexed = dropPrimaryKey(tables, "calls");
-    expect(await listObserved({ ...race, tables: unindexed })).toEqual(["0", "1"]);
-  });
-});
-
-describe("optimistic concurrency", () => {
-  const [tables, load, save] = readRecipe("optimistic-concurrency");
-  /** Each editor appends a letter to the body that it loaded. */
-  const editors = (saveSql: string): Race => {
-    const editor = (letter: string): Client => ({
-      sql: `${load}\n${saveSql}`,
-      values: { id: 1, edited: ({ body }) => `${body}${letter}` },
+testRecipe("outbox", "an order gets one email, wherever a message is lost", {
+  faults: { lose: 1 },
+  async scenario({ world, recipe, start, readFinal }) {
+    const events: number[] = [];
+    const queue = world.remote("queue", {
+      publish: (id: number) => void events.push(id),
+      list: () => events,
+      acknowledge: () => void events.shift(),
     });
-    return {
-      tables,
-      rows: "INSERT INTO documents VALUES (1, '', 0)",
-      clients: [editor("a"), editor("b")],
-      observe: "SELECT body FROM documents",
-    };
-  };
-  const compareThenUpdate = () =>
-    inTransaction(
-      edit(
-        save,
-        /(UPDATE .*) AND version = :version;\n(-- If .*)/,
-        "SELECT FROM documents WHERE id = :id AND version = :version;\n$2\n$1;",
-      ),
-    );
-
-  test("the document has the change of every editor whose save succeeded", async () => {
-    expect(await listOutcomes(editors(inTransaction(save)))).toEqual([
-      "a: done skipped",
-      "ab: done done",
-      "b: skipped done",
-      "ba: done done",
-    ]);
-  });
-
-  test("if a SELECT compares the version, a saved change is lost", async () => {
-    expect(await listOutcomes(editors(compareThenUpdate()))).toContain("a: done done");
-  });
-
-  test("at REPEATABLE READ, the second of those saves fails instead", async () => {
-    const sql = edit(compareThenUpdate(), "BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ");
-    expect(await listOutcomes(editors(sql))).toEqual([
-      `a: done ${SERIALIZATION_FAILURE}`,
-      "a: done skipped",
-      "ab: done done",
-      `b: ${SERIALIZATION_FAILURE} done`,
-      "b: skipped done",
-      "ba: done done",
-    ]);
-  });
+    start("pipeline", async (db) => {
+      await retryOnce(() => recipe.saveOrder(db, 1));
+      await retryOnce(() => recipe.relayEvent(db, queue.publish));
+      await retryOnce(async () => {
+        for (const id of await queue.list()) await recipe.consumeEvent(db, id, queue.acknowledge);
+      });
+    });
+    assert.deepEqual(await readFinal("TABLE emails"), [1], "wrong emails");
+    assert.deepEqual([...events, ...(await readFinal("TABLE outbox"))], []);
+  },
+  broken: {
+    "the relay deletes first": {
+      edit: ["await publish", 'await db.query("DELETE FROM outbox"); await publish'],
+      failure: "wrong emails",
+    },
+    "a consumer acknowledges first": {
+      edit: ["acknowledge) {", "acknowledge) { await acknowledge();"],
+      failure: "wrong emails",
+    },
+  },
 });
 
-describe("schema migration", () => {
-  const [tables, write, copy, drop] = readRecipe("schema-migration");
-  const race = (server: string, migration: string): Race => ({
-    tables,
-    rows: "INSERT INTO users (id, name) VALUES (1, 'old')",
-    clients: [
-      { sql: inTransaction(server), values: { id: 1, name: "new" } },
-      { sql: inTransaction(migration) },
-    ],
-    observe: "SELECT full_name FROM users",
-  });
+testRecipe("outbox", "two consumers of one event apply it once", {
+  async scenario({ recipe, start, readFinal }) {
+    for (const name of ["a", "b"]) start(name, (db) => recipe.consumeEvent(db, 1, () => {}));
+    assert.deepEqual(await readFinal("TABLE emails"), [1], "wrong emails");
+  },
+  broken: {
+    "processed has no unique index": {
+      edit: ["INTO processed", "INTO unindexed"],
+      failure: "wrong emails",
+    },
+  },
+});
 
-  test("the new column has the last write, whenever the copy runs", async () => {
-    expect(await listOutcomes(race(write, copy))).toEqual(["new: done done"]);
-  });
+const STOCK = "INSERT INTO stock VALUES ('lamp', 2), ('desk', 0)";
+const LAMPS = "SELECT available FROM stock WHERE item = 'lamp'";
 
-  test("a copy that reads and then writes can overwrite a newer value", async () => {
-    const script = edit(copy, /(UPDATE .*) = name/, "SELECT name FROM users;\n$1 = :name");
-    expect(await listObserved(race(write, script))).toEqual(["new", "old"]);
-  });
+testRecipe("saga", "a request that races its compensation leaves nothing reserved", {
+  rows: STOCK,
+  async scenario({ recipe, start, readFinal }) {
+    start("request", (db) =>
+      recipe.reserve(db, 1, "lamp").catch((error) => assert.match(error.message, /cancelled/)),
+    );
+    start("compensation", (db) => recipe.release(db, 1));
+    assert.deepEqual(await readFinal(LAMPS), [2], "wrong stock");
+  },
+  broken: {
+    "a compensation leaves no tombstone": {
+      edit: [/.*INSERT.*'cancelled'.*/, ""],
+      failure: "wrong stock",
+    },
+  },
+});
 
-  test("the copy can miss the write of a server that knows only the old column", async () => {
-    const oldOnly = edit(write, ", full_name = :name", "");
-    expect(await listObserved(race(oldOnly, copy))).toEqual(["new", "old"]);
-  });
+testRecipe("saga", "a service ignores repeated calls, and refuses what it cannot do", {
+  rows: STOCK,
+  async scenario({ recipe, runAlone, readFinal }) {
+    await runAlone((db) => recipe.reserve(db, 1, "lamp").then(() => recipe.reserve(db, 1, "lamp")));
+    assert.deepEqual(await readFinal(LAMPS), [1]);
+    await runAlone(async (db) => {
+      await recipe.release(db, 1);
+      await recipe.release(db, 1);
+      await assert.rejects(recipe.reserve(db, 1, "lamp"), /cancelled/);
+      await assert.rejects(recipe.reserve(db, 2, "desk"), /out of stock/);
+    });
+    assert.deepEqual(await readFinal(LAMPS), [2], "wrong stock");
+  },
+  broken: {
+    "every compensation releases": { edit: [" AND work = 'applied'", ""], failure: "wrong stock" },
+  },
+});
 
-  test("a server that writes only the new column works after the drop", async () => {
-    const dropped = {
-      ...race(edit(write, "SET name = :name,", "SET"), "SELECT;"),
-      tables: `${tables}\n${drop}`,
-      rows: "INSERT INTO users (id) VALUES (1)",
+testRecipe("saga", "an orchestrator does all or nothing, wherever a message is lost", {
+  faults: { lose: 1 },
+  async scenario({ world, recipe, start, readFinal }) {
+    const work = ["none", "none"];
+    const services = work.map((_, i) =>
+      world.remote(`service${i}`, {
+        request: () => {
+          if (work[i] === "cancelled") throw new Error("cancelled");
+          work[i] = "applied";
+        },
+        compensate: () => {
+          work[i] = "cancelled";
+        },
+      }),
+    );
+    world.sometimes("completes", () => work.every((each) => each === "applied"));
+    world.sometimes("undoesBoth", () => work.every((each) => each === "cancelled"));
+    start("orchestrator", (db) => retryOnce(() => recipe.runSaga(db, 1, services)));
+    const [status] = await readFinal("SELECT status FROM sagas");
+    for (const each of work)
+      assert.equal(status, each === "applied" ? "completed" : "aborted", "partial work");
+  },
+  broken: {
+    "a failed call is not compensated": {
+      edit: [
+        '["compensating", current]',
+        'current ? ["compensating", current - 1] : ["aborted", 0]',
+      ],
+      failure: "partial work",
+    },
+  },
+});
+
+testRecipe("saga", "a slow orchestrator accepts that another has aborted its saga", {
+  async scenario({ recipe, runAlone }) {
+    await runAlone(async (db) => {
+      const failing = { request: () => Promise.reject(new Error("timeout")), compensate() {} };
+      const slow = { request: () => recipe.runSaga(db, 1, [failing]) };
+      assert.equal(await recipe.runSaga(db, 1, [slow]), "aborted", "two outcomes");
+    });
+  },
+  broken: {
+    "the log is overwritten": {
+      edit: ["AND status = $2", "OR status = $2"],
+      failure: "two outcomes",
+    },
+  },
+});
+
+testRecipe("optimistic-concurrency", "the changes of two editors are both saved", {
+  rows: "INSERT INTO documents VALUES (1, '')",
+  async scenario({ recipe, start, readFinal }) {
+    for (const name of ["a", "b"])
+      start(name, (db) => recipe.editDocument(db, 1, (body: string) => body + name));
+    assert.match(String(await readFinal("SELECT body FROM documents")), /^(ab|ba)$/, "lost update");
+  },
+  broken: {
+    "a SELECT compares the version": {
+      edit: [
+        /const saved = [^;]*;/,
+        `if ((await loadDocument(db, id)).version !== version) return false;
+        const saved = await db.query("UPDATE documents SET body = $1, version = version + 1", [body]);`,
+      ],
+      failure: "lost update",
+    },
+  },
+});
+
+const RESULTS = "SELECT job_id FROM results ORDER BY job_id";
+
+const dropHeartbeats = (db: Database): Database => ({
+  ...db,
+  query: (sql, values) =>
+    sql.includes("SET hidden_until") ? Promise.reject(new Error("lost")) : db.query(sql, values),
+});
+
+testRecipe("job-queue", "two workers that have the same job commit it once", {
+  rows: "INSERT INTO jobs VALUES (1)",
+  async scenario({ world, recipe, start, readFinal }) {
+    // The second claims the job after its timeout, and both finish at the same time.
+    let finished: Promise<unknown>;
+    const service = world.remote("service", { work: () => (finished ??= sleep(38_000)) });
+    const runJob = (db: Database) => recipe.runNextJob(dropHeartbeats(db), service.work);
+    start("first", runJob);
+    await sleep(35_000);
+    start("second", runJob);
+    assert.deepEqual(await readFinal(RESULTS), [1], "wrong results");
+  },
+  broken: {
+    "a SELECT checks that the job is not done": {
+      edit: [
+        /const marked = .*/,
+        `const marked = await tx.query("SELECT FROM jobs WHERE NOT done");
+        await tx.query("UPDATE jobs SET done = true");`,
+      ],
+      failure: "wrong results",
+    },
+  },
+});
+
+testRecipe("job-queue", "only one of two concurrent claims gets a job", {
+  rows: "INSERT INTO jobs VALUES (1)",
+  async scenario({ world, recipe, start }) {
+    const claims: string[] = [];
+    const log = world.remote("log", { add: (name: string) => claims.push(name) });
+    for (const name of ["a", "b"]) start(name, (db) => recipe.runNextJob(db, () => log.add(name)));
+    await world.settled();
+    assert.equal(claims.length, 1, "repeated work");
+  },
+  broken: {
+    "a claim locks no row": { edit: ["FOR UPDATE SKIP LOCKED", ""], failure: "repeated work" },
+  },
+});
+
+testRecipe("job-queue", "slow workers without heartbeats finish all three jobs", {
+  rows: "INSERT INTO jobs VALUES (1), (2), (3)",
+  async scenario({ world, recipe, start, database }) {
+    for (const i of [0, 1, 2, 3])
+      start(`worker${i}`, async (db) => {
+        await sleep(i * 10_000);
+        while (await recipe.runNextJob(dropHeartbeats(db), () => sleep(41_000), 27_000));
+      });
+    await world.inOrder(() => sleep(120_000));
+    const finished = (await database.query(RESULTS)).map(({ job_id }) => job_id);
+    assert.deepEqual(finished, [1, 2, 3], `${finished.length} jobs finished`);
+  },
+  broken: {
+    "only the owner may commit": {
+      edit: ['NOT done", [id]', 'NOT done AND owner = $2", [id, owner]'],
+      failure: "0 jobs finished",
+    },
+  },
+});
+
+testRecipe("job-queue", "heartbeats keep a long job from other workers", {
+  rows: "INSERT INTO jobs VALUES (1)",
+  async scenario({ recipe, start, readFinal }) {
+    start("busy", (db) => recipe.runNextJob(db, () => sleep(38_000)));
+    await sleep(35_000);
+    start("idle", (db) => recipe.runNextJob(db, () => assert.fail("repeated work")));
+    assert.deepEqual(await readFinal(RESULTS), [1]);
+  },
+  broken: {
+    "heartbeats are too rare": {
+      edit: ["timeoutMs / 3", "timeoutMs * 3"],
+      failure: "repeated work",
+    },
+  },
+});
+
+testRecipe("job-queue", "a job that always fails comes back, but does not block the next", {
+  rows: "INSERT INTO jobs VALUES (1), (2)",
+  async scenario({ recipe, start, readFinal }) {
+    const attempts: number[] = [];
+    const work = (id: number) => {
+      attempts.push(id);
+      if (id === 1) throw new Error("bad job");
     };
-    expect(await listOutcomes(dropped)).toEqual(["new: done done"]);
-  });
+    start("worker", async (db) => {
+      for (let i = 0; i < 3; i++) await recipe.runNextJob(db, work).catch(() => sleep(31_000));
+    });
+    assert.deepEqual(await readFinal(RESULTS), [2], "wrong results");
+    assert.deepEqual(attempts, [1, 2, 1]);
+  },
+  broken: {
+    "jobs are claimed by their ids": {
+      edit: ["BY hidden_until", "BY id"],
+      failure: "wrong results",
+    },
+  },
+});
+
+testRecipe("cache-aside", "the new price is cached after a reader has raced the writer", {
+  rows: "INSERT INTO products VALUES (1, 10)",
+  async scenario({ world, recipe, start, runAlone }) {
+    const redis = fakeRedis(world);
+    start("reader", (db) => recipe.getPrice(db, redis.nodeRedis(), 1));
+    start("writer", (db) => recipe.setPrice(db, redis.nodeRedis(), 1, 20));
+    await world.settled(1000);
+    await runAlone(async (db) => {
+      assert.equal(await recipe.getPrice(db, redis.nodeRedis(), 1), 20, "stale price");
+      const offline = { ...db, query: () => assert.fail("not cached") };
+      assert.equal(await recipe.getPrice(offline, redis.nodeRedis(), 1), 20);
+    });
+  },
+  broken: {
+    "a fill ignores the lease": { edit: ["== ARGV[1]", "or true"], failure: "stale price" },
+    "the delete precedes the commit": {
+      edit: [/}\);\s+await redis.del.*/, 'await redis.del("price:1"); });'],
+      failure: "stale price",
+    },
+    "the reader's snapshot precedes its lease": {
+      edit: [
+        "getPrice(db, redis, id) {",
+        `getPrice(db, redis, id) {
+          return db.transaction(async (tx) => {
+            await tx.query("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+            return getPriceInSnapshot(tx, redis, id);
+          });
+        }
+        async function getPriceInSnapshot(db, redis, id) {`,
+      ],
+      failure: "stale price",
+    },
+  },
+});
+
+testRecipe("schema-migration", "both releases of each deployment read every last write", {
+  async scenario({ recipe, runAlone, readFinal }) {
+    await runAlone(async (db) => {
+      const names: string[] = [];
+      let running = "oldOnly";
+      // The new release inserts a row, and the old one overwrites it.
+      const deploy = async (release: string) => {
+        if (release === running) return;
+        await recipe.saveName(db, release, names.length, release);
+        await recipe.saveName(db, running, names.length, running);
+        names.push(running);
+        for (const reader of [running, release])
+          for (const [id, name] of names.entries())
+            assert.equal(await recipe.loadName(db, reader, id), name, "lost write");
+        running = release;
+        if (release === "newOnly") throw new Error("interrupted");
+      };
+      await recipe.migrate(db, deploy).catch((error) => {
+        if (error.message !== "interrupted") throw error;
+      });
+      await recipe.migrate(db, deploy);
+    });
+    assert.deepEqual(await readFinal("TABLE users ORDER BY id"), [
+      0,
+      "oldOnly",
+      1,
+      "writesBoth",
+      2,
+      "readsNew",
+    ]);
+  },
+  broken: {
+    "the old column stays NOT NULL": {
+      edit: [/.*DROP NOT NULL.*/, ""],
+      failure: "not-null constraint",
+    },
+    "the backfill skips filled rows": {
+      edit: ["ANY($1)", "ANY($1) AND full_name IS NULL"],
+      failure: "lost write",
+    },
+  },
+});
+
+testRecipe("schema-migration", "a backfill in batches keeps a concurrent write", {
+  role: "expanded",
+  rows: "INSERT INTO users VALUES (1, 'old'), (2, 'untouched')",
+  async scenario({ recipe, start, readFinal }) {
+    start("migration", (db) => recipe.backfill(db, 1));
+    start("server", (db) => recipe.saveName(db, "writesBoth", 1, "new"));
+    const names = await readFinal("SELECT full_name FROM expanded.users ORDER BY id");
+    assert.deepEqual(names, ["new", "untouched"], "lost write");
+  },
+  broken: {
+    "the backfill writes back what it has read": {
+      edit: [
+        'name WHERE id = ANY($1)", [ids]',
+        '$2 WHERE id = ANY($1)", [ids, await loadName(db, "oldOnly", ids[0])]',
+      ],
+      failure: "lost write",
+    },
+  },
 });
