@@ -57,30 +57,38 @@ testRecipe("idempotency-keys", "a payment that precedes its account is credited 
   },
 });
 
-testRecipe("outbox", "an order gets one email, wherever a message is lost", {
+testRecipe("outbox", "a saved order is published, wherever a message is lost", {
   faults: { lose: 1 },
   async scenario({ world, recipe, start, readFinal }) {
-    const events: number[] = [];
-    const queue = world.remote("queue", {
-      publish: (id: number) => void events.push(id),
-      list: () => events,
-      acknowledge: () => void events.shift(),
-    });
-    start("pipeline", async (db) => {
+    const events = new Set<number>();
+    const queue = world.remote("queue", { publish: (id: number) => void events.add(id) });
+    start("service", async (db) => {
       await retryOnce(() => recipe.saveOrder(db, 1));
       await retryOnce(() => recipe.relayEvent(db, queue.publish));
-      await retryOnce(async () => {
-        for (const id of await queue.list()) await recipe.consumeEvent(db, id, queue.acknowledge);
-      });
     });
-    assert.deepEqual(await readFinal("TABLE emails"), [1], "wrong emails");
-    assert.deepEqual([...events, ...(await readFinal("TABLE outbox"))], []);
+    assert.deepEqual(await readFinal("TABLE outbox"), []);
+    assert.deepEqual([...events], [1], "lost event");
   },
   broken: {
     "the relay deletes first": {
       edit: ["await publish", 'await db.query("DELETE FROM outbox"); await publish'],
-      failure: "wrong emails",
+      failure: "lost event",
     },
+  },
+});
+
+testRecipe("outbox", "an event is applied once, although a connection breaks", {
+  faults: { lose: 1 },
+  async scenario({ recipe, start, readFinal }) {
+    start("consumer", async (db) => {
+      const events = [1];
+      await retryOnce(async () => {
+        while (events.length > 0) await recipe.consumeEvent(db, events[0], () => events.shift());
+      });
+    });
+    assert.deepEqual(await readFinal("TABLE emails"), [1], "wrong emails");
+  },
+  broken: {
     "a consumer acknowledges first": {
       edit: ["acknowledge) {", "acknowledge) { await acknowledge();"],
       failure: "wrong emails",
@@ -389,14 +397,14 @@ testRecipe("schema-migration", "both releases of each deployment read every last
   },
 });
 
-testRecipe("schema-migration", "a backfill in batches keeps a concurrent write", {
+testRecipe("schema-migration", "a backfill keeps a concurrent write", {
   role: "expanded",
-  rows: "INSERT INTO users VALUES (1, 'old'), (2, 'untouched')",
+  rows: "INSERT INTO users VALUES (1, 'old')",
   async scenario({ recipe, start, readFinal }) {
-    start("migration", (db) => recipe.backfill(db, 1));
+    start("migration", (db) => recipe.backfill(db));
     start("server", (db) => recipe.saveName(db, "writesBoth", 1, "new"));
     const names = await readFinal("SELECT full_name FROM expanded.users ORDER BY id");
-    assert.deepEqual(names, ["new", "untouched"], "lost write");
+    assert.deepEqual(names, ["new"], "lost write");
   },
   broken: {
     "the backfill writes back what it has read": {
@@ -407,4 +415,15 @@ testRecipe("schema-migration", "a backfill in batches keeps a concurrent write",
       failure: "lost write",
     },
   },
+});
+
+testRecipe("schema-migration", "a backfill copies every batch", {
+  role: "expanded",
+  rows: "INSERT INTO users VALUES (7, 'c'), (-1, 'a'), (0, 'b')",
+  async scenario({ recipe, start, readFinal }) {
+    start("migration", (db) => recipe.backfill(db, 2));
+    const names = await readFinal("SELECT full_name FROM expanded.users ORDER BY id");
+    assert.deepEqual(names, ["a", "b", "c"]);
+  },
+  broken: {},
 });
