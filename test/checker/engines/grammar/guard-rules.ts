@@ -143,6 +143,8 @@ export const RULES: Rules = {
     for (let «x» = 0; «x» < 2; «x»++) { «S» }
     for (const [i, «x»] of «A».entries()) «t» += i * «I»;
     { let fuel = 2; while (fuel-- > 0 && «B») { «S» } }
+    for (const «x» of K.values) { t += s.a + «x»; if (t > 1) break; }
+    for (const «x» of K.values) { t = u; u += s.a + «x»; }
     do { «S» } while (false);
     «L»: for (const «x» of K.values) for (const y of «A») { if (y === «I») continue «L»; if («B») break «L»; «S» }
     switch («I») { case 0: «S» case «I»: «S» break; default: «S» case 2: «S» }

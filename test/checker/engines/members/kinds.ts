@@ -166,7 +166,10 @@ const listNetworks = ([size, [a, b]]: [string, Untyped[]]): Kind[] => {
   const messages = { P: { a, b: tuple(b, b) }, Q: {} };
   // Without `between`, each type declares its own sender and receiver.
   const ends = { from: Bit, to: Bit };
-  const options: Untyped = size === "addressed" ? { messages: { P: { ...ends, ...messages.P }, Q: ends } } : { between: Bit, messages };
+  const options: Untyped =
+    size === "addressed"
+      ? { messages: { P: { ...ends, ...messages.P }, Q: ends } }
+      : { between: Bit, messages };
   const create = (family: Family, createType: Kind["createType"]): Kind => {
     const isSent = family === "sent";
     const from = (sender: number) => (isSent ? {} : { from: sender, to: 1 - sender });

@@ -5,7 +5,7 @@
 //     X, Y   elements           K, J   keys
 //     w(e)   a number from 0 to 2 for any value. A test may also write to V inside this call.
 import type { InFlightMessages, Messages, Sent } from "../../../../specs/language/network.ts";
-import type { SetQueries, SetView, SetDraft } from "../../../../specs/language/set-types.ts";
+import type { SetDraft, SetQueries, SetView } from "../../../../specs/language/set-types.ts";
 import type { PartialMapReads, PartialMapWrites } from "../../../../specs/language/state.ts";
 import { toLines } from "../../../support/to-lines.ts";
 

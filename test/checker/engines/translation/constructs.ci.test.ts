@@ -101,10 +101,8 @@ test.for([
   "{ const two = [0, 1].map((n) => s.term[n]); return two.sort().reverse()[0] > s.limit; }",
   // The inner `n` hides the outer one, so the loop throws.
   "{ let t = 0; const n = 1; if (s.limit > 3) for (const n of [s.term[n]]) t += n; return s.limit > t; }",
-  // These loops must run as they are written.
+  // This loop must run as it is written.
   "{ let t = 0; const get = () => t; for (const n of [0, 1]) t = get() + s.term[n]; return t > 3; }",
-  "{ let t = 0; for (const n of [0, 1]) { t += s.term[n]; if (t > 2) break; } return t > 4; }",
-  "{ let t = 0, u = 0; for (const n of [0, 1]) { t = u; u += s.term[n]; } return t + u > 4; }",
 ])("the diagram of %s gives the function's results", (body) => {
   const holds = compile(body);
   const diagram = translate(holds);

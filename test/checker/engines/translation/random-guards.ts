@@ -190,8 +190,16 @@ export interface RandomSpec {
   readonly source: string;
 }
 
-/** The runs of the spec have at most `steps` steps. */
-export const createRandomSpec = (seed: number, steps: number, mayMisbehave = false): RandomSpec => {
+/**
+ * The runs of the spec have at most `steps` steps. It has `copies` of each state, which differ only
+ * in a variable that nothing reads.
+ */
+export const createRandomSpec = (
+  seed: number,
+  steps: number,
+  mayMisbehave = false,
+  copies = 1,
+): RandomSpec => {
   const random = createRandom(seed, 0);
   const generator = new SourceGenerator(random, mayMisbehave);
   const sources: string[] = [];
@@ -241,23 +249,31 @@ export const createRandomSpec = (seed: number, steps: number, mayMisbehave = fal
     log: listOf(range(0, 1), { atMost: 2 }),
     lease: optional(record({ owner: Node, level: Level })),
   });
+  const initial = {
+    node: {
+      level: random.below(3),
+      isUp: random.below(2) === 0,
+      boss: null,
+      peers: [],
+      log: [],
+      lease: null,
+    },
+    seen: random.below(3),
+    sent: [],
+    steps: 0,
+  };
+  const Copy = range(1, copies);
   const built = spec({
     name: "random",
     symmetric: [Node],
-    state: { node: mapOf(Node, node), seen: mapOf(Node, Level), sent, steps: range(0, steps + 1) },
-    init: {
-      node: {
-        level: random.below(3),
-        isUp: random.below(2) === 0,
-        boss: null,
-        peers: [],
-        log: [],
-        lease: null,
-      },
-      seen: random.below(3),
-      sent: [],
-      steps: 0,
+    state: {
+      node: mapOf(Node, node),
+      seen: mapOf(Node, Level),
+      sent,
+      steps: range(0, steps + 1),
+      copy: Copy,
     },
+    init: { params: { copy: Copy }, state: ({ copy }: Loose) => ({ ...initial, copy }) },
     actions: Object.fromEntries(Object.entries(effects).map(createAction)),
     invariants: { invariant: compile(`(s) => s.steps < 2 || (${generator.property()})(s)`) },
     witnesses: { witness: compile(`(s) => s.steps > 1 && !(${generator.property()})(s)`) },

@@ -56,6 +56,7 @@ const pickState = (random: Random) => {
     seen: () => random.below(3),
     sent: pickNodes().map((node) => ({ type: "Hello", node })),
     steps: random.below(3),
+    copy: 1,
   };
 };
 
@@ -136,15 +137,28 @@ const toComparable = (model: Model, summary: ReturnType<typeof summarizeSearch>)
   };
 };
 
+/**
+ * A state in which an action takes a new path is left to JavaScript, and in a small spec that may be
+ * most states. Their copies take known paths, so WebAssembly expands at least two in three.
+ */
+const COPIES_FOR_WASM = 3;
+
 /** Tries seeds until the guards allow enough steps, but not too many. */
 const createCase = (n: number, symmetry: boolean) => {
   for (let attempt = 0; ; attempt++) {
-    const { instance, source } = createRandomSpec(1_000 * n + 2 * attempt + Number(symmetry), 2);
-    // A violation ends the search early, so every second spec has only its witness.
-    const model = buildModel(instance, n % 2 === 0 ? ["witness"] : undefined, symmetry);
-    const summary = runReference(model, { ...UNLIMITED, states: MAX_STATES });
+    const seed = 1_000 * n + 2 * attempt + Number(symmetry);
+    const build = (copies: number) => {
+      const { instance, source } = createRandomSpec(seed, 2, false, copies);
+      // A violation ends the search early, so every second spec has only its witness.
+      const model = buildModel(instance, n % 2 === 0 ? ["witness"] : undefined, symmetry);
+      const limits = { ...UNLIMITED, states: copies * MAX_STATES };
+      const summary = runReference(copies === 1 ? model : withoutAudits(model), limits);
+      return { model, source, summary };
+    };
+    const single = build(1);
+    const { summary } = single;
     if ("states" in summary && summary.states >= MIN_STATES && summary.status !== "states")
-      return { model, source, expected: toComparable(model, summary) };
+      return { single, repeated: summary.status === "exhausted" ? build(COPIES_FOR_WASM) : single };
   }
 };
 
@@ -155,11 +169,14 @@ describe.for([false, true])(
     beforeAll(() => {
       cases = listSeeds(isLarge ? seedCount(2) : 2).map((n) => createCase(n, symmetry));
     });
-    const expectSameResults = (createSearch: (model: Model) => Search): Search[] => {
-      const searches = cases.map(({ model, source, expected }) => {
+    const expectSameResults = (
+      createSearch: (model: Model) => Search,
+      form: "single" | "repeated" = "single",
+    ): Search[] => {
+      const searches = cases.map(({ [form]: { model, source, summary: expected } }) => {
         const search = createSearch(model);
         const summary = summarizeSearch(model, search, runToEnd(search, UNLIMITED, 0));
-        expect(toComparable(model, summary), source).toEqual(expected);
+        expect(toComparable(model, summary), source).toEqual(toComparable(model, expected));
         expect(search.sampled).toEqual([]);
         return search;
       });
@@ -174,8 +191,9 @@ describe.for([false, true])(
     });
 
     test("in WebAssembly", () => {
-      const searches = expectSameResults((model) =>
-        createCompiledSearch(withoutAudits(model), TRANSLATED_IN_WASM),
+      const searches = expectSameResults(
+        (model) => createCompiledSearch(withoutAudits(model), TRANSLATED_IN_WASM),
+        "repeated",
       );
       expect(searches.some((search) => search.batched!() > search.states / 2)).toBe(true);
     });
