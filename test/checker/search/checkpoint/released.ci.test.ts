@@ -19,7 +19,13 @@ const createProject = (release = "1d859d69") => {
   const cwd = temporaryFolder();
   mkdirSync(join(cwd, "node_modules"));
   symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
-  for (const file of ["shop.mjs", "relay.mjs", "late-owner.mjs", "late-payout.mjs"])
+  for (const file of [
+    "shop.mjs",
+    "relay.mjs",
+    "late-owner.mjs",
+    "late-payout.mjs",
+    "late-close.mjs",
+  ])
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
   cpSync(join(stored, release), join(cwd, "saved"), { recursive: true });
   const check = async (target: string) => {
@@ -102,9 +108,12 @@ test("a released checkpoint that verified a truth test of an id leads to an erro
   });
 });
 
-test("a released checkpoint that counted equal messages once leads to the violation", async () => {
-  const args = ["check", "./late-payout.mjs", "--checkpoint", "saved", "--json"];
-  const { stdout } = await runCli(createProject("11b5da1a").cwd, ...args);
+test.for([
+  ["counted equal messages once", "11b5da1a", "./late-payout.mjs"],
+  ["misread the size of a partial map", "0.4.0", "./late-close.mjs"],
+])("a released checkpoint that %s leads to the violation", async ([, release, file]) => {
+  const args = ["check", file, "--checkpoint", "saved", "--json"];
+  const { stdout } = await runCli(createProject(release).cwd, ...args);
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: "violated",
     checkpoint: { restarted: expect.stringContaining("now behaves differently") },
