@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
+import { walk } from "../../../checker/check/walk.ts";
 import {
   boolean,
   database,
@@ -170,4 +171,49 @@ test("a step edits a row that it has read, and assigns a Set to a local", async 
     });
   const { verdict, message } = await checkWithBothEngines(instance(define, {}));
   expect(verdict, message).toBe("verified");
+});
+
+test("a database sees a step whose message is first in its own queue, beside one of other ids", () => {
+  const network = ordered({
+    messages: { Ask: { from: Client, to: Server }, Grant: { from: Server, to: Client } },
+    atMost: 1,
+  });
+  const [[client], [server]] = [Client.values, Server.values];
+  const define = () =>
+    program({
+      name: "granted",
+      state: { network },
+      init: {
+        network: [
+          { type: "Ask", from: client, to: server },
+          { type: "Grant", from: server, to: client },
+        ],
+      },
+      parts: {
+        db: database({
+          by: Client,
+          tables: { flags: mapOf(oneOf("a"), boolean) },
+          init: { flags: false },
+          isolation: "snapshotIsolation",
+        }),
+      },
+      processes: (process) => ({
+        client: process({
+          each: Client,
+          once: {
+            write: {
+              choose: { m: network.any("Grant") },
+              guard: (_, me) => me.db.canLock("flags", "a"),
+              effect: (_, me) => me.db.update("flags", "a", true),
+            },
+            end: (_, me) => me.db.rollback(),
+          },
+        }),
+      }),
+    });
+  expect(
+    walk(instance(define, {}))
+      .enabled()
+      .map(({ action }) => action),
+  ).toContain("dbStartsStatement");
 });

@@ -138,7 +138,7 @@ describe("formatStateChanges prints", () => {
       ["log[1].term: 2 -> 5", "log: push {term: 6, by: node1}"],
     );
     expect(formatChange("log", [...before, entry(6)], before)).toEqual([
-      "log: - [4] {term: 6, by: node1}",
+      "log: pop {term: 6, by: node1}",
     ]);
   });
 
