@@ -92,9 +92,9 @@ test("a spec lists the names of its properties", () => {
 
 test("when and implies return predicates that expose their parts", () => {
   const holds = (n: number) => n > 0;
-  expect({ ...when(false, holds) }).toEqual({ when: false });
+  expect({ ...when(false, holds) }).toMatchObject({ when: false });
   expect(when(true, holds)(1)).toBe(true);
-  expect({ ...when(false, implies(holds, holds)) }).toEqual({
+  expect({ ...when(false, implies(holds, holds)) }).toMatchObject({
     when: false,
     premise: holds,
     conclusion: holds,

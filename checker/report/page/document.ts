@@ -19,7 +19,7 @@ export const renderDocument = <Kind extends PageKind>(
     text.replaceAll("\r\n", "\n"),
   );
   // The explorer evaluates the expressions that its user types.
-  const evaluation = "explore" in data ? " 'unsafe-eval'" : "";
+  const evaluation = Object.hasOwn(data, "explore") ? " 'unsafe-eval'" : "";
   const policy = `default-src 'none'; style-src ${formatCspHash(style)}; script-src ${formatCspHash(script)}${evaluation}; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
 <html lang="en">

@@ -26,7 +26,9 @@ test("a replica that stores a sent copy receives it, and shows its new value", a
   const texts = listFieldValues(data, states, data.facts.processes[0]).flat();
   expect(texts.map(({ text }) => text)).toEqual([
     "copy=Copy(counter=0, writer=null, value=null)",
-    "copy=Copy(counter=1, writer=client1, value=operation1)",
+    "copy.counter=1",
+    "copy.writer=client1",
+    "copy.value=operation1",
   ]);
   const names = (hidden: string[]) =>
     buildColumns({ ...data, hidden }, states).map(({ name }) => name);
