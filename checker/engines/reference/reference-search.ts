@@ -349,16 +349,19 @@ export class ReferenceSearch implements Search {
       step,
       this.novelStates.has(before),
     );
+    let stored = after;
     if (refused !== undefined) {
       this.cut[refused]++;
     } else {
       this.taken[action.name]++;
       const key = this.key(after);
-      const isNew = !this.visited.has(key);
+      const known = this.visited.indexOf(key);
+      const isNew = known === undefined;
+      if (!isNew && this.model.symmetric.length === 0) stored = this.visited.at(known);
       this.report(
         [
           ...(isNew ? this.checkNewState(after) : []),
-          ...this.evaluator.checkStep(before, after, step),
+          ...this.evaluator.checkStep(before, after, step, stored),
         ],
         stateIndex,
         after,
@@ -366,7 +369,7 @@ export class ReferenceSearch implements Search {
       if (isNew) yield* this.store(after, key, stateIndex);
     }
     yield "step";
-    return after;
+    return stored;
   }
 
   /** The audit comes before a violation is reported, since it may find the cause. */

@@ -26,7 +26,9 @@ const createListDraft = (location: StateLocation, original: readonly unknown[]):
 
 /** The methods of a set or a network validate their arguments, and replace its `contents`. */
 const createCollectionDraft = (original: Untyped): Draft => {
-  const copy = copyContainer(original);
+  const copy = Object.create(Object.getPrototypeOf(original));
+  copy.collectionType = original.collectionType;
+  copy.contents = original.contents;
   return {
     writable: copy,
     finish: () => (copy.contents === original.contents ? original : Object.freeze(copy)),

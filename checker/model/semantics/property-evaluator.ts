@@ -46,11 +46,12 @@ export class PropertyEvaluator {
 
   /**
    * Returns the step properties that the step violates, and the refinements that do not allow it.
+   * `stored` is an earlier state that equals `after`, and that the refinements have mapped already.
    */
-  checkStep(before: PlainState, after: PlainState, step: Step): ViolatedProperty[] {
+  checkStep(before: PlainState, after: PlainState, step: Step, stored = after): ViolatedProperty[] {
     return [
       ...this.checkStepProperties(before, after, step),
-      ...this.checkRefinements(before, after),
+      ...this.checkRefinements(before, stored),
     ];
   }
 
