@@ -140,6 +140,9 @@ const searchAgain = async (comparison: Comparison): Promise<Ending> => {
   if (search === undefined || isReduced) return value;
   const liveness = await runLiveness(model, reference, result.seconds + seconds, options);
   rejectFindings(model, liveness.findings);
+  const doubt = liveness.mistake?.message ?? liveness.undecidedReason;
+  if (liveness.mistake !== undefined || liveness.undecided.length > 0)
+    throw new EngineDifference(model.target, `cannot confirm it (${doubt})`);
   return liveness.ending;
 };
 

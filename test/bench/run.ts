@@ -17,6 +17,7 @@ import { benchLockstep } from "./lockstep.ts";
 import { preparePeers } from "./peers.ts";
 import { benchRealistic } from "./realistic.ts";
 import { type Row, rows, startUp } from "./rows.ts";
+import { benchSecondOpinion } from "./second-opinion.ts";
 import { benchServices } from "./services/run.ts";
 import { benchSimulator } from "./simulated.ts";
 import { benchStartup } from "./startup.ts";
@@ -54,6 +55,9 @@ const runs = Math.max(1, Number(values.runs));
 if (values.only === "startup" || values.only === "")
   console.log(`${benchStartup(runs, values.release)}\n`);
 if (values.only === "startup") process.exit();
+if (values.only === "second-opinion" || values.only === "")
+  console.log(`${benchSecondOpinion(runs)}\n`);
+if (values.only === "second-opinion") process.exit();
 if (values.only === "realistic" || values.only === "")
   console.log(`${benchRealistic(runs, values.release)}\n`);
 if (values.only === "realistic") process.exit();

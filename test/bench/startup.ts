@@ -5,13 +5,17 @@ import { median } from "./figures.ts";
 import { measureCheck, ROOT, withProjects } from "./projects.ts";
 import { formatTable } from "./table.ts";
 
-/** The README's example, and searches of 10,000 to 100,000 states. */
-const TARGETS = ["booking.ts", "two-phase-commit/6", "raft/3-2-1-1-crashes"];
+/** The README's example and its fix, and searches of 10,000 to 100,000 states. */
+const TARGETS = ["booking.ts", "fixed.ts", "two-phase-commit/6", "raft/3-2-1-1-crashes"];
 
 /** `release` is the folder of a built clone to compare with. */
 export const benchStartup = (runs: number, release?: string): string => {
   const readme = readFileSync(join(ROOT, "README.md"), "utf8");
-  const files = { "booking.ts": /file=booking\.ts\s([^`]*)```/.exec(readme)![1] };
+  const booking = /file=booking\.ts\s([^`]*)```/.exec(readme)![1];
+  const files = {
+    "booking.ts": booking,
+    "fixed.ts": booking.replace("s.sold += 1", "if (s.sold < 1) $&"),
+  };
   const rows = withProjects(files, release, (projects) =>
     TARGETS.map((target) => {
       const measurePair = () =>

@@ -48,7 +48,7 @@ const createInstance = (guardCalls: { times: number }) =>
 test("the compiled engine matches the reference engine with fewer guard evaluations", async () => {
   const compiledCalls = { times: 0 };
   const referenceCalls = { times: 0 };
-  const compiled = await check(createInstance(compiledCalls), { hash: true });
+  const compiled = await check(createInstance(compiledCalls), { hash: true, secondOpinion: false });
   const reference = await check(createInstance(referenceCalls), {
     hash: true,
     engine: "reference",

@@ -1,0 +1,35 @@
+// Measures the CPU time that the second opinion adds to whole commands.
+import { median } from "./figures.ts";
+import { measureCheck, withProjects } from "./projects.ts";
+import { formatTable } from "./table.ts";
+
+/** Instances just below the limit, from simple to costly, and one that is only sampled. */
+const TARGETS = [
+  "lessons/redlock/fixed-larger",
+  "consensus/paxos/3-2-2-live",
+  "consensus/raft/refined",
+  "consensus/zab/refined",
+  "commit/two-phase-commit/6",
+];
+
+/** A copy of a built-in instance counts as the user's own. */
+const copyInstance = (family: string, spec: string, name: string): string => `
+import * as all from "quorate/specs/${family}/${spec}.instances";
+export const copy = { ...Object.values(all).find((one) => one.name === "${name}" && !one.mutant) };`;
+
+export const benchSecondOpinion = (runs: number): string => {
+  const rows = TARGETS.map((target) => {
+    const [family, spec, name] = target.split("/");
+    return withProjects({ "copy.js": copyInstance(family, spec, name) }, undefined, ([project]) => {
+      const measure = (...flags: string[]) =>
+        measureCheck(project, ["copy.js", "--workers", "1", ...flags]);
+      const pairs = Array.from({ length: runs }, () => {
+        const without = measure("--no-second-opinion");
+        return { ...without, added: measure().cpuSeconds - without.cpuSeconds };
+      });
+      const { generated, cpuSeconds, added } = median(pairs, (pair) => pair.added);
+      return [`${spec}/${name}`, String(generated), cpuSeconds.toFixed(2), added.toFixed(2)];
+    });
+  });
+  return formatTable([["second opinion", "transitions", "CPU s without", "added"], ...rows]);
+};
