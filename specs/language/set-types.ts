@@ -19,6 +19,9 @@ export interface SetQueries<V> extends Iterable<V> {
 /** The argument of `union` and its relatives: a set, an array, or whatever the methods of `Set` accept. */
 export type SetOperand<V> = Iterable<V> | { keys(): Iterator<V> };
 
+/** The comparisons of `Set` take a set of anything. Ours must accept that too, or a `Set` could not be assigned to a local. */
+type ComparedSet<V> = SetOperand<V> | { has(value: V): boolean; keys(): Iterator<unknown> };
+
 /** A set as guards and properties see it. It has the read methods of `Set`, which here compare members by content. */
 export interface SetView<V> extends SetQueries<V> {
   /** Calls the function for each member, in declared order. */
@@ -38,11 +41,11 @@ export interface SetView<V> extends SetQueries<V> {
   /** Returns a new `Set` of the values in exactly one of the two. */
   symmetricDifference(other: SetOperand<V>): Set<V>;
   /** Whether `other` has every member. */
-  isSubsetOf(other: SetOperand<V>): boolean;
+  isSubsetOf(other: ComparedSet<V>): boolean;
   /** Whether every value of `other` is a member. */
-  isSupersetOf(other: SetOperand<V>): boolean;
+  isSupersetOf(other: ComparedSet<V>): boolean;
   /** Whether the two have no value in common. */
-  isDisjointFrom(other: SetOperand<V>): boolean;
+  isDisjointFrom(other: ComparedSet<V>): boolean;
 }
 
 /** A set as effects see it. It is changed in place. */

@@ -23,6 +23,7 @@ import {
   unordered,
   variants,
   type Write,
+  type WriteSet,
 } from "../../specs/language/index.ts";
 import type { SetView } from "../../specs/language/set-types.ts";
 import { assertType, type Equal, expectType } from "./type-assertions.ts";
@@ -142,3 +143,10 @@ export const messages = (s: Sent, w: Wire) => {
     if (m.type === "Ask") w.reply(m, { type: "Answer", granted: m.term > 0 });
   }
 };
+
+// From the library of ES2025 on, a `Set` has methods such as these. It must still fit a local.
+interface NewerSet<V> extends Set<V> {
+  union<U>(other: { size: number; has(value: U): boolean; keys(): Iterator<U> }): Set<V | U>;
+  isSubsetOf(other: { size: number; has(value: unknown): boolean; keys(): Iterator<unknown> }): boolean;
+}
+assertType<NewerSet<Node> extends WriteSet<Node> ? true : false>();

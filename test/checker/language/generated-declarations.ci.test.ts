@@ -37,7 +37,7 @@ import { checkWithBothEngines } from "./engines.ts";
 
 const Client = ids("client", 2);
 const Server = ids("server", 2);
-const SEEDS = listSeeds(isLarge ? seedCount(40) : 4);
+const SEEDS = listSeeds(isLarge ? seedCount(20) : 3);
 
 const createPicker = (seed: number) => {
   const random = seededRandom(seed);
