@@ -23,6 +23,7 @@ const MAX_STATES_WITHOUT_BUDGET = 100_000;
 const BASE_STEPS = 2_000_000;
 /** Expanding a state with the reference semantics takes about as long as this many packed steps. */
 const STEPS_PER_DECODED_STATE = 500;
+const STEPS_PER_GOAL_TEST = 4;
 const OVER_BUDGET = new Error("the check has used up its steps");
 
 const ADVICE = "check a smaller instance too, or declare the goal with alwaysReachable";
@@ -37,7 +38,10 @@ const limitSteps = (search: Search): SearchedStates => {
   };
   return {
     cut: search.cut,
-    evaluateAt: (state, holds) => search.evaluateAt(state, holds),
+    evaluateAt: (state, holds) => {
+      spend(STEPS_PER_GOAL_TEST);
+      return search.evaluateAt(state, holds);
+    },
     traceTo: (state) => search.traceTo(state),
     stateAt: (state) => {
       spend(STEPS_PER_DECODED_STATE);

@@ -30,7 +30,7 @@ const checkWithLimit = (name: string, limit: number) =>
   runCli(cwd, "check", `./counter.mjs#${name}`, "--constants", JSON.stringify({ limit }));
 
 test.for([
-  [2, /no deadlock\nverified/],
+  [2, /skipped +the unreached witness three.*\nverified/],
   [3, /reached +three after 3 actions/],
 ] as const)(
   "a witness that was out of reach is optional with the limit %i",
