@@ -9,7 +9,8 @@
  * Source:     cas-paxos.ts, all of whose actions are included here. On why reading from a majority is not enough: Michael,
  *            Ports, Sharma and Szekeres, "Recovering Shared Objects Without Stable Storage", DISC 2017.
  * Added:      Both rounds of the recovery.
- * Simplified: One disk is lost, once. Proposers lose nothing.
+ * Simplified: One disk is lost, once. Proposers lose nothing. If the node was a proposer too, the others must also report
+ *             their promises in the first round. A reply from before the loss never counts after that round.
  */
 import { type Id, type Initial, majorities, oneOf, optional, type Read, record, setOf, spec } from "../language/index.ts";
 import { type CasPaxos, casPaxos } from "./cas-paxos.ts";

@@ -255,3 +255,10 @@ export const halfChooses = mutant(twoNodes, "the votes of half of the nodes choo
   breaks: "executedIsChosen",
   after: 7,
 });
+
+export const promisesWithoutVotes = mutant(compaction, "a node promises although it has discarded its votes", {
+  actions: { promise: { guard: { hasVotes: always } } },
+  breaks: "logAgreement",
+  after: 11,
+  also: ["replicatedLog"],
+});

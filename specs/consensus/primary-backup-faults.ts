@@ -1,10 +1,10 @@
 /**
- * Primary-backup replication with crashes: clients are answered if the view server is up, and servers fail one at a time.
+ * Primary-backup replication with crashes: clients are answered if the view server is up, and no crash interrupts a repair.
  *
  * The protocol is the one in primary-backup.ts. A crashed server takes no steps and sends no replies, so its primary or its
  * clients wait for the next view. Only the view server can create one, so an unreplicated view server is a single point of
- * failure. And it waits until a view is acknowledged, so a second crash before that blocks the clients forever, even if the
- * primary is up. primary-backup-on-disk.ts does not wait.
+ * failure. And it waits until a view is acknowledged, so a crash before that can block the clients forever, even if the
+ * primary is up. A single crash is enough if it hits the first backup. primary-backup-on-disk.ts does not wait.
  *
  * Source:     As for primary-backup.ts.
  * Simplified: A crashed server stays down. The view server is one state machine that is available while a majority of its

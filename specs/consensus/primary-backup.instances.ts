@@ -58,6 +58,24 @@ export const oneAtATime = instance(
   },
 );
 
+/** The first primary starts without a backup, and the view server can replace any server at any time. */
+export const startsAlone = instance(
+  primaryBackup,
+  { servers: 3, clients: [["write", "read"]], views: 3, startsAlone: true },
+  { name: "starts-alone", expect: { states: 2_150, generated: 5_254, depth: 17 } },
+);
+/** The first backup crashes before it has the state. Nothing else fails, but the primary never answers again. */
+export const firstCrash = instance(
+  primaryBackup,
+  { servers: 3, clients: [["write"]], views: 3, exact: true, faults: 1, startsAlone: true },
+  {
+    name: "first-crash",
+    allow: { primaryStaysUp: (_before, _after, { name, args }) => name !== "crash" || args.p !== first },
+    outOfReach: ["promoted"],
+    expect: { verdict: "violated", breaks: "answered", states: 508, generated: 1_353, depth: 14 },
+  },
+);
+
 /** Two clients that each write and read. */
 export const twoEach = instance(
   primaryBackup,

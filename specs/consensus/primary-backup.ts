@@ -12,6 +12,7 @@
  *             lab of MIT's course 6.824.
  * Simplified: A request and its reply are one step. The view server may suspect any server, so a crashed server is simply one
  *            that takes no more steps. primary-backup-faults.ts adds crashes, and shows when clients still get replies.
+ *            Unless `startsAlone` is set, the model starts in an acknowledged view with a backup.
  */
 import { planOf } from "../histories/plan.ts";
 import { registerClients } from "../histories/register-clients.ts";
@@ -23,9 +24,11 @@ export interface PlainPrimaryBackup {
   /** The operations of each client, in order. */
   readonly clients: readonly (readonly ("write" | "read")[])[];
   readonly views: number;
+  /** View 1 has no backup and is not acknowledged yet, as when the servers first start. */
+  readonly startsAlone?: boolean;
 }
 
-export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBackup) => {
+export const plainPrimaryBackup = ({ servers, clients, views, startsAlone = false }: PlainPrimaryBackup) => {
   if (!(servers >= 2)) throw new SpecError(`servers: expected a primary and a backup at least, got ${servers}`);
   const plan = planOf(clients);
   const { Operation, kindOf, before } = plan;
@@ -56,7 +59,8 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
   type S = Id<"server">;
 
   const viewOf = (number: number, primary: S | null, backup: S | null) => ({ type: "View", number, primary, backup }) as const;
-  const firstViewOf = (p: S) => (p === first || p === second ? viewOf(1, first, second) : viewOf(0, null, null));
+  const firstBackup = startsAlone ? null : second;
+  const firstViewOf = (p: S) => (p === first || p === firstBackup ? viewOf(1, first, firstBackup) : viewOf(0, null, null));
   const isPrimary = (s: State, p: S) => s.server[p].view.primary === p;
   /** The backup of this primary is in the same view. */
   const backupAnswers = ({ server }: State, p: S) =>
@@ -76,7 +80,7 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
     state,
 
     init: {
-      viewServer: { view: firstViewOf(first), isAcknowledged: true },
+      viewServer: { view: firstViewOf(first), isAcknowledged: !startsAlone },
       server: (p) => ({ view: firstViewOf(p), isReady: p === first, log: [], accepted: null }),
       operation: "waiting",
       ...register.init,

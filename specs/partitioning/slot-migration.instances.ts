@@ -1,6 +1,6 @@
 // Instances of slot migration, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
-import { slotMigration } from "./slot-migration.ts";
+import { slotMigration, slotResending } from "./slot-resending.ts";
 
 export { slotMigration };
 
@@ -25,6 +25,19 @@ export const larger = instance(
   slotMigration,
   { nodes: 3, keys: 2, values: 1, moves: 2 },
   { name: "larger", default: false, expect: { states: 52_806, generated: 896_095, depth: 28 } },
+);
+
+/** Only resent requests and their answers are sure to arrive. */
+export const resending = instance(
+  slotResending,
+  { nodes: 2, keys: 1, values: 1, moves: 2, resends: true },
+  { name: "resending", expect: { states: 1_260, generated: 14_886, depth: 18 } },
+);
+/** The second migration may go on to a third node, which has not heard of the first. */
+export const resendingThree = instance(
+  slotResending,
+  { nodes: 3, keys: 1, values: 1, moves: 2, resends: true },
+  { name: "resending-three", expect: { states: 13_494, generated: 193_171, depth: 20 } },
 );
 
 export const storesDuplicate = mutant(twoKeys, "a key that arrives twice is stored twice", {
@@ -96,4 +109,41 @@ export const believesOldOwner = mutant(twoKeys, "a node believes an old announce
   breaks: "oneServer",
   after: 6,
   also: ["serverHasLatest", "readsReturnLatest"],
+});
+
+export const waitsForOwner = mutant(resendingThree, "a node that has missed the last announcement refuses to import", {
+  actions: {
+    answerImport: {
+      effect: (s, { n, from }) => {
+        if (s.node[n].move === s.node[from].move) resendingThree.spec.actions.answerImport.effect(s, { n, from });
+      },
+    },
+  },
+  breaks: "migrationsEnd",
+  after: 6,
+});
+
+export const ignoresDuplicate = mutant(resending, "a key that arrives twice is answered only once", {
+  actions: {
+    answerKey: {
+      effect: (s, { n, from }) => {
+        if (s.node[n].move > s.node[from].move || s.node[n].count === s.node[from].count)
+          resending.spec.actions.answerKey.effect(s, { n, from });
+      },
+    },
+  },
+  breaks: "migrationsEnd",
+  after: 5,
+});
+
+export const announcesOnce = mutant(resending, "the new owner announces itself only once", {
+  actions: {
+    answerKey: {
+      effect: (s, { n, from }) => {
+        if (s.node[n].move === s.node[from].move) resending.spec.actions.answerKey.effect(s, { n, from });
+      },
+    },
+  },
+  breaks: "migrationsEnd",
+  after: 4,
 });

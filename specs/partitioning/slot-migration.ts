@@ -5,6 +5,7 @@
  * and on messages, which may be lost, late or duplicated, so this spec can follow a real cluster. The owner offers the slot,
  * and then sends one key at a time. Nobody serves a key while it is in flight. For a key that it does not hold, the old owner
  * redirects the client to the new one. Every read returns the latest write, so each key is linearizable.
+ * slot-resending.ts adds the resending that makes a migration end.
  *
  * Source:     Redis Cluster Specification, on live reconfiguration and on MOVED and ASK redirection.
  * Simplified: Slots do not affect each other, so the spec has only one. A key has a single value. A node writes each change
@@ -23,7 +24,7 @@ export interface SlotMigration {
 }
 
 /** The value of a key that a node does not hold. Writing it deletes the key. */
-const ABSENT = 0;
+export const ABSENT = 0;
 
 export const slotMigration = ({ nodes, keys, values, moves }: SlotMigration) => {
   const Node = ids("node", nodes);

@@ -257,3 +257,54 @@ export const returnsToOldEpoch = mutant(majority, "a replica goes back to an ear
   after: 9,
   also: ["appliedAgree"],
 });
+
+const pastLogs = [[entryOf(1), entryOf(1)], [entryOf(2)]];
+const pastEpochOf = (r: typeof r1) => (r === r2 ? 1 : 2);
+
+/**
+ * The second replica has confirmed two entries to the first in epoch 1. The third has overwritten the first one's log in epoch 2.
+ * The first may lead again in epoch 3, and the second in epoch 4.
+ */
+export const leadsAgain = instance(
+  leaderFollowerEpochs,
+  { mode: "sync", replicas: 3, epochs: 4, entries: 2 },
+  {
+    name: "leads-again",
+    init: {
+      replica: (r) => ({ epoch: pastEpochOf(r), log: pastLogs[pastEpochOf(r) - 1], leads: false, commitIndex: 0 }),
+      epoch: (epoch) => {
+        const log = pastLogs[epoch - 1] ?? [];
+        return {
+          entered: [],
+          last: { epoch: 0, index: 0 },
+          leader: epoch <= 2 ? leaders[epoch - 1] : null,
+          log,
+          commitIndex: 0,
+          stored: (r) => (r === r1 || pastEpochOf(r) === epoch ? log.length : 0),
+        };
+      },
+    },
+    allow: {
+      epochs: (_before, _after, { name, args }) =>
+        name !== "enterEpoch" || args.epoch === 3 || (args.epoch === 4 && args.r === r2),
+      leaders: (before, _after, { name, args }) =>
+        name !== "becomeLeader" || args.r === r1 || before.replica[args.r].epoch === 4,
+    },
+    expect: { states: 398, generated: 5_355, depth: 15 },
+  },
+);
+
+export const countsOldConfirmations = mutant(leadsAgain, "a leader counts confirmations from its earlier epochs", {
+  actions: {
+    commit: {
+      guard: {
+        stored: (s, { r, index }) =>
+          [r1, r2, r3].every((q) =>
+            leadsAgain.spec.state.epoch.keys.some((e) => s.epoch[e].leader === r && s.epoch[e].stored[q] >= index),
+          ),
+      },
+    },
+  },
+  breaks: "committedSurvives",
+  after: 8,
+});

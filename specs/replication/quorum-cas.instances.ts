@@ -1,5 +1,5 @@
 // Instances that mix reads, writes and compare-and-set, and their mutants.
-import { type InstanceOptions, instancesOf, mutant } from "../language/index.ts";
+import { type InstanceOptions, ids, instancesOf, mutant } from "../language/index.ts";
 import { hasAccepted, quorumCas } from "./quorum-cas.ts";
 import { findVersion } from "./version-lists.ts";
 
@@ -246,6 +246,17 @@ export const lineageForgotten = instance(
   { ...withLineage, replicas: 1, read: 1, write: 1, restarts: true, operations: ["cas", "put"], versions: 3 },
   { ...options, name: "lineage-forgotten", allow: { distinctValues }, expect: { states: 2_985, generated: 9_248, depth: 17 } },
 );
+/** A rival claims twice between the two claims of a compare-and-set, so what a restart forgot must be passed on. */
+export const lineagePassedOn = instance(
+  quorumCas,
+  { ...withLineage, replicas: 1, read: 1, write: 1, restarts: true, operations: ["cas", "cas"], versions: 4 },
+  {
+    ...options,
+    name: "lineage-passed-on",
+    allow: { distinctValues, nobodyGivesUp, allOverlap: allOverlap(2), rivalClaimsTwice: versionsBelongTo(1, 2, 2, 1) },
+    expect: { states: 3_081, generated: 10_435, depth: 19 },
+  },
+);
 /** Two compare-and-sets compete on three replicas that may restart, and the first claims twice. */
 export const lineageMajorities = instance(
   quorumCas,
@@ -297,6 +308,69 @@ export const lineageOverwritten = instance(
       firstClaimsLast: versionsBelongTo(1, 2, 3, 1),
     },
     expect: { states: 43_191, generated: 237_943, depth: 29 },
+  },
+);
+
+/** Any values, so that a write can give the key the value that a compare-and-set expects, between its two claims. */
+export const lineageAnyValues = instance(
+  quorumCas,
+  { ...withLineage, replicas: 1, read: 1, write: 1, operations: ["cas", "put"], versions: 3, values: 1 },
+  {
+    ...options,
+    name: "lineage-any-values",
+    allow: { nobodyGivesUp, allOverlap: allOverlap(2), writeInBetween: versionsBelongTo(1, 2, 1) },
+    expect: { states: 1_049, generated: 2_829, depth: 14 },
+  },
+);
+
+const [r1, r2, r3] = ids("replica", 3).values;
+
+/** Version 1 is promised by the replicas `quorums[0]`, in their order, then version 2 by `quorums[1]`, and so on. */
+const promisedInTurnBy = (...quorums: (typeof r1)[][]): Allow => {
+  const turns = quorums.flatMap((quorum, i) => quorum.map((r) => ({ r, version: i + 1 })));
+  return (before, _after, { name, args }) => {
+    if (name !== "replicaPromises") return true;
+    const turn = turns[Object.values(before.replica).reduce((sum, { promises }) => sum + promises.length, 0)];
+    return turn?.r === args.r && turn.version === args.version;
+  };
+};
+
+/** The first claim may stay on one replica, where the next two miss it and the fourth finds it. */
+export const lineageRevived = instance(
+  quorumCas,
+  { ...withLineage, operations: ["cas", "cas"], versions: 4 },
+  {
+    ...options,
+    name: "lineage-revived",
+    symmetry: false,
+    allow: {
+      distinctValues,
+      versionsInTurn,
+      allOverlap: allOverlap(2),
+      claimsAlternate: versionsBelongTo(1, 2, 1, 2),
+      quorums: promisedInTurnBy([r1, r2], [r2, r3], [r2, r3], [r1, r3]),
+    },
+    expect: { states: 8_753, generated: 39_591, depth: 26 },
+  },
+);
+/** The first of two replicas restarts between a rival's claims. The second learns from a claim what was forgotten. */
+export const lineageSecondHand = instance(
+  quorumCas,
+  { ...withLineage, replicas: 2, read: 1, restarts: true, operations: ["cas", "cas"], versions: 4 },
+  {
+    ...options,
+    name: "lineage-second-hand",
+    symmetry: false,
+    allow: {
+      distinctValues,
+      nobodyGivesUp,
+      allOverlap: allOverlap(2),
+      rivalClaimsTwice: versionsBelongTo(1, 2, 2, 1),
+      quorums: promisedInTurnBy([r1, r2], [r1], [r1, r2], [r1, r2]),
+      restartInBetween: (before, _after, { name, args }) =>
+        name !== "replicaRestarts" || (args.r === r1 && before.replica[r1].promises.length === 2),
+    },
+    expect: { states: 430, generated: 2_458, depth: 21 },
   },
 );
 
@@ -502,3 +576,50 @@ export const acceptsWithoutLineage = mutant(lineageOverwritten, "a newer plain w
   breaks: "linearizableRegister",
   after: 18,
 });
+
+export const dropsMark = mutant(lineagePassedOn, "a claim does not inherit the mark of what was forgotten", {
+  actions: {
+    coordinatorProposesWithLineage: {
+      effect: (s, args) => {
+        lineagePassedOn.spec.actions.coordinatorProposesWithLineage.effect(s, args);
+        for (const link of s.links) link.since = 0;
+      },
+    },
+  },
+  breaks: "linearizableRegister",
+  after: 13,
+});
+
+export const keepsOwnMark = mutant(lineageSecondHand, "a replica stores a lineage without its mark of what was forgotten", {
+  actions: {
+    replicaStores: {
+      effect: (s, args) => {
+        const { since } = s.known[args.r];
+        lineageSecondHand.spec.actions.replicaStores.effect(s, args);
+        s.known[args.r].since = since;
+      },
+    },
+  },
+  breaks: "linearizableRegister",
+  after: 17,
+});
+
+export const returnsToOldClaim = mutant(lineageAnyValues, "a compare-and-set goes back to an earlier claim", {
+  actions: {
+    coordinatorProposesWithLineage: {
+      guard: { claimed: (s, { op, version }) => findVersion(s.owners, version)?.op === op && !findVersion(s.links, version) },
+    },
+  },
+  breaks: "linearizableRegister",
+  after: 11,
+});
+
+export const givesUpAfterLosing = mutant(
+  lineageRevived,
+  "a client is told that nothing was written once a claim misses its value",
+  {
+    actions: { coordinatorGivesUp: { guard: { neverSent: always } } },
+    breaks: "linearizableRegister",
+    after: 20,
+  },
+);

@@ -10,7 +10,8 @@
  *             Sharma and Szekeres, "Recovering Shared Objects Without Stable Storage", DISC 2017.
  * Added:      The two rounds of recovery are our own procedure. ABD has no recovery from a lost disk.
  * Simplified: One disk is lost, once. All clients stop counting the lost disk in one step, which stands for the moment when the
- *             last of them has been told. The recovering replica receives its copies as late messages.
+ *             last of them has been told. The recovering replica receives its copies as late messages. A request or answer that
+ *             its node sent before the loss never arrives after the first round, which the transport must ensure.
  */
 import { oneOf, optional, type Read, record, setOf, spec } from "../language/index.ts";
 import { initOf } from "../variant.ts";

@@ -47,7 +47,7 @@ export const writeAheadLog = (constants: LogInUse) => {
       abort: {
         guard: (s) => s.phase === "running",
         effect: (s) => {
-          for (const e of s.log) if (e.type === "Update" && e.by === s.transaction) s.cell[e.cell].cache = e.old;
+          for (const e of s.log.toReversed()) if (e.type === "Update" && e.by === s.transaction) s.cell[e.cell].cache = e.old;
           s.phase = "idle";
         },
       },

@@ -34,6 +34,13 @@ export const gapsTorn = instance(
   { name: "gaps-torn", default: false, expect: { states: 54_475, generated: 209_356, depth: 44 } },
 );
 
+/** A transaction may update its cell twice, so the order in which recovery undoes the updates matters. */
+export const updatedTwice = instance(
+  writeAheadLog,
+  { cells: 1, transactions: 2, updates: 2, tears: true },
+  { name: "updated-twice", expect: { states: 8_087, generated: 24_318, depth: 40 } },
+);
+
 const { cell } = one.spec.state;
 const Cell = cell.keys;
 
@@ -197,4 +204,30 @@ export const abortKeepsChanges = mutant(one, "an abort leaves its changes in the
   breaks: "onlyCommitted",
   after: 3,
   also: ["atomic"],
+});
+
+export const undoesForwards = mutant(updatedTwice, "recovery undoes the oldest update first", {
+  actions: {
+    undo: {
+      effect: (s, args) => {
+        if (s.left === 0) return updatedTwice.spec.actions.undo.effect(s, args);
+        const entry = s.log[s.log.length - s.left];
+        const isCommitted = s.log.some(({ type, by }) => type === "Commit" && by === entry.by);
+        if (entry.type === "Update" && !isCommitted) s.cell[entry.cell].cache = entry.old;
+        s.left -= 1;
+      },
+    },
+  },
+  breaks: "onlyCommitted",
+  after: 12,
+});
+
+/** Such a write changes nothing unless a crash tears it. */
+export const rewritesCleanCell = mutant(one, "an unchanged cell is written to disk again", {
+  actions: {
+    crash: { guard: { beingWritten: (s, { torn }) => torn === null || s.stable.size === s.log.length } },
+  },
+  breaks: "atomic",
+  after: 3,
+  also: ["durable"],
 });

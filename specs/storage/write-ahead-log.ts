@@ -25,6 +25,8 @@ export interface WriteAheadLog {
   readonly transactions: number;
   /** A crash may tear the cell that is being written. */
   readonly tears?: boolean;
+  /** How often a transaction may update each cell (default: 1). */
+  readonly updates?: number;
 }
 
 /** A record of the log. */
@@ -35,10 +37,11 @@ export const entryOf = ({ cells, transactions }: WriteAheadLog) =>
   });
 
 /** A position in the log, which has room for all records of every transaction. */
-export const positionOf = ({ cells, transactions }: WriteAheadLog) => range(0, transactions * (cells + 1) - 1);
+export const positionOf = ({ cells, transactions, updates = 1 }: WriteAheadLog) =>
+  range(0, transactions * (cells * updates + 1) - 1);
 
 export const plainWriteAheadLog = (constants: WriteAheadLog) => {
-  const { cells, transactions, tears = false } = constants;
+  const { cells, transactions, tears = false, updates = 1 } = constants;
   const Cell = range(1, cells);
   const Transaction = range(1, transactions);
   /** A cell holds the number of the transaction that wrote it. It starts at 0. */
@@ -64,8 +67,8 @@ export const plainWriteAheadLog = (constants: WriteAheadLog) => {
   type State = GuardState<typeof state>;
 
   const commits = (s: State, by: number) => s.log.some((entry) => entry.type === "Commit" && entry.by === by);
-  const isUpdated = (s: State, cell: number) =>
-    s.log.some((entry) => entry.type === "Update" && entry.by === s.transaction && entry.cell === cell);
+  const countUpdates = (s: State, cell: number) =>
+    s.log.filter((entry) => entry.type === "Update" && entry.by === s.transaction && entry.cell === cell).length;
   const isDirty = (s: State, cell: number) => s.cell[cell].disk !== s.cell[cell].cache;
   /** The log is read up to the first record that is not on disk. */
   const readable = (s: State) => Position.values.find((position) => !s.stable.has(position)) ?? records;
@@ -104,7 +107,7 @@ export const plainWriteAheadLog = (constants: WriteAheadLog) => {
 
       update: {
         params: { c: Cell },
-        guard: (s, { c }) => s.phase === "running" && !isUpdated(s, c),
+        guard: (s, { c }) => s.phase === "running" && countUpdates(s, c) < updates,
         effect: (s, { c }) => {
           s.log.push({ type: "Update", by: s.transaction, cell: c, old: s.cell[c].cache });
           s.cell[c].cache = s.transaction;
@@ -112,7 +115,7 @@ export const plainWriteAheadLog = (constants: WriteAheadLog) => {
       },
 
       commit: {
-        guard: (s) => s.phase === "running" && Cell.every((c) => isUpdated(s, c)),
+        guard: (s) => s.phase === "running" && Cell.every((c) => countUpdates(s, c) > 0),
         effect: (s) => {
           s.log.push({ type: "Commit", by: s.transaction });
           s.phase = "committing";

@@ -35,6 +35,8 @@ export const INSTANCES: Readonly<Record<string, Selection>> = {
     searched: [
       "refined",
       "lineage-after-write",
+      "lineage-second-hand",
+      "lineage-any-values",
       "lineage-alone",
       "lineage-forgotten",
       "reused-claims",
@@ -43,6 +45,7 @@ export const INSTANCES: Readonly<Record<string, Selection>> = {
       "spare-version",
       "any-order",
       "swaps",
+      "lineage-revived",
     ],
     randomRuns: {
       "no-write-back": 400,
