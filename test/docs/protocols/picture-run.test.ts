@@ -61,3 +61,11 @@ test("a good run must not violate a property", async () => {
   const votes = ["phase2b acceptor1 value1", "phase2b acceptor3 value2"];
   await expect(runScript([...script, ...votes], marker)).rejects.toThrow("violates voting");
 });
+
+test("a mutant's run must mark the first step that the correct spec cannot take", async () => {
+  const marker = { mutant: "ballot reused", property: null };
+  const run = (...steps: string[]) =>
+    runScript(["outcome: Two values.", ...PROMISED, ...steps], marker);
+  expect((await run("phase2a 1 value1", "! phase2a 1 value2")).faultyStep).toBe(5);
+  await expect(run("! phase2a 1 value1", "phase2a 1 value2")).rejects.toThrow("in step 5.");
+});

@@ -20,7 +20,11 @@ import { getShownState } from "../../../checker/report/shown-state.ts";
 import { getVariableShapes, isSameJson } from "../../../checker/report/state-shape.ts";
 import type { PropertyKind, Trace } from "../../../checker/result.ts";
 import { buildTrace, buildTraceHeader, toTraceSteps } from "../../../checker/trace/build-trace.ts";
-import { endsAsClaimed, replaySteps } from "../../../checker/trace/confirm-trace.ts";
+import {
+  endsAsClaimed,
+  ReplayMismatch,
+  replaySteps,
+} from "../../../checker/trace/confirm-trace.ts";
 import type { SpecRun } from "../../../checker/trace/reconstruct-run.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { TOP, textOf } from "../pages.ts";
@@ -165,6 +169,37 @@ const requireHidden = (hide: readonly string[], { steps }: Trace): void => {
     throw new Error(`No state of the run has ${idle.join(", ")}. Correct or remove it in "hide".`);
 };
 
+/** Returns the first step of a mutant's run that the correct spec cannot take. */
+const findFirstDeviation = ({ base }: Partial<AnyMutant>, trace: Trace): number | undefined => {
+  if (base === undefined) return undefined;
+  const model = buildModel(base, undefined, false);
+  try {
+    replaySteps(model, new PropertyEvaluator(model), trace);
+    return undefined;
+  } catch (error) {
+    if (error instanceof ReplayMismatch) return error.step;
+    throw error;
+  }
+};
+
+/** Returns the step that the script marks. In a mutant's run, the checker confirms the mark. */
+const findFaultyStep = (
+  lines: ReadonlyMap<number, ScriptStep>,
+  instance: AnyInstance,
+  trace: Trace,
+): number | undefined => {
+  const [marked, ...others] = [...lines].filter(([, line]) => line.isFaulty).map(([step]) => step);
+  if (marked === undefined) return undefined;
+  if (others.length > 0) throw new Error('Mark only the first faulty step with "!".');
+  const deviation = findFirstDeviation(instance as Partial<AnyMutant>, trace);
+  // Step 0 differs if the mutant changes the initial state.
+  if (deviation && deviation !== marked)
+    throw new Error(
+      `Step ${marked} is marked, but the run first departs from the correct spec in step ${deviation}. Move the "!".`,
+    );
+  return marked;
+};
+
 const buildPictureData = (
   { hide = [] }: Picture,
   script: Script,
@@ -209,6 +244,8 @@ export interface PictureRun {
   readonly model: Model;
   readonly trace: Trace;
   readonly data: TraceData;
+  /** The number of the step at which a broken run goes wrong. */
+  readonly faultyStep: number | undefined;
   /** The text of the file that `quorate replay` reads. */
   readonly traceText: string;
   /** A hash of what the picture shows. Its file records this, so that a test can tell that it is outdated. */
@@ -235,11 +272,16 @@ export const findRun = async (picture: Picture): Promise<PictureRun> => {
   const isGood = trace.kind === undefined || trace.kind === "witness";
   if (isGood && lines.size > 0)
     requireSafe(model, replaySteps(model, new PropertyEvaluator(model), trace));
-  const data = buildPictureData(picture, script, lines, trace, model);
+  const faultyStep = findFaultyStep(lines, instance, trace);
+  const outcome =
+    faultyStep === undefined
+      ? script.outcome
+      : `It goes wrong in step ${faultyStep}. ${script.outcome ?? ""}`.trim();
+  const data = buildPictureData(picture, { ...script, outcome }, lines, trace, model);
   // Line numbers and quoted code are not in the picture.
   const { initial, steps, hidden, annotations, loop, property, facts } = data;
   const events = [facts.steps, facts.messages, facts.transfers, facts.source?.says];
   const shown = [picture, initial, steps, hidden, annotations, loop, property, events];
   const digest = createHash("sha256").update(JSON.stringify(shown)).digest("hex").slice(0, 16);
-  return { model, trace, data, traceText: formatTraceFile(trace), digest };
+  return { model, trace, data, faultyStep, traceText: formatTraceFile(trace), digest };
 };

@@ -14,6 +14,8 @@ export interface ScriptStep {
   readonly selectors: readonly string[];
   readonly actor: string | undefined;
   readonly note: string | undefined;
+  /** Whether `!` marks this as the step at which a broken run goes wrong. */
+  readonly isFaulty: boolean;
   /** Whether `...` stands before the step, which leaves it to a search to get there. */
   readonly isAfterGap: boolean;
   /** Whether the loop of an infinite run starts with this step. */
@@ -49,10 +51,10 @@ const parseLane = (text: string) => {
 
 const parseStep = (text: string) => {
   const [call, note] = text.split(/\s+# *(.*)/);
-  const [action, ...words] = splitWords(call);
+  const [action, ...words] = splitWords(call.replace(/^!/, ""));
   const selectors = words.filter((word) => !word.startsWith("@"));
   const actor = words.find((word) => word.startsWith("@"))?.slice(1);
-  return { text, action, selectors, actor, note };
+  return { text, action, selectors, actor, note, isFaulty: call.startsWith("!") };
 };
 
 const parseArrows = (line: string): ScriptArrow[] => {

@@ -2,6 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { topics } from "../../../specs/topics.ts";
 import { TOP, textOf } from "../pages.ts";
 import { findRun } from "./picture-run.ts";
 import { getPictureFile, getTraceFile, listPictures } from "./pictures.ts";
@@ -21,4 +22,13 @@ test("every picture file belongs to exactly one marker", () => {
   const files = readdirSync(join(TOP, "docs/protocols/pictures"));
   const expected = pictures.flatMap(({ name }) => [`${name}.json`, `${name}.svg`]);
   expect(files.sort()).toEqual(expected.sort());
+});
+
+test.each(topics)("each broken run on the page $name marks its faulty step", ({ name }) => {
+  const [, section] = /^## A broken run\n([\s\S]*?)^## /m.exec(
+    textOf(`docs/protocols/${name}.md`),
+  )!;
+  const broken = pictures.filter((picture) => section.includes(`pictures/${picture.name}.svg`));
+  expect(broken).not.toEqual([]);
+  for (const { script = "" } of broken) expect(script, 'Start its line with "!".').toMatch(/^! /m);
 });

@@ -32,6 +32,8 @@ html, body, body.has-columns { display: block; height: auto }
 header { border: 0; padding-bottom: 0 }
 .heads { position: relative }
 .end { font-size: 15px }
+li.faulty { box-sizing: border-box; border: 1px solid var(--wrong); background: #fdecea }
+li.faulty :is(.number, .name, .note) { color: var(--wrong) !important }
 </style>`;
 
 const { values: flags, positionals: prefixes } = parseArgs({
@@ -75,7 +77,8 @@ const updatePages = (pictures: readonly Picture[]): void => {
 const draw = async (runs: ReadonlyMap<Picture, PictureRun>): Promise<void> => {
   const captureScript = readFileSync(join(import.meta.dirname, "capture-svg.js"), "utf8");
   // Bundling the page's script is slow, so it is done once, and each run's data is put in its place.
-  const template = renderDocument("DATA" as never, "", "trace").replace(
+  const placeholder = { placeholder: true };
+  const template = renderDocument(placeholder as never, "", "trace").replace(
     "<body>",
     `${PICTURE_STYLE}<body>`,
   );
@@ -84,10 +87,14 @@ const draw = async (runs: ReadonlyMap<Picture, PictureRun>): Promise<void> => {
   try {
     // The page's security policy would reject the added style.
     const page = await browser.newPage({ viewport: VIEWPORT, bypassCSP: true });
-    for (const [picture, { data, digest }] of runs) {
+    for (const [picture, { data, digest, faultyStep }] of runs) {
       const json = JSON.stringify(data).replaceAll("<", "\\u003c");
       await page.goto("about:blank");
-      await page.setContent(template.replace('"DATA"', () => json));
+      await page.setContent(template.replace(JSON.stringify(placeholder), () => json));
+      if (faultyStep !== undefined)
+        await page.evaluate(
+          `document.getElementById("step-${faultyStep}").classList.add("faulty")`,
+        );
       const svg = String(await page.evaluate(`${captureScript}; captureSvg()`));
       const comment = `<!-- Drawn by update-pictures.ts from run ${digest} -->`;
       writeFileSync(join(TOP, getPictureFile(picture)), `${comment}\n${svg}\n`);
