@@ -1,14 +1,11 @@
 // Every rule that safety needs links to the bug that removes it.
 import { expect, test } from "vitest";
 import { topics } from "../../../specs/topics.ts";
-import { textOf } from "../pages.ts";
 import { findTopicOf } from "./entries.ts";
-import { findRuleProblems, updateBreakLinks } from "./rules.ts";
+import { findRuleProblems, readRules, updateBreakLinks } from "./rules.ts";
 
 test.each(topics)("the rules on the page $name link to the bugs that remove them", (topic) => {
-  const page = textOf(`docs/protocols/${topic.name}.md`);
-  const [, section = ""] = /^## The rules\n([\s\S]*?)^## /m.exec(page) ?? [];
-  expect(findRuleProblems(topic, section)).toEqual([]);
+  expect(findRuleProblems(topic, readRules(topic))).toEqual([]);
 });
 
 const paxos = findTopicOf("paxos");

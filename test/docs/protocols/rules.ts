@@ -1,6 +1,7 @@
 // Checks the section "The rules" of a protocol's page against the catalogue's declarations.
 // docs/explanation/contributing.md describes the format. Each spec's own test runs the mutants.
 import type { Topic } from "../../../specs/topics.ts";
+import { textOf } from "../pages.ts";
 import { entries } from "./entries.ts";
 
 /** A bug that the catalogue shows: a mutant, or an instance that is expected to fail. */
@@ -62,10 +63,20 @@ const findLineProblems = (topic: Topic, line: string): string[] => {
   });
 };
 
+/** Returns the text of a page's section "The rules". */
+export const readRules = ({ name }: Topic): string =>
+  /^## The rules\n([\s\S]*?)^## /m.exec(textOf(`docs/protocols/${name}.md`))?.[1] ?? "";
+
+export const listRuleNumbers = (section: string): number[] =>
+  section
+    .split("\n")
+    .flatMap((line) => RULE.exec(line)?.[1] ?? [])
+    .map(Number);
+
 /** Returns what is wrong with the text of a section "The rules", one message for each fault. */
 export const findRuleProblems = (topic: Topic, section: string): string[] => {
   const lines = section.split("\n");
-  const numbers = lines.flatMap((line) => RULE.exec(line)?.[1] ?? []).map(Number);
+  const numbers = listRuleNumbers(section);
   const problems = lines.flatMap((line) => findLineProblems(topic, line));
   if (numbers.length === 0 || numbers.some((number, i) => number !== i + 1))
     problems.push("number the rules from 1, through all roles");
