@@ -113,6 +113,8 @@ export const threePhaseCommit = protocol(
         for (const site of nodes.slice(0, nodes.indexOf(from)))
           if (!txn.crashed.includes(site)) txn.crashed.push(site);
         node.send(from, { type: "State", transaction, state: txn.state });
+        // If the sender has crashed since, this site may be the next coordinator.
+        if (txn.crashed.includes(from)) advanceCoordinator(node, transaction);
       },
       State: (node, { transaction, state }, from) => {
         const txn = ensureTransaction(node.state, transaction);

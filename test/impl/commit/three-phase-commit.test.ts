@@ -228,6 +228,24 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
         run.requireAnswer(1);
       },
     },
+    "a state request arrives after the news that its sender has restarted": {
+      nodes: 3,
+      requests: everyonePrepares,
+      script: (run) => {
+        for (const request of [1, 2]) run.ask(request);
+        for (const site of ["b", "c"]) run.sync(site);
+        run.crash("a");
+        run.lose();
+        run.fire("b", "silence");
+        run.crash("b");
+        run.restart("b");
+        run.deliver("b", "c", ({ type }) => type === "Back");
+        run.deliver("b", "c", ({ type }) => type === "StateRequest");
+        run.fire("c", "silence");
+        run.settle(["b", "c"]);
+        run.requireAnswer(2);
+      },
+    },
   },
   mutants: {
     "the coordinator commits after one acknowledgement": {
