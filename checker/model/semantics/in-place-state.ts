@@ -234,6 +234,7 @@ export class InPlaceState {
             value.call(elements, normalize(schema.of, sought), ...rest);
         // The identity check calls methods on its own view of the proxy, which must see each read.
         return function (this: unknown, ...args: unknown[]) {
+          if (typeof args[0] === "function") args[0] = hideList(args[0], list, proxy);
           return isShift ? shift(this) : value.apply(this === proxy ? elements : this, args);
         };
       },
@@ -257,6 +258,13 @@ export class InPlaceState {
     };
   }
 }
+
+/** A callback gets its list as the last argument. A write to that must go through the proxy too. */
+const hideList = (callback: Untyped, list: unknown[], proxy: unknown[]) =>
+  function (this: unknown, ...args: unknown[]): unknown {
+    if (args[args.length - 1] === list) args[args.length - 1] = proxy;
+    return callback.apply(this, args);
+  };
 
 /** Writes to a list no longer matter once the effect has assigned a new list in its place. */
 const isReplaced = ({ container, parent, name }: Place): boolean =>

@@ -6,7 +6,7 @@
 // - An invariant and a step property require that they observe what the effect has stored.
 //
 // None of them reads which sample it has. So a memo that misses a read gives another sample's result.
-import { types } from "node:util";
+
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   type AnySpec,
@@ -16,6 +16,7 @@ import {
   range,
   spec,
 } from "../../../../specs/language/index.ts";
+import { REJECTED_WRITE } from "../../../../specs/language/rejected-write.ts";
 import { declareProgram } from "../../language/programs.ts";
 import { type Cell, compileCell, Hash, OPAQUE, show } from "./cells.ts";
 import { isImmutable, type Kind } from "./kinds.ts";
@@ -30,7 +31,7 @@ interface Step {
   readonly bits: readonly number[];
   readonly guard: (holder: Untyped, bit: number) => boolean;
   /** Returns the value for `out`. */
-  readonly run: (holder: Untyped, bit: number, s: Untyped) => number;
+  readonly run: (holder: Untyped, bit: number) => number;
 }
 
 export class CellSpec {
@@ -82,8 +83,9 @@ export class CellSpec {
     };
     const effect = add("effect", {
       bits: [0],
-      run: (holder, _, s) => {
-        if (types.isProxy(s)) this.reruns.add(cell);
+      run: (holder) => {
+        // Only a working copy redirects writes.
+        if (REJECTED_WRITE.redirect !== undefined) this.reruns.add(cell);
         return getHash(holder);
       },
     });
@@ -122,7 +124,7 @@ export class CellSpec {
   }
 
   #take(index: number, bit: number, s: Untyped, holder: Untyped): void {
-    holder.out = this.#steps[index].run(holder, bit, s);
+    holder.out = this.#steps[index].run(holder, bit);
     s.step = index;
   }
 

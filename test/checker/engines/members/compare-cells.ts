@@ -15,6 +15,7 @@ import { type Cell, compileCell, FULL_READ, hash, readAlone } from "./cells.ts";
 import { differsFromJavaScript, isExpectedError, mayRerun } from "./exceptions.ts";
 import type { Kind } from "./kinds.ts";
 import { createPlainHolder, PLAIN_HELPERS } from "./plain-values.ts";
+import { searchInPlace } from "./search-in-place.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
 /** A cell that shows all of a wide value has too many paths, so the translator must give up soon. */
@@ -51,8 +52,8 @@ const SYMBOLIC: EngineOptions = {
   [SYMBOLIC_TUNING_OPTION]: { maxEagerWork: 0, breadthFirstWork: NEVER, maxWork: 5_000_000 },
 };
 
-export type Engine = keyof typeof TUNINGS | "symbolic";
-export const ENGINES = [...Object.keys(TUNINGS), "symbolic"] as readonly Engine[];
+export type Engine = keyof typeof TUNINGS | "symbolic" | "inPlace";
+export const ENGINES = [...Object.keys(TUNINGS), "symbolic", "inPlace"] as readonly Engine[];
 
 /** How much the searches have used the fast paths that their tunings ask for. */
 export const USAGE = { statesInWasm: 0, translatedGuards: 0 };
@@ -86,6 +87,24 @@ const runSymbolic = async (subject: CellSpec, expected: Outcome): Promise<Outcom
   if (result.verdict !== "verified") return `${result.verdict}: ${result.message}`;
   const isSame = typeof expected !== "string" && result.states === expected.length;
   return isSame ? expected : [`${result.states} states`];
+};
+
+const runInPlace = (subject: CellSpec): Outcome => {
+  const model = withoutAudits(buildModel(subject.createInstance(), undefined, false));
+  try {
+    return searchInPlace(model, (s) => subject.describe(s) !== "").map((s) => subject.describe(s));
+  } catch (error) {
+    return String(error);
+  }
+};
+
+const runEngine = async (
+  engine: Engine,
+  subject: CellSpec,
+  expected: Outcome,
+): Promise<Outcome> => {
+  if (engine === "symbolic") return runSymbolic(subject, expected);
+  return engine === "inPlace" ? runInPlace(subject) : runSearch(subject, TUNINGS[engine]);
 };
 
 const runPlain = (kind: Kind, { body }: Cell): string[] => {
@@ -135,10 +154,7 @@ const compareInOneSpec = async (
   const differences = cells.flatMap((cell) => compareWithJavaScript(kind, cell, expected));
   for (const engine of engines) {
     subject.reruns.clear();
-    const actual =
-      engine === "symbolic"
-        ? await runSymbolic(subject, expected)
-        : runSearch(subject, TUNINGS[engine]);
+    const actual = await runEngine(engine, subject, expected);
     const difference = describeDifference(actual, expected);
     const hasError = typeof actual === "string" || typeof expected === "string";
     const where = hasError ? `${subject.findCell(difference ?? "").body} ` : "";

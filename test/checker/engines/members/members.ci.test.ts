@@ -26,8 +26,8 @@ import { FAMILIES } from "./members.ts";
 const [SEED] = listSeeds(1);
 const findKind = (name: string): Kind => KINDS.find((kind) => kind.name === name)!;
 
-/** These two have all the accessors of the compiled engine between them. */
-const QUICK_ENGINES: Engine[] = ["memoized", "direct"];
+/** WebAssembly reuses the results of the first, and the other slow ones share most of its accessors. */
+const QUICK_ENGINES: Engine[] = ["memoized", "direct", "inPlace"];
 const SLOW_ENGINES: Engine[] = ["webAssembly", "translated", "symbolic"];
 
 test("the kinds have every encoding of the compiled engine", () => {
@@ -133,6 +133,11 @@ test.for<[string, string, Cell, Engine[]?]>([
     "a replaced map of lists keeps its content",
     "map of list by strings",
     readBefore("V", "V = { ...V, [K]: Y }"),
+  ],
+  [
+    "a callback can write to its array",
+    "list of range",
+    readAfter("V", "V.forEach((_, i, all) => { all[i] = Y; })"),
   ],
   ["a replaced local keeps its content", "list of range in a local", readBefore("V", "V = [Y]")],
 ])("%s", async ([, name, cell, engines = QUICK_ENGINES]) => {

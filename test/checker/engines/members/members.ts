@@ -103,6 +103,7 @@ const ARRAY_WRITES: Uses<unknown[], readonly unknown[]> = {
 const LIST_ASSIGNMENTS = `
   V[0] = Y
   V.length = 0
+  V.forEach((_, i, all) => { all[i] = Y; })
   V = V.slice(1)
   V = [...V, Y]
   V = W`;
