@@ -2,8 +2,9 @@
 import { CUT, type StateGraph } from "../state-graph.ts";
 import type { EnabledConstraints, FairnessConstraints } from "./fairness.ts";
 
-/** Replaces a state's discovery number once its component is complete. It lowers no low-link. */
-const CLOSED = 0x7fffffff;
+/** In place of a discovery number: the state is not in the subgraph, or its component is complete. */
+const CLOSED = 0;
+const UNVISITED = -1;
 
 /** Tests the component whose states are those from index `first` up to `end`. */
 type ComponentTest = (states: Int32Array, first: number, end: number) => boolean;
@@ -15,16 +16,14 @@ type ComponentTest = (states: Int32Array, first: number, end: number) => boolean
  */
 export class ComponentFinder {
   readonly #graph: StateGraph;
-  /** The id of the subgraph that each state belongs to. The caller fills it in. */
-  readonly part: Int32Array;
-  /** The discovery number of each state, starting at 1. It is 0 for an unvisited state. */
+  /** The discovery number of each state, starting at 1. */
   readonly #order: Int32Array;
+  /** The stack of the depth-first search. The next two arrays have an entry for each of its states. */
+  readonly #path: Int32Array;
   /** Tarjan's low-link: the smallest discovery number of a reachable open state. */
   readonly #lowLink: Int32Array;
-  /** The next edge to follow from each state. */
+  /** The next edge to follow. */
   readonly #nextEdge: Float64Array;
-  /** The stack of the depth-first search. */
-  readonly #path: Int32Array;
   /** The stack of visited states whose component is not complete. */
   readonly #open: Int32Array;
   #openCount = 0;
@@ -35,7 +34,6 @@ export class ComponentFinder {
   constructor(graph: StateGraph, mayStayIn: ComponentTest) {
     this.#graph = graph;
     this.#mayStayIn = mayStayIn;
-    this.part = new Int32Array(graph.states);
     this.#order = new Int32Array(graph.states);
     this.#lowLink = new Int32Array(graph.states);
     this.#nextEdge = new Float64Array(graph.states);
@@ -43,49 +41,46 @@ export class ComponentFinder {
     this.#open = new Int32Array(graph.states);
   }
 
-  /** Returns the components of subgraph `id` that `roots` lead to. It consists of `states`. */
-  find(states: Int32Array, id: number, roots = states): Int32Array[] {
-    for (let i = 0; i < states.length; i++) this.#order[states[i]] = 0;
+  /** Returns the components that `roots` lead to, in the subgraph that consists of `states`. */
+  find(states: Int32Array, roots = states): Int32Array[] {
+    for (let i = 0; i < states.length; i++) this.#order[states[i]] = UNVISITED;
     this.#discovered = 0;
     const found: Int32Array[] = [];
     // Most steps lead to later states. Starting with those keeps the paths short and memory warm.
     for (let i = roots.length - 1; i >= 0; i--)
-      if (this.#order[roots[i]] === 0) this.#searchFrom(roots[i], id, found);
+      if (this.#order[roots[i]] === UNVISITED) this.#searchFrom(roots[i], found);
+    for (let i = 0; i < states.length; i++) this.#order[states[i]] = CLOSED;
     return found;
   }
 
-  #enter(state: number): void {
-    this.#order[state] = this.#lowLink[state] = ++this.#discovered;
-    this.#nextEdge[state] = this.#graph.offsets[state];
+  #enter(state: number, top: number): void {
+    this.#path[top] = state;
+    this.#order[state] = this.#lowLink[top] = ++this.#discovered;
+    this.#nextEdge[top] = this.#graph.offsets[state];
     this.#open[this.#openCount++] = state;
   }
 
-  #searchFrom(root: number, id: number, found: Int32Array[]): void {
+  #searchFrom(root: number, found: Int32Array[]): void {
     const { offsets, targets } = this.#graph;
-    const { part } = this;
     const order = this.#order;
-    const path = this.#path;
-    path[0] = root;
-    this.#enter(root);
+    this.#enter(root, 0);
     for (let top = 0; top >= 0; ) {
-      const state = path[top];
+      const state = this.#path[top];
       const end = offsets[state + 1];
-      let lowLink = this.#lowLink[state];
-      let edge = this.#nextEdge[state];
+      let lowLink = this.#lowLink[top];
+      let edge = this.#nextEdge[top];
       for (; edge < end; edge++) {
-        const target = targets[edge];
-        if (target === CUT || part[target] !== id) continue;
-        if (order[target] === 0) break;
-        lowLink = Math.min(lowLink, order[target]);
+        const number = targets[edge] === CUT ? CLOSED : order[targets[edge]];
+        if (number === UNVISITED) break;
+        if (number !== CLOSED && number < lowLink) lowLink = number;
       }
       if (edge < end) {
-        this.#lowLink[state] = lowLink;
-        this.#nextEdge[state] = edge + 1;
-        path[++top] = targets[edge];
-        this.#enter(targets[edge]);
+        this.#lowLink[top] = lowLink;
+        this.#nextEdge[top] = edge + 1;
+        this.#enter(targets[edge], ++top);
         continue;
       }
-      if (--top >= 0) this.#lowLink[path[top]] = Math.min(this.#lowLink[path[top]], lowLink);
+      if (--top >= 0) this.#lowLink[top] = Math.min(this.#lowLink[top], lowLink);
       if (lowLink === order[state]) this.#close(state, found);
     }
   }
@@ -136,21 +131,15 @@ export const findFairComponents = (
       ? !enabled.hasAny(states[first], idle)
       : starvation.examine(states, first, end) !== "always",
   );
-  let parts = 0;
   const fair: FairComponent[] = [];
-  const split = (states: Int32Array, from = states): Int32Array[] => {
-    const id = ++parts;
-    for (let i = 0; i < states.length; i++) components.part[states[i]] = id;
-    return components.find(states, id, from);
-  };
-  const work = split(among, roots);
+  const work = components.find(among, roots);
   for (let component = work.pop(); component !== undefined; component = work.pop()) {
     if (visited && !component.some((state) => visited[state] === 1)) continue;
     const starves = starvation.examine(component, 0, component.length);
     if (starves === "never") fair.push(component);
     if (starves !== "sometimes") continue;
     const rest = component.filter((state) => !starvation.isForbidden(state));
-    for (const smaller of split(rest)) work.push(smaller);
+    for (const smaller of components.find(rest)) work.push(smaller);
   }
   return fair;
 };

@@ -154,7 +154,7 @@ test("a local that a property reads through a helper is not dead", async () => {
   type Frame = { tries: number };
   const isPatient = ({ tries }: Frame) => tries < 3;
   const invariants = {
-    patient: (s: { client: Frame[] }) => Client.every((id) => isPatient(s.client[id])),
+    patient: (s: { client: Record<(typeof Client.values)[number], Frame> }) => Client.every((id) => isPatient(s.client[id])),
   };
   expect(
     await getAdvice(instance(() => ({ ...calls({}), invariants }) as never, {})),
