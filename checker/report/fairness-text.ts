@@ -23,7 +23,7 @@ export const describeFairnessAdvice = (
   spec?: AnySpec,
 ): FairnessAdvice[] =>
   [
-    describeForcedSteps(why),
+    describeForcedSteps(why, spec),
     describeEndlessFaults(why, spec),
     describeMissingFairness(why, spec),
     why.exploredRunsOnly && UNFINISHED_SEARCH,
@@ -36,16 +36,21 @@ const formatClaim = ({ boundedRunsOnly, exploredRunsOnly }: ViolationExplanation
     : "the property would hold";
 };
 
-const describeForcedSteps = ({ forced }: ViolationExplanation): FairnessAdvice | undefined =>
+const formatFiniteActions = (actions: readonly PropertyKey[]): string =>
+  `finitelyOften: [${actions.map((action) => JSON.stringify(action)).join(", ")}],`;
+
+const describeForcedSteps = (
+  { forced }: ViolationExplanation,
+  spec: AnySpec | undefined,
+): FairnessAdvice | undefined =>
   forced && {
     summary: escapeControlCharacters(
-      `finitelyOften cannot stop ${forced.join(", ")} here, because fairness keeps forcing it, as when a lease is never released. Change the design so that it does not wait for that. Or, if it need never happen, remove its fairness`,
+      `the loop repeats ${forced.join(", ")}, which finitelyOften alone cannot stop: fairness keeps forcing it, as when a lease is never released or a message never acknowledged. Change the design so that it does not wait for that. Or, if it need never happen, as with a lease that is renewed, also remove its fairness`,
     ),
     literals: [
-      escapeControlCharacters(
-        `fairness: { ${forced.map((action) => `${formatKey(action)}: undefined`).join(", ")} },`,
-      ),
-    ],
+      formatFiniteActions([...new Set([...(spec?.finitelyOften ?? []), ...forced])]),
+      `fairness: { ${forced.map((action) => `${formatKey(action)}: undefined`).join(", ")} },`,
+    ].map(escapeControlCharacters),
   };
 
 const describeEndlessFaults = (
@@ -55,13 +60,12 @@ const describeEndlessFaults = (
   if (why.finitelyOften === undefined) return undefined;
   const { actions, fairness = [] } = why.finitelyOften;
   const added = actions.filter((action) => !spec?.finitelyOften?.includes(action));
-  const names = actions.map((action) => JSON.stringify(action));
   return {
     summary: escapeControlCharacters(
       `the loop needs ${added.join(" or ")} to happen forever. If such faults end in the real system, say so: ${formatClaim(why)} with ${fairness.length > 0 ? "all of this" : "this line in the spec"}`,
     ),
     literals: [
-      escapeControlCharacters(`finitelyOften: [${names.join(", ")}],`),
+      escapeControlCharacters(formatFiniteActions(actions)),
       ...(fairness.length > 0 ? formatSuggestions(fairness, spec) : []),
     ],
   };
@@ -83,7 +87,7 @@ const describeMissingFairness = (
       summary: `${claim} with all of this fairness`,
       literals: formatSuggestions(together, spec),
     };
-  if (!fullyFair || finitelyOften) return undefined;
+  if (!fullyFair || finitelyOften || why.forced) return undefined;
   return {
     summary:
       "no fairness of the protocol's actions makes the property hold: this trace is possible even if all of them are strongly fair",

@@ -40,6 +40,8 @@ export const formatResultJson = (result: Result, saved: readonly string[] = []):
     ...(result.stateHash === undefined ? {} : { stateHash: result.stateHash }),
     ...(result.mutant === undefined ? {} : { mutant: result.mutant }),
     ...(result.stoppedBy === undefined ? {} : { stoppedBy: result.stoppedBy }),
+    livenessStates: result.livenessStates,
+    growth: result.growth,
     auditsSkipped: result.auditsSkipped,
     engine: result.engine,
     mismatches: result.mismatches,

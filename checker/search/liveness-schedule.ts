@@ -1,5 +1,4 @@
 // Decides when liveness is checked: whenever a large search has doubled, at a limit, and at the end.
-import type { Mutant } from "../../specs/language/mutant.ts";
 import { hasLiveness, type Model } from "../model/definition/model.ts";
 import type { CheckOptions, StopReason } from "../result.ts";
 import type { ExploredGraph } from "./liveness/explored-graph.ts";
@@ -25,12 +24,12 @@ export type ScheduleOptions = CheckOptions & { readonly [FIRST_CHECK_OPTION]?: n
 const OVERTIME_SHARE = 0.1;
 const MIN_OVERTIME_SECONDS = 0.5;
 
-/** Whether stopping at an early violation could change what the instance has recorded. */
+/** Whether stopping at an early violation could change what the instance or mutant records. */
 const needsWholeSearch = ({ instance, liveness }: Model): boolean => {
   const { states, generated, depth, verdict, breaks } = instance.options.expect ?? {};
-  const { after } = instance as Partial<Mutant<never>>;
   return (
-    [states, generated, depth, after].some((count) => count !== undefined) ||
+    "mutant" in instance ||
+    [states, generated, depth].some((count) => count !== undefined) ||
     verdict === "deadlocked" ||
     (breaks !== undefined && !liveness.some(({ name }) => name === breaks))
   );

@@ -13,7 +13,7 @@ import {
   findJointFairness,
   findSufficientFairness,
 } from "./fairness-advice.ts";
-import { findEndlessFaults } from "./fault-advice.ts";
+import { findEndlessFaults, listForcedFaults } from "./fault-advice.ts";
 import { ArgumentLabels } from "./labels.ts";
 
 interface AdviceContext {
@@ -89,7 +89,14 @@ function* advise(
   }
   if (faultAdvice) return { ...showInstead(survivor), ...faultAdvice, ...scope };
   const both = yield* findEndlessFaults(model, labels, survivor, withFullFairness);
-  if (!("assuming" in both)) return showInstead(both);
+  if (!("assuming" in both)) {
+    // Mutants have recorded the length of the first trace.
+    if ("mutant" in model.instance) return showInstead(survivor);
+    const shown = showInstead(both);
+    return shown === finding
+      ? finding
+      : { ...shown, forced: listForcedFaults(model, labels, both) };
+  }
   const fairness = yield* findJointFairness(both.assuming, graph, labels, cases);
   return {
     ...showInstead(survivor),

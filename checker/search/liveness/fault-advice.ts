@@ -45,6 +45,16 @@ export function* findEndlessFaults<Case>(
   return { assuming: assume(faults) };
 }
 
+/** Names the expiries in a loop that `findEndlessFaults` could not end. Ticks are meant to go on. */
+export const listForcedFaults = (
+  { spec, actions }: Model,
+  labels: ArgumentLabels,
+  { lasso }: Counterexample<unknown>,
+): string[] =>
+  [...new Set(lasso.cycle.labels.map((label) => actions[labels.actionOf(label)].name))].filter(
+    (name) => isPartEffect(spec.actions[name].effect) && name.endsWith("Expires"),
+  );
+
 /** Ranks an action by how surely it is a fault, and not a recovery or a client's request. */
 const rankFault = ({ spec, actions, fairness }: Model, index: number): number => {
   const { name, environment } = actions[index];

@@ -6,6 +6,7 @@ import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../checker/model/definition/model.ts";
 import { applyAction } from "../../../checker/model/semantics/step.ts";
 import { buildState } from "../../../checker/model/state/build-state.ts";
+import { formatResultJson } from "../../../checker/report/json-output.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Search } from "../../../checker/search/search.ts";
 import {
@@ -85,6 +86,7 @@ test("a limit gives the same report with compressed states, and a complete check
   expect(resultText(limited)).toMatch(
     /growth +what multiplies the 1400 states\n.* times {2}variable hits/,
   );
+  expect(JSON.parse(formatResultJson(limited)).growth).toEqual(limited.growth);
   expect(resultText(limited)).not.toContain("symbolic");
   expect((await checkQuickly(target, { states: 1_400, compress: true })).growth).toEqual(
     limited.growth,
@@ -154,7 +156,8 @@ test("a local that a property reads through a helper is not dead", async () => {
   type Frame = { tries: number };
   const isPatient = ({ tries }: Frame) => tries < 3;
   const invariants = {
-    patient: (s: { client: Record<(typeof Client.values)[number], Frame> }) => Client.every((id) => isPatient(s.client[id])),
+    patient: (s: { client: Record<(typeof Client.values)[number], Frame> }) =>
+      Client.every((id) => isPatient(s.client[id])),
   };
   expect(
     await getAdvice(instance(() => ({ ...calls({}), invariants }) as never, {})),

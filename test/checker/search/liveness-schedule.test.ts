@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { createCompiledSearch } from "../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
+import { formatResultJson } from "../../../checker/report/json-output.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import {
   FIRST_CHECK_OPTION,
@@ -96,6 +97,7 @@ test("a search that resumes from a checkpoint stops at the same violation", asyn
 
 test("a limit says how far liveness was checked", async () => {
   const result = await checkQuickly(instance(retries, { holds: true }), { states: 200 });
+  expect(JSON.parse(formatResultJson(result)).livenessStates).toBeGreaterThan(100);
   expect(result).toMatchObject({
     verdict: "incomplete",
     properties: { ends: { verdict: "incomplete" } },

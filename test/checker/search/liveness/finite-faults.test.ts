@@ -6,6 +6,7 @@ import {
   boolean,
   eventually,
   ids,
+  infinitelyOften,
   instance,
   lease,
   mutant,
@@ -103,7 +104,39 @@ test("a livelock that needs no fault is shown without one", async () => {
 test("a broken design that lets every lease expire does not pass for lack of runs", async () => {
   const report = await getReport({ finite: ["lockExpires"], saves: false, releases: false });
   expect(report).toMatch(/^violated/m);
-  expect(report).toContain("finitelyOften cannot stop lockExpires here");
+  expect(report).toContain("the loop repeats lockExpires, which finitelyOften alone cannot stop");
+});
+
+test("for a leader that keeps its lease, the report also offers to remove the expiry's fairness", async () => {
+  const leader = ({ renews }: { renews: boolean }) =>
+    program({
+      name: "leader",
+      state: { served: boolean },
+      init: { served: false },
+      parts: { lock: lease({ by: Worker }) },
+      processes: (process) => ({
+        worker: process({
+          each: Worker,
+          fair: "strong",
+          loop: {
+            elect: (_, me) => {
+              if (me.lock.isFree()) me.lock.acquire();
+            },
+            serve: (s, me) => {
+              if (me.lock.isMine()) s.served = !s.served;
+            },
+          },
+        }),
+      }),
+      terminal: () => false,
+      finitelyOften: renews ? ["lockExpires"] : [],
+      fairness: renews ? { lockExpires: undefined } : {},
+      liveness: { serves: infinitelyOften((s) => s.served) },
+    });
+  expect(resultText(await checkQuickly(instance(leader, { renews: false })))).toMatch(
+    /finitelyOften: \["lockExpires"\],\n +fairness: { lockExpires: undefined },/,
+  );
+  expect((await checkQuickly(instance(leader, { renews: true }))).verdict).toBe("verified");
 });
 
 test("a mutant can drop the assumption, and its loop does not replay with it", async () => {
