@@ -9,6 +9,7 @@ import type {
   HistoryFlags,
   ListFlags,
   MutantsFlags,
+  ProveFlags,
   ReplayFlags,
   SimulateFlags,
   WorkerFlags,
@@ -21,6 +22,7 @@ import {
   historyOptions,
   listOptions,
   mutantsOptions,
+  proveOptions,
   replayOptions,
   simulateOptions,
   workerOptions,
@@ -122,6 +124,29 @@ Exit status (the first that applies to any target):
   0  the expected violation was found`,
   options: simulateOptions,
   load: async () => (await import("./simulate-command.ts")).simulateCommand,
+};
+
+export const prove: CommandRow<ProveFlags> = {
+  usage: "prove [target...]",
+  description: "prove invariants for every number of nodes (experimental)",
+  helpText: `${TARGETS_HELP}
+
+It proves invariants and step properties for all values of the instance's whole-number constants.
+It does not cover deadlock, liveness, refinement, properties of lists, database or queue.
+A protocol's name selects its instances that have the option proof, if there are any.
+Install the solver first: npm install --save-dev z3-solver@5
+
+Examples:
+  quorate prove two-phase-commit
+  quorate prove election.ts#three --property oneLeader --time 60
+
+Exit status (the first that applies to any target):
+  2  an error in a spec or in the arguments, or code that cannot be translated
+  1  violated: a run of some size breaks a property or a lemma
+  3  unproved: there is neither a proof nor such a run
+  0  proved`,
+  options: proveOptions,
+  load: async () => (await import("./prove-command.ts")).proveCommand,
 };
 
 export const mutants: CommandRow<MutantsFlags> = {

@@ -29,6 +29,7 @@ import {
   init,
   list,
   mutants,
+  prove,
   replay,
   simulate,
   worker,
@@ -72,6 +73,7 @@ export const createProgram = async (
   addCommand(program, check, setStatus);
   addCommand(program, mutants, setStatus);
   addCommand(program, simulate, setStatus);
+  addCommand(program, prove, setStatus);
   addCommand(program, replay, setStatus);
   addCommand(program, explore, setStatus);
   addCommand(program, init, setStatus);

@@ -26,7 +26,7 @@ export interface InstanceLocator {
 }
 
 /** These options describe an instance but do not affect its search. */
-const METADATA_OPTIONS = ["name", "default", "expect"];
+const METADATA_OPTIONS = ["name", "default", "proof", "expect"];
 
 const listSearchOptions = ({ options }: AnyInstance): [string, unknown][] =>
   Object.entries(options)

@@ -12,7 +12,7 @@ const managers = (resourceManagers: number) => ({ resourceManagers });
 // counts for 3 to 8, and SPIN confirmed the state count for 9.
 export const one = instance(twoPhaseCommit, managers(1), { expect: { states: 12, generated: 20, depth: 5 } });
 export const two = instance(twoPhaseCommit, managers(2), { expect: { states: 56, generated: 154, depth: 8 } });
-export const three = instance(twoPhaseCommit, managers(3), { expect: { states: 288, generated: 1_146, depth: 11 } });
+export const three = instance(twoPhaseCommit, managers(3), { proof: {}, expect: { states: 288, generated: 1_146, depth: 11 } });
 export const four = instance(twoPhaseCommit, managers(4), { expect: { states: 1_568, generated: 8_258, depth: 14 } });
 export const five = instance(twoPhaseCommit, managers(5), { expect: { states: 8_832, generated: 58_146, depth: 17 } });
 export const six = instance(twoPhaseCommit, managers(6), { expect: { states: 50_816, generated: 402_306, depth: 20 } });

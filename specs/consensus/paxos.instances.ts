@@ -1,10 +1,50 @@
 // Small instances of Paxos with and without crashes, and mutants that its properties catch.
-import { instancesOf, majorities, mutant, restarts } from "../language/index.ts";
+import { instancesOf, majorities, mutant, type Proof, type Read, restarts } from "../language/index.ts";
 import { paxos, type paxosWithLearners } from "./paxos.ts";
 
 export { paxos };
 
 const instance = instancesOf(import.meta.url);
+
+/** Why Paxos is safe for any number of acceptors, values and ballots. `validity` and `votesAreKept` serve as lemmas too. */
+const proof: Proof<ReturnType<typeof paxos>> = {
+  lemmas: ({ state, actions }) => {
+    const Acceptor = state.acceptor.keys;
+    const { bal: Ballot, val: Value } = actions.phase2a.params;
+    const Quorum = majorities(Acceptor);
+    type State = Read<typeof state>;
+    const isVote = (s: State, acc: (typeof Acceptor.values)[number], bal: number, val: (typeof Value.values)[number] | null) =>
+      val === null ? bal === -1 : s.messages.has({ type: "2b", acc, bal, val });
+    const promises = (s: State) => s.messages.where({ type: "1b" });
+    const proposals = (s: State) => s.messages.where({ type: "2a" });
+    return {
+      oneProposal: (s) => proposals(s).every((a) => proposals(s).every((b) => a.bal !== b.bal || a.val === b.val)),
+      latestVoteWasCast: (s) =>
+        Acceptor.every((acc) => {
+          const { maxBal, maxVBal, maxVal } = s.acceptor[acc];
+          return maxVBal <= maxBal && isVote(s, acc, maxVBal, maxVal);
+        }),
+      promiseIsRemembered: (s) => promises(s).every((m) => m.mbal < m.bal && m.bal <= s.acceptor[m.acc].maxBal),
+      reportedVoteWasCast: (s) => promises(s).every((m) => isVote(s, m.acc, m.mbal, m.mval)),
+      noVoteIsHidden: (s) =>
+        promises(s).every((m) =>
+          s.messages.where({ type: "2b", acc: m.acc }).every(({ bal }) => bal <= m.mbal || bal >= m.bal),
+        ),
+      // No other value can be chosen in a ballot below a proposal.
+      proposalIsSafe: (s) =>
+        proposals(s).every((m) =>
+          Ballot.every((bal) =>
+            Value.every(
+              (val) =>
+                bal >= m.bal ||
+                val === m.val ||
+                Quorum.every((quorum) => quorum.some((acc) => s.acceptor[acc].maxBal > bal && !isVote(s, acc, bal, val))),
+            ),
+          ),
+        ),
+    };
+  },
+};
 
 /** The counts match TLC's for MCPaxos.cfg (tlaplus/Examples, Paxos/manifest.json). */
 export const oneAcceptor = instance(
@@ -20,7 +60,7 @@ export const oneAcceptor = instance(
 export const twoBallots = instance(
   paxos,
   { acceptors: 3, values: 2, ballots: 2 },
-  { expect: { states: 3_921, generated: 22_995, depth: 17 } },
+  { proof, expect: { states: 3_921, generated: 22_995, depth: 17 } },
 );
 /** The state count matches that of a TLC run on the same module. */
 export const threeBallots = instance(

@@ -20,7 +20,7 @@ export const oneBallot = instance(
 export const twoBallots = instance(
   voting,
   { acceptors: 3, values: 2, ballots: 2 },
-  { bounds, expect: { states: 599, generated: 2_080, depth: 11 } },
+  { bounds, proof: {}, expect: { states: 599, generated: 2_080, depth: 11 } },
 );
 /** States and depth match TLC's for MCVoting.cfg (tlaplus/Examples, PaxosHowToWinATuringAward/manifest.json). */
 export const threeBallots = instance(

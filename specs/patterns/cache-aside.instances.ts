@@ -14,7 +14,7 @@ export const staleFill = instance(
 export const fixed = instance(
   cacheAside,
   { readers: 2, writes: 2, leases: true },
-  { name: "fixed", expect: { states: 246, generated: 727, depth: 10 } },
+  { name: "fixed", proof: {}, expect: { states: 246, generated: 727, depth: 10 } },
 );
 export const lostDelete = instance(
   cacheAside,

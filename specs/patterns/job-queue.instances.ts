@@ -14,7 +14,7 @@ export const unfenced = instance(
 export const fixed = instance(
   jobQueue,
   { jobs: 1, workers: 2, timeout: 2, fencing: true, pauses: true, live: false },
-  { name: "fixed", expect: { states: 121, generated: 557, depth: 11 } },
+  { name: "fixed", proof: {}, expect: { states: 121, generated: 557, depth: 11 } },
 );
 export const slowWorkers = instance(
   jobQueue,

@@ -19,7 +19,7 @@ export const scriptedCopy = instance(
 export const fixed = instance(
   schemaMigration,
   { servers: 2, values: 2, awaitsRollout: true, atomicCopy: true },
-  { name: "fixed", expect: { states: 54, generated: 275, depth: 14 } },
+  { name: "fixed", proof: {}, expect: { states: 54, generated: 275, depth: 14 } },
 );
 export const larger = instance(
   schemaMigration,

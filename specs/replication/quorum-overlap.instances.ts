@@ -10,7 +10,10 @@ const instance = instancesOf(import.meta.url);
 export const majorities = instance(
   quorumOverlap,
   { replicas: 3, write: 2, read: 2 },
-  { expect: { states: 16, generated: 25, depth: 3 } },
+  {
+    proof: { assuming: ({ replicas, write, read }) => write + read > replicas },
+    expect: { states: 16, generated: 25, depth: 3 },
+  },
 );
 export const writeAll = instance(
   quorumOverlap,

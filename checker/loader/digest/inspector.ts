@@ -1,7 +1,7 @@
 // Reads the parts of a value that JavaScript hides: a function's scopes, private fields, and the
 // targets of proxies and bound functions. The session talks to this thread's own V8 and opens no
 // port.
-import { type Runtime, Session } from "node:inspector";
+import { type Debugger, type Runtime, Session } from "node:inspector";
 import { runInThisContext } from "node:vm";
 
 const SLOT = Symbol.for("quorate.inspected");
@@ -13,6 +13,8 @@ const IGNORED = new Set(["[[FunctionLocation]]", "[[Prototype]]"]);
 export interface Scope {
   readonly object: Readonly<Record<string, unknown>>;
 }
+
+export type Script = Pick<Debugger.ScriptParsedEventDataType, "url" | "sourceMapURL">;
 
 interface Properties {
   readonly internalProperties?: readonly Property[];
@@ -43,19 +45,7 @@ export class Inspector {
 
   /** Internal slots such as `[[Scopes]]` and private fields such as `#count`, with their values. */
   readHidden(value: object): [name: string, value: unknown][] {
-    this.#box.value = value;
-    const objectId = this.#handle("Runtime.callFunctionOn", {
-      objectId: this.#boxId,
-      functionDeclaration: "function () { return this.value; }",
-    });
-    const { internalProperties = [], privateProperties = [] } = this.#post<Properties>(
-      "Runtime.getProperties",
-      {
-        objectId,
-        ownProperties: true,
-        nonIndexedPropertiesOnly: true,
-      },
-    );
+    const { internalProperties = [], privateProperties = [] } = this.#getProperties(value);
     const hidden = [...internalProperties, ...privateProperties].filter(
       ({ name }) => !IGNORED.has(name),
     );
@@ -69,9 +59,38 @@ export class Inspector {
     return hidden.map(({ name }, i) => [name, values[i]]);
   }
 
+  /** Where a function starts in its script. */
+  locate(fn: object): Debugger.Location | undefined {
+    const { internalProperties = [] } = this.#getProperties(fn);
+    return internalProperties.find(({ name }) => name === "[[FunctionLocation]]")?.value?.value;
+  }
+
+  /** The loaded scripts, by their ids. */
+  listScripts(): Map<string, Script> {
+    const scripts = new Map<string, Script>();
+    this.#session.on("Debugger.scriptParsed", ({ params }) => scripts.set(params.scriptId, params));
+    this.#post("Debugger.enable", {});
+    this.#post("Debugger.disable", {});
+    this.#session.removeAllListeners("Debugger.scriptParsed");
+    return scripts;
+  }
+
   close(): void {
     this.#post("Runtime.releaseObjectGroup", { objectGroup: OBJECT_GROUP });
     this.#session.disconnect();
+  }
+
+  #getProperties(value: object): Properties {
+    this.#box.value = value;
+    const objectId = this.#handle("Runtime.callFunctionOn", {
+      objectId: this.#boxId,
+      functionDeclaration: "function () { return this.value; }",
+    });
+    return this.#post<Properties>("Runtime.getProperties", {
+      objectId,
+      ownProperties: true,
+      nonIndexedPropertiesOnly: true,
+    });
   }
 
   #handle(method: string, params: object): string {

@@ -1,5 +1,6 @@
 // Small instances of Raft, bounded by the number of servers, terms, log entries and messages in flight.
 // No count from another checker is known. The tests compare those of Quorate's two engines.
+import { electionProof } from "./election-proof.ts";
 import { instance, s1, situation } from "./raft-instance.ts";
 import { noSnapshot } from "./snapshots.ts";
 
@@ -37,7 +38,7 @@ export const two = instance(
 /** The network also loses and duplicates messages. */
 export const faultyNetwork = instance(
   { servers: 2, terms: 2, entries: 1, inFlight: 2, crashes: true, loss: true, copies: 2 },
-  { outOfReach: [...oneEntry, ...twoServers], expect: { states: 20_279, generated: 151_427, depth: 32 } },
+  { outOfReach: [...oneEntry, ...twoServers], proof: electionProof, expect: { states: 20_279, generated: 151_427, depth: 32 } },
 );
 export const twoEntries = instance(
   { servers: 2, terms: 2, entries: 2, inFlight: 2, crashes: true },

@@ -1,0 +1,97 @@
+// `quorate prove`: proves the properties of each target for every size.
+import { SpecError } from "../../specs/language/spec-error.ts";
+import { getCheckedInstance } from "../check/check.ts";
+import type { ProofResult, ProveOptions } from "../prove/proof-result.ts";
+import { formatProof } from "../prove/proof-text.ts";
+import { prove } from "../prove/prove.ts";
+import { chooseColors } from "../report/colors.ts";
+import { formatResult } from "../report/result-text.ts";
+import { escapeControlCharacters } from "../report/text-layout.ts";
+import type { Result } from "../result.ts";
+import type { ProveFlags } from "./flags.ts";
+import { runEachTarget } from "./interrupt.ts";
+import { findTargets } from "./targets/find-targets.ts";
+import type { AnyInstance } from "./targets/module-exports.ts";
+import { parseTarget } from "./targets/parse-target.ts";
+import { reportSkippedFiles } from "./targets/skipped-files.ts";
+import { createTargetSources } from "./targets/target-sources.ts";
+import { createStdoutContext, saveTraces } from "./traces/save-trace.ts";
+
+/** The name of a protocol selects the instances that declare a proof, if there are any. */
+const findInstances = async (
+  targets: readonly string[],
+  { constants }: ProveFlags,
+  cwd: string,
+) => {
+  const sources = createTargetSources(cwd);
+  await reportSkippedFiles(targets, sources, { usesAllExports: false });
+  const instances: AnyInstance[] = [];
+  for (const target of targets) {
+    const query = { targets: [target], ...(constants && { constants }) };
+    const found = await findTargets(query, sources);
+    const declared = found.filter(({ options }) => options.proof !== undefined);
+    const isName = ["protocol", "catalogue"].includes(parseTarget(target, cwd).kind);
+    instances.push(...(isName && declared.length > 0 ? declared : found));
+  }
+  return instances;
+};
+
+const toProveOptions = ({
+  property,
+  fixed,
+  assumeNoErrors,
+  search,
+  seed,
+  effort,
+  time,
+}: ProveFlags): ProveOptions => ({
+  ...(property && { properties: property }),
+  ...(fixed && { fixed }),
+  ...(assumeNoErrors && { assumeNoErrors }),
+  ...(search === false && { search }),
+  ...(seed !== undefined && { seed }),
+  ...(effort !== undefined && { effort }),
+  ...(time !== undefined && { seconds: time }),
+});
+
+const formatCheck = (check: Result, { spec }: AnyInstance, cwd: string): string => {
+  // A lemma is no property of the spec, so its trace cannot be replayed.
+  const replayable = check.violations.filter(
+    ({ property }) => !property || spec.properties.includes(property),
+  );
+  const context = createStdoutContext(saveTraces(replayable, cwd), getCheckedInstance(check)!, cwd);
+  return formatResult(check, context).join("\n");
+};
+
+export const proveCommand = async (
+  targets: readonly string[],
+  flags: ProveFlags,
+): Promise<number> => {
+  if (targets.length === 0)
+    throw new SpecError(
+      "prove needs a target: a protocol, protocol/instance or path/to/spec.ts#export",
+    );
+  const cwd = process.cwd();
+  const colors = chooseColors(process.stdout, process.env);
+  const verdicts: ProofResult["verdict"][] = [];
+  const instances = await findInstances(targets, flags, cwd);
+  const { interrupted } = await runEachTarget(instances, async (instance, { signal, status }) => {
+    const onProgress: ProveOptions["onProgress"] = ({ activity, queries, seconds }) =>
+      status.show((columns) =>
+        escapeControlCharacters(
+          `${instance.target}: ${activity}, ${queries} queries, ${Math.round(seconds)} s`,
+        ).slice(0, columns - 1),
+      );
+    const result = await prove(instance, { ...toProveOptions(flags), signal, onProgress });
+    status.clear();
+    if (!flags.json && verdicts.length > 0) process.stdout.write("\n");
+    const text = flags.json
+      ? JSON.stringify(result)
+      : formatProof(result, colors, (check) => formatCheck(check, instance, cwd));
+    process.stdout.write(`${text}\n`);
+    verdicts.push(result.verdict);
+  });
+  if (verdicts.includes("error")) return 2;
+  if (verdicts.includes("violated")) return 1;
+  return interrupted || verdicts.includes("unproved") ? 3 : 0;
+};

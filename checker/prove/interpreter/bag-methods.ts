@@ -1,0 +1,180 @@
+// The methods of arrays and sets, on collections of any size.
+import type { Expr } from "../logic/terms.ts";
+import * as T from "../logic/terms.ts";
+import { runForAll } from "../state/store.ts";
+import * as Bags from "../values/bags.ts";
+import { Bag, toArrayIfKnown, toBag } from "../values/bags.ts";
+import { markNew, omitAssumed, refuse } from "../values/context.ts";
+import { createAccumulator, fold, UNSUPPORTED_FOLD } from "../values/folds.ts";
+import {
+  compare,
+  contains,
+  DistinctCount,
+  isSame,
+  isSameValue,
+  isSubset,
+  toInteger,
+} from "../values/operators.ts";
+import * as V from "../values/values.ts";
+
+/** `new Set(members)`, where members may be equal. */
+class ComputedSet extends V.Symbolic {
+  readonly description = "a Set of computed values";
+  constructor(readonly members: Bag) {
+    super();
+  }
+  override get(key: unknown): unknown {
+    if (key === "size") return new DistinctCount(this.members);
+    return key === "has" ? getBagMember(this.members, "includes") : super.get(key);
+  }
+  override iterate(): Bag {
+    const copies = new V.Opaque(this.description);
+    return new Bag(
+      this.members.parts.map((part) => ({ ...part, copies })),
+      { kind: "Set" },
+    );
+  }
+  override snapshot(): unknown {
+    return this.iterate();
+  }
+}
+
+export const createSet = (items: unknown): unknown => {
+  const { parts, traits } = toBag(items);
+  const isDistinct = (p: Bags.Part) => !p.copies && p.vars.length === 1 && p.vars[0] === p.value;
+  if (parts.length > 1 || !parts.every(isDistinct)) return new ComputedSet(new Bag(parts));
+  return new Bag(parts, { kind: "Set", isOrdered: traits.isOrdered });
+};
+
+/** Wraps what is no array in one, as `flatMap` and `concat` do. */
+export const wrapSingle = (value: unknown): unknown =>
+  V.split(value, (v) => {
+    const mayBeArray =
+      Array.isArray(v) || v instanceof V.Opaque || (v instanceof Bag && v.kind === "array");
+    return mayBeArray ? v : markNew([v]);
+  });
+
+const getAt = (bag: Bag, index: unknown): unknown => {
+  if (index instanceof V.Opaque) return new V.Opaque(index.description);
+  const [part] = bag.parts;
+  if (index === 0 && !(bag.traits.isIndexed && part.vars[0].sort === "Int"))
+    return Bags.findFirst(bag);
+  if (!bag.traits.isIndexed) refuse("an index into a filtered collection or a set");
+  const [{ sort, domain }] = part.vars;
+  if (V.findSort(index) !== sort) {
+    [sort, V.findSort(index)].forEach(V.requireNumbered);
+    return undefined;
+  }
+  const { condition, value } = Bags.selectMember(part, [T.add(index as Expr, domain.lo ?? 0)]);
+  return V.merge(omitAssumed(condition), value, undefined);
+};
+
+/** A negative position counts from the end. */
+const resolvePosition = (bag: Bag, position: unknown): Expr => {
+  const n = toInteger(position);
+  return T.ite(T.lt(n, 0), T.add(Bags.count(bag), n), n);
+};
+
+const findIndex = (bag: Bag, holds: Bags.Visitor): unknown => {
+  const pairs = Bags.map(bag, (member, index) => markNew([member, index]));
+  const found = Bags.filter(pairs, (pair, index) => holds((pair as unknown[])[0], index));
+  return Bags.findFirst(
+    Bags.map(found, (pair) => (pair as unknown[])[1]),
+    -1,
+  );
+};
+
+const reduce = (bag: Bag, combine: unknown, initial: unknown): unknown => {
+  let result = initial;
+  const kinds = new Set<string>();
+  for (const part of bag.open()) {
+    const before = createAccumulator(result);
+    const args = [before, part.value, Bags.getIndex(bag, part), bag];
+    const [after = before] = Bags.visit(
+      part,
+      () => V.call(combine, args) ?? refuse(UNSUPPORTED_FOLD),
+    );
+    const folded = fold(part, result, before, after);
+    if (folded.kind && kinds.add(folded.kind).size > 1) refuse(UNSUPPORTED_FOLD);
+    result = folded.result;
+  }
+  return result;
+};
+
+type Methods = Record<string, (a: unknown, b: unknown) => unknown>;
+
+/** Only the methods of arrays pass an index to their callbacks. */
+const toVisitor =
+  (bag: Bag, callback: unknown): Bags.Visitor =>
+  (member, index) =>
+    V.call(callback, bag.kind === "array" ? [member, index, bag] : [member]);
+
+const listCommonMethods = (bag: Bag): Methods => ({
+  every: (holds) => Bags.every(bag, toVisitor(bag, holds)),
+  some: (holds) => Bags.some(bag, toVisitor(bag, holds)),
+  filter: (keep) => toArrayIfKnown(Bags.filter(bag, toVisitor(bag, keep))),
+  values: () => new Bags.BagIterator(bag),
+  forEach: (body) =>
+    void runForAll(bag, (part) =>
+      V.call(body, [
+        part.value,
+        bag.kind === "array" ? Bags.getIndex(bag, part) : part.value,
+        new V.Opaque("the third argument of forEach"),
+      ]),
+    ),
+});
+
+const listArrayMethods = (bag: Bag): Methods => ({
+  map: (convert) => Bags.map(bag, toVisitor(bag, convert)),
+  flatMap: (convert) =>
+    toArrayIfKnown(Bags.flatten(Bags.map(Bags.map(bag, toVisitor(bag, convert)), wrapSingle))),
+  flat: () => Bags.flatten(Bags.map(bag, wrapSingle)),
+  concat: (other) => Bags.concatenate([bag, toBag(wrapSingle(other))]),
+  find: (holds) => Bags.findFirst(Bags.filter(bag, toVisitor(bag, holds))),
+  findIndex: (holds) => findIndex(bag, toVisitor(bag, holds)),
+  indexOf: (wanted) => findIndex(bag, (member) => isSame(member, wanted)),
+  includes: (wanted) => Bags.some(bag, (member) => isSameValue(member, wanted)),
+  at: (position) => getAt(bag, resolvePosition(bag, position)),
+  entries: () => new Bags.BagIterator(Bags.map(bag, (member, index) => markNew([index, member]))),
+  reduce: (combine, initial) => reduce(bag, combine, initial),
+  slice: (start, end) =>
+    Bags.filter(bag, (_, index) =>
+      T.and(
+        start === undefined || compare(">=", index, resolvePosition(bag, start)),
+        end === undefined || compare("<", index, resolvePosition(bag, end)),
+      ),
+    ),
+});
+
+const listSetMethods = (bag: Bag): Methods => ({
+  count: (holds) => Bags.count(Bags.filter(bag, toVisitor(bag, holds))),
+  has: (wanted) => contains(bag, wanted),
+  keys: () => new Bags.BagIterator(bag),
+  isSubsetOf: (other) => isSubset(bag, other),
+  isSupersetOf: (other) => isSubset(other, bag),
+  isDisjointFrom: (other) => T.not(Bags.some(toBag(other), (member) => contains(bag, member))),
+  union: (other) => createSet(Bags.concatenate([bag, toBag(other)])),
+  intersection: (other) => createSet(Bags.filter(bag, (member) => contains(toBag(other), member))),
+  difference: (other) =>
+    createSet(Bags.filter(bag, (member) => T.not(contains(toBag(other), member)))),
+});
+
+export const getBagMember = (bag: Bag, key: unknown): unknown => {
+  const isArray = bag.kind === "array";
+  if (key === (isArray ? "length" : "size")) return Bags.count(bag);
+  if (typeof key !== "string") {
+    const isIndex = isArray && (Object(key) !== key || T.isTerm(key) || key instanceof V.Opaque);
+    return isIndex && typeof key !== "symbol" ? getAt(bag, key) : bag.get(key);
+  }
+  const methods = {
+    ...listCommonMethods(bag),
+    ...(isArray ? listArrayMethods(bag) : listSetMethods(bag)),
+  };
+  if (!Object.hasOwn(methods, key)) refuse(`${key} on ${bag.description}`);
+  return V.markSymbolic((...args: unknown[]) => {
+    const isMissing = args.length === 0 && key === "concat";
+    if (isMissing || args.length > methods[key].length)
+      refuse(`${key} with ${args.length} arguments`);
+    return methods[key](args[0], args[1]);
+  });
+};

@@ -1,0 +1,87 @@
+// Reads a real function: its syntax, the variables that it captures, and where it was written.
+import { readFileSync } from "node:fs";
+import { SourceMap } from "node:module";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { parseExpression } from "@babel/parser";
+import type { Node, ObjectExpression } from "@babel/types";
+import { readFunctionSource } from "../../loader/digest/function-source.ts";
+import { Inspector, type Scope, type Script } from "../../loader/digest/inspector.ts";
+import { shortenPath } from "../../report/source/error-location.ts";
+import { refuse } from "../values/context.ts";
+
+export interface Closure {
+  /** For a function of the spec language, the name of its file without the extension. */
+  readonly languageFile: string | undefined;
+  readonly parse: () => Node;
+  readonly lookUp: (name: string) => unknown;
+  readonly locate: (node: Node) => string | undefined;
+}
+
+/** A spec may use another copy of the language than the checker, so it is recognized by path. */
+const LANGUAGE_FILE = /[/\\]specs[/\\]language[/\\]([\w-]+)\.[jt]s(\?.*)?$/;
+
+let scripts = new Map<string, Script>();
+
+const parseFunction = (source: string): Node => {
+  const options = { allowImportExportEverywhere: true, errorRecovery: true };
+  try {
+    return parseExpression(source, options);
+  } catch {
+    return (parseExpression(`{${source}}`, options) as ObjectExpression).properties[0];
+  }
+};
+
+/** Follows the script's source map. Lines and columns count from 0. */
+const findOriginalLine = ({ url, sourceMapURL }: Script, line: number, column: number) => {
+  const base = url.startsWith("file:") ? new URL(url) : pathToFileURL(url);
+  const format = (file: URL, n: number) =>
+    `${shortenPath(fileURLToPath(file), process.cwd())}:${n + 1}`;
+  if (!sourceMapURL) return format(base, line);
+  try {
+    const text = sourceMapURL.startsWith("data:")
+      ? Buffer.from(sourceMapURL.slice(sourceMapURL.indexOf(",") + 1), "base64").toString()
+      : readFileSync(new URL(sourceMapURL, base), "utf8");
+    const entry = new SourceMap(JSON.parse(text)).findEntry(line, column);
+    if ("originalSource" in entry)
+      return format(new URL(entry.originalSource, base), entry.originalLine);
+  } catch {
+    // Without its map, the compiled file is the best location there is.
+  }
+  return format(base, line);
+};
+
+export class ClosureReader {
+  readonly #inspector = new Inspector();
+
+  read(fn: object): Closure {
+    const source = readFunctionSource(fn);
+    const start = this.#inspector.locate(fn) ?? refuse("a function without source text");
+    if (!scripts.has(start.scriptId)) scripts = this.#inspector.listScripts();
+    const script = scripts.get(start.scriptId);
+    let tree: Node | undefined;
+    let scopes: Scope[] | undefined;
+    return {
+      languageFile: LANGUAGE_FILE.exec(script?.url ?? "")?.[1],
+      parse: () => (tree ??= parseFunction(source)),
+      lookUp: (name) => {
+        scopes ??= Array.from(new Map(this.#inspector.readHidden(fn)).get("[[Scopes]]") as Scope[]);
+        const scope = scopes.slice(0, -1).find(({ object }) => Object.hasOwn(object, name));
+        if (scope) return scope.object[name];
+        return name in globalThis ? Reflect.get(globalThis, name) : refuse(`the name ${name}`);
+      },
+      locate: (node) => {
+        if (!script?.url) return undefined;
+        const { line, column } = node.loc!.start;
+        // V8 locates a function at its parameters.
+        const head =
+          tree!.type === "ArrowFunctionExpression" ? 0 : source.indexOf("(") + tree!.start!;
+        const shift = line === 1 ? (start.columnNumber ?? 0) - head : 0;
+        return findOriginalLine(script, start.lineNumber + line - 1, column + shift);
+      },
+    };
+  }
+
+  close(): void {
+    this.#inspector.close();
+  }
+}

@@ -1,0 +1,84 @@
+// The options and the result of `prove`.
+import type { AnySpec, Proof } from "../../specs/language/index.ts";
+import type { Json, Result, Trace } from "../result.ts";
+
+/** The options of `prove`. Those of `Proof` replace the ones in the instance's `proof`. */
+export interface ProveOptions<D extends AnySpec = AnySpec> extends Proof<D> {
+  /** `false` uses only the written lemmas. By default, more are sought if those are not enough. */
+  readonly search?: boolean;
+  /** Seeds the solver and the search for lemmas (default: 0). */
+  readonly seed?: number;
+  /** Multiplies the limits on the work of the solver and the search (default: 1). */
+  readonly effort?: number;
+  /** Stops after this many seconds. */
+  readonly seconds?: number;
+  /** Stops the proof when it is aborted. */
+  readonly signal?: AbortSignal;
+  /** Called when the activity changes, and about once a second. */
+  readonly onProgress?: (progress: ProofProgress) => void;
+}
+
+/** How far a proof has got. */
+export interface ProofProgress {
+  /** What the prover is doing, such as "proving it for all sizes". */
+  readonly activity: string;
+  /** The number of questions to the solver so far. */
+  readonly queries: number;
+  /** The time since the start. */
+  readonly seconds: number;
+}
+
+/** What a proof claims: no run violates the properties, for any values that meet the conditions. */
+export interface Theorem {
+  /** The invariants and step properties. */
+  readonly properties: readonly string[];
+  /** The constants that may be any whole numbers. */
+  readonly varying: readonly string[];
+  /** The conditions on those constants, such as `nodes >= 1`. */
+  readonly conditions: readonly string[];
+  /** The constants that keep the instance's values. */
+  readonly fixed: { readonly [constant: string]: Json };
+  /** The domains whose size depends on no varying constant, such as `ids("worker", 2)`. */
+  readonly fixedDomains: readonly string[];
+  /** What is taken for granted. */
+  readonly assumptions: readonly string[];
+  /** The spec's other properties, about which nothing is claimed. */
+  readonly omitted: readonly string[];
+}
+
+/** The result of `prove`. */
+export interface ProofResult {
+  /** The version of this format. */
+  readonly schema: 1;
+  /**
+   * - `proved`: the theorem holds.
+   * - `violated`: a real run breaks a property or a written lemma.
+   * - `unproved`: there is neither a proof nor such a run.
+   * - `error`: the spec cannot be translated, or fails at some size, or an option is invalid.
+   */
+  readonly verdict: "proved" | "violated" | "unproved" | "error";
+  /** The instance's full name. */
+  readonly target: string;
+  /** What was proved. Only the verdict `proved` has it. */
+  readonly theorem?: Theorem;
+  /** The lemmas of the proof. `source` has the found ones, as a function for `proof.lemmas`. */
+  readonly lemmas?: {
+    readonly written: readonly string[];
+    readonly found: number;
+    readonly source?: string;
+  };
+  /** Why there is no proof, and what to do. */
+  readonly message?: string;
+  /** A step that breaks induction. Its first state need not be reachable. */
+  readonly step?: Trace;
+  /** The checks of single sizes, starting with the instance. The last one has any violation. */
+  readonly checks: readonly Result[];
+  /** The instances on whose states the formulas were compared with the reference engine. */
+  readonly compared: readonly { readonly target: string; readonly states: number }[];
+  /** Set if the proof did not run to its end. */
+  readonly stoppedBy?: "time" | "interrupted";
+  /** The number of questions to the solver. */
+  readonly queries: number;
+  /** The time that it took. */
+  readonly seconds: number;
+}

@@ -1,0 +1,105 @@
+// Formats the result of a proof.
+import { getCheckedInstance } from "../check/check.ts";
+import { type Colors, NO_COLORS } from "../report/colors.ts";
+import { resultText } from "../report/result-text.ts";
+import { escapeControlCharacters, formatRows, indent } from "../report/text-layout.ts";
+import { formatTrace } from "../report/trace-text.ts";
+import type { Result } from "../result.ts";
+import type { ProofResult, Theorem } from "./proof-result.ts";
+
+type Row = [label: string, text: string | undefined];
+
+const listTheoremRows = ({
+  properties,
+  conditions,
+  fixed,
+  fixedDomains,
+  assumptions,
+  omitted,
+}: Theorem): Row[] => [
+  ["proved", properties.join(", ")],
+  ["for all", conditions.join(", ")],
+  [
+    "only for",
+    [
+      ...Object.entries(fixed).map(([name, value]) => `${name}=${JSON.stringify(value)}`),
+      ...fixedDomains,
+    ].join(", "),
+  ],
+  ["assumes", assumptions.join("\n")],
+  ["not proved", omitted.join(", ")],
+];
+
+const describeCheck = ({ target, states, verdict }: Result): string =>
+  `${target} (${verdict === "verified" ? "" : "only "}${states.toLocaleString("en")} states)`;
+
+const formatStep = ({ step, checks }: ProofResult): string[] => {
+  if (step === undefined) return [];
+  const sameSize = checks.find(({ target }) => target === step.target) ?? checks[0];
+  const [first, ...others] = formatTrace(step, getCheckedInstance(sameSize)?.spec);
+  return [
+    first.replace(
+      "initially",
+      () => `suppose, with the constants ${JSON.stringify(step.constants)}`,
+    ),
+    ...others,
+  ];
+};
+
+const formatFoundLemmas = ({ lemmas }: ProofResult): string[] => {
+  if (lemmas?.source === undefined) return [];
+  const heading =
+    lemmas.written.length > 0
+      ? "To skip the search next time, add these lemmas to yours:"
+      : "To skip the search next time, put this in the instance's proof: { ... }";
+  return [
+    "",
+    `  ${heading}`,
+    ...indent(`lemmas: ${lemmas.source},`.split("\n"), 4).map(escapeControlCharacters),
+  ];
+};
+
+/** `formatCheck` formats the check that has found a violation or an error. */
+export const formatProof = (
+  result: ProofResult,
+  colors: Colors,
+  formatCheck: (check: Result) => string,
+): string => {
+  const { verdict, theorem, lemmas, checks, compared, message, queries, seconds } = result;
+  const target = escapeControlCharacters(result.target);
+  const failed = checks.at(-1)?.verdict === verdict ? checks.at(-1) : undefined;
+  const passed = verdict === "proved" || verdict === "unproved" ? checks : [];
+  const rows: Row[] = [
+    ...(theorem ? listTheoremRows(theorem) : []),
+    [
+      "lemmas",
+      lemmas &&
+        [...lemmas.written, ...(lemmas.found > 0 ? [`${lemmas.found} found`] : [])].join(", "),
+    ],
+    [verdict, message],
+    ["checked", passed.map(describeCheck).join(", ")],
+    ["compared", theorem && `the formulas with ${compared.map((one) => one.target).join(" and ")}`],
+  ];
+  const escaped = rows.map(
+    ([label, text]): Row => [label, text?.split("\n").map(escapeControlCharacters).join("\n")],
+  );
+  const color = {
+    proved: colors.good,
+    unproved: colors.unsure,
+    violated: colors.bad,
+    error: colors.bad,
+  }[verdict];
+  return [
+    // The check's own last line would look like the verdict of the proof.
+    ...(failed ? formatCheck(failed).trimEnd().split("\n").slice(0, -1) : [target]),
+    ...formatStep(result),
+    ...formatRows(escaped, colors),
+    ...formatFoundLemmas(result),
+    "",
+    `${color(verdict)} ${target} queries=${queries} seconds=${seconds.toFixed(1)}`,
+  ].join("\n");
+};
+
+/** Formats the result of `prove` as `quorate prove` prints it. */
+export const proofText = (result: ProofResult): string =>
+  formatProof(result, NO_COLORS, (check) => resultText(check));

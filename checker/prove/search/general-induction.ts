@@ -1,0 +1,145 @@
+// Induction for all sizes at once. The verdict `proved` rests on this alone.
+import type { Expr } from "../logic/terms.ts";
+import * as T from "../logic/terms.ts";
+import { Query, type QueryOptions } from "../solver/query.ts";
+import type { Solver } from "../solver/solver.ts";
+import type { Fact, Step, System } from "../system/system.ts";
+import { Induction, nameWitnesses, type Outcome } from "./induction.ts";
+import { flattenQuantifiers, instantiate } from "./instantiation.ts";
+
+interface Strategy extends QueryOptions {
+  /** Whose witnesses `instantiate` uses: those of the broken fact, or also those of the step. */
+  readonly cases?: "fact" | "all";
+  readonly keepsMembers?: boolean;
+}
+
+/** Z3 often fails in one way and succeeds at once in another. */
+const STRATEGIES: readonly Strategy[] = [
+  { cases: "fact", keepsMembers: true, matchesOnly: true },
+  { cases: "all", keepsMembers: true, countsExactly: true, matchesOnly: true },
+  { cases: "fact", keepsMembers: true },
+  { countsExactly: true },
+  { cases: "all", matchesOnly: true, isEager: true },
+  { triesWitnesses: true, matchesOnly: true },
+];
+
+/** Each round tries all strategies, with this limit on their work and with another seed. */
+const RLIMITS = [1e5, 3e5, 1.2e6];
+
+export class GeneralInduction extends Induction {
+  /** The invariants that follow from lemmas in every state, and so need no induction. */
+  readonly #consequences = new Map<Fact, readonly Fact[] | undefined>();
+  readonly #flatten = T.createRewriter(flattenQuantifiers);
+  #strategies = STRATEGIES;
+  #rounds = RLIMITS.length;
+
+  constructor(
+    system: System,
+    readonly solver: Solver,
+  ) {
+    super(system);
+  }
+
+  /** Gives up early, so that little is lost if a small size has a counterexample. */
+  async proveBriefly(lemmas: readonly Fact[]): ReturnType<Induction["prove"]> {
+    this.#rounds = 1;
+    const outcome = await this.prove(lemmas);
+    this.#rounds = RLIMITS.length;
+    return outcome;
+  }
+
+  protected async refute(
+    fact: Fact,
+    step: Step,
+    assumed: readonly Fact[],
+    preferred: readonly Fact[],
+  ): Promise<Outcome> {
+    const violation = fact.getViolation(step);
+    const premises = this.#consequences.get(fact);
+    if (premises?.every((one) => assumed.includes(one)) && step.isCut === false)
+      return { used: premises };
+    // Trying the facts that are needed anyway keeps the proof small.
+    let used =
+      preferred.length < assumed.length
+        ? await this.#ask(violation, step, preferred, this.#strategies[0], 0)
+        : undefined;
+    // A consequence of other facts adds nothing, and often leads the solver astray.
+    const basic = assumed.filter(
+      (one) =>
+        one === fact || !this.#consequences.get(one)?.every((premise) => assumed.includes(premise)),
+    );
+    for (let round = 0; used === undefined && round < this.#rounds; round++)
+      used =
+        (await this.#runRound(violation, step, basic, round)) ??
+        (await this.#derive(fact, step, assumed, round));
+    return used ? { used } : {};
+  }
+
+  /** Makes a brief attempt to prove one more fact about steps from facts that are proved. */
+  async follows(fact: Fact, proved: readonly Fact[]): Promise<boolean> {
+    const assumed = proved.filter(({ holds }) => holds !== undefined);
+    for (const step of this.system.steps) {
+      const violation = fact.getViolation(step);
+      if (violation !== false && !(await this.#runRound(violation, step, assumed, 0))) return false;
+    }
+    return true;
+  }
+
+  /** If a fact follows from others in the same state, then it holds after a step because they do. */
+  async #derive(fact: Fact, step: Step, assumed: readonly Fact[], round: number) {
+    if (fact.kind !== "invariant" || step.kind !== "action" || step.isCut !== false)
+      return undefined;
+    // The premises must not rest on this fact in the same way.
+    const others = assumed.filter((one) => one !== fact && !this.#consequences.has(one));
+    const premises = await this.#runRound(T.not(fact.holds!), undefined, others, round);
+    if (premises) this.#consequences.set(fact, premises);
+    return premises;
+  }
+
+  async #runRound(
+    violation: Expr,
+    step: Step | undefined,
+    assumed: readonly Fact[],
+    round: number,
+  ) {
+    for (const strategy of this.#strategies) {
+      const used = await this.#ask(violation, step, assumed, strategy, round);
+      if (used === undefined) continue;
+      this.#strategies = [strategy, ...this.#strategies.filter((other) => other !== strategy)];
+      return used;
+    }
+    return undefined;
+  }
+
+  async #ask(
+    violation: Expr,
+    step: Step | undefined,
+    assumed: readonly Fact[],
+    strategy: Strategy,
+    round: number,
+  ) {
+    const { conditions, types } = this.system;
+    const ofFact = T.omitKnown(violation, step?.isTaken ?? true);
+    const claim = nameWitnesses(this.#flatten(ofFact));
+    const goal = T.and(claim, nameWitnesses(this.#flatten(T.omitKnown(violation, ofFact))));
+    const { cases, keepsMembers = false } = strategy;
+    const witnesses =
+      cases === "all" ? T.listFree(goal) : T.listFree(claim).filter((v) => !step?.vars.includes(v));
+    const query = new Query(this.solver, { ...strategy, seed: round });
+    try {
+      // Only the state before a step is known to fit its types.
+      const hasTypes = step !== undefined && step.kind !== "init";
+      for (const term of [...conditions, ...(hasTypes ? types : []), goal]) query.assert(term);
+      const switches = assumed
+        .map(({ holds }) => this.#flatten(holds!))
+        .map((holds) =>
+          query.addSwitch(cases ? instantiate(holds, witnesses, keepsMembers) : holds),
+        );
+      if ((await query.check(switches, RLIMITS[round])) !== "unsat") return undefined;
+      const core = await query.readCore();
+      return assumed.filter((_, i) => core.includes(switches[i]));
+    } finally {
+      query.close();
+    }
+  }
+}

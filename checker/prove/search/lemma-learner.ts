@@ -1,0 +1,149 @@
+// Guesses lemmas. Given a state that breaks induction, it finds a short combination of atoms that
+// occurs in that state and in no sampled one. The lemma says that this combination never occurs.
+// Nothing here is trusted, because every lemma that a proof uses is proved too.
+import type { Random } from "../../simulate/random.ts";
+import * as T from "../logic/terms.ts";
+import { createStateFact, type Fact } from "../system/system.ts";
+import type { Atom, Sample } from "./atoms.ts";
+
+/** The truth of every atom in one state, for one choice of the variables. */
+type Row = Uint8Array;
+
+const MAX_ROWS_PER_SAMPLE = 32;
+const MAX_ROWS_PER_COUNTEREXAMPLE = 800;
+/** Limits the search for one lemma of one length. */
+const MAX_SEARCH_NODES = 300_000;
+/** A lemma with more variables is usually stronger. */
+const VARIABLE_COST = -0.1;
+
+export class LemmaLearner {
+  readonly #vars: readonly T.Variable[];
+  readonly #keys = new Set<string>();
+  readonly #rows: Row[] = [];
+  /** For each atom, a bit for each row. */
+  readonly #columns: number[][];
+  readonly #proposed = new Set<string>();
+
+  constructor(
+    readonly atoms: readonly Atom[],
+    readonly random: Random,
+  ) {
+    this.#vars = [...new Set(atoms.flatMap(({ holds }) => holds.free))];
+    this.#columns = atoms.map(() => []);
+  }
+
+  /** Lists the rows of a state that no sample has. */
+  #tabulate({ universe, tables }: Sample, limit: number): Map<string, Row> {
+    const lists = this.#vars.map((v) => universe.listValues(v.domain));
+    const choices =
+      lists.reduce((n, { length }) => n * length, 1) <= limit
+        ? universe.listRows(this.#vars)
+        : Array.from({ length: limit }, () =>
+            lists.map((list) => list[this.random.below(list.length)]),
+          );
+    const rows = choices.map(() => Buffer.allocUnsafe(this.atoms.length));
+    for (const [i, { holds }] of this.atoms.entries()) {
+      const positions = holds.free.map((v) => this.#vars.indexOf(v));
+      const known: number[] = [];
+      for (let n = 0; n < choices.length; n++) {
+        let key = 0;
+        for (const at of positions) key = key * lists[at].length + choices[n][at] - lists[at][0];
+        known[key] ??= Number(
+          universe.evaluate(
+            holds,
+            tables,
+            holds.free,
+            positions.map((at) => choices[n][at]),
+          ),
+        );
+        rows[n][i] = known[key];
+      }
+    }
+    return new Map(
+      rows
+        .map((row) => [row.toString("latin1"), row] as const)
+        .filter(([key]) => !this.#keys.has(key)),
+    );
+  }
+
+  /** Notes a state that lemmas must allow. */
+  addSample(sample: Sample, isThorough = false): void {
+    const limit = isThorough ? MAX_ROWS_PER_COUNTEREXAMPLE : MAX_ROWS_PER_SAMPLE;
+    for (const [key, row] of this.#tabulate(sample, limit)) {
+      const n = this.#rows.push(row) - 1;
+      this.#keys.add(key);
+      for (let i = 0; i < row.length; i++) this.#columns[i][n >> 5] |= row[i] << (n & 31);
+    }
+  }
+
+  /** Finds a sampled row that agrees with `row` on these atoms. Of several, it prefers a similar one. */
+  #findDifferences(row: Row, chosen: readonly number[]): number[] | undefined {
+    let best: number[] | undefined;
+    for (let word = (this.#rows.length - 1) >> 5, tries = 0; word >= 0 && tries < 16; word--) {
+      let bits = -1;
+      for (const i of chosen) bits &= row[i] ? this.#columns[i][word] : ~this.#columns[i][word];
+      const other = bits === 0 ? undefined : this.#rows[word * 32 + 31 - Math.clz32(bits & -bits)];
+      if (other === undefined) continue;
+      tries++;
+      const differences: number[] = [];
+      for (let i = 0; i < row.length; i++) if (row[i] !== other[i]) differences.push(i);
+      if (best === undefined || differences.length < best.length) best = differences;
+    }
+    return best;
+  }
+
+  #getCost(chosen: readonly number[]): number {
+    const vars = new Set(chosen.flatMap((i) => this.atoms[i].holds.free));
+    return chosen.reduce((total, i) => total + this.atoms[i].cost, vars.size * VARIABLE_COST);
+  }
+
+  /** Returns the shortest lemma that is false in the state, and that was not proposed before. */
+  exclude(state: Sample, maxLength: number): Fact | undefined {
+    const rows = [...this.#tabulate(state, MAX_ROWS_PER_COUNTEREXAMPLE).values()];
+    // A combination needs, for each sampled row, an atom on which that row differs.
+    const constraints = rows.map((): Set<number>[] => []);
+    let best: { cost: number; key: string; literals: T.Expr[] } | undefined;
+    for (let length = 1; length <= maxLength && best === undefined; length++)
+      for (const [n, row] of rows.entries()) {
+        let nodesLeft = MAX_SEARCH_NODES / rows.length;
+        const tried = new Set<number>();
+        const extend = (chosen: readonly number[]): void => {
+          let open = constraints[n].find((atoms) => !chosen.some((i) => atoms.has(i)));
+          const differences = open ? undefined : this.#findDifferences(row, chosen);
+          if (differences) {
+            open = new Set(differences);
+            constraints[n].push(open);
+            constraints[n].sort((a, b) => a.size - b.size);
+          }
+          if (open === undefined) {
+            const sorted = chosen.toSorted((a, b) => a - b);
+            const [cost, key] = [this.#getCost(chosen), sorted.map((i) => 2 * i + row[i]).join()];
+            if (cost >= (best?.cost ?? Infinity) || this.#proposed.has(key)) return;
+            best = {
+              cost,
+              key,
+              literals: sorted.map((i) => T.eq(this.atoms[i].holds, row[i] === 1)),
+            };
+          } else if (chosen.length < length && nodesLeft-- > 0) {
+            const untried = [...open].filter((i) => !tried.has(i));
+            for (const i of untried) {
+              tried.add(i);
+              extend([...chosen, i]);
+            }
+            for (const i of untried) tried.delete(i);
+          }
+        };
+        extend([]);
+      }
+    if (best === undefined) return undefined;
+    this.#proposed.add(best.key);
+    const combination = T.all(best.literals);
+    const vars = T.listFree(combination);
+    const fresh = vars.map(T.copyVariable);
+    return createStateFact(
+      "found",
+      "a found lemma",
+      T.not(T.exists(fresh, T.substitute(combination, vars, fresh))),
+    );
+  }
+}

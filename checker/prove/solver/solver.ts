@@ -1,0 +1,69 @@
+// The connection to Z3, which is an optional peer dependency.
+import { once } from "node:events";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import type { Worker } from "node:worker_threads";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { startWorker } from "../../loader/start-worker.ts";
+import type { Request } from "./z3-worker.ts";
+
+const locateZ3 = (): string => {
+  for (const importer of [import.meta.url, join(process.cwd(), "package.json")]) {
+    try {
+      return createRequire(importer).resolve("z3-solver");
+    } catch {
+      // If Quorate is linked into the project, only the project can find the package.
+    }
+  }
+  throw new SpecError("prove needs the Z3 solver. Install it: npm install --save-dev z3-solver@5");
+};
+
+/** Z3 is slow to start, so the next proof uses the same thread. */
+let idleWorker: Worker | undefined;
+
+/** Answers one request at a time. */
+export class Solver {
+  readonly #path = locateZ3();
+  #worker: Worker | undefined;
+  #contexts = 0;
+  queries = 0;
+
+  constructor(
+    readonly seed: number,
+    /** Multiplies every limit on the solver's work. */
+    readonly effort: number,
+    readonly signal: AbortSignal,
+  ) {}
+
+  createContext(): number {
+    return this.#contexts++;
+  }
+
+  deleteContext(context: number): void {
+    this.#worker?.postMessage({ context } satisfies Request);
+  }
+
+  async send(context: number, text: string): Promise<string> {
+    this.signal.throwIfAborted();
+    this.#worker ??=
+      idleWorker ??
+      startWorker(new URL("./z3-worker.ts", import.meta.url), { workerData: this.#path });
+    idleWorker = undefined;
+    this.#worker.ref();
+    this.#worker.postMessage({ context, text } satisfies Request);
+    try {
+      const [answer] = await once(this.#worker, "message", { signal: this.signal });
+      return answer.trim();
+    } catch (error) {
+      await this.#worker.terminate();
+      this.#worker = undefined;
+      throw error;
+    }
+  }
+
+  close(): void {
+    for (let context = 0; context < this.#contexts; context++) this.deleteContext(context);
+    this.#worker?.unref();
+    idleWorker ??= this.#worker;
+  }
+}

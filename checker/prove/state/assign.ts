@@ -1,0 +1,129 @@
+// Stores a value in a part of the state.
+import type { Expr } from "../logic/terms.ts";
+import * as T from "../logic/terms.ts";
+import * as Bags from "../values/bags.ts";
+import { createUnknown, noteHazard, refuse, runWhere } from "../values/context.ts";
+import { contains, isSubset, MapSnapshot } from "../values/operators.ts";
+import * as V from "../values/values.ts";
+import { extendPath } from "./leaves.ts";
+import type { MapShape, SetShape, Shape } from "./shapes.ts";
+import * as Shapes from "./shapes.ts";
+import { runForAll, type Store } from "./store.ts";
+
+/** A part of the state. `args` has the ids and numbers among the keys that lead to it. */
+export interface Address {
+  readonly store: Store;
+  readonly path: string;
+  readonly args: readonly Expr[];
+}
+
+export const enter = (at: Address, step: string | number, args: readonly Expr[] = []): Address => ({
+  store: at.store,
+  path: extendPath(at.path, step),
+  args: [...at.args, ...args],
+});
+
+export const readLeaf = ({ store, path, args }: Address): Expr => store.read(path, args);
+export const writeLeaf = (at: Address, compute: (rest: T.Variable[]) => Expr): void =>
+  at.store.write(at.path, at.args, compute);
+
+/** The value must be a snapshot. With `isInit`, it has the form that `init` takes. */
+export const assign = (shape: Shape, at: Address, given: unknown, isInit = false): void => {
+  at.store.requireWritable();
+  if (shape.kind === "map") return void V.split(given, (v) => assignMap(shape, at, v, isInit));
+  const choices = Shapes.select(shape, given);
+  noteHazard(T.not(T.any(choices.map(({ condition }) => condition))));
+  for (const { condition, alternative, index, value } of choices)
+    runWhere(condition, () => {
+      if (shape.kind === "union") writeLeaf(at, () => index);
+      assignAlternative(alternative, shape.kind === "union" ? enter(at, index) : at, value, isInit);
+    });
+};
+
+const assignAlternative = (shape: Shape, at: Address, value: unknown, isInit: boolean): void => {
+  switch (shape.kind) {
+    case "record":
+      for (const [name, of] of Object.entries(shape.fields))
+        assign(of, enter(at, name), Shapes.getField(value, name), isInit);
+      break;
+    case "subset": {
+      const members = Bags.toBag(value);
+      const stored = Shapes.createSubset(shape, (x) => contains(members, x), true);
+      noteHazard(T.not(T.and(shape.admits(stored), isSubset(members, stored))));
+      writeLeaf(enter(at, ""), ([x]) => contains(members, x));
+      break;
+    }
+    case "set":
+      assignSet(shape, at, value);
+      break;
+    case "boolean":
+    case "scalar":
+      writeLeaf(at, () => value as Expr);
+  }
+};
+
+export const assignSet = (shape: SetShape, at: Address, value: unknown): void => {
+  const cases = Shapes.listCases(shape.of);
+  if (value instanceof V.Opaque && !shape.hasCopies) {
+    for (const { key } of cases)
+      writeLeaf(enter(at, key), () => createUnknown("Bool", value.description));
+    return;
+  }
+  const members = Bags.map(Bags.toBag(value), V.snapshot);
+  if (shape.dropsWhenFull && members.parts.length > 1)
+    refuse("several initial messages in a network that drops messages when it is full");
+  const fits = (member: unknown) => Shapes.isLocated(Shapes.locate(shape.of, member));
+  noteHazard(T.not(Bags.every(members, fits)), "overflows");
+  for (const { key } of cases)
+    writeLeaf(enter(at, key), (vars) => {
+      const isHere = (member: unknown) =>
+        T.any(
+          Shapes.locate(shape.of, member)
+            .filter((location) => location.key === key)
+            .map(({ condition, args }) =>
+              T.and(condition, ...args.map((arg, i) => T.eq(arg, vars[i]))),
+            ),
+        );
+      return shape.hasCopies
+        ? Bags.count(Bags.filter(members, isHere))
+        : Bags.some(members, isHere);
+    });
+};
+
+/** Mirrors how the language tells one value for all keys from a literal with a value for each. */
+const couldBeValueOf = (shape: Shape, input: object): boolean =>
+  Shapes.listAlternatives(shape).some((one) => {
+    if (one.kind === "map") return couldBeValueOf(one.of, input);
+    if (one.kind !== "record" || one.isTuple) return false;
+    return one.tag ? "type" in input : Object.keys(one.fields).every((name) => name in input);
+  });
+
+const isMapLiteral = (shape: MapShape, input: unknown): input is V.Fields => {
+  if (!V.isLiteralObject(input) || "nameOf" in input || couldBeValueOf(shape.of, input))
+    return false;
+  const names = Object.keys(input);
+  if (names.length === 0) return shape.of.kind !== "map";
+  return Shapes.listCases(shape.keys).some(({ value }) =>
+    T.isTerm(value) ? names.some((name) => /^-?\d+$/.test(name)) : names.includes(String(value)),
+  );
+};
+
+const assignMap = (shape: MapShape, at: Address, value: unknown, isInit: boolean): void => {
+  const getEntry = (key: unknown) => {
+    if (value instanceof MapSnapshot) return value.read(key);
+    if (isMapLiteral(shape, value)) {
+      if (Object.keys(value).length === 0) return null;
+      if (V.isSymbolic(key)) refuse("a literal for a map of any size; give a function of the key");
+      return Object.hasOwn(value, key as string) ? value[key as string] : null;
+    }
+    if (!isInit) refuse("this assignment of a whole map; assign its entries in a loop");
+    return typeof value === "function" ? V.call(value, [key]) : value;
+  };
+  const keys = Shapes.listCases(shape.keys).flatMap(Bags.unroll);
+  runForAll(new Bags.Bag(keys, { isOrdered: true }), ({ value: key }) => {
+    for (const found of Shapes.locate(shape.keys, key))
+      runWhere(found.condition, () =>
+        assign(shape.of, enter(at, found.key, found.args), V.snapshot(getEntry(key)), isInit),
+      );
+  });
+};

@@ -1,0 +1,118 @@
+// A state during a step: the new value of each changed leaf, in terms of the state before it.
+import type { Expr } from "../logic/terms.ts";
+import * as T from "../logic/terms.ts";
+import { type Bag, type Part, visit } from "../values/bags.ts";
+import { context, refuse, withContext } from "../values/context.ts";
+import { findLeaf, type Leaf } from "./leaves.ts";
+
+interface Access {
+  readonly leaf: Leaf;
+  readonly args: readonly Expr[];
+  readonly isWrite: boolean;
+}
+
+/** The store of the effect that is being translated. */
+let editedStore: Store | undefined;
+
+export class Store {
+  /** The paths that were assigned as a whole, in order. */
+  readonly replaced: string[] = [];
+  /** Whether the effect has put an object into a list, and might reach it through the list. */
+  hasObjectInList = false;
+
+  constructor(
+    readonly leaves: ReadonlyMap<string, Leaf>,
+    /** The values are terms over the leaves' parameters. */
+    readonly changed: Map<Leaf, Expr> = new Map(),
+    readonly accesses: Access[] = [],
+  ) {}
+
+  edit(effect: () => void): void {
+    editedStore = this;
+    try {
+      withContext({ canWrite: true }, effect);
+    } finally {
+      editedStore = undefined;
+    }
+  }
+
+  getValue(leaf: Leaf, args: readonly Expr[]): Expr {
+    const value = this.changed.get(leaf);
+    return value === undefined ? T.apply(leaf, args) : T.substitute(value, leaf.params, args);
+  }
+
+  read(path: string, args: readonly Expr[]): Expr {
+    const leaf = this.leaves.get(path)!;
+    this.accesses.push({ leaf, args, isWrite: false });
+    return this.getValue(leaf, args);
+  }
+
+  isBeingEdited(): boolean {
+    return editedStore === this;
+  }
+
+  requireWritable(): void {
+    if (!context.canWrite || !this.isBeingEdited())
+      refuse("a write to the state in a guard, a property or a quantifier");
+  }
+
+  /** Writes all entries that start with `args`. `compute` gets the remaining parameters. */
+  write(path: string, args: readonly Expr[], compute: (rest: T.Variable[]) => Expr): void {
+    this.requireWritable();
+    const leaf = this.leaves.get(path)!;
+    const rest = leaf.params.slice(args.length);
+    const fresh = rest.map(T.copyVariable);
+    const value = withContext({ bound: [...context.bound, ...fresh] }, () => compute(fresh));
+    this.accesses.push({ leaf, args, isWrite: true });
+    const isHit = T.and(context.path, ...args.map((arg, i) => T.eq(leaf.params[i], arg)));
+    const old = this.changed.get(leaf) ?? T.apply(leaf, leaf.params);
+    this.changed.set(leaf, T.ite(isHit, T.substitute(value, fresh, rest), old));
+  }
+
+  /** Whether something inside the path was written, from the given access on. */
+  wasWritten(path: string, from = 0): boolean {
+    return this.accesses.slice(from).some((one) => one.isWrite && one.leaf.name.startsWith(path));
+  }
+
+  /** Returns a term's value after the step. The effect must have ended. */
+  readonly after: T.Rewriter = T.createRewriter((t, inner) => {
+    const leaf = findLeaf(t);
+    return leaf && this.changed.has(leaf) ? this.getValue(leaf, t.args.map(inner)) : undefined;
+  });
+}
+
+/** Counts the reads and writes of the effect that is being translated. */
+export const countAccesses = (): number => editedStore?.accesses.length ?? 0;
+
+const DEPENDENT_ROUNDS =
+  "a loop over a collection of any size in which one round writes what another reads or writes";
+
+/**
+ * Runs a loop's body once for each part of a collection. That is right only if each round reads and
+ * writes its own entries, which is checked. Returns whether it wrote any.
+ */
+export const runForAll = (members: Bag, body: (part: Part) => void): boolean => {
+  const store = editedStore;
+  const rounds = members.open().map((part) => {
+    const start = store?.accesses.length;
+    visit(part, () => body(part), context.canWrite && part.copies === undefined);
+    const accesses = store?.accesses.slice(start) ?? [];
+    const written = new Set(accesses.filter(({ isWrite }) => isWrite).map(({ leaf }) => leaf));
+    for (const leaf of written) {
+      const uses = accesses.filter((access) => access.leaf === leaf);
+      // An entry can be changed only by the round whose member is among its keys.
+      const keys = part.vars.map(
+        (v) =>
+          leaf.params.find((_, i) => uses.every(({ args }) => args[i] === v)) ??
+          refuse(DEPENDENT_ROUNDS),
+      );
+      store!.changed.set(leaf, T.substitute(store!.changed.get(leaf)!, part.vars, keys));
+    }
+    return { accesses, written };
+  });
+  for (const { written } of members.traits.isOrdered ? [] : rounds)
+    for (const other of rounds)
+      if (other.written !== written && other.accesses.some(({ leaf }) => written.has(leaf)))
+        refuse(DEPENDENT_ROUNDS);
+  return rounds.some(({ written }) => written.size > 0);
+};

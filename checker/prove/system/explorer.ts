@@ -1,0 +1,135 @@
+// Runs the real spec at one size, in the reference semantics.
+import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
+import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
+import { buildState } from "../../model/state/build-state.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getStateKey } from "../../model/state/state-key.ts";
+import { createRandom, type Random } from "../../simulate/random.ts";
+import { getCellKey, type Size, type Tables, Universe } from "../logic/universe.ts";
+import { Encoding } from "./encoding.ts";
+import { resize } from "./sizes.ts";
+import type { System } from "./system.ts";
+
+export interface RealStep {
+  readonly action: ModelAction;
+  readonly args: Arguments;
+  readonly after: PlainState | SpecError;
+}
+
+/** Returns the error if the spec's code fails. */
+export const catchSpecError = <R>(body: () => R): R | SpecError => {
+  try {
+    return body();
+  } catch (error) {
+    return error instanceof SpecError ? error : new SpecError(String(error), { cause: error });
+  }
+};
+
+/** A proof treats sets, lists and networks as unlimited, so these errors say nothing about it. */
+export const isCapacityError = (message: string): boolean => /\batMost\b/.test(message);
+
+const MAX_INITIAL_STATES = 200;
+const MAX_WALK_LENGTH = 60;
+const MAX_FRUITLESS_WALKS = 4;
+
+export class Explorer {
+  readonly model: Model;
+  readonly universe: Universe;
+  readonly encoding: Encoding;
+  readonly initials: PlainState[] = [];
+  readonly #random: Random;
+
+  constructor(
+    readonly system: System,
+    instance: Instance<AnySpec>,
+    size: Size,
+    seed: number,
+  ) {
+    this.model = buildModel(resize(instance, size), undefined, false);
+    this.universe = new Universe(size);
+    this.encoding = new Encoding(system, this.universe);
+    this.#random = createRandom(seed, 0);
+    for (const initial of this.model.initials)
+      if (
+        this.initials.push(buildState(this.model.variables, initial, "init")) === MAX_INITIAL_STATES
+      )
+        break;
+  }
+
+  pick<V>(list: readonly V[]): V {
+    return list[this.#random.below(list.length)];
+  }
+
+  decode(tables: Tables): PlainState | SpecError {
+    return catchSpecError(() =>
+      buildState(this.model.variables, this.encoding.decode(tables), "a state"),
+    );
+  }
+
+  #take(action: ModelAction, state: PlainState, args: Arguments) {
+    const { model } = this;
+    return catchSpecError(() =>
+      isActionEnabled(model, action, state, args)
+        ? applyAction(model, action, state, args)
+        : undefined,
+    );
+  }
+
+  listSteps(state: PlainState, action: ModelAction): RealStep[] {
+    const choices = catchSpecError(() => listArguments(this.model, action, state));
+    if (choices instanceof SpecError) return [{ action, args: {}, after: choices }];
+    return choices.flatMap((args) => {
+      const after = this.#take(action, state, args);
+      return after === undefined ? [] : [{ action, args, after }];
+    });
+  }
+
+  #takeRandomStep(state: PlainState, weights: readonly number[]): PlainState | undefined {
+    const ranks = weights.map((weight) => this.#random.fraction() * weight);
+    for (const action of this.model.actions.toSorted((a, b) => ranks[b.index] - ranks[a.index])) {
+      const choices = catchSpecError(() => [...listArguments(this.model, action, state)]);
+      while (Array.isArray(choices) && choices.length > 0) {
+        const [args] = choices.splice(this.#random.below(choices.length), 1);
+        const after = this.#take(action, state, args);
+        if (after !== undefined && after !== state && !(after instanceof SpecError)) return after;
+      }
+    }
+    return undefined;
+  }
+
+  /** Lists the states of random runs. Each run prefers other actions. */
+  sample(steps: number): PlainState[] {
+    const found = new Map<string, PlainState>();
+    for (let left = steps, fruitless = 0; left > 0 && fruitless < MAX_FRUITLESS_WALKS; ) {
+      const known = found.size;
+      const weights = this.model.actions.map(() => 0.2 + this.#random.fraction());
+      let state: PlainState | undefined = this.pick(this.initials);
+      for (let length = 0; state && length < MAX_WALK_LENGTH && left > 0; length++, left--) {
+        found.set(getStateKey(this.model.variables, state), state);
+        state = this.#takeRandomStep(state, weights);
+      }
+      fruitless = found.size === known ? fruitless + 1 : 0;
+    }
+    return [...found.values()];
+  }
+
+  /** Changes a few entries at random. The result is usually not reachable. */
+  disturb(state: PlainState): PlainState | SpecError {
+    const tables = this.encoding.encode(state);
+    const leaves = [...this.system.leaves.values()];
+    for (let left = 1 + this.#random.below(6); left > 0 && leaves.length > 0; left--) {
+      const leaf = this.pick(leaves);
+      const isScalar = leaf.sort !== "Bool" && leaf.kind !== "members";
+      const [lo, hi] = isScalar ? this.universe.getLimits(leaf.domain) : [0, 2];
+      const value =
+        leaf.sort === "Bool" ? this.pick([false, true]) : lo + this.#random.below(hi - lo + 1);
+      tables
+        .get(leaf)!
+        .set(getCellKey(this.pick(this.universe.listRows(leaf.params)) ?? []), value);
+    }
+    return this.decode(tables);
+  }
+}

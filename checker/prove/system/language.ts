@@ -1,0 +1,155 @@
+// Stand-ins for the language's domains, whose size may now be a term. The rest of the language,
+// such as `spec`, `program`, the faults, `lease` and `timers`, runs from its own source.
+import type { Untyped } from "../../model/schema/schema.ts";
+import { ARRAY_METHODS, isConcrete } from "../interpreter/built-ins.ts";
+import { getMember } from "../interpreter/members.ts";
+import type { Expr } from "../logic/terms.ts";
+import * as T from "../logic/terms.ts";
+import { findDomain, listAlternatives, listValues, toShape } from "../state/shapes.ts";
+import * as Bags from "../values/bags.ts";
+import {
+  type Callable,
+  context,
+  fail,
+  markNew,
+  noteHazard,
+  omitAssumed,
+  refuse,
+  withContext,
+} from "../values/context.ts";
+import { compare, isEqual, isSame, toInteger } from "../values/operators.ts";
+import * as V from "../values/values.ts";
+
+class OtherInstance extends V.Symbolic {
+  readonly description = "an instance inside a spec";
+}
+
+/** Excludes the constants for which a domain is empty. The theorem says so. */
+const assume = (condition: Expr): void => {
+  if (context.mode === "build") noteHazard(T.not(condition), "throws", true);
+  else if (omitAssumed(condition) !== true) refuse("a domain that is made during a step");
+};
+
+const toLimit = (value: unknown): Expr => {
+  const limit = toInteger(value);
+  return T.isStatic(limit) ? limit : refuse("a domain that depends on the state or a parameter");
+};
+
+/** The language's quantifiers pass no index, and accept only true or false. */
+export const callPredicate = (holds: unknown, ...args: unknown[]): Expr =>
+  V.split(V.call(holds, args), (result) =>
+    result instanceof V.Opaque || V.findSort(result) === "Bool" ? V.isTruthy(result) : fail(),
+  );
+
+const QUANTIFIERS = ["every", "some", "filter", "count"];
+
+const quantify = (name: string, values: unknown, holds: unknown): unknown => {
+  if (name === "count") return getMember(quantify("filter", values, holds), "length");
+  const test = V.markSymbolic((value: unknown) => callPredicate(holds, value));
+  return Array.isArray(values)
+    ? ARRAY_METHODS[name](values, test)
+    : V.call(getMember(values, name), [test]);
+};
+
+const createDomain = (kind: string, members: object): object => {
+  const type: Untyped = markNew({
+    kind,
+    title: kind,
+    nameOf: V.markSymbolic(() => V.UNKNOWN_TEXT),
+    ...members,
+  });
+  const getValues = () => withContext({ path: true }, () => listValues(toShape(type, "value")));
+  Object.defineProperty(type, "values", { get: getValues, enumerable: true });
+  if (!("size" in type))
+    Object.defineProperty(type, "size", { get: () => Bags.count(getValues()), enumerable: true });
+  for (const name of QUANTIFIERS)
+    type[name] = V.markSymbolic((holds: unknown) => quantify(name, getValues(), holds));
+  return type;
+};
+
+const createRange = (lo: unknown, hi: unknown) => {
+  const [least, greatest] = [toLimit(lo), toLimit(hi)];
+  assume(T.le(least, greatest));
+  return createDomain("range", { least, greatest, size: T.add(T.subtract(greatest, least), 1) });
+};
+
+const createSubsets = (of: Untyped, admitsSize: (size: Expr) => Expr) => {
+  if (findDomain(of) === undefined) refuse("subsets of something other than ids or a range");
+  return createDomain("subsets", {
+    of,
+    admits: (members: Bags.Bag) => admitsSize(Bags.count(members)),
+  });
+};
+
+const includesNull = (type: Untyped): boolean =>
+  listAlternatives(toShape(type, "state")).some(
+    (one) => one.kind === "literal" && one.value === null,
+  );
+const createOptional = (of: Untyped) => (includesNull(of) ? of : createDomain("optional", { of }));
+
+type Replacements = Record<string, (...args: Untyped[]) => unknown>;
+
+const HELPERS: Replacements = {
+  ...Object.fromEntries(
+    QUANTIFIERS.map((name) => [
+      `quantify.${name}`,
+      (_: unknown, values: unknown, holds: unknown) => quantify(name, values, holds),
+    ]),
+  ),
+  "domain.formatTypeName": () => V.UNKNOWN_TEXT,
+  "domain.includesNull": includesNull,
+  "equal.equal": (a, b) => isEqual(a, b),
+  "explain.explain": () => undefined,
+  "state.partialMapOf": (keys, of) =>
+    markNew({ kind: "map", keys, values: createOptional(of), isPartial: true }),
+  "database.database": () => refuse("the part database"),
+  "queue.queue": () => refuse("the part queue"),
+};
+
+export class Language {
+  /** The names of the ids that were declared with `orderedIds`. */
+  readonly orderedTitles: Set<string> = new Set();
+
+  /** `numberedTitles` has the names of the ids that the spec uses as numbers. */
+  constructor(readonly numberedTitles: ReadonlySet<string>) {}
+
+  #createIds(title: string, count: unknown, ordered: boolean) {
+    const size = toLimit(count);
+    if (context.path !== true || context.isInQuantifier)
+      refuse("ids that are declared under a condition");
+    assume(T.le(1, size));
+    if (ordered) this.orderedTitles.add(title);
+    const sort = ordered || this.numberedTitles.has(title) ? undefined : T.getIdSort(title, size);
+    const precedes = V.markSymbolic((a: unknown, b: unknown) => compare("<", a, b));
+    return createDomain("ids", { title, size, sort, ordered, ...(ordered && { precedes }) });
+  }
+
+  readonly #domains: Replacements = {
+    "domain.ids": (title, size) => this.#createIds(title, size, false),
+    "domain.orderedIds": (title, size) => this.#createIds(title, size, true),
+    "domain.range": createRange,
+    "wide-range.wideRange": createRange,
+    "domain.oneOf": () => refuse("oneOf with names that depend on a constant; use ids"),
+    "domain.optional": createOptional,
+    "domain.subsets": (of) => createSubsets(of, () => true),
+    "domain.majorities": (of) => createSubsets(of, (size) => T.lt(of.size, T.multiply(2, size))),
+    "domain.subsetsOfSize": (of, wanted) => createSubsets(of, (size) => isSame(size, wanted)),
+    "domain.listAllValues": (type) => listValues(toShape(type, "value")),
+    "union.union": (...members) => {
+      const of = members.find(({ kind }) => !["oneOf", "range", "boolean"].includes(kind));
+      return createDomain("union", { of, members });
+    },
+  };
+
+  readonly findReplacement = (file: string, fn: Callable): Callable | undefined => {
+    if (file === "instance") return () => new OtherInstance();
+    const name = `${file}.${fn.name}`;
+    const symbolic = this.#domains[name];
+    if (symbolic === undefined) return HELPERS[name];
+    return (...args) => {
+      const [lo, hi] = args as Expr[];
+      const isLong = symbolic === createRange && !T.listFewValues({ sort: "Int", lo, hi });
+      return args.every(isConcrete) && !isLong ? fn(...args) : symbolic(...args);
+    };
+  };
+}

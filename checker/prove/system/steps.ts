@@ -1,0 +1,203 @@
+// Translates the initial states and the actions of a spec.
+import type { Untyped } from "../../model/schema/schema.ts";
+import type { Expr, Variable } from "../logic/terms.ts";
+import * as T from "../logic/terms.ts";
+import { assign } from "../state/assign.ts";
+import { declareLeaves, describeType, type Leaf } from "../state/leaves.ts";
+import {
+  getField,
+  isLocated,
+  listValues,
+  locate,
+  type RecordShape,
+  toShape,
+} from "../state/shapes.ts";
+import { Store } from "../state/store.ts";
+import { RecordView } from "../state/views.ts";
+import * as Bags from "../values/bags.ts";
+import {
+  context,
+  fail,
+  type Hazard,
+  noteHazard,
+  refuse,
+  runWhere,
+  withContext,
+} from "../values/context.ts";
+import { UNSUPPORTED_FOLD } from "../values/folds.ts";
+import { contains } from "../values/operators.ts";
+import * as V from "../values/values.ts";
+import { callPredicate } from "./language.ts";
+import { QUEUE_ORDER, type Step } from "./system.ts";
+
+/** Returns a part of a spec, which must be the same object for all values of the constants. */
+export const requireFixed = (part: unknown): Untyped =>
+  V.isSymbolic(part)
+    ? refuse("a spec whose variables, actions or properties depend on a number")
+    : part;
+
+/** A stray variable would mean that a round of a loop has used what earlier rounds computed. */
+export const requireClosed = (term: Expr, vars: readonly Variable[] = []): Expr =>
+  T.listFree(term).every((v) => vars.includes(v)) ? term : refuse(UNSUPPORTED_FOLD);
+
+/** Evaluates a guard or property. Where it throws, the result means nothing. */
+export const testWhere = (condition: Expr, holds: unknown, ...args: unknown[]): Expr =>
+  runWhere(condition, () => callPredicate(holds, ...args))[0] ?? false;
+
+type Choice = Pick<Step, "args" | "vars">;
+
+export class StepTranslator {
+  readonly shape: RecordShape;
+  readonly leaves: ReadonlyMap<string, Leaf>;
+
+  constructor(readonly state: Record<string, Untyped>) {
+    this.shape = toShape({ kind: "record", fields: state }, "state") as RecordShape;
+    this.leaves = declareLeaves(this.shape);
+  }
+
+  view(store: Store = new Store(this.leaves)): RecordView {
+    return new RecordView(this.shape, { store, path: "", args: [] });
+  }
+
+  createIdleStep(): Step {
+    const store = new Store(this.leaves);
+    return {
+      kind: "idle",
+      name: "",
+      args: {},
+      vars: [],
+      store,
+      isTaken: true,
+      hazards: [],
+      overflows: false,
+      isCut: false,
+    };
+  }
+
+  translateInit(init: Untyped): Step[] {
+    const isChoice =
+      typeof init.state === "function" &&
+      typeof init.params === "object" &&
+      !("params" in this.state);
+    return this.#forEachChoice(isChoice ? init.params : {}, (choice) => {
+      const { store, hazards } = this.#runEffect((edited) => {
+        const values = isChoice ? V.call(init.state, [choice.args], init) : init;
+        assign(this.shape, { store: edited, path: "", args: [] }, V.snapshot(values), true);
+      });
+      const guard =
+        !isChoice || !init.guard || testWhere(true, init.guard, this.view(store), choice.args);
+      return this.#finish({ kind: "init", name: "init", store, ...choice }, guard, hazards);
+    });
+  }
+
+  translateAction(name: string, action: Untyped): Step[] {
+    const getInput = (store?: Store) =>
+      action.upon ? this.view(store).get(this.#findVariable(action.upon)) : this.view(store);
+    const declared = requireFixed(action.guard ?? {});
+    const conditions = typeof declared === "function" ? [declared] : Object.values(declared);
+    const translate = (choice: Choice) => {
+      let guard: Expr = true;
+      for (const holds of conditions)
+        guard = T.and(guard, testWhere(guard, holds, getInput(), choice.args));
+      const { store, hazards } = this.#runEffect((edited) => {
+        if (guard !== false) V.call(action.effect, [getInput(edited), choice.args]);
+      });
+      return this.#finish({ kind: "action", name, store, ...choice }, guard, hazards);
+    };
+    const isIncluded = V.isTruthy(action.when ?? true);
+    return runWhere(isIncluded, () => this.#forEachChoice(action.params ?? {}, translate)).flat();
+  }
+
+  #findVariable(wanted: unknown): string {
+    const standsFor = (type: Untyped): boolean =>
+      type === wanted || (type.standsFor !== undefined && standsFor(type.standsFor));
+    return (
+      Object.keys(this.state).find((name) => standsFor(this.state[name])) ??
+      refuse("a fault or parameter that refers to a variable of another instance")
+    );
+  }
+
+  #listParameterValues(param: Untyped, args: object): Bags.Bag {
+    if (Array.isArray(param) || V.isSymbolic(param)) {
+      // The checker interns the objects in such a list, so their identity is not their own.
+      return Bags.map(Bags.toBag(param), V.snapshot);
+    }
+    if (param.kind === "drawn") {
+      const name = this.#findVariable(param.network);
+      if (this.state[name].discipline === "ordered") context.ignored.add(QUEUE_ORDER);
+      const hasType = (m: unknown) =>
+        param.tag === undefined || getField(m, "type") === requireFixed(param.tag);
+      return Bags.filter(Bags.toBag(this.view().get(name)), hasType);
+    }
+    if (param.from === undefined) return listValues(toShape(param, "value"));
+    const shape = toShape(param.of, "value");
+    const [result = []] = runWhere(true, () => V.call(param.from, [this.view(), args]) ?? fail());
+    if (result instanceof V.Opaque) return Bags.filter(listValues(shape), () => result);
+    const offered = Bags.toBag(result);
+    noteHazard(T.not(Bags.every(offered, (v) => isLocated(locate(shape, V.snapshot(v))))));
+    return Bags.filter(listValues(shape), (value) => contains(offered, value));
+  }
+
+  /** Makes a step for each form that the arguments can have. */
+  #forEachChoice(params: Untyped, translate: (choice: Choice) => Step): Step[] {
+    const extend = ([name, ...others]: string[], { args, vars }: Choice): Step[] => {
+      const own = {
+        hazards: [...context.hazards],
+        constraints: [...context.constraints],
+        scope: {},
+      };
+      return withContext(own, () => {
+        if (name === undefined) return [translate({ args, vars })];
+        const steps = this.#listParameterValues(params[name], args)
+          .open()
+          .flatMap((part) => {
+            const choice = { args: { ...args, [name]: part.value }, vars: [...vars, ...part.vars] };
+            return runWhere(part.condition, () => extend(others, choice)).flat();
+          });
+        // Listing the values can fail even if there are none.
+        return steps.length > 0
+          ? steps
+          : [{ ...this.createIdleStep(), vars, hazards: own.hazards }];
+      });
+    };
+    return withContext({ mode: "action", hazards: [], constraints: [] }, () =>
+      extend(Object.keys(requireFixed(params)), { args: {}, vars: [] }),
+    );
+  }
+
+  /** The effect runs without the guard on its path, which keeps the new values small. */
+  #runEffect(effect: (store: Store) => void) {
+    const store = new Store(this.leaves);
+    const hazards: Hazard[] = [];
+    withContext({ path: true, hazards, scope: {} }, () =>
+      store.edit(() => runWhere(true, () => effect(store))),
+    );
+    return { store, hazards };
+  }
+
+  #finish(
+    step: Pick<Step, "kind" | "name" | "store"> & Choice,
+    guard: Expr,
+    ofEffect: readonly Hazard[],
+  ): Step {
+    const { store, vars } = step;
+    const known = T.all(context.constraints);
+    const isEnabled = requireClosed(T.and(context.path, guard, known), vars);
+    const restrict = (condition: Expr) => (hazard: Hazard) => ({
+      ...hazard,
+      when: requireClosed(T.and(condition, hazard.when), vars),
+    });
+    const hazards = [...context.hazards.map(restrict(known)), ...ofEffect.map(restrict(isEnabled))];
+    const throws = T.any(
+      hazards.map(({ when, isCertain }) => isCertain && T.omitKnown(when, isEnabled)),
+    );
+    const isTaken = T.and(isEnabled, T.not(throws));
+    const overflows = hazards.map(({ kind, when }) => kind === "overflows" && when);
+    for (const [leaf, value] of store.changed) {
+      requireClosed(value, [...vars, ...leaf.params]);
+      if (leaf.kind === "value")
+        overflows.push(T.and(isTaken, T.not(store.after(describeType(leaf)))));
+    }
+    return { ...step, isTaken, hazards, overflows: T.any(overflows), isCut: false };
+  }
+}

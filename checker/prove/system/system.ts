@@ -1,0 +1,79 @@
+// A spec as a transition system in first-order logic, with its numeric constants left open.
+import type { Expr, Variable } from "../logic/terms.ts";
+import * as T from "../logic/terms.ts";
+import type { Size } from "../logic/universe.ts";
+import type { Leaf } from "../state/leaves.ts";
+import type { Shape } from "../state/shapes.ts";
+import type { Store } from "../state/store.ts";
+import type { Hazard } from "../values/context.ts";
+
+/** An action with arguments of one form. An `idle` step changes nothing, and stands for a state. */
+export interface Step {
+  readonly kind: "init" | "action" | "idle";
+  readonly name: string;
+  readonly args: object;
+  /** The ids and numbers in the arguments. */
+  readonly vars: readonly Variable[];
+  readonly store: Store;
+  /** The guard holds, and the effect is not known to throw. */
+  readonly isTaken: Expr;
+  readonly hazards: Hazard[];
+  /** The step puts a value outside its range. */
+  readonly overflows: Expr;
+  /** The step overflows, but the instance's `within` cuts it off. */
+  isCut: Expr;
+}
+
+/** Something to prove. A `found` lemma comes from the search, and `errors` says there are none. */
+export interface Fact {
+  readonly kind: "invariant" | "step" | "lemma" | "found" | "errors";
+  readonly name: string;
+  /** For a fact about one state. Only such facts can be assumed in the proofs of others. */
+  readonly holds?: Expr;
+  /** Returns the condition under which the step breaks the fact. */
+  readonly getViolation: (step: Step) => Expr;
+}
+
+export interface System {
+  /** The instance's values of the constants that vary. */
+  readonly size: Size;
+  /** What the theorem requires of those constants. */
+  readonly conditions: readonly Expr[];
+  readonly shape: Shape;
+  readonly leaves: ReadonlyMap<string, Leaf>;
+  /** Every state of a run is within its types, because a step that leaves them ends the run. */
+  readonly types: readonly Expr[];
+  readonly steps: readonly Step[];
+  /** The chosen properties, the written lemmas, and the absence of errors. */
+  readonly goals: readonly Fact[];
+  /** The spec's other invariants, which may serve as lemmas. */
+  readonly helpers: readonly Fact[];
+  /** What the translation replaced by arbitrary values. */
+  readonly ignored: ReadonlySet<string>;
+  readonly orderedTitles: ReadonlySet<string>;
+}
+
+export const QUEUE_ORDER = "the order of messages in an ordered network";
+
+/** An invariant must hold even after a step that leaves the types, or a narrow type would prove it. */
+export const createStateFact = (kind: Fact["kind"], name: string, holds: Expr): Fact => ({
+  kind,
+  name,
+  holds,
+  getViolation: (step) => {
+    const after = step.store.after(holds);
+    if (after === holds && step.kind !== "init") return false;
+    return T.and(step.isTaken, kind === "invariant" || T.not(step.isCut), T.not(after));
+  },
+});
+
+export const getThrowCondition = ({ hazards }: Step): Expr =>
+  T.any(hazards.filter(({ kind }) => kind === "throws").map(({ when }) => when));
+
+export const NO_ERRORS: Fact = {
+  kind: "errors",
+  name: "no errors",
+  getViolation: (step) => T.or(getThrowCondition(step), T.and(step.overflows, T.not(step.isCut))),
+};
+
+export const listTerms = (step: Step): Expr[] => [step.isTaken, ...step.store.changed.values()];

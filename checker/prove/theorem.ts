@@ -1,0 +1,149 @@
+// States what a proof shows, with everything that it keeps fixed or takes for granted.
+import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { buildModel } from "../model/definition/build-model.ts";
+import type { Untyped } from "../model/schema/schema.ts";
+import * as T from "./logic/terms.ts";
+import type { Theorem } from "./proof-result.ts";
+import { GeneralInduction } from "./search/general-induction.ts";
+import type { Task } from "./search/proof-search.ts";
+import type { Settings } from "./settings.ts";
+import { findLeaf } from "./state/leaves.ts";
+import { hasList, listCases, listNestedShapes } from "./state/shapes.ts";
+import { type Fact, listTerms, QUEUE_ORDER, type System } from "./system/system.ts";
+import { listConstants } from "./system/translate.ts";
+import { formatCondition, formatLeafName } from "./typescript.ts";
+
+const listAllTerms = ({ types, steps, goals }: System): T.Expr[] => [
+  ...types,
+  ...steps.flatMap(listTerms),
+  ...goals.filter(({ kind }) => kind !== "lemma").flatMap((goal) => steps.map(goal.getViolation)),
+];
+
+/** Lists the domains of keys, members, parameters and quantifiers, and the ids in the state. */
+const listDomains = (system: System): T.Domain[] => {
+  const leaves = [...system.leaves.values()];
+  const vars = [
+    ...leaves.flatMap(({ params }) => params),
+    ...system.steps.flatMap((step) => step.vars),
+  ];
+  const bound = T.listSubterms(listAllTerms(system)).flatMap((t) => t.vars);
+  const ids = leaves.filter(({ sort, domain }) => T.isIdSort(sort) || domain.title);
+  return [...vars, ...bound, ...ids].map(({ domain }) =>
+    T.isSubsetSort(domain.sort) ? domain.sort.element : domain,
+  );
+};
+
+/** Lists the constants on which the formulas depend. */
+export const listEffectiveConstants = (system: System): string[] =>
+  listConstants([...listAllTerms(system), ...listDomains(system).map(T.getSize)]);
+
+const listFixedDomains = (system: System): string[] => {
+  const fixed = listDomains(system).filter((domain) => !T.isTerm(T.getSize(domain)));
+  const texts = fixed.map(({ title, lo, hi }) =>
+    title
+      ? `ids(${JSON.stringify(title)}, ${Number(hi) + 1})`
+      : `range(${formatCondition(system, lo!)}, ${formatCondition(system, hi!)})`,
+  );
+  const keys = listNestedShapes(system.shape).flatMap((shape) => {
+    const names = shape.kind === "map" ? listCases(shape.keys).map(({ value }) => value) : [0];
+    return names.every((name) => typeof name === "string")
+      ? [`oneOf(${names.map((name) => JSON.stringify(name)).join(", ")})`]
+      : [];
+  });
+  return [...new Set([...texts, ...keys])];
+};
+
+/** Of several lower bounds on one constant, only the greatest is shown. */
+const listConditions = (system: System): string[] => {
+  const getBound = (t: T.Expr): [term: T.Expr, least: number] | undefined => {
+    const [a, b] = T.match(t, "<=")?.args ?? [];
+    if (typeof a === "number") return [b, a];
+    const [c, d] = T.match(T.not(t), "<=")?.args ?? [];
+    return typeof d === "number" ? [c, d + 1] : undefined;
+  };
+  const bounds = new Map<T.Expr, number>();
+  for (const [term, least] of system.conditions
+    .map(getBound)
+    .filter((bound) => bound !== undefined))
+    bounds.set(term, Math.max(least, bounds.get(term) ?? least));
+  const others = system.conditions.filter((t) => getBound(t) === undefined);
+  return [...[...bounds].map(([term, least]) => T.le(least, term)), ...others].map((t) =>
+    formatCondition(system, t),
+  );
+};
+
+const hasCapacity = (type: Untyped): boolean =>
+  (type.atMost !== undefined && type.whenFull !== "loseNewest") ||
+  [type.kind === "map" ? type.values : type.of, ...Object.values(type.fields ?? {})].some(
+    (inner) => inner && hasCapacity(inner),
+  );
+
+const NO_CUT_STEPS: Fact = {
+  kind: "errors",
+  name: "no cut steps",
+  getViolation: (step) => step.isCut,
+};
+
+/** Says which ranges end a run, unless the proof shows that no step leaves them. */
+const describeCuts = async ({ system, solver }: Task, facts: readonly Fact[]) => {
+  if (await new GeneralInduction(system, solver).follows(NO_CUT_STEPS, facts)) return [];
+  const cuts = T.listSubterms(system.steps.map(({ isCut }) => isCut));
+  const ranges = [...system.leaves.values()]
+    .filter(
+      (leaf) =>
+        leaf.kind === "value" &&
+        leaf.sort === "Int" &&
+        cuts.some(({ op, args }) => op === "<=" && args.some((t) => findLeaf(t) === leaf)),
+    )
+    .map((leaf) => `${formatLeafName(leaf)} up to ${formatCondition(system, leaf.domain.hi!)}`);
+  return [
+    `a run ends where within cuts off a step that leaves the types${ranges.length > 0 ? `: ${ranges.join(", ")}` : ""}`,
+  ];
+};
+
+const listAssumptions = (
+  { spec, options }: Instance<AnySpec>,
+  system: System,
+  settings: Settings,
+): string[] => {
+  const limited = Object.keys(spec.state).filter((name) => hasCapacity(spec.state[name]));
+  const errors = settings.assumeNoErrors
+    ? ["no step throws or leaves its types (assumeNoErrors)"]
+    : [
+        hasList(system.shape) && "no operation on a list fails",
+        system.ignored.has(QUEUE_ORDER) && "only the first message of a queue is consumed",
+      ];
+  return [
+    options.init !== undefined && "runs start from the instance's own init",
+    ...errors,
+    limited.length > 0 && `atMost is large enough in ${limited.join(", ")}`,
+  ].filter((text) => text !== false);
+};
+
+export const stateTheorem = async (
+  task: Task,
+  settings: Settings,
+  facts: readonly Fact[],
+): Promise<Theorem> => {
+  const { instance, system } = task;
+  const { invariants, steps, refinements, liveness } = buildModel(instance, undefined, false);
+  const declared = new Set(
+    [...invariants, ...steps, ...refinements, ...liveness].map(({ name }) => name),
+  );
+  return {
+    properties: settings.properties,
+    varying: Object.keys(system.size),
+    conditions: listConditions(system),
+    fixed: Object.fromEntries(
+      Object.entries(instance.constants as object).filter(
+        ([name]) => !Object.hasOwn(system.size, name),
+      ),
+    ),
+    fixedDomains: listFixedDomains(system),
+    assumptions: [
+      ...listAssumptions(instance, system, settings),
+      ...(await describeCuts(task, facts)),
+    ],
+    omitted: [...declared].filter((name) => !settings.properties.includes(name)),
+  };
+};

@@ -1,0 +1,180 @@
+// Where the code that is being translated stands: on which path, and under which quantifiers.
+import type { Expr, Variable } from "../logic/terms.ts";
+import * as T from "../logic/terms.ts";
+
+/** Returns a location such as `lock.ts:12`. It is computed only if it is reported. */
+export type Site = () => string | undefined;
+export type Callable = (this: unknown, ...args: unknown[]) => unknown;
+
+/** A condition under which `check` may report an error. */
+export interface Hazard {
+  readonly when: Expr;
+  readonly kind: "throws" | "overflows";
+  /** Whether the condition is enough for the error. In a quantifier that stops early, it is not. */
+  readonly isCertain: boolean;
+  readonly site: Site;
+}
+
+export interface Context {
+  mode: "build" | "action" | "property";
+  /** The condition for reaching this point. */
+  path: Expr;
+  /** The variables of the enclosing quantifiers and loops. */
+  bound: readonly Variable[];
+  /** Code may change only what was made in its own scope, so a callback cannot count its calls. */
+  scope: object;
+  isInQuantifier: boolean;
+  /** Whether one value of `bound` may stand for several members, such as copies of a message. */
+  isInCopies: boolean;
+  canWrite: boolean;
+  hazards: Hazard[];
+  /** What is known about the unknown values. */
+  constraints: Expr[];
+  /** Why values were replaced by unknown ones. */
+  ignored: Set<string>;
+  /** The constants that are at least 1. */
+  positive: readonly Expr[];
+  site: Site;
+  /** Returns the version of a real function that takes symbolic values. */
+  lift: (fn: Callable) => Callable;
+}
+
+export const createContext = (lift: Context["lift"]): Context => ({
+  mode: "build",
+  path: true,
+  bound: [],
+  scope: {},
+  isInQuantifier: false,
+  isInCopies: false,
+  canWrite: false,
+  hazards: [],
+  constraints: [],
+  ignored: new Set(),
+  positive: [],
+  site: () => undefined,
+  lift,
+});
+
+/** Translation is synchronous, so there is one context. */
+export const context: Context = createContext(() => refuse("a call outside a translation"));
+
+export const withContext = <R>(changes: Partial<Context>, body: () => R): R => {
+  const saved = Object.keys(changes).map((key) => [key, context[key as keyof Context]]);
+  Object.assign(context, changes);
+  try {
+    return body();
+  } finally {
+    Object.assign(context, Object.fromEntries(saved));
+  }
+};
+
+/** Thrown for code that has no exact or safe translation. The message names the construct. */
+export class Refusal extends Error {
+  readonly site: Site = context.site;
+}
+
+export function refuse(construct: string): never {
+  throw new Refusal(construct);
+}
+
+/** Thrown when ids are used as numbers. The translation starts again with numbers for them. */
+export class NumberedIds extends Error {
+  constructor(readonly title: string) {
+    super();
+  }
+}
+
+export const noteHazard = (
+  condition: Expr,
+  kind: Hazard["kind"] = "throws",
+  isCertain = false,
+): void => {
+  const { bound, path, site, isInQuantifier } = context;
+  const fresh = bound.map(T.copyVariable);
+  const when = T.exists(fresh, T.substitute(T.and(path, condition), bound, fresh));
+  if (when !== false)
+    context.hazards.push({ when, kind, site, isCertain: isCertain && !isInQuantifier });
+};
+
+/** Thrown when the translated code throws on every path that leads here. */
+export const DEAD_END: Error = new Error("every path throws");
+
+export function fail(): never {
+  noteHazard(true, "throws", true);
+  throw DEAD_END;
+}
+
+/** Runs `body` where `condition` holds. The list is empty if it never does, or `body` throws. */
+export const runWhere = <R>(condition: Expr, body: () => R): R[] => {
+  const path = T.and(context.path, condition);
+  try {
+    return path === false ? [] : [withContext({ path }, body)];
+  } catch (error) {
+    if (error === DEAD_END) return [];
+    throw error;
+  }
+};
+
+/** An arbitrary value. In an action it only adds behaviors, but a property must be exact. */
+export const createUnknown = (sort: T.Sort, reason: string): T.Term => {
+  if (context.mode !== "action" || context.isInCopies) refuse(reason);
+  context.ignored.add(reason);
+  return T.apply(T.declare("unknown", reason, sort), context.bound);
+};
+
+export type Origin = Pick<Context, "scope" | "path" | "bound">;
+
+/** Where the translated code made each object. Objects that it only captured are not in here. */
+export const origins: WeakMap<object, Origin> = new WeakMap();
+
+export const getOrigin = (): Origin => {
+  const { scope, path, bound } = context;
+  return { scope, path, bound };
+};
+
+export const markNew = <O extends object>(object: O): O => {
+  origins.set(object, getOrigin());
+  return object;
+};
+
+/** Returns the condition under which a change to a local variable or object takes place. */
+export const getChangeCondition = (origin: Origin | undefined): Expr => {
+  if (origin?.scope !== context.scope)
+    refuse("a change to a variable or object from outside this callback, loop or step");
+  return T.omitKnown(context.path, origin.path);
+};
+
+export const requireUnconditionalChange = (object: unknown): void => {
+  if (getChangeCondition(origins.get(object as object)) !== true)
+    refuse("a change to a local collection that depends on the state or on a constant");
+};
+
+const getLowerBound = (t: Expr): number => {
+  if (typeof t === "number") return t;
+  if (context.positive.includes(t)) return 1;
+  const [a, b] = T.isTerm(t) ? t.args : [];
+  if (T.match(t, "+")) return getLowerBound(a) + getLowerBound(b);
+  return T.match(t, "*") && typeof a === "number" && a > 0 ? a * getLowerBound(b) : -Infinity;
+};
+
+/** Decides the comparisons that follow from constants being at least 1. */
+export const omitAssumed = (condition: Expr): Expr =>
+  T.all(
+    T.listConjuncts(condition).map((part) => {
+      const [a, b] = T.match(part, "<=")?.args ?? [];
+      if (typeof a === "number" && a <= getLowerBound(b)) return true;
+      return typeof b === "number" && b < getLowerBound(a) ? false : part;
+    }),
+  );
+
+/** Forbids changes to local objects while a loop iterates over them. */
+export const whileFrozen = (objects: readonly unknown[], body: () => void): void => {
+  const saved = (objects as object[]).flatMap((object) => {
+    const origin = origins.get(object);
+    return origin ? [{ object, origin, frozen: { ...origin, scope: {} } }] : [];
+  });
+  for (const { object, frozen } of saved) origins.set(object, frozen);
+  body();
+  for (const { object, origin, frozen } of saved)
+    if (origins.get(object) === frozen) origins.set(object, origin);
+};
