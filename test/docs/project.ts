@@ -56,7 +56,15 @@ export const createProject = (
   mkdirSync(join(modules, "quorate"));
   install(join(modules, "quorate"));
   symlinkSync("../quorate/dist/checker/cli/main.js", join(modules, ".bin/quorate"));
-  for (const name of ["vitest", "fast-check", "redis", "express", "pg", "@electric-sql"])
+  for (const name of [
+    "vitest",
+    "fast-check",
+    "redis",
+    "express",
+    "pg",
+    "@electric-sql",
+    "z3-solver",
+  ])
     symlinkSync(join(TOP, "node_modules", name), join(modules, name), "dir");
   for (const tool of ["tsc", "tsx", "vitest"])
     symlinkSync(join(TOP, "node_modules/.bin", tool), join(modules, ".bin", tool));

@@ -60,6 +60,21 @@ const isNameable = (leaf: Leaf): boolean => {
   );
 };
 
+/**
+ * An effect often tests what it has just changed: `votes + 1 > half`. A lemma speaks of the state
+ * after that, so this removes increments and added members.
+ */
+const omitUpdates = (term: Expr): Expr =>
+  T.createRewriter((t) => {
+    if (t.op === "+" && findLeaf(T.splitOffset(t)[0])) return t.args[0];
+    if (t.op !== "sum") return undefined;
+    const isPoint = (test: Term) => t.vars.some((v) => T.solveFor(test, v, t.vars) !== undefined);
+    return T.rebuild(
+      t,
+      t.args.map(T.createRewriter((test) => (isPoint(test) ? false : undefined))),
+    );
+  })(term);
+
 export class Vocabulary {
   readonly #pools = new Map<string, Variable[]>();
   readonly #atoms = new Map<string, Atom>();
@@ -154,7 +169,17 @@ export class Vocabulary {
   #addWritten(): void {
     for (const t of this.#written) {
       const isCondition = t.sort === "Bool" && ["=", "<=", "apply", "exists"].includes(t.op);
-      if (isCondition && T.uses(t, "state")) this.#addInstances(t, t.op === "exists" ? 3 : 2);
+      if (!isCondition || !T.uses(t, "state")) continue;
+      this.#addInstances(omitUpdates(t), t.op === "exists" ? 3 : 2);
+      this.#addInstances(t, 3.5);
+      // A comparison keeps an increment on its other side.
+      if (
+        t.op === "<=" &&
+        t.args.some(findLeaf) &&
+        t.args.some((side) => T.isTerm(side) && side.isStatic)
+      )
+        for (const shift of [1, -1])
+          this.#addInstances(T.le(t.args[0], T.add(t.args[1], shift)), 4);
     }
     // Keys that the spec computes, such as the next node of a ring or the first node.
     for (const key of this.#listComputedKeys())
@@ -197,9 +222,12 @@ export class Vocabulary {
     if (args.length === 0) return [];
     if (leaf.kind === "value" && (T.isIdSort(leaf.sort) || leaf.domain.title))
       return [T.sum(args, requireActive(T.eq(cell, new T.Variable(leaf.domain))))];
+    if (leaf.kind === "value" && T.isTerm(leaf.domain.hi)) return [];
     const weight = leaf.kind === "members" && leaf.sort === "Int" ? cell : 1;
     const tests = this.#listTests(leaf, args);
-    return (tests.length > 1 ? tests.slice(1) : tests).flatMap((test) =>
+    return (
+      tests.length > 1 ? [...tests.slice(1), ...(tests.length > 2 ? [T.not(tests[0])] : [])] : tests
+    ).flatMap((test) =>
       [undefined, ...(args.length > 1 ? args : [])].map((key) =>
         T.sum(
           args.filter((v) => v !== key),
@@ -243,6 +271,7 @@ export class Vocabulary {
         this.#add(T.le(count, other), 5);
         this.#add(T.le(other, count), 5);
       }
+    this.#addDistances([...counts, ...counters].filter((t) => T.listFree(t).length === 0));
     const quantities = [1, ...constants, ...counts, ...counters];
     for (const v of new Set([undefined, ...quantities.flatMap(T.listFree)]))
       this.#addEquations(
@@ -251,6 +280,28 @@ export class Vocabulary {
         samples,
         [...counters, ...written],
       );
+  }
+
+  /** Relates numbers that wrap around, such as tickets, to how many of them are in use. */
+  #addDistances(amounts: readonly Expr[]): void {
+    const wrapping = this.#written.filter((t) => t.op === "rem" && T.uses(t, "state"));
+    for (const modulus of new Set(wrapping.map(({ args }) => args[1]))) {
+      const cells = this.#leaves
+        .filter(
+          ({ kind, domain: { hi } }) =>
+            kind === "value" &&
+            hi !== undefined &&
+            T.splitOffset(hi)[0] === T.splitOffset(modulus)[0],
+        )
+        .map((leaf) => T.apply(leaf, leaf.params));
+      const starts = cells.filter(({ free }) => free.length === 0);
+      for (const [start, end, amount] of T.listCombinations([starts, cells, amounts])) {
+        if (new Set([start, end, amount]).size < 3) continue;
+        const distance = T.remainder(T.add(T.subtract(end, start), modulus), modulus);
+        if (T.listFree(end).length > 0) this.#addInstances(T.lt(distance, amount), 2);
+        else this.#add(T.eq(end, T.remainder(T.add(start, amount), modulus)), 2);
+      }
+    }
   }
 
   #addEquations(

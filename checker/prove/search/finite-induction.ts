@@ -97,8 +97,4 @@ export class FiniteInduction extends Induction {
       wishes = wishes.filter((wish) => wish !== conflict);
     }
   }
-
-  close(): void {
-    this.#query.close();
-  }
 }

@@ -28,8 +28,8 @@ export interface Task {
 const STAGES = [
   { width: 1, length: 2 },
   { width: 2, length: 3 },
-  { width: 3, length: 3 },
   { width: 2, length: 4 },
+  { width: 3, length: 3 },
   { width: 3, length: 5 },
 ];
 const MAX_ROUNDS_PER_STAGE = 250;

@@ -43,7 +43,7 @@ export class Query {
     readonly solver: Solver,
     readonly options: QueryOptions,
   ) {
-    this.#context = solver.createContext();
+    this.#context = solver.takeContext();
     const followsFormula = options.matchesOnly && !options.isEager;
     const settings = {
       "produce-unsat-cores": true,
@@ -57,6 +57,7 @@ export class Query {
       "smt.random_seed": (solver.seed * 100 + (options.seed ?? 0)) % 2 ** 31,
     };
     this.#pending = Object.entries(settings).map(([key, value]) => `(set-option :${key} ${value})`);
+    this.#pending.unshift("(reset)");
   }
 
   /** Returns the text of a term. A free variable stands for one arbitrary value. */
@@ -119,7 +120,7 @@ export class Query {
   }
 
   close(): void {
-    this.solver.deleteContext(this.#context);
+    this.solver.releaseContext(this.#context);
   }
 
   #send(text: string): Promise<string> {
@@ -206,10 +207,11 @@ export class Query {
    */
   #writeRemainder(t: Term): string {
     const [a, b] = t.args.map((arg) => this.#write(arg));
-    if (this.options.universe || !T.isTerm(t.args[1]))
-      return `(ite (= ${b} 0) 0 (ite (<= 0 ${a}) (mod ${a} ${b}) (- (mod (- ${a}) ${b}))))`;
-    const other = this.#writeUninterpreted("rem", t);
-    const large = `(ite (and (<= 0 ${other}) (< ${other} ${b})) ${other} 0)`;
+    const isExact = !T.isTerm(t.args[1]) || this.options.universe !== undefined;
+    const other = isExact
+      ? `(ite (= ${b} 0) 0 (ite (<= 0 ${a}) (mod ${a} ${b}) (- (mod (- ${a}) ${b}))))`
+      : this.#writeUninterpreted("rem", t);
+    const large = isExact ? other : `(ite (and (<= 0 ${other}) (< ${other} ${b})) ${other} 0)`;
     const natural = `(ite (< ${a} ${b}) ${a} (ite (< ${a} (* 2 ${b})) (- ${a} ${b}) ${large}))`;
     return `(ite (and (<= 0 ${a}) (< 0 ${b})) ${natural} ${other})`;
   }

@@ -7,8 +7,8 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { startWorker } from "../../loader/start-worker.ts";
 import type { Request } from "./z3-worker.ts";
 
-const locateZ3 = (): string => {
-  for (const importer of [import.meta.url, join(process.cwd(), "package.json")]) {
+export const locateZ3 = (importers: readonly string[]): string => {
+  for (const importer of importers) {
     try {
       return createRequire(importer).resolve("z3-solver");
     } catch {
@@ -23,8 +23,9 @@ let idleWorker: Worker | undefined;
 
 /** Answers one request at a time. */
 export class Solver {
-  readonly #path = locateZ3();
+  readonly #path = locateZ3([import.meta.url, join(process.cwd(), "package.json")]);
   #worker: Worker | undefined;
+  readonly #released: number[] = [];
   #contexts = 0;
   queries = 0;
 
@@ -35,12 +36,13 @@ export class Solver {
     readonly signal: AbortSignal,
   ) {}
 
-  createContext(): number {
-    return this.#contexts++;
+  /** The context may have been used before, because a new one costs more than most queries. */
+  takeContext(): number {
+    return this.#released.pop() ?? this.#contexts++;
   }
 
-  deleteContext(context: number): void {
-    this.#worker?.postMessage({ context } satisfies Request);
+  releaseContext(context: number): void {
+    this.#released.push(context);
   }
 
   async send(context: number, text: string): Promise<string> {
@@ -62,7 +64,8 @@ export class Solver {
   }
 
   close(): void {
-    for (let context = 0; context < this.#contexts; context++) this.deleteContext(context);
+    for (let context = 0; context < this.#contexts; context++)
+      this.#worker?.postMessage({ context } satisfies Request);
     this.#worker?.unref();
     idleWorker ??= this.#worker;
   }

@@ -38,7 +38,7 @@ const tryInduction = async (target: Instance<AnySpec>, proof: Proof) => {
 };
 
 test.for(LIMITED)("$target is proved for three nodes, and not for all", async (trap) => {
-  const isRefused = /callback|text/.test(trap.name);
+  const isRefused = /callback/.test(trap.name);
   expect(await tryInduction(trap, { assumeNoErrors: true })).toBe(
     isRefused ? "refused" : "unproved",
   );

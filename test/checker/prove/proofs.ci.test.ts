@@ -1,0 +1,52 @@
+// The proofs of the catalogue, and of textbook protocols.
+import { expect, test } from "vitest";
+import { proofText } from "../../../checker/prove/proof-text.ts";
+import { prove } from "../../../checker/prove/prove.ts";
+import { isLarge } from "../../large.ts";
+import { PROVED } from "./declared-proofs.ts";
+import { loadLemmas } from "./load-lemmas.ts";
+import { listProtocols } from "./textbook.ts";
+
+// The search can fail with an unlucky seed, so these seeds are the same every night.
+const SEEDS = isLarge ? [0, 1, 2, 3, 4] : [0];
+
+// In CI, soundness.ci.test.ts runs three more of these proofs.
+const declared = PROVED.filter(({ spec }) => isLarge || spec.name === "paxos");
+
+test.for(declared.flatMap((instance) => SEEDS.map((seed) => ({ instance, seed }))))(
+  "$instance.target is proved for all its numeric constants, with seed $seed",
+  async ({ instance, seed }) => {
+    const result = await prove(instance, { seed, search: !instance.options.proof?.lemmas });
+    expect(result.verdict, proofText(result)).toBe("proved");
+    expect(Object.values(result.theorem!.fixed).filter(Number.isInteger)).toEqual([]);
+  },
+);
+
+const select = (isBroken: boolean) =>
+  listProtocols(isBroken).filter(
+    ({ spec }) => isLarge || /barrier|philosophers|coherence|bank/.test(spec.name),
+  );
+
+// Tickets that wrap around need a lemma that the search does not find.
+test.for(select(false).filter(({ spec }) => spec.name !== "wrapping-tickets"))(
+  "$target is proved, and the printed lemmas prove it without a search",
+  async (instance) => {
+    const result = await prove(instance);
+    expect(result.verdict, proofText(result)).toBe("proved");
+    if (result.lemmas?.source === undefined) return;
+    const saved = await prove(instance, {
+      lemmas: loadLemmas(result.lemmas.source),
+      search: false,
+    });
+    expect(saved.verdict, proofText(saved)).toBe("proved");
+  },
+);
+
+test.for(select(true))(
+  "$target is verified at its own size, and violated at another",
+  async (instance) => {
+    const result = await prove(instance);
+    expect(result.checks[0].verdict).toBe("verified");
+    expect(result.verdict, proofText(result)).toBe("violated");
+  },
+);
