@@ -1,5 +1,5 @@
 // Small instances of Paxos with and without crashes, and mutants that its properties catch.
-import { instancesOf, majorities, mutant, type Proof, type Read, restarts } from "../language/index.ts";
+import { ids, instancesOf, majorities, mutant, type Proof, type Read, range, restarts } from "../language/index.ts";
 import { paxos, type paxosWithLearners } from "./paxos.ts";
 
 export { paxos };
@@ -8,9 +8,10 @@ const instance = instancesOf(import.meta.url);
 
 /** Why Paxos is safe for any number of acceptors, values and ballots. `validity` and `votesAreKept` serve as lemmas too. */
 const proof: Proof<ReturnType<typeof paxos>> = {
-  lemmas: ({ state, actions }) => {
+  lemmas: ({ state }, { ballots, values }) => {
     const Acceptor = state.acceptor.keys;
-    const { bal: Ballot, val: Value } = actions.phase2a.params;
+    const Ballot = range(0, ballots - 1);
+    const Value = ids("value", values);
     const Quorum = majorities(Acceptor);
     type State = Read<typeof state>;
     const isVote = (s: State, acc: (typeof Acceptor.values)[number], bal: number, val: (typeof Value.values)[number] | null) =>

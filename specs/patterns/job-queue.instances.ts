@@ -57,7 +57,7 @@ export const shortTimeout = instance(
 export const firstWins = instance(
   jobQueue,
   { jobs: 1, workers: 2, timeout: 2, checksDone: true, fencing: false, pauses: true, live: true },
-  { name: "first-wins", expect: { states: 133, generated: 605, depth: 11 } },
+  { name: "first-wins", proof: {}, expect: { states: 133, generated: 605, depth: 11 } },
 );
 export const firstWinsBacklog = instance(
   jobQueue,

@@ -27,8 +27,7 @@ const select = (isBroken: boolean) =>
     ({ spec }) => isLarge || /barrier|philosophers|coherence|bank/.test(spec.name),
   );
 
-// Tickets that wrap around need a lemma that the search does not find.
-test.for(select(false).filter(({ spec }) => spec.name !== "wrapping-tickets"))(
+test.for(select(false))(
   "$target is proved, and the printed lemmas prove it without a search",
   async (instance) => {
     const result = await prove(instance);
