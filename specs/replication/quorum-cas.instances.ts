@@ -322,6 +322,23 @@ export const lineageAnyValues = instance(
     expect: { states: 1_049, generated: 2_829, depth: 14 },
   },
 );
+/** A rival expects the value of a compare-and-set, so both may win. The rival's win says nothing about a forgotten claim. */
+export const lineageChained = instance(
+  quorumCas,
+  { ...withLineage, replicas: 1, read: 1, write: 1, restarts: true, operations: ["cas", "cas"], versions: 3 },
+  {
+    ...options,
+    name: "lineage-chained",
+    allow: {
+      nobodyGivesUp,
+      allOverlap: allOverlap(2),
+      firstClaimsTwice: versionsBelongTo(1, 2, 1),
+      increments: (_before, _after, { name, args }) =>
+        name !== "clientSwaps" || (args.expected === args.op - 1 && args.value === args.op),
+    },
+    expect: { states: 467, generated: 1_610, depth: 15 },
+  },
+);
 
 const [r1, r2, r3] = ids("replica", 3).values;
 

@@ -36,6 +36,7 @@ export const INSTANCES: Readonly<Record<string, Selection>> = {
       "refined",
       "lineage-after-write",
       "lineage-second-hand",
+      "lineage-chained",
       "lineage-any-values",
       "lineage-alone",
       "lineage-forgotten",
