@@ -106,13 +106,14 @@ const COMMON_METHOD_NAMES = new Set([
  * boolean.
  */
 export const evaluatePredicate = (
-  location: string,
+  location: string | (() => string),
   predicate: () => unknown,
   states?: readonly unknown[],
 ): boolean => {
-  const result = callSpec(() => location, "predicate", predicate, states);
+  const getLocation = typeof location === "string" ? () => location : location;
+  const result = callSpec(getLocation, "predicate", predicate, states);
   if (result === true || result === false) return result;
-  throw new SpecError(formatNonBooleanError(location, result) + suggestPredicateFix(result));
+  throw new SpecError(formatNonBooleanError(getLocation(), result) + suggestPredicateFix(result));
 };
 
 const suggestPredicateFix = (result: unknown): string => {

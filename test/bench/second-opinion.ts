@@ -29,7 +29,12 @@ export const benchSecondOpinion = (runs: number): string => {
         return { ...without, added: measure().cpuSeconds - without.cpuSeconds };
       });
       const { generated, cpuSeconds, added } = median(pairs, (pair) => pair.added);
-      return [`${basename(path)}/${name}`, String(generated), cpuSeconds.toFixed(2), added.toFixed(2)];
+      return [
+        `${basename(path)}/${name}`,
+        String(generated),
+        cpuSeconds.toFixed(2),
+        added.toFixed(2),
+      ];
     });
   });
   return formatTable([["second opinion", "transitions", "CPU s without", "added"], ...rows]);

@@ -123,6 +123,8 @@ export class ReferenceSearch implements Search {
   /** The states with something new, such as a field's value. The audit examines their steps. */
   private readonly novelStates = new WeakSet<PlainState>();
   private readonly visited = new VisitedStates<PlainState>();
+  /** Most kept steps lead to a stored object, whose key need not be computed again. */
+  private readonly indexByObject = new Map<PlainState, number>();
   private readonly findingsByProperty = new Map<string, Finding>();
   private readonly orbits: Orbits | undefined;
   private work: Iterator<Pause>;
@@ -395,6 +397,7 @@ export class ReferenceSearch implements Search {
     }
     yield "store";
     const index = this.visited.add(state, key, parent);
+    if (this.confirmation?.steps) this.indexByObject.set(state, index);
     if (!this.confirmation) this.tally.recordState(state);
     for (const name of this.evaluator.findWitnesses(state, this.witnessed))
       this.witnessed.set(name, {
@@ -451,7 +454,7 @@ export class ReferenceSearch implements Search {
   private findTarget(source: number, { action, args, after }: TakenStep): number {
     const before = this.visited.at(source);
     if (after instanceof CutStep) return CUT;
-    const target = this.visited.indexOf(this.key(after)) ?? CUT;
+    const target = this.indexByObject.get(after) ?? this.visited.indexOf(this.key(after)) ?? CUT;
     const { variables } = this.model;
     if (target === source && getStateKey(variables, after) === getStateKey(variables, before))
       return source;

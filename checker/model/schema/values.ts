@@ -51,13 +51,15 @@ export const compareValues = (schema: Schema, a: Untyped, b: Untyped): number =>
       return compareFields(schema.fields, a, b);
     case "variants": {
       if (a.type === b.type) return compareFields(schema.shapes[a.type], a, b);
-      const types = Object.keys(schema.shapes);
+      const types = listTypes(schema.shapes);
       return types.indexOf(a.type) - types.indexOf(b.type);
     }
     default:
       throw new Error(`a ${schema.kind} is edited in place, so it cannot be ordered`);
   }
 };
+
+const listTypes = memoizeByObject((shapes: VariantsSchema["shapes"]) => Object.keys(shapes));
 
 const compareLexicographically = (size: number, compareAt: (i: number) => number): number => {
   for (let i = 0; i < size; i++) {

@@ -133,7 +133,7 @@ export class PropertyEvaluator {
     ...states: PlainState[]
   ): boolean {
     return evaluatePredicate(
-      `${this.model.spec.name}: ${kind} ${name}`.trimEnd(),
+      () => `${this.model.spec.name}: ${kind} ${name}`.trimEnd(),
       predicate,
       states,
     );

@@ -29,7 +29,7 @@ export abstract class PlainNetwork extends PlainCollection implements Messages<U
   where(fields: Untyped): readonly Untyped[] {
     validateQuery(this.collectionType, fields);
     const names = Object.keys(fields).filter((name) => fields[name] !== undefined);
-    return this.listCandidates(fields, names).filter((message: Untyped) =>
+    return selectType(this.listCandidates(fields, names), fields.type).filter((message: Untyped) =>
       names.every((name) => isDeepEqual(message[name], fields[name])),
     );
   }
@@ -38,10 +38,7 @@ export abstract class PlainNetwork extends PlainCollection implements Messages<U
    * Lists the messages that can be received now, in declared order. `type` limits them to one type.
    */
   receivable(type?: string): readonly Untyped[] {
-    const { members } = this.contents;
-    return type === undefined
-      ? members
-      : members.filter((message: Untyped) => message.type === type);
+    return selectType(this.contents.members, type);
   }
 
   /** Whether `receivable` lists this canonical message. */
@@ -54,6 +51,15 @@ export abstract class PlainNetwork extends PlainCollection implements Messages<U
     return this.listAll();
   }
 }
+
+/** Guards call this in every state, and `filter` is slow on a frozen array. */
+const selectType = (messages: readonly Untyped[], type: string | undefined): readonly Untyped[] => {
+  if (type === undefined) return messages;
+  const selected: Untyped[] = [];
+  for (let i = 0; i < messages.length; i++)
+    if (messages[i].type === type) selected.push(messages[i]);
+  return selected;
+};
 
 const validateQuery = ({ name, schema }: CollectionType, fields: Untyped): void => {
   const { shapes } = schema as NetworkSchema;
