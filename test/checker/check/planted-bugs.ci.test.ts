@@ -10,6 +10,9 @@ const OUR_BUG = {
   message: expect.stringMatching(/cannot be trusted.*bug in Quorate.*--engine reference/),
 };
 
+/** These are the bugs of a guard, an invariant and an effect. */
+const LARGE_IN_CI = BUG_NAMES.slice(0, 3);
+
 afterEach(() => switchOn(undefined));
 
 describe.each(BUG_NAMES)("the bug that %s", (bug) => {
@@ -21,12 +24,15 @@ describe.each(BUG_NAMES)("the bug that %s", (bug) => {
     expect(await checkLateChange(small)).toMatchObject(OUR_BUG);
   });
 
-  test("is caught on samples of a large instance", async () => {
-    switchOn(bug);
-    const result = await checkLateChange({ bug, max: 31 });
-    expect(result).toMatchObject(OUR_BUG);
-    expect(result.generated).toBeGreaterThan(100_000);
-  });
+  test.runIf(isLarge || LARGE_IN_CI.includes(bug))(
+    "is caught on samples of a large instance",
+    async () => {
+      switchOn(bug);
+      const result = await checkLateChange({ bug, max: 31 });
+      expect(result).toMatchObject(OUR_BUG);
+      expect(result.generated).toBeGreaterThan(100_000);
+    },
+  );
 
   test.runIf(isLarge)("escapes the samples if it shows in one state, with a note", async () => {
     switchOn(bug);
