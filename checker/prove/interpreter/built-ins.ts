@@ -1,5 +1,6 @@
 // JavaScript's built-in functions. Some have a symbolic version. Those of a few pure families run
 // as they are on concrete arguments. All others are refused.
+import assert from "node:assert";
 import { isInterned } from "../../../specs/language/intern.ts";
 import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
@@ -53,7 +54,7 @@ export const search = (
 ): unknown => {
   const hits: Expr[] = [];
   let isOpen: Expr = true;
-  for (let i = 0; i < array.length && isOpen !== false; i++) {
+  for (let i = 0, { length } = array; i < length && isOpen !== false; i++) {
     const [isHit = false]: Expr[] = runWhere(isOpen, () => test(array[i], i));
     hits.push(isHit);
     isOpen = T.and(isOpen, T.not(isHit));
@@ -164,6 +165,8 @@ const clone = (value: unknown): unknown =>
     return T.isTerm(v) || Object(v) !== v ? v : refuse("structuredClone of a collection");
   });
 
+const assertTruthy = (value: unknown) => V.branch(V.isTruthy(value), () => undefined, fail);
+
 const FUNCTIONS = new Map<unknown, (...args: unknown[]) => unknown>([
   [Math.max, (...args) => findExtreme(toBag(args), 1)],
   [Math.min, (...args) => findExtreme(toBag(args), -1)],
@@ -180,6 +183,10 @@ const FUNCTIONS = new Map<unknown, (...args: unknown[]) => unknown>([
   ),
   [String, (value) => split(value, (v) => (Object(v) === v ? V.UNKNOWN_TEXT : String(v)))],
   [Boolean, V.isTruthy],
+  [assert, assertTruthy],
+  [assert.ok, assertTruthy],
+  [assert.strict, assertTruthy],
+  [assert.strictEqual, (a, b) => assertTruthy(isSameValue(a, b))],
   [Array.from, createArray],
   [structuredClone, clone],
   [Object.keys, mapEntries((key) => key)],

@@ -58,6 +58,7 @@ export class ClosureReader {
     const start = this.#inspector.locate(fn) ?? refuse("a function without source text");
     if (!scripts.has(start.scriptId)) scripts = this.#inspector.listScripts();
     const script = scripts.get(start.scriptId);
+    if (script?.url.startsWith("node:")) refuse(`a function of ${script.url}`);
     let tree: Node | undefined;
     let scopes: Scope[] | undefined;
     return {

@@ -32,6 +32,7 @@ export const extractParameters = (
     params.push(new Variable({ sort: t.sort }));
     return params.at(-1);
   })(aggregate);
+  if (T.listFree(definition).some((v) => !params.includes(v))) throw new Error("an aggregate depends on a variable that is not among its parameters");
   return { definition, params, args };
 };
 

@@ -15,7 +15,7 @@ export const locateZ3 = (importers: readonly string[]): string => {
       // If Quorate is linked into the project, only the project can find the package.
     }
   }
-  throw new SpecError("prove needs the Z3 solver. Install it: npm install --save-dev z3-solver@5");
+  throw new SpecError("prove needs the Z3 solver. Install it: npm install --save-dev z3-solver");
 };
 
 /** Z3 is slow to start, so the next proof uses the same thread. */

@@ -73,7 +73,7 @@ const translateProperty = (
     const term = T.implies(isIncluded, testWhere(isIncluded, holds, ...args));
     const isChecked = step?.isTaken ?? true;
     for (const hazard of context.hazards)
-      hazards.push({ ...hazard, when: T.and(isChecked, hazard.when) });
+      hazards.push({ ...hazard, when: requireClosed(T.and(isChecked, hazard.when), step?.vars) });
     return requireClosed(term, step?.vars);
   });
 

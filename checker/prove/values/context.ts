@@ -12,7 +12,6 @@ export interface Hazard {
   readonly kind: "throws" | "overflows";
   /** Whether the condition is enough for the error. In a quantifier that stops early, it is not. */
   readonly isCertain: boolean;
-  readonly site: Site;
 }
 
 export interface Context {
@@ -89,11 +88,11 @@ export const noteHazard = (
   kind: Hazard["kind"] = "throws",
   isCertain = false,
 ): void => {
-  const { bound, path, site, isInQuantifier } = context;
+  const { bound, path, isInQuantifier } = context;
   const fresh = bound.map(T.copyVariable);
   const when = T.exists(fresh, T.substitute(T.and(path, condition), bound, fresh));
   if (when !== false)
-    context.hazards.push({ when, kind, site, isCertain: isCertain && !isInQuantifier });
+    context.hazards.push({ when, kind, isCertain: isCertain && !isInQuantifier });
 };
 
 /** Thrown when the translated code throws on every path that leads here. */

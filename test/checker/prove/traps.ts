@@ -1,4 +1,5 @@
 // Specs that hold with three nodes and fail with more.
+import assert from "node:assert";
 import {
   type AnySpec,
   type Instance,
@@ -65,7 +66,7 @@ export const failing = ({ nodes, kind }: { nodes: number; kind: string }) => {
         params: { n: Node },
         effect: (s, { n }) => {
           s.inside.add(n);
-          if (kind === "throws" && s.inside.size > 40) throw new Error("too many");
+          if (kind === "throws") assert(s.inside.size <= 40);
           if (kind === "overflows") s.count = s.inside.size;
           if (kind === "member") s.seen.add(s.inside.size);
         },
