@@ -51,6 +51,9 @@ class ProofRun {
   readonly solver: Solver;
   readonly #stop = new AbortController();
   readonly #startMs = performance.now();
+  readonly #checkedSizes = new Set<string>();
+  /** The best explanation so far, in case the proof is stopped. */
+  #failure: Conclusion | undefined;
   #activity = "";
 
   constructor(
@@ -76,7 +79,16 @@ class ProofRun {
       const { aborted, reason } = this.#stop.signal;
       if (!aborted) throw error;
       const message = `${reason === "time" ? "the time ran out" : "it was interrupted"} while ${this.#activity}.`;
-      return { verdict: "unproved", stoppedBy: reason, message };
+      const advice = this.#activity.includes("lemmas")
+        ? "To see a step that needs a lemma, pass --no-search."
+        : "";
+      const soFar = this.#failure ? `So far, ${this.#failure.message}` : advice;
+      return {
+        ...this.#failure,
+        verdict: "unproved",
+        stoppedBy: reason,
+        message: `${message}\n${soFar}`.trim(),
+      };
     } finally {
       clearTimeout(timeout);
       clearInterval(ticker);
@@ -121,10 +133,12 @@ class ProofRun {
     const task = { instance, system, solver, report: this.#report };
     for (const size of [system.size, otherSize]) await this.#compare(task, size);
     const search = new ProofSearch(task);
-    const outcome = await search.run(settings.search ?? true);
-    return Array.isArray(outcome)
-      ? this.#describeProof(task, outcome)
-      : this.#investigate(search, outcome);
+    for await (const outcome of search.run(settings.search ?? true)) {
+      if (Array.isArray(outcome)) return this.#describeProof(task, outcome);
+      this.#failure = await this.#investigate(search, outcome);
+      if (this.#failure.verdict !== "unproved") break;
+    }
+    return this.#failure!;
   }
 
   /** Checks the properties and the lemmas at one size. Returns a conclusion if they fail. */
@@ -198,6 +212,7 @@ class ProofRun {
     const { system, instance } = search.task;
     await this.#report("looking for a small step that breaks induction");
     const size = await findSmallestSize(search, failure);
+    this.#checkedSizes.add(getSizeKey(system.size));
     const wanted = [
       ...[1, 2].flatMap((by) => growEach(system.size, by)),
       ...(size ? [0, 1, 2].map((by) => growAll(size, by)) : []),
@@ -205,7 +220,8 @@ class ProofRun {
     ];
     for (const other of adjustSizes(system, wanted)) {
       const sized = catchSpecError(() => resize(instance, other));
-      if (sized instanceof SpecError || getSizeKey(other) === getSizeKey(system.size)) continue;
+      if (sized instanceof SpecError || this.#checkedSizes.has(getSizeKey(other))) continue;
+      this.#checkedSizes.add(getSizeKey(other));
       const refutation = await this.#check(sized, MAX_CHECKED_STATES);
       if (refutation) return { ...refutation, message: `${refutation.message}\n${SIZE_ADVICE}` };
     }

@@ -97,6 +97,10 @@ describe.for(sampleEvenly(["oldest", "newest"], 1))("with the %s peers", (edge) 
     );
   });
 
+  test("Z3 proves two-phase commit", () => {
+    expect(succeed(node, main, "prove", "two-phase-commit")).toMatch(/^proved two-phase-commit/m);
+  });
+
   test("Vitest runs the tests of a spec and the matchers, and their types agree", () => {
     writeFileSync(
       join(project, "lock.test.ts"),

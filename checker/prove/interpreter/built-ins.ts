@@ -235,6 +235,7 @@ const PURE = new Set<unknown>([
     Object.values(Object.getOwnPropertyDescriptors(owner)).map(({ value }) => value),
   ),
   RegExp.prototype.test,
+  RegExp.prototype.exec,
 ]);
 PURE.delete(Math.random);
 
@@ -257,6 +258,17 @@ const callPure = (fn: Callable, self: unknown, args: unknown[]): unknown => {
   if (isOfArray && name === "flat" && args.length === 0) return join(self);
   if (isOfArray && name === "join" && !isConcrete(self)) return V.UNKNOWN_TEXT;
   if (fn === Set.prototype.has) return ARRAY_METHODS.includes([...(self as Set<unknown>)], args[0]);
+  if (fn === Map.prototype.get) {
+    const entries = [...(self as Map<unknown, unknown>)];
+    return search(
+      entries,
+      (_, i) => isSameValue(entries[i][0], args[0]),
+      (i) => entries[i][1],
+      undefined,
+    );
+  }
+  if (self instanceof RegExp && /[gy]/.test(self.flags))
+    refuse("a regular expression with a position");
   if (MUTATORS.test(name)) requireUnconditionalChange(self);
   const requireConcrete = (value: unknown) => {
     if (!(isOfArray && STRUCTURAL.test(name)) && !isConcrete(value))

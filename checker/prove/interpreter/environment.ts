@@ -1,4 +1,5 @@
 // The local variables of the code that is being translated.
+import { getBindingIdentifiers, type VariableDeclaration } from "@babel/types";
 import type { Expr } from "../logic/terms.ts";
 import { getChangeCondition, getOrigin, type Origin, refuse } from "../values/context.ts";
 import { merge } from "../values/values.ts";
@@ -18,6 +19,8 @@ export interface Cell {
   value: unknown;
   origin: Origin;
 }
+
+const UNINITIALIZED = Symbol("uninitialized");
 
 export class Environment {
   readonly #cells = new Map<string, Cell>();
@@ -46,15 +49,27 @@ export class Environment {
     this.#cells.set(name, { value, origin: getOrigin() });
   }
 
-  get(name: string): unknown {
+  /** A variable hides outer ones in its whole block, even before its declaration has run. */
+  reserve(declaration: VariableDeclaration): this {
+    for (const name of Object.keys(getBindingIdentifiers(declaration)))
+      this.declare(name, UNINITIALIZED);
+    return this;
+  }
+
+  #findInitialized(name: string): Cell | undefined {
     const cell = this.find(name);
+    return cell?.value === UNINITIALIZED ? refuse(`a use of ${name} before its declaration`) : cell;
+  }
+
+  get(name: string): unknown {
+    const cell = this.#findInitialized(name);
     if (cell) return cell.value;
     if (name === "this" || name === "arguments") refuse(`this use of ${name}`);
     return name === "undefined" ? undefined : this.frame.closure.lookUp(name);
   }
 
   set(name: string, value: unknown): void {
-    const cell = this.find(name);
+    const cell = this.#findInitialized(name);
     const condition = getChangeCondition(cell?.origin);
     cell!.value = merge(condition, value, cell!.value);
   }

@@ -203,7 +203,8 @@ export abstract class ExpressionEvaluator {
       follow(value, node, (fn) => {
         const args = getArguments();
         if (Array.isArray(args)) return V.call(fn, args, self);
-        if (fn !== Math.max && fn !== Math.min) refuse("a call with any number of arguments");
+        if (fn !== Math.max && fn !== Math.min)
+          refuse("a spread of any number of arguments; for names of any number, use ids");
         return args instanceof Opaque ? args : findExtreme(args, fn === Math.max ? 1 : -1);
       });
     if (!isMember(callee)) return invoke(evaluateLink(callee));
@@ -287,7 +288,9 @@ export abstract class ExpressionEvaluator {
   ): void {
     for (const [i, pattern] of patterns.entries()) {
       if (pattern?.type === "RestElement") {
-        const rest = split(list, (v) => V.call(getMember(v, "slice"), [i], v));
+        const rest = split(list, (v) =>
+          v instanceof Opaque ? new Opaque(v.description) : V.call(getMember(v, "slice"), [i], v),
+        );
         this.bind(pattern.argument, rest, env, isNew);
       } else if (pattern) this.bind(pattern, getMember(list, i), env, isNew);
     }

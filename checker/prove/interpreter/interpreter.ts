@@ -126,7 +126,8 @@ export class Interpreter extends ExpressionEvaluator {
 
   #executeAll(statements: readonly ast.Statement[], env: Environment): void {
     for (const node of statements)
-      if (node.type === "FunctionDeclaration")
+      if (node.type === "VariableDeclaration") env.reserve(node);
+      else if (node.type === "FunctionDeclaration")
         env.declare(node.id!.name, this.createFunction(node, env));
     for (const node of statements) if (context.path !== false) this.#execute(node, env);
   }
@@ -225,7 +226,7 @@ export class Interpreter extends ExpressionEvaluator {
   }
 
   #executeFor(node: ast.ForStatement, env: Environment): void {
-    if (node.init?.type === "VariableDeclaration") this.#execute(node.init, env);
+    if (node.init?.type === "VariableDeclaration") this.#executeAll([node.init], env);
     else if (node.init) this.evaluate(node.init, env);
     const counter = this.#findCounter(node, env);
     if (counter === undefined) return runInTurn(this.#listRounds(node, env));
@@ -280,7 +281,7 @@ export class Interpreter extends ExpressionEvaluator {
       this.bind(left.declarations[0].id, member, inner);
       this.#execute(body, inner);
     };
-    const items = this.evaluate(node.right, env);
+    const items = this.evaluate(node.right, env.enter().reserve(left));
     if (items instanceof V.Opaque) return this.#executeOverList(items, env, run);
     if (items instanceof MapView && items.shape.isPartial) {
       // The loop sees its own changes to the map, so each round reads its entry itself.

@@ -26,13 +26,14 @@ export const extractParameters = (
   const args: Term[] = [];
   const bound = T.listSubterms([aggregate]).flatMap(({ vars }) => vars);
   const definition = T.createRewriter((t) => {
-    if (t.isStatic && t !== aggregate) return t;
+    if (t.isStatic) return t;
     if (t === aggregate || t.sort === "Bool" || T.mentions(t, bound)) return undefined;
     args.push(t);
     params.push(new Variable({ sort: t.sort }));
     return params.at(-1);
   })(aggregate);
-  if (T.listFree(definition).some((v) => !params.includes(v))) throw new Error("an aggregate depends on a variable that is not among its parameters");
+  if (T.listFree(definition).some((v) => !params.includes(v)))
+    throw new Error("an aggregate depends on a variable that is not among its parameters");
   return { definition, params, args };
 };
 
@@ -114,6 +115,8 @@ const describeSum = (family: Family, f: ReturnType<typeof open>, isDetailed: boo
   const boundsPairs = every((x) =>
     every((y) => implies(differ(x, y), le(T.add(share(x), share(y)), result))),
   );
+  const lacks = (x: Row) => not(has(x));
+  const lacksTwo = some((x) => some((y) => and(lacks(x), lacks(y), differ(x, y))));
   const isSingle = some((x) => and(has(x), eq(value(x), result)));
   return [
     ...basic,
@@ -127,6 +130,7 @@ const describeSum = (family: Family, f: ReturnType<typeof open>, isDetailed: boo
     implies(le(2, result), T.or(!isCount(family) && isSingle, hasMore(2))),
     implies(isCount(family) && family.params.length === 0 && le(3, result), hasMore(3)),
     total === undefined || T.ite(lt(result, total), not(every(has)), every(has)),
+    total === undefined || T.ite(lt(T.add(result, 1), total), lacksTwo, not(lacksTwo)),
     // Equal shares, as in an initial state, add up to a product.
     describeEqualShares(family, f),
   ];
@@ -180,4 +184,10 @@ export const relateFamilies = (one: Family, other: Family, isDetailed: boolean):
   if (isDetailed || !isSubsetSize(one) || !isSubsetSize(other))
     facts.push(compare(f, g), one === other || compare(g, f));
   return [{ triggers: [f.result, g.result], holds: T.all(facts) }];
+};
+
+/** Says that a sort has two different ids exactly if its size is at least 2. */
+export const describeIds = (sort: T.IdSort): Expr => {
+  const [x, y] = [new Variable({ sort }), new Variable({ sort })];
+  return eq(le(2, sort.size), exists([x, y], not(eq(x, y))));
 };

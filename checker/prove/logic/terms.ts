@@ -65,7 +65,9 @@ export class Term {
     for (const arg of args)
       for (const v of listFree(arg))
         if (!vars.includes(v) && !this.free.includes(v)) this.free = [...this.free, v];
-    this.isStatic = fn ? fn.role === "constant" : op !== "variable" && args.every(isStatic);
+    this.isStatic = fn
+      ? fn.role === "constant"
+      : op !== "variable" && vars.length === 0 && args.every(isStatic);
   }
 
   [Symbol.toPrimitive](): never {

@@ -10,8 +10,15 @@ export type Size = Readonly<Record<string, number>>;
 export type Tables = Map<Fn, Map<CellKey, Scalar>>;
 type CellKey = number | string;
 
-export const getCellKey = (args: readonly unknown[]): CellKey =>
-  args.length <= 1 ? Number(args[0] ?? 0) : args.join();
+export const getCellKey = (args: readonly unknown[]): CellKey => {
+  // A few small numbers fit in one, which is faster to look up than text.
+  let key = 0;
+  for (const arg of args as number[]) {
+    if (arg < -1 || arg > 30 || args.length > 6) return args.join();
+    key = key * 32 + arg + 1;
+  }
+  return key;
+};
 
 /** Returns undefined if the value depends on something that the translation ignores. */
 type Evaluator = () => Scalar | undefined;

@@ -102,6 +102,7 @@ export class Vocabulary {
     for (const leaf of this.#leaves) this.#addTests(leaf);
     this.#addWritten();
     this.#addComparisons();
+    this.#addQuorums();
     this.#addCounts(samples);
     return [...this.#atoms.values()].sort((a, b) => a.cost - b.cost).slice(0, MAX_ATOMS);
   }
@@ -152,12 +153,10 @@ export class Vocabulary {
     const tests = this.#listTests(leaf, args);
     for (const test of tests) {
       this.#addInstances(test, 1);
-      // Some entry passes the test: any one, or one with a given key.
-      const kept = args.length > 1 && leaf.kind === "members" ? args : [];
-      for (const key of [undefined, ...kept]) {
-        const vars = args.filter((v) => v !== key);
-        if (vars.length > 0) this.#addInstances(T.exists(vars, requireActive(test)), 4);
-      }
+      // Some entry passes the test: any one, or a member of which one or all but one field is given.
+      const fields = args.length > 1 && leaf.kind === "members" ? args : [];
+      const hidden = [args, ...fields.flatMap((v) => [[v], args.filter((w) => w !== v)])];
+      for (const vars of hidden) this.#addInstances(T.exists(vars, requireActive(test)), 4);
     }
     if (leaf.sort === "Int" && leaf.kind !== "tag")
       this.#addInstances(T.le(T.add(leaf.domain.lo!, 2), cell), 3);
@@ -170,6 +169,8 @@ export class Vocabulary {
     for (const t of this.#written) {
       const isCondition = t.sort === "Bool" && ["=", "<=", "apply", "exists"].includes(t.op);
       if (!isCondition || !T.uses(t, "state")) continue;
+      // A choice between numbers is usually a value in the middle of an effect.
+      if (t.args.some((arg) => T.getSort(arg) === "Int" && T.match(arg, "ite"))) continue;
       this.#addInstances(omitUpdates(t), t.op === "exists" ? 3 : 2);
       this.#addInstances(t, 3.5);
       // A comparison keeps an increment on its other side.
@@ -202,6 +203,9 @@ export class Vocabulary {
         })),
       );
     const variables = [...this.#pools.values()].flat().map((v) => ({ term: v, domain: v.domain }));
+    for (const { term, domain } of variables)
+      for (const end of [domain.lo, domain.hi])
+        if (end !== undefined) this.#add(T.eq(term, end), 2);
     const all = [...values, ...variables];
     const keys = this.#listComputedKeys().flatMap((key) => this.#instantiate(key));
     for (const [i, a] of all.entries()) {
@@ -211,6 +215,28 @@ export class Vocabulary {
         if (a.domain.sort !== "Int") continue;
         this.#add(T.lt(a.term, b.term), 1.5);
         this.#add(T.lt(b.term, a.term), 1.5);
+      }
+    }
+  }
+
+  /** If the spec asks for a quorum, says of each simple condition that a quorum meets it. */
+  #addQuorums(): void {
+    const simple = [...this.#atoms.values()].filter(({ cost }) => cost < 2);
+    for (const threshold of this.#written.filter(
+      ({ op, args }) => /=$/.test(op) && args.some(T.isStatic),
+    )) {
+      const size = T.listSubterms([threshold]).find((t) => t.op === "sum" && !T.uses(t, "state"));
+      const [v] = size ? this.#listChoices(size.vars[0]) : [];
+      if (!(v instanceof T.Variable) || T.uses(threshold, "state")) continue;
+      for (const { holds } of simple.filter((atom) => atom.holds.free.includes(v))) {
+        const x = T.copyVariable(v);
+        const count = T.sum([x], T.substitute(holds, [v], [x]));
+        const [a, b] = threshold.args.map(
+          T.createRewriter((t) => (t === size ? count : undefined)),
+        );
+        const test = threshold.op === "=" && T.isStatic(b) ? T.le(b, a) : T.le(a, b);
+        if (T.uses(test, "state") && T.listFree(test).every((w) => holds.free.includes(w)))
+          this.#add(test, 4);
       }
     }
   }
@@ -258,9 +284,17 @@ export class Vocabulary {
     const written = listDistinct(this.#written.filter(({ op }) => op === "sum"));
     if (counters.length === 0 && !this.#written.some(({ op }) => op === "sum")) return;
     const constants = T.listSubterms(this.system.conditions).filter(({ fn }) => fn);
+    // Flags that are compared with each other, as in a barrier that reverses its sense.
+    const agreements = this.#written
+      .filter(
+        ({ op, args, free }) =>
+          op === "=" && free.length === 1 && args.every((t) => findLeaf(t)?.sort === "Bool"),
+      )
+      .map((t) => T.sum(t.free, requireActive(t)));
     const counts = listDistinct([
       ...written,
       ...this.#leaves.flatMap((leaf) => this.#listCounts(leaf)),
+      ...agreements,
     ]);
     const thresholds = this.#written.filter(
       (t) => /=$/.test(t.op) && t.args.some((arg) => T.match(arg, "sum")),

@@ -30,6 +30,7 @@ export class GeneralInduction extends Induction {
   /** The invariants that follow from lemmas in every state, and so need no induction. */
   readonly #consequences = new Map<Fact, readonly Fact[] | undefined>();
   readonly #flatten = T.createRewriter(flattenQuantifiers);
+  readonly #unanswered = new Set<string>();
   #strategies = STRATEGIES;
   #rounds = RLIMITS.length;
 
@@ -102,12 +103,18 @@ export class GeneralInduction extends Induction {
     assumed: readonly Fact[],
     round: number,
   ) {
+    const question = [
+      round,
+      ...[violation, ...assumed.map(({ holds }) => holds)].map(T.getKey),
+    ].join();
+    if (this.#unanswered.has(question)) return undefined;
     for (const strategy of this.#strategies) {
       const used = await this.#ask(violation, step, assumed, strategy, round);
       if (used === undefined) continue;
       this.#strategies = [strategy, ...this.#strategies.filter((other) => other !== strategy)];
       return used;
     }
+    this.#unanswered.add(question);
     return undefined;
   }
 

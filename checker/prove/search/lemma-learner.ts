@@ -9,6 +9,7 @@ import type { Atom, Sample } from "./atoms.ts";
 /** The truth of every atom in one state, for one choice of the variables. */
 type Row = Uint8Array;
 
+const MAX_INITIAL_SAMPLES = 400;
 const MAX_ROWS_PER_SAMPLE = 32;
 const MAX_ROWS_PER_COUNTEREXAMPLE = 800;
 /** Limits the search for one lemma of one length. */
@@ -26,10 +27,15 @@ export class LemmaLearner {
 
   constructor(
     readonly atoms: readonly Atom[],
+    readonly samples: readonly Sample[],
     readonly random: Random,
   ) {
     this.#vars = [...new Set(atoms.flatMap(({ holds }) => holds.free))];
     this.#columns = atoms.map(() => []);
+    // The other samples are tabulated only if they refute a lemma.
+    const stride = Math.ceil(samples.length / MAX_INITIAL_SAMPLES);
+    for (let i = 0; i < samples.length; i += stride)
+      this.addSample(samples[i], MAX_ROWS_PER_SAMPLE);
   }
 
   /** Lists the rows of a state that no sample has. */
@@ -67,8 +73,7 @@ export class LemmaLearner {
   }
 
   /** Notes a state that lemmas must allow. */
-  addSample(sample: Sample, isThorough = false): void {
-    const limit = isThorough ? MAX_ROWS_PER_COUNTEREXAMPLE : MAX_ROWS_PER_SAMPLE;
+  addSample(sample: Sample, limit: number = MAX_ROWS_PER_COUNTEREXAMPLE): void {
     for (const [key, row] of this.#tabulate(sample, limit)) {
       const n = this.#rows.push(row) - 1;
       this.#keys.add(key);
@@ -92,13 +97,32 @@ export class LemmaLearner {
     return best;
   }
 
-  #getCost(chosen: readonly number[]): number {
+  #getCost(chosen: readonly number[], row: Row): number {
+    // That no entry passes a test is a stronger lemma than that one does not.
+    const getOwn = (i: number) =>
+      row[i] === 1 && this.atoms[i].holds.op === "exists" ? 0.7 : this.atoms[i].cost;
     const vars = new Set(chosen.flatMap((i) => this.atoms[i].holds.free));
-    return chosen.reduce((total, i) => total + this.atoms[i].cost, vars.size * VARIABLE_COST);
+    return chosen.reduce((total, i) => total + getOwn(i), vars.size * VARIABLE_COST);
   }
 
   /** Returns the shortest lemma that is false in the state, and that was not proposed before. */
-  exclude(state: Sample, maxLength: number): Fact | undefined {
+  async exclude(
+    state: Sample,
+    maxLength: number,
+    pause: () => Promise<void>,
+  ): Promise<Fact | undefined> {
+    for (;;) {
+      const lemma = this.#guess(state, maxLength);
+      const refuting =
+        lemma &&
+        this.samples.find(({ universe, tables }) => !universe.evaluate(lemma.holds!, tables));
+      if (refuting === undefined) return lemma;
+      this.addSample(refuting);
+      await pause();
+    }
+  }
+
+  #guess(state: Sample, maxLength: number): Fact | undefined {
     const rows = [...this.#tabulate(state, MAX_ROWS_PER_COUNTEREXAMPLE).values()];
     // A combination needs, for each sampled row, an atom on which that row differs.
     const constraints = rows.map((): Set<number>[] => []);
@@ -117,7 +141,10 @@ export class LemmaLearner {
           }
           if (open === undefined) {
             const sorted = chosen.toSorted((a, b) => a - b);
-            const [cost, key] = [this.#getCost(chosen), sorted.map((i) => 2 * i + row[i]).join()];
+            const [cost, key] = [
+              this.#getCost(chosen, row),
+              sorted.map((i) => 2 * i + row[i]).join(),
+            ];
             if (cost >= (best?.cost ?? Infinity) || this.#proposed.has(key)) return;
             best = {
               cost,

@@ -32,7 +32,8 @@ const STAGES = [
   { width: 3, length: 3 },
   { width: 3, length: 5 },
 ];
-const MAX_ROUNDS_PER_STAGE = 250;
+const CHEAP_STAGES = 2;
+const MAX_ROUNDS_PER_STAGE = 150;
 const MAX_UNDECIDED_LEMMAS = 3;
 const SAMPLED_STEPS = 1_000;
 const MAX_SMALL_SIZE = 7;
@@ -90,27 +91,25 @@ export class ProofSearch {
     return undefined;
   }
 
-  /** Returns the facts of a proof, or else why a goal failed. */
-  async run(findsLemmas: boolean): Promise<Fact[] | Failure> {
-    const { system, solver, report } = this.task;
+  /**
+   * Ends with the facts of a proof, or else with why a goal failed. It also yields the failure
+   * before the costly stages, so that the caller can look for a real violation first.
+   */
+  async *run(findsLemmas: boolean): AsyncGenerator<Fact[] | Failure> {
+    const { system, solver } = this.task;
     let outcome = (await this.#attempt())!;
-    if (Array.isArray(outcome) || !findsLemmas || outcome.step.kind === "init") return outcome;
+    if (Array.isArray(outcome) || !findsLemmas || outcome.step.kind === "init")
+      return yield outcome;
     const samples = await this.#collectSamples();
-    if (this.suspectSize) return outcome;
-    for (const size of adjustSizes(system, [setAll(system.size, 3)])) this.#trialSizes.push(size);
-    for (const { width, length } of STAGES) {
-      const learner = new LemmaLearner(
-        new Vocabulary(system, width).listAtoms(samples),
-        createRandom(solver.seed, width),
-      );
-      for (const [i, sample] of samples.entries()) {
-        if (i % 100 === 0) await report("sampling runs");
-        learner.addSample(sample);
-      }
+    this.#trialSizes.push(...adjustSizes(system, [setAll(system.size, 3)]));
+    for (const [i, { width, length }] of STAGES.entries()) {
+      if (this.suspectSize || Array.isArray(outcome)) break;
+      if (i === CHEAP_STAGES) yield outcome;
+      const atoms = new Vocabulary(system, width).listAtoms(samples);
+      const learner = new LemmaLearner(atoms, samples, createRandom(solver.seed, width));
       outcome = (await this.#attempt({ learner, length })) ?? outcome;
-      if (Array.isArray(outcome)) break;
     }
-    return outcome;
+    yield outcome;
   }
 
   async #collectSamples(): Promise<Sample[]> {
@@ -169,24 +168,26 @@ export class ProofSearch {
     const { system, solver, report } = this.task;
     let lemmas = [...system.helpers];
     let undecided = 0;
-    for (let round = 0; !learning || round < MAX_ROUNDS_PER_STAGE * solver.effort; round++) {
-      await report(
+    const pause = () =>
+      report(
         learning
           ? `searching for lemmas of up to ${learning.length} conditions`
           : "trying small sizes",
       );
+    for (let round = 0; !learning || round < MAX_ROUNDS_PER_STAGE * solver.effort; round++) {
+      await pause();
       const trial = await this.#trySmallSizes(lemmas);
       if (!Array.isArray(trial)) {
         const { failure, universe } = trial;
         const { before, after } = failure.counterexample!;
         const lemma =
           failure.step.kind !== "init" &&
-          learning?.learner.exclude({ universe, tables: before }, learning.length);
+          (await learning?.learner.exclude({ universe, tables: before }, learning.length, pause));
         if (lemma) lemmas.push(lemma);
         else if (system.goals.includes(failure.fact)) return failure;
         else {
           // No lemma rules out the state before the step, so none may rule out the one after it.
-          learning?.learner.addSample({ universe, tables: after }, true);
+          learning?.learner.addSample({ universe, tables: after });
           lemmas = lemmas.filter(
             (one) => one !== failure.fact && universe.evaluate(one.holds!, after),
           );

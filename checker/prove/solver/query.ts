@@ -2,6 +2,7 @@
 import {
   type Axiom,
   describeFamily,
+  describeIds,
   extractParameters,
   type Family,
   relateFamilies,
@@ -138,7 +139,11 @@ export class Query {
 
   #writeSort(sort: Sort): string {
     if (typeof sort === "string") return sort;
-    return this.options.universe ? "Int" : this.#name(sort, (name) => `(declare-sort ${name} 0)`);
+    if (this.options.universe) return "Int";
+    const isNew = !this.#names.has(sort);
+    const name = this.#name(sort, (fresh) => `(declare-sort ${fresh} 0)`);
+    if (isNew && this.options.countsExactly && T.isIdSort(sort)) this.assert(describeIds(sort));
+    return name;
   }
 
   #writeBinders(vars: readonly Variable[]): string {

@@ -115,9 +115,8 @@ export class Language {
 
   #createIds(title: string, count: unknown, ordered: boolean) {
     const size = toLimit(count);
-    if (context.path !== true || context.isInQuantifier)
-      refuse("ids that are declared under a condition");
-    assume(T.le(1, size));
+    // The solver takes every sort to have a member, on whichever path it was declared.
+    withContext({ path: true, bound: [], isInQuantifier: false }, () => assume(T.le(1, size)));
     if (ordered) this.orderedTitles.add(title);
     const sort = ordered || this.numberedTitles.has(title) ? undefined : T.getIdSort(title, size);
     const precedes = V.markSymbolic((a: unknown, b: unknown) => compare("<", a, b));

@@ -235,6 +235,7 @@ export const markSymbolic = (fn: (...args: never[]) => unknown): Callable => {
 export const call = (callee: unknown, args: readonly unknown[], self?: unknown): unknown =>
   split(callee, (fn) => {
     if (fn === undefined || fn === null) fail();
-    if (typeof fn !== "function") refuse("a call of this value");
+    if (typeof fn !== "function")
+      refuse(`a call of ${fn instanceof Symbolic ? fn.description : "what is no function"}`);
     return Reflect.apply(symbolicFunctions.has(fn) ? fn : context.lift(fn as Callable), self, args);
   });

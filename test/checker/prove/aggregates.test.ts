@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import {
   describeFamily,
+  describeIds,
   type Family,
   relateFamilies,
   separateMember,
@@ -53,6 +54,7 @@ test.for<[string, T.Domain]>([
         ...families.flatMap((other) => relateFamilies(one, other, true)),
       ])
       .map(({ holds }) => define(holds)),
+    !T.isIdSort(domain.sort) || describeIds(domain.sort),
     ...updated.map((t) => T.eq(t, separateMember(t as T.Term)!)),
   ].map((claim) => T.forall(T.listFree(claim), claim));
 

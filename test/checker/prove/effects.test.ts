@@ -73,6 +73,7 @@ const RULES: Record<string, readonly string[]> = {
     "for (const n of s.up) { if («B») continue; «S» }",
     "s.up.forEach((n) => { «S» });",
     "for (const [n, row] of s.cache) if (row.hits > 0) { «S» }",
+    "for (const n of [m, s.pair[0]]) { «S» if («B») break; }",
     "for (const n of [m, «N»]) { «S» if («B») break; }",
     "for (const row of Object.values(s.node)) row.term = «I»;",
     "{ const row = s.node[«N»]; «S» row.term = «I»; }",

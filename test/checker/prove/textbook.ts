@@ -6,6 +6,7 @@ import {
   type Instance,
   ids,
   instance,
+  majorities,
   mapOf,
   oneOf,
   optional,
@@ -16,6 +17,7 @@ import {
   sentMessages,
   setOf,
   spec,
+  subsetsOfSize,
   union,
   unordered,
 } from "../../../specs/language/index.ts";
@@ -324,6 +326,7 @@ const barrier = ({ nodes, isBroken }: Constants) => {
 
 const philosophers = ({ nodes, isBroken }: Constants) => {
   const Seat = range(0, nodes - 1);
+  if (nodes < 2) throw new Error("a table needs two forks");
   const right = (i: number) => (i + 1) % (isBroken ? Math.min(3, nodes) : nodes);
   return spec({
     name: "philosophers",
@@ -388,6 +391,7 @@ const ringElection = ({ nodes, isBroken }: Constants) => {
 };
 
 const coherence = ({ nodes, isBroken }: Constants) => {
+  if (nodes < 2) throw new Error("coherence needs two caches");
   const Cache = ids("cache", nodes);
   return spec({
     name: "coherence",
@@ -499,6 +503,34 @@ const lockServer = ({ nodes, isBroken }: Constants) => {
   });
 };
 
+const quorumRegister = ({ nodes, isBroken }: Constants) => {
+  const Replica = ids("replica", nodes);
+  const Version = range(0, nodes);
+  const params = { quorum: isBroken ? subsetsOfSize(Replica, 2) : majorities(Replica) };
+  return spec({
+    name: "quorum-register",
+    state: { version: mapOf(Replica, Version), latest: Version, wasStale: boolean },
+    init: { version: 0, latest: 0, wasStale: false },
+    actions: {
+      write: {
+        params,
+        guard: (s) => s.latest < nodes,
+        effect: (s, { quorum }) => {
+          s.latest++;
+          for (const r of quorum) s.version[r] = s.latest;
+        },
+      },
+      read: {
+        params,
+        effect: (s, { quorum }) => {
+          s.wasStale ||= Math.max(...quorum.map((r) => s.version[r])) !== s.latest;
+        },
+      },
+    },
+    invariants: { readsLatest: (s) => !s.wasStale },
+  });
+};
+
 export const listProtocols = (isBroken: boolean): Instance<AnySpec>[] => [
   ...[
     election,
@@ -512,6 +544,7 @@ export const listProtocols = (isBroken: boolean): Instance<AnySpec>[] => [
     coherence,
     bank,
     lockServer,
+    quorumRegister,
   ].map((create: (constants: Constants) => AnySpec) => instance(create, { nodes: 3, isBroken })),
   ...[ticketLock, bakery].map((create: (constants: Constants & { tickets: number }) => AnySpec) =>
     instance(create, { nodes: 3, tickets: 4, isBroken }),

@@ -36,6 +36,7 @@ const OWN_RULES = {
     "«A».reduce((a, «x») => Math.max(a, «I»), 1)",
     "Math.min(...«A»)",
     "«I» % K.size",
+    "new Map([[0, 5], [2, 6]]).get(«I») ?? 1",
     "Math.ceil(«I» / 2)",
     "K.values.at(«I»)",
     "K.values.findIndex((«x») => «B»)",
