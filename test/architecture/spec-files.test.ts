@@ -16,7 +16,8 @@ const checkedFiles = sourceFiles.filter(
 const declaresSpec = (file: string) => /\b(spec|program|stateBased)\(/.test(readProjectFile(file));
 const specFiles = checkedFiles.filter(declaresSpec);
 /** These files combine Raft's variants and declare its instances. They hold no rule of the protocol. */
-const RAFT_ASSEMBLY = /\/raft\/(raft-variants|stable-names|raft-instance|nightly)\.ts$/;
+const RAFT_ASSEMBLY =
+  /\/raft\/(raft-variants|stable-names|raft-instance|election-proof|nightly)\.ts$/;
 const helpers = checkedFiles.filter(
   (file) =>
     !declaresSpec(file) &&

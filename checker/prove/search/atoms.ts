@@ -25,19 +25,17 @@ const MAX_LISTED_VALUES = 4;
 const MAX_EQUATION_SAMPLES = 800;
 const MAX_EQUATION_TERMS = 8;
 
-/** Adds that all leaves that the condition reads are active, so that it can be written as code. */
+/** Adds that everything that the condition reads exists, so that it can be written as code. */
 const requireActive = (condition: Expr): Expr => {
   const free = T.listFree(condition);
   // A term is older than those that contain it, so the guard of a key precedes that of its entry.
   const guards = T.listSubterms([condition])
     .sort((a, b) => a.id - b.id)
     .map((t) => {
+      if (t.free.some((v) => !free.includes(v))) return true;
+      if (t.op === "first" || t.op === "max") return T.exists(t.vars, t.args[0]);
       const leaf = findLeaf(t);
-      return (
-        !leaf ||
-        t.free.some((v) => !free.includes(v)) ||
-        T.substitute(leaf.isActive, leaf.params, t.args)
-      );
+      return !leaf || T.substitute(leaf.isActive, leaf.params, t.args);
     });
   // A remainder is in the range of the ring that it wraps around.
   const isNeeded = (guard: Expr) => !T.match(guard, "<=")?.args.some((arg) => T.match(arg, "rem"));
