@@ -49,7 +49,7 @@ const TUNINGS = {
 
 const SYMBOLIC: EngineOptions = {
   engine: "symbolic",
-  [SYMBOLIC_TUNING_OPTION]: { maxEagerWork: 0, breadthFirstWork: NEVER, maxWork: 5_000_000 },
+  [SYMBOLIC_TUNING_OPTION]: { maxEagerWork: 0, breadthFirstWork: NEVER },
 };
 
 export type Engine = keyof typeof TUNINGS | "symbolic" | "inPlace";

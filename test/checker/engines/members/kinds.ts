@@ -204,7 +204,8 @@ const MESSAGE_FIELDS = {
   small: [Bit, Bit],
   addressed: [Small, Bit],
   medium: [range(0, 9), Bit],
-  wide: [Wide, Bit],
+  // There are just too many of these for a bitset.
+  wide: [range(0, 129), Bit],
   huge: [Wide, Wide],
 };
 
