@@ -147,6 +147,20 @@ testRecipe("saga", "a service ignores repeated calls, and refuses what it cannot
   },
 });
 
+testRecipe("saga", "a saga that calls one service twice gets the work done twice", {
+  rows: STOCK,
+  async scenario({ recipe, runAlone, readFinal }) {
+    await runAlone(async (db) => {
+      const stock = { request: (callId) => recipe.reserve(db, callId, "lamp") };
+      await recipe.runSaga(db, 1, [stock, stock]);
+    });
+    assert.deepEqual(await readFinal(LAMPS), [0], "wrong stock");
+  },
+  broken: {
+    "the steps share an id": { edit: ["request(callId)", "request(id)"], failure: "wrong stock" },
+  },
+});
+
 testRecipe("saga", "an orchestrator does all or nothing, wherever a message is lost", {
   faults: { lose: 1 },
   async scenario({ world, recipe, start, readFinal }) {
