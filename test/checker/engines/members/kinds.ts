@@ -204,8 +204,8 @@ const MESSAGE_FIELDS = {
   small: [Bit, Bit],
   addressed: [Small, Bit],
   medium: [range(0, 9), Bit],
-  // There are just too many of these for a bitset.
-  wide: [range(0, 129), Bit],
+  // No engine has a bit for each of these.
+  wide: [Wide, range(0, 3)],
   huge: [Wide, Wide],
 };
 
