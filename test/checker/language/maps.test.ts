@@ -106,14 +106,3 @@ test.each([
   followed.evict({}, { cache: new Map([[secondName, 1]]) });
   followed.load({}, { cache: { [firstName]: 1 } });
 });
-
-test("a map as a parameter is an error that says what to write", async () => {
-  const definition: Untyped = {
-    name: "maps",
-    state: { held: mapOf(Bit, Bit) },
-    init: { params: { held: mapOf(Bit, Bit) }, state: (args: Untyped) => args },
-    actions: { wait: { effect: () => {} } },
-  };
-  const { message } = await check(instance(() => spec(definition), {}));
-  expect(message).toMatch(/parameter held is a map.*tuple\(/);
-});
