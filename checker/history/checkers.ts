@@ -28,7 +28,7 @@ import { type Operation, withKey } from "./operation.ts";
 import { groupIntoRegisters } from "./registers/accesses.ts";
 import { findLinearizabilityViolation } from "./registers/linearizable.ts";
 import { findSequentialViolation } from "./registers/sequential.ts";
-import { findSessionAssumption, findSessionViolation } from "./registers/session-guarantees.ts";
+import { findSessionViolation, listSessionAssumptions } from "./registers/session-guarantees.ts";
 import { type Budget, findViolation } from "./search/budget.ts";
 import { createIsolationCheck } from "./transactions/isolation.ts";
 import {
@@ -176,8 +176,8 @@ const checkRegisters = (
     const guarantee = level as SessionGuarantee;
     const violation = findSessionViolation(registers, guarantee, locate);
     if (violation) return violation;
-    const assumption = findSessionAssumption(registers, guarantee, locate);
-    if (assumption) assume(assumption);
+    for (const assumption of listSessionAssumptions(registers, guarantee, locate))
+      assume(assumption);
     return undefined;
   };
 };

@@ -7,9 +7,10 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { SessionGuarantee } from "../consistency.ts";
 import { type Conflict, type Operation, toCanonicalText } from "../operation.ts";
-import { allowKinds, type Edge, findComponents, findShortestPath, Graph } from "../search/graph.ts";
+import { findCycleThrough, Graph } from "../search/graph.ts";
 import { addRealTimeOrder } from "../search/real-time-order.ts";
 import { dropUnobservedWrites, hasUniqueWrites, type Register } from "./accesses.ts";
+import { findConflictAcrossKeys } from "./across-keys.ts";
 
 /**
  * Why one version comes before another: it is the initial one, a client wrote or read them in
@@ -70,21 +71,45 @@ export const findSessionViolation = (
 const MAX_CITED_OPERATIONS = 6;
 
 /**
- * For a guarantee that holds, says whether that is only because a later write may count as the older
- * version. Stores with several leaders do order writes like that, but one with a single leader must not.
+ * For a guarantee that holds, says whether a stricter reading would violate it. A later write may
+ * count as the older version, as with several leaders, and keys are independent, as with shards.
  */
-export const findSessionAssumption = (
+export const listSessionAssumptions = (
   registers: readonly Register[],
   guarantee: SessionGuarantee,
   locate: (line: number) => string,
-): string | undefined => {
+): string[] => {
+  const explain = (operations: readonly Operation[]): string => {
+    // The reads come last, and matter most.
+    const lines = operations.slice(-MAX_CITED_OPERATIONS).map(({ lines }) => lines[0]);
+    const cited = lines.sort((one, other) => one - other).map((line) => locate(line));
+    return `${RULES[guarantee].why}: see ${cited.join(", ")}.`;
+  };
+  const assumptions: string[] = [];
+  const byTime = findConflictByTime(registers, guarantee);
+  if (byTime)
+    assumptions.push(
+      `${guarantee} holds only if a write may count as older than one that ended before it began. Going by the times of the writes, ${explain(byTime.operations)}`,
+    );
+  const acrossKeys = findConflictAcrossKeys(registers, guarantee);
+  if (acrossKeys === "unknown")
+    assumptions.push(
+      `${guarantee} was checked only for each key separately. There are too many clients to follow dependencies across keys, so check a shorter history too.`,
+    );
+  else if (acrossKeys && !(acrossKeys.needsTimes && byTime))
+    assumptions.push(
+      `${guarantee} holds for each key separately. Across keys, ${acrossKeys.needsTimes ? "and going by the times of the writes, " : ""}${explain(acrossKeys.operations)}`,
+    );
+  return assumptions;
+};
+
+const findConflictByTime = (
+  registers: readonly Register[],
+  guarantee: SessionGuarantee,
+): Conflict | undefined => {
   for (const register of registers) {
     const conflict = checkRegister(register, guarantee, { ordersWritesByTime: true });
-    if (!conflict) continue;
-    // The reads come last, and matter most.
-    const lines = conflict.operations.slice(-MAX_CITED_OPERATIONS).map(({ lines }) => lines[0]);
-    const cited = lines.sort((one, other) => one - other).map((line) => locate(line));
-    return `${guarantee} holds only if a write may count as older than one that ended before it began. Going by the times of the writes, ${conflict.why}: see ${cited.join(", ")}.`;
+    if (conflict) return conflict;
   }
   return undefined;
 };
@@ -178,20 +203,3 @@ interface ClientState {
   wrote?: { readonly version: number; readonly by: Operation };
   read?: { readonly version: number; readonly by: Operation };
 }
-
-/** Finds a short cycle of edges of the kinds `all` that contains an edge of the kind `own`. */
-const findCycleThrough = (graph: Graph, all: number, own: number): readonly Edge[] | undefined => {
-  const automaton = allowKinds(all);
-  const component = findComponents(graph, automaton);
-  let best: readonly Edge[] | undefined;
-  let tried = 0;
-  for (let at = 0; at < graph.edges && tried < 200 && best?.length !== 2; at++) {
-    const edge = graph.edge(at);
-    if (!(edge.kind & own) || component[edge.from] !== component[edge.to]) continue;
-    tried++;
-    const isIn = (node: number) => component[node] === component[edge.from];
-    const back = findShortestPath(graph, automaton, edge.to, (node) => node === edge.from, isIn);
-    if (back && (!best || back.length + 1 < best.length)) best = [edge, ...back];
-  }
-  return best;
-};

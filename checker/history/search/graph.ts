@@ -204,3 +204,24 @@ export const findShortestCycle = (
   }
   return best;
 };
+
+/** Finds a short cycle of edges of the kinds `all` that contains an edge of the kind `own`. */
+export const findCycleThrough = (
+  graph: Graph,
+  all: number,
+  own: number,
+): readonly Edge[] | undefined => {
+  const automaton = allowKinds(all);
+  const component = findComponents(graph, automaton);
+  let best: readonly Edge[] | undefined;
+  let tried = 0;
+  for (let at = 0; at < graph.edges && tried < 200 && best?.length !== 2; at++) {
+    const edge = graph.edge(at);
+    if (!(edge.kind & own) || component[edge.from] !== component[edge.to]) continue;
+    tried++;
+    const isIn = (node: number) => component[node] === component[edge.from];
+    const back = findShortestPath(graph, automaton, edge.to, (node) => node === edge.from, isIn);
+    if (back && (!best || back.length + 1 < best.length)) best = [edge, ...back];
+  }
+  return best;
+};

@@ -1,0 +1,121 @@
+// Session guarantees are decided for each key. A violation that spans keys is printed as an assumption.
+import { expect, test } from "vitest";
+import { checkHistory } from "../../../checker/index.ts";
+import { listSeeds } from "../../large.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
+
+type Guarantee = "monotonic-writes" | "writes-follow-reads";
+
+interface Call {
+  readonly process: string;
+  readonly f: "read" | "write";
+  readonly key: string;
+  readonly value: number | null;
+  readonly start: number;
+  /** Null if the outcome is unknown. */
+  readonly end: number | null;
+}
+
+/** In `A:x=1 B:x?1 B:y?`, A writes 1 to x, B reads it, and B finds y empty. */
+const parse = (text: string): Call[] =>
+  text.split(" ").map((word, i) => {
+    const [process, key, value] = word.split(/[:=?]/);
+    const f = word.includes("=") ? "write" : "read";
+    return { process, f, key, value: value ? Number(value) : null, start: 2 * i, end: 2 * i + 1 };
+  });
+
+test.for<[Guarantee, string, RegExp?]>([
+  ["monotonic-writes", "A:x=1 A:y=2 B:y?2 B:x?", /each key.*event 1, event 2, event 3, event 4\.$/],
+  ["monotonic-writes", "A:x=1 A:y=2 B:x? B:y?2"],
+  ["monotonic-writes", "A:x=1 A:x=2 A:y=3 B:y?3 B:x?1", /Across keys, a/],
+  ["monotonic-writes", "C:x=1 A:x=2 A:y=3 B:y?3 B:x?1", /Across keys, and going by the times/],
+  ["monotonic-writes", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?"],
+  ["writes-follow-reads", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?", /each key/],
+  ["writes-follow-reads", "A:x=1 B:x?1 B:y=2 C:y?2 C:z=3 D:z?3 D:x?", /each key/],
+  ["writes-follow-reads", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?1"],
+  ["writes-follow-reads", "A:x=1 A:y=2 B:y?2 B:x?"],
+])("%s holds for %s, with the assumption %s", ([consistency, text, expected]) => {
+  const { verdict, assumptions } = checkHistory(parse(text), { consistency });
+  expect([verdict, assumptions]).toEqual(["holds", expected && [expect.stringMatching(expected)]]);
+});
+
+const isWrite = ({ f }: Call) => f === "write";
+
+const generate = (seed: number): Call[] => {
+  const random = seededRandom(seed);
+  const calls: Call[] = [];
+  const keys = 2 + random(2);
+  for (let i = 0; i < 12; i++) {
+    const writes = calls.filter(isWrite).length < 5 && random(12) > i;
+    calls.push({
+      process: `${random(3)}`,
+      f: writes ? "write" : "read",
+      key: `${random(keys)}`,
+      value: i + 1,
+      start: 2 * i,
+      end: writes && random(8) === 0 ? null : 2 * i + 1,
+    });
+  }
+  return calls.map((call) => {
+    if (isWrite(call)) return call;
+    const versions = calls.filter((other) => isWrite(other) && other.key === call.key);
+    return { ...call, value: versions[random(versions.length + 1)]?.value ?? null };
+  });
+};
+
+const listOrders = (calls: readonly Call[]): Call[][] =>
+  calls.length === 0
+    ? [[]]
+    : calls.flatMap((call, i) => listOrders(calls.toSpliced(i, 1)).map((rest) => [call, ...rest]));
+
+/**
+ * Lists the orders of all writes that explain the history. A read returns the last write of its key
+ * on a server that has all that the client has read, and all that those writes depend on.
+ */
+const listValidOrders = (calls: readonly Call[], guarantee: Guarantee): Call[][] => {
+  const writes = calls.filter(isWrite);
+  const findWrite = (call: Call) => writes.filter(({ value }) => value === call.value);
+  const listEarlier = ({ process, start }: Call, f: Call["f"]) =>
+    calls
+      .filter((one) => one.process === process && one.f === f && (one.end ?? start) < start)
+      .flatMap(findWrite);
+  const listNeeded = (write: Call) =>
+    listEarlier(write, guarantee === "monotonic-writes" ? "write" : "read");
+  return calls.reduce((orders, call) => {
+    if (isWrite(call)) {
+      const needed = listNeeded(call);
+      return orders.filter((order) => needed.every((w) => order.indexOf(w) < order.indexOf(call)));
+    }
+    const server = new Set([...listEarlier(call, "read"), ...findWrite(call)]);
+    for (const write of server) for (const needed of listNeeded(write)) server.add(needed);
+    const isVisible = (write: Call) => server.has(write) && write.key === call.key;
+    return orders.filter((order) => (order.findLast(isVisible)?.value ?? null) === call.value);
+  }, listOrders(writes));
+};
+
+const followsTime = (order: readonly Call[]): boolean =>
+  order.every(({ key, start }, i) =>
+    order.slice(i + 1).every((newer) => newer.key !== key || (newer.end ?? start) >= start),
+  );
+
+test.for<Guarantee>(["monotonic-writes", "writes-follow-reads"])(
+  "the assumptions of %s agree with brute force",
+  (guarantee) => {
+    const outcomes = new Set<boolean>();
+    for (const seed of listSeeds(1500)) {
+      const calls = generate(seed);
+      const { verdict, assumptions = [] } = checkHistory(calls, {
+        consistency: [guarantee, "monotonic-reads"],
+      });
+      if (verdict !== "holds") continue;
+      const orders = listValidOrders(calls, guarantee);
+      const spansKeys = assumptions.some((text) => text.includes("Across keys, a "));
+      expect([spansKeys, assumptions.length === 0], `seed ${seed}`).toEqual([
+        orders.length === 0,
+        orders.some(followsTime),
+      ]);
+      outcomes.add(spansKeys);
+    }
+    expect(outcomes.size).toBe(2);
+  },
+);
