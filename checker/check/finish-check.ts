@@ -19,44 +19,43 @@ import {
 const MAX_STATES = 1_000_000;
 /** Up to this many states, the check may take as long as it needs. */
 const MAX_STATES_WITHOUT_BUDGET = 100_000;
-/** Beyond that it may take this many steps, which is about a second, and a quarter of the search's. */
-const BASE_STEPS = 2_000_000;
-/** Expanding a state with the reference semantics takes about as long as this many packed steps. */
-const STEPS_PER_DECODED_STATE = 500;
-const STEPS_PER_GOAL_TEST = 4;
+/**
+ * Beyond that it may expand this share of the states again. That costs about as much for each state
+ * as the search did, and leaves room for indexing the states within a quarter of the search's time.
+ */
+const MAX_SHARE_OF_STATES = 1 / 5;
+/** The cost of other work, compared with expanding a packed state. */
+const EXPANSIONS_PER_DECODED_STATE = 50;
+const EXPANSIONS_PER_GOAL_TEST = 1 / 4;
 const OVER_BUDGET = new Error("the check has used up its steps");
 
 const ADVICE = "check a smaller instance too, or declare the goal with alwaysReachable";
 
-/** The budget counts steps and not time, so that the result is the same on every machine. */
+/** The budget counts states and not time, so that the result is the same on every machine. */
 const limitSteps = (search: Search): SearchedStates => {
   if (search.states <= MAX_STATES_WITHOUT_BUDGET) return search;
-  let stepsLeft = BASE_STEPS + search.generated / 4;
-  const spend = (steps: number): void => {
-    stepsLeft -= steps;
-    if (stepsLeft < 0) throw OVER_BUDGET;
+  let expansionsLeft = search.states * MAX_SHARE_OF_STATES;
+  const spend = (expansions: number): void => {
+    expansionsLeft -= expansions;
+    if (expansionsLeft < 0) throw OVER_BUDGET;
   };
   return {
+    hasBudget: true,
     cut: search.cut,
     evaluateAt: (state, holds) => {
-      spend(STEPS_PER_GOAL_TEST);
+      spend(EXPANSIONS_PER_GOAL_TEST);
       return search.evaluateAt(state, holds);
     },
     traceTo: (state) => search.traceTo(state),
     stateAt: (state) => {
-      spend(STEPS_PER_DECODED_STATE);
+      spend(EXPANSIONS_PER_DECODED_STATE);
       return search.stateAt(state);
     },
     createLazyGraph: (actions) => {
       const graph = search.createLazyGraph(actions);
       const hasStep: typeof graph.hasStep = (state, isWanted) => {
-        let steps = 0;
-        const isFound = graph.hasStep(state, (target) => {
-          steps++;
-          return isWanted(target);
-        });
-        spend(steps);
-        return isFound;
+        spend(1);
+        return graph.hasStep(state, isWanted);
       };
       return { ...graph, hasStep };
     },

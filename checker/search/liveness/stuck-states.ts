@@ -16,7 +16,10 @@ const STATES_BETWEEN_PAUSES = 256;
 export type SearchedStates = Pick<
   Search,
   "cut" | "createLazyGraph" | "evaluateAt" | "stateAt" | "traceTo"
->;
+> & {
+  /** Whether the check may be cut short. Any stuck state will then do, and not only the first. */
+  readonly hasBudget?: boolean;
+};
 
 /** States are numbered breadth first, so the first stuck state has the shortest trace. */
 export type Reachability =
@@ -65,7 +68,29 @@ export function* checkCanFinish(
 ): Generator<number, Reachability> {
   const graph = search.createLazyGraph(goal.actions.map(({ index }) => index));
   const isGoal = (state: number) => search.evaluateAt(state, goal.holds);
-  const canFinish = yield* markStatesThatReach(graph, isGoal, { acceptsCut: acceptsBounds });
+  const canFinish = new Uint8Array(graph.states);
+  /** The last state that the backward search has found not to be a goal. */
+  let suspect = -1;
+  const noteGoal = (state: number): boolean => {
+    const holds = isGoal(state);
+    if (!holds) suspect = state;
+    return holds;
+  };
+  const options = { acceptsCut: acceptsBounds, known: canFinish };
+  let suspects = 0;
+  for (const bytes of markStatesThatReach(graph, noteGoal, options)) {
+    yield bytes;
+    // The backward search finds a stuck state only at its end. So search forward from the first
+    // suspect, the second, the fourth and so on.
+    if (!search.hasBudget || suspect < 0 || canFinish[suspect] === 1) continue;
+    if (!Number.isInteger(Math.log2(++suspects))) continue;
+    const trap = yield* findTrap(graph, suspect, (at) => canFinish[at] === 1 || isGoal(at));
+    if (trap === undefined) continue;
+    const isOutside = new Uint8Array(graph.states).fill(1);
+    for (const state of trap) isOutside[state] = 0;
+    const state = yield* excludeStatesAtBounds(model, search, graph, goal, isOutside);
+    if (state >= 0) return { verdict: "stuck", state };
+  }
   if (!canFinish.includes(0)) return { verdict: "reachable" };
   const known = canFinish.slice();
   if (!acceptsBounds) yield* markStatesThatReach(graph, () => false, { acceptsCut: true, known });
@@ -73,6 +98,24 @@ export function* checkCanFinish(
   if (stuck >= 0) return { verdict: "stuck", state: stuck };
   const state = acceptsBounds ? -1 : yield* findUndecidedState(model, search, goal, canFinish);
   return state < 0 ? { verdict: "reachable" } : { verdict: "undecided", state };
+}
+
+/** Returns all states that `start` leads to, unless it leads to an exit or a step that is cut off. */
+function* findTrap(
+  graph: LazyGraph,
+  start: number,
+  isExit: (state: number) => boolean,
+): Generator<number, ReadonlySet<number> | undefined> {
+  const reached = new Set([start]);
+  const addTarget = (target: number): boolean => {
+    reached.add(target);
+    return target === CUT;
+  };
+  for (const state of reached) {
+    if (state % STATES_BETWEEN_PAUSES === 0) yield 0;
+    if (isExit(state) || graph.hasStep(state, addTarget)) return undefined;
+  }
+  return reached;
 }
 
 /**

@@ -98,7 +98,7 @@ test.for<[InstanceOptions<ReturnType<typeof counters>>, number, CheckName[]]>([
   expect(listSkipped(await check(instance(counters, { top }, options)))).toEqual(skipped);
 });
 
-/** Has 2^bits states. If it cannot finish, the check must take all steps again. */
+/** Has 2^bits states. To show that it can finish, the check must expand half of them again. */
 const flags = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
   const Bit = range(1, bits);
   return spec({
@@ -118,16 +118,17 @@ const flags = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
 };
 
 test.each([
-  [17, true, undefined],
-  [18, false, "it would take too long"],
+  [17, true, "it would take too long"],
+  [18, false, undefined],
   [20, true, "there are over a million states"],
 ])(
   "with 2^%i states and canFinish %s, the reason to skip that check is: %s",
   async (bits, canFinish, reason) => {
     const result = await check(instance(flags, { bits, canFinish }), { secondOpinion: false });
     const message = result.skipped?.find(({ check }) => check === "finish")?.message;
-    expect([result.verdict, message]).toEqual([
+    expect([result.verdict, result.stuckRun === undefined, message]).toEqual([
       "verified",
+      canFinish,
       reason && expect.stringContaining(reason),
     ]);
   },

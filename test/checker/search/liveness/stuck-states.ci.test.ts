@@ -4,6 +4,11 @@ import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import { replay } from "../../../../checker/check/replay.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { getFinishingGoal } from "../../../../checker/model/semantics/reachability.ts";
+import { checkCanFinish } from "../../../../checker/search/liveness/stuck-states.ts";
+import { runSearch } from "../../../../checker/search/run-search.ts";
 import {
   alwaysReachable,
   ids,
@@ -146,4 +151,18 @@ test("both checks agree with a plain fixpoint, under every kind of bound", async
     expect(replay(stuckRun, plain).confirmed, title).toBe(true);
   }
   expect(seen.size).toBeGreaterThan(1);
+});
+
+test("the forward search for large instances agrees with a plain fixpoint", async () => {
+  for (const [i, seed] of listSeeds(seedCount(30)).entries()) {
+    const design = generateDesign(seed, BOUNDS[i % BOUNDS.length]);
+    const model = buildModel(buildInstance(design, false), undefined, false);
+    const search = Object.assign(createCompiledSearch(model), { hasBudget: true });
+    await runSearch(search, {});
+    const slices = checkCanFinish(model, search, getFinishingGoal(model)!, false);
+    let slice = slices.next();
+    while (!slice.done) slice = slices.next();
+    const isStuck = solve(design).verdict === "violated";
+    expect(slice.value.verdict === "stuck", `seed ${seed}`).toBe(isStuck);
+  }
 });
