@@ -29,6 +29,8 @@ interface ResultExtras {
   readonly details: readonly string[];
   /** Returns the warnings that no comment accepts, as `file:line: text`. */
   readonly listWarnings: () => readonly string[];
+  /** The result as the user has seen it. */
+  readonly printedText?: string;
   /** Returns the lines of the trace that belongs to a warning, if it has one. */
   readonly getWarningTrace?: (warning: string) => readonly string[];
 }
@@ -49,6 +51,8 @@ export class CiReporter {
   readonly #fileWarnings: CiFinding[] = [];
   /** The instances of a spec share its warnings, which are reported once. */
   readonly #warnings = new Set<string>();
+  /** The warnings that the user has already seen in full. */
+  readonly printedWarnings: Set<string> = new Set();
 
   constructor(flags: ReporterFlags, cwd: string, env: NodeJS.ProcessEnv) {
     if (flags.json && isDocumentReporter(flags.reporter))
@@ -72,11 +76,13 @@ export class CiReporter {
   add(
     result: ResultSummary,
     collect: (root: string) => readonly CiFinding[],
-    { instance, details, listWarnings, getWarningTrace }: ResultExtras,
+    { instance, details, listWarnings, printedText, getWarningTrace }: ResultExtras,
   ): void {
     const isReporting = this.#annotates || this.#flags.reporter !== undefined;
     if (!isReporting && !this.#flags.failOnWarnings) return;
-    const warnings = this.#addWarnings(listWarnings(), result.target);
+    const texts = listWarnings();
+    for (const text of texts) if (printedText?.includes(text)) this.printedWarnings.add(text);
+    const warnings = this.#addWarnings(texts, result.target);
     if (!isReporting) return;
     const findings = collect(this.#root).map((finding) => ({
       ...finding,
@@ -93,6 +99,7 @@ export class CiReporter {
   }
 
   addFileWarnings(warnings: readonly string[]): void {
+    for (const warning of warnings) this.printedWarnings.add(warning);
     this.#fileWarnings.push(...this.#addWarnings(warnings));
   }
 

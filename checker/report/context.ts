@@ -7,6 +7,7 @@ import { isFromCatalogue } from "../loader/catalogue-origin.ts";
 import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { describeScenario } from "../model/definition/scenario.ts";
 import type { Trace } from "../result.ts";
+import { getTrivialGoals } from "../search/liveness/trivial-goals.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
 import { removeAcceptedWarnings } from "./source/accepted-warnings.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "./source/definitions.ts";
@@ -93,7 +94,21 @@ export const createReportContext = (
 export const listSourceWarnings = (instance: Instance<AnySpec>, cwd: string): string[] =>
   isFromCatalogue({ instance })
     ? []
-    : listSpecWarnings(findInstanceModule(instance), instance.spec, cwd);
+    : [
+        ...listSpecWarnings(findInstanceModule(instance), instance.spec, cwd),
+        ...listTrivialGoalWarnings(instance, cwd),
+      ];
+
+const listTrivialGoalWarnings = (instance: Instance<AnySpec>, cwd: string): string[] =>
+  getTrivialGoals(instance).map((name) => {
+    const findProperty = createDefinitionFinder(findInstanceModule(instance), instance.spec, cwd);
+    return `${findProperty(name)?.at ?? locateSpec(instance, cwd)}: ${name} checks nothing, because the goal of eventually is true in every initial state. If a value starts as null, require that it is set. If the goal must become true again later, use leadsTo or eventuallyAlways.`;
+  });
+
+const locateSpec = ({ spec, target }: Instance<AnySpec>, cwd: string): string => {
+  const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
+  return findThrowLocation(declared?.stack, cwd) ?? target;
+};
 
 const adoptedWarnings = new WeakMap<Instance<AnySpec>, readonly string[]>();
 
@@ -105,11 +120,10 @@ export const adoptWarnings = (instance: Instance<AnySpec>, warnings: readonly st
 /** The warning points to the step at which the first process waits, or else to the spec. */
 const locateStuckWarning = (run: Trace, instance: Instance<AnySpec>, cwd: string): string => {
   const { spec } = instance;
-  const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
   const findAction = createDefinitionFinder(findInstanceModule(instance), spec, cwd, ["actions"]);
   const action = run.why?.waiting?.at(0)?.actions.at(-1);
-  const at = (action && findAction(action)?.at) || findThrowLocation(declared?.stack, cwd);
-  return `${at ?? instance.target}: ${formatStuckWarning(run)}`;
+  const at = (action && findAction(action)?.at) || locateSpec(instance, cwd);
+  return `${at}: ${formatStuckWarning(run)}`;
 };
 
 /** Returns the instance's module if it has one, and otherwise the file that declares its spec. */

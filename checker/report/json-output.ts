@@ -3,7 +3,11 @@ import type { Result } from "../result.ts";
 import type { SimulateResult } from "../simulate/simulate-result.ts";
 
 /** Prints the fields of `Result` and the files of its saved traces. An error's stack is omitted. */
-export const formatResultJson = (result: Result, saved: readonly string[] = []): string => {
+export const formatResultJson = (
+  result: Result,
+  saved: readonly string[] = [],
+  warnings: readonly string[] = [],
+): string => {
   const message = buildJsonMessage(result);
   return JSON.stringify({
     schema: result.schema,
@@ -25,6 +29,7 @@ export const formatResultJson = (result: Result, saved: readonly string[] = []):
     strength: result.strength,
     assumptions: result.assumptions,
     skipped: result.skipped,
+    ...(warnings.length === 0 ? {} : { warnings }),
     violations: result.violations,
     ...(result.witnessRuns === undefined ? {} : { witnessRuns: result.witnessRuns }),
     ...(result.stuckRun === undefined ? {} : { stuckRun: result.stuckRun }),

@@ -14,7 +14,7 @@ import { collectFindings } from "../report/ci/findings.ts";
 import { NO_COLORS } from "../report/colors.ts";
 import { isAsExpected } from "../report/last-line.ts";
 import { formatMutantResult, measureColumns } from "../report/mutant-text.ts";
-import { resultText } from "../report/result-text.ts";
+import { createPlainContext, formatWarnings, resultText } from "../report/result-text.ts";
 import { listExternalFrames } from "../report/source/error-location.ts";
 import type { CheckOptions, Result } from "../result.ts";
 
@@ -53,7 +53,7 @@ const findFirstColumn = (file: string, line: number): number => {
 
 /**
  * Checks an instance, and throws unless it has the expected result, which is `verified` by default.
- * The error's message is the counterexample. Works with any test runner:
+ * The error's message is the counterexample. Warnings go to the console. Works with any test runner:
  *
  * ```ts
  * test("the lock is exclusive", () => assertHolds(two));
@@ -62,7 +62,25 @@ const findFirstColumn = (file: string, line: number): number => {
 export const assertHolds = async (
   instance: Instance<AnySpec>,
   options: CheckOptions = {},
-): Promise<void> => assertRecorded(await check(instance, options));
+): Promise<void> => {
+  const result = await check(instance, options);
+  assertRecorded(result);
+  printCaveats(result);
+};
+
+/** A test that passes prints no result, so this shows its assumptions, skipped checks and warnings. */
+export const printCaveats = (result: Result): void => {
+  const { target, verdict, assumptions = [], skipped = [] } = result;
+  if (verdict === "verified")
+    for (const text of assumptions) console.log(`${target} assumes: ${text}`);
+  for (const { message } of skipped) console.log(`${target} skipped: ${message}`);
+  printWarnings(result);
+};
+
+const printWarnings = (result: Result): void => {
+  const lines = formatWarnings(result, createPlainContext(getCheckedInstance(result)));
+  if (lines.length > 0) console.warn([result.target, ...lines].join("\n"));
+};
 
 export const assertRecorded = (result: Result): void => {
   if (!isAsExpected(result)) throw createTestFailure(result);
@@ -101,6 +119,7 @@ export const specMatchers = {
   /** Passes if every property holds and every witness is reached. */
   async toHold(instance: Instance<AnySpec>, options: CheckOptions = {}): Promise<MatcherResult> {
     const result = requireConclusive(await check(instance, options));
+    printCaveats(result);
     return toMatcherResult(result, result.verdict === "verified");
   },
   /** Passes if the property is violated. It may also be an unreached witness, or `"deadlock"`. */
@@ -110,6 +129,7 @@ export const specMatchers = {
     options: CheckOptions = {},
   ): Promise<MatcherResult> {
     const result = requireConclusive(await check(instance, { ...options, properties: [property] }));
+    printWarnings(result);
     return toMatcherResult(result, FAILING_VERDICTS.includes(result.properties[property]?.verdict));
   },
 };

@@ -8,7 +8,7 @@ import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { buildProperties, DEADLOCK } from "../model/definition/properties.ts";
 import { formatProgress } from "../report/progress-text.ts";
 import type { Progress, Result } from "../result.ts";
-import { assertHolds, assertKilled, assertRecorded } from "./assertions.ts";
+import { assertKilled, assertRecorded, printCaveats } from "./assertions.ts";
 
 /** The options of `testSpecs`. */
 export interface SpecTestOptions {
@@ -112,11 +112,7 @@ export const buildSpecTests = (
 const checkToCompletion = async (instance: AnyInstance, signal: AbortSignal): Promise<Result> => {
   const result = await check(instance, { signal, onProgress: createProgressLogger(instance) });
   if (result.stoppedBy === "interrupted") assertRecorded(result);
-  // A test that passes prints no result, so this is the only place to see what it assumes.
-  if (result.verdict === "verified")
-    for (const text of result.assumptions ?? []) console.log(`${instance.target} assumes: ${text}`);
-  for (const { message } of result.skipped ?? [])
-    console.log(`${instance.target} skipped: ${message}`);
+  printCaveats(result);
   return result;
 };
 
@@ -152,13 +148,10 @@ const buildPropertyTests = (
       const { properties } = await getResult(instance);
       // The shared search stops at the first violation, so other properties need their own search.
       if (properties[name]?.verdict !== "verified")
-        await withTimeLimit(instance, (signal) =>
-          assertHolds(instance, {
-            properties: [name],
-            signal,
-            onProgress: createProgressLogger(instance),
-          }),
-        );
+        await withTimeLimit(instance, async (signal) => {
+          const onProgress = createProgressLogger(instance);
+          assertRecorded(await check(instance, { properties: [name], signal, onProgress }));
+        });
     },
   }));
 };

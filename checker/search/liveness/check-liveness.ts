@@ -7,6 +7,7 @@
 // - abstract-fairness.ts turns the fairness of a refined spec into more liveness properties.
 // - bounded-runs.ts decides what the check shows if bounds cut the search.
 // - idle-steps.ts finds properties that hold only because fairness ignores self-loops.
+// - trivial-goals.ts finds goals of `eventually` that are true from the start.
 // - stuck-states.ts checks `alwaysReachable`, whose counterexample is a path without a cycle. It
 //   uses backward-search.ts to find the states from which the goal can be reached.
 // - stopped-time.ts uses the same graph to find forgotten deadlines.
@@ -41,6 +42,7 @@ import { findRepeatedIdleSteps } from "./idle-steps.ts";
 import { findLasso } from "./lasso.ts";
 import { checkDeadlines } from "./stopped-time.ts";
 import { checkReachability } from "./stuck-states.ts";
+import { recordTrivialGoals } from "./trivial-goals.ts";
 
 export interface LivenessFindings {
   readonly findings: readonly Finding[];
@@ -75,6 +77,7 @@ export function* checkLiveness(
   const isBounded = isCutByBounds(model, search);
   if (!hasLiveness(model))
     return { ...deadlines, findings: [], premisesNeverHeld: [], isBounded, undecided: [] };
+  recordTrivialGoals(model, tables, graph.initial);
   const reachability = yield* checkReachabilities(model, search, graph, tables, builder.bytes);
   const overFairRuns = model.liveness.filter(({ isReachability }) => !isReachability);
   if (overFairRuns.length + model.fairRefinements.length === 0)

@@ -267,3 +267,16 @@ test("a comment accepts one warning of a scenario, in a .js file of a CommonJS p
   expect(status).toBe(1);
   expect((await runCli(cwd, "mutants", "./specs", "--if-present")).status).toBe(0);
 });
+
+test("--fail-on-warnings repeats only the location of a printed warning", async () => {
+  const cwd = createProject({ "counter.js": createProgram("") });
+  const { stdout, stderr } = await runCli(cwd, "check", "counter.js#a", "--fail-on-warnings");
+  expect(stdout).toContain("warning  counter.js:4: ");
+  expect(stderr).toContain("1 warning:\n  counter.js:4 (see above)\n");
+});
+
+test("--json lists the warnings", async () => {
+  const cwd = createProject({ "counter.js": createProgram("") });
+  const { stdout } = await runCli(cwd, "check", "counter.js#a", "--json");
+  expect(JSON.parse(stdout).warnings).toEqual([expect.stringMatching(/^counter.js:4: /)]);
+});

@@ -169,3 +169,11 @@ describe("the JSON result", () => {
     expect(JSON.parse(line).message).toBe("two\nlines; expected states=289, found 288");
   });
 });
+
+test("a violation of another property than the expected one is not called expected", () => {
+  const mismatches = [{ what: "breaks", expected: "cap", found: "count" }] as const;
+  const lines = formatResult({ ...results.violated, expected: "violated", mismatches }, context);
+  expect(lines.filter((line) => line.startsWith("  expected"))).toEqual([
+    expect.stringContaining("breaks=cap, found count"),
+  ]);
+});

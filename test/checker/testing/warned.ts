@@ -1,0 +1,49 @@
+// Specs that are verified, but get warnings.
+import {
+  eventually,
+  forEach,
+  instance,
+  range,
+  setOf,
+  spec,
+} from "../../../specs/language/index.ts";
+
+/** It depends on the order of a set, and cannot finish. */
+const picker = () =>
+  spec({
+    name: "picker",
+    state: { free: setOf(range(1, 2)), picked: range(0, 2) },
+    init: { free: [1, 2], picked: 0 },
+    actions: { pick: { effect: (s) => void (s.picked = [...s.free][0]) } },
+    terminal: (s) => s.picked === 2,
+  });
+
+const toggle = () =>
+  spec({
+    name: "toggle",
+    state: { n: range(0, 1) },
+    init: { params: { n: range(0, 1) }, state: ({ n }) => ({ n }) },
+    actions: { flip: { effect: (s) => void (s.n = 1 - s.n) } },
+    fairness: { flip: "weak" },
+    liveness: {
+      isSmall: eventually((s) => s.n < 2),
+      isZero: eventually((s) => s.n === 0),
+      reaches: forEach(range(0, 1), (n) => eventually((s) => s.n >= n)),
+    },
+  });
+
+const idle = () =>
+  spec({
+    name: "idle",
+    state: { n: range(0, 1) },
+    init: { n: 0 },
+    actions: { wait: { effect: () => {} } },
+    liveness: {
+      // quorate-accept: it is meant to be trivial
+      rests: eventually((s) => s.n === 0),
+    },
+  });
+
+export const flawed = instance(picker, {});
+export const startsAnywhere = instance(toggle, {});
+export const accepted = instance(idle, {});
