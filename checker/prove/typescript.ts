@@ -110,7 +110,7 @@ class Printer {
     return `${this.#bind(t.vars, callWith("values.flatMap"), printShare)}.reduce((a, b) => a + b, 0)`;
   }
 
-  #printLeaf(leaf: Leaf, args: readonly Expr[]): string {
+  #printLeaf(leaf: Leaf, args: readonly Expr[], isTest = false): string {
     const printValue = (v: unknown): string => {
       if (v instanceof T.Variable) return this.#printIn(v.domain, args[leaf.params.indexOf(v)]);
       if (Array.isArray(v)) return `[${v.map(printValue).join(", ")}]`;
@@ -121,6 +121,10 @@ class Printer {
       return `{ ${fields.join(", ")} }`;
     };
     const steps = leaf.accessors.map((accessor, i, { length }) => {
+      if ("method" in accessor && accessor.method === "copies")
+        return isTest
+          ? `.has(${printValue(accessor.member)})`
+          : `.where(${printValue(accessor.member)}).length`;
       if ("method" in accessor) return `.${accessor.method}(${printValue(accessor.member)})`;
       if ("key" in accessor)
         return T.isTerm(accessor.key) ? `[${printValue(accessor.key)}]` : formatKey(accessor.key);
@@ -161,6 +165,8 @@ class Printer {
       );
       return [sides.join(holds ? " === " : " !== "), COMPARISON];
     }
+    if (a === 1 && findLeaf(b)?.kind === "members")
+      return [`${holds ? "" : "!"}${this.#printLeaf(findLeaf(b)!, (b as Term).args, true)}`, ATOM];
     const isReversed = !T.isTerm(a) || (a.isStatic && !T.isStatic(b));
     const shift = isReversed ? -T.splitOffset(b)[1] : 0;
     const [left, right] = [a, b].map((t) => this.#printNumber(T.add(t, shift), SUM));

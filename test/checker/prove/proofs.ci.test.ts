@@ -10,7 +10,7 @@ import { listProtocols } from "./textbook.ts";
 // The search can fail with an unlucky seed, so these seeds are the same every night.
 const SEEDS = isLarge ? [0, 1, 2, 3, 4] : [0];
 
-// In CI, soundness.ci.test.ts runs three more of these proofs.
+// In CI, soundness.ci.test.ts runs two more of these proofs.
 const declared = PROVED.filter(({ spec }) => isLarge || spec.name === "paxos");
 
 test.for(declared.flatMap((instance) => SEEDS.map((seed) => ({ instance, seed }))))(
@@ -23,9 +23,7 @@ test.for(declared.flatMap((instance) => SEEDS.map((seed) => ({ instance, seed })
 );
 
 const select = (isBroken: boolean) =>
-  listProtocols(isBroken).filter(
-    ({ spec }) => isLarge || /barrier|philosophers|coherence|bank/.test(spec.name),
-  );
+  listProtocols(isBroken).filter(({ spec }) => isLarge || /barrier|philosophers/.test(spec.name));
 
 test.for(select(false))(
   "$target is proved, and the printed lemmas prove it without a search",

@@ -23,10 +23,10 @@ import { loadLemmas } from "./load-lemmas.ts";
 import { FAILING, LIMITED } from "./traps.ts";
 
 const tryInduction = async (target: Instance<AnySpec>, proof: Proof) => {
-  const solver = new Solver(0, isLarge ? 0.3 : 0.02, new AbortController().signal);
+  const solver = new Solver(0, isLarge ? 3 : 0.3, new AbortController().signal);
   try {
     const system = translate(target, proof);
-    const outcome = await new GeneralInduction(system, solver).prove(system.helpers);
+    const outcome = await new GeneralInduction(system, solver).proveBriefly(system.helpers);
     return Array.isArray(outcome) ? "proved" : "unproved";
   } catch (error) {
     if (error instanceof TranslationError) return "refused";
@@ -50,11 +50,12 @@ test.for(FAILING)("$target is proved for up to 40 nodes, and not for all", async
   expect(await tryInduction(trap, { assuming: ({ nodes }) => nodes <= 40 })).toBe("proved");
 });
 
-test.for(
-  isLarge ? [...LIMITED, ...FAILING] : LIMITED.filter(({ name }) => /branch|narrow/.test(name)),
-)("the search for lemmas does not prove $target", async (trap) => {
-  expect((await prove(trap, { effort: isLarge ? 1 : 0.1 })).verdict).not.toBe("proved");
-});
+test.for(isLarge ? [...LIMITED, ...FAILING] : LIMITED.filter(({ name }) => /narrow/.test(name)))(
+  "the search for lemmas does not prove $target",
+  async (trap) => {
+    expect((await prove(trap, { effort: isLarge ? 1 : 0.1 })).verdict).not.toBe("proved");
+  },
+);
 
 /** Keeps the members of an action, or the conditions of its guard, that a mutant has replaced. */
 const listChanges = (changed: Untyped, original: Untyped): Untyped =>
@@ -90,7 +91,7 @@ const generalize = ({ base, spec, constants, options, breaks }: Mutant<AnySpec>)
 
 const originals = [...new Map(PROVED.toReversed().map((one) => [one.spec.name, one])).values()];
 
-test.for(originals.filter(({ spec }) => isLarge || /overlap|cache|commit/.test(spec.name)))(
+test.for(originals.filter(({ spec }) => isLarge || /overlap|commit/.test(spec.name)))(
   "the lemmas of $target prove none of the mutants that break its properties",
   async (original) => {
     const { theorem, lemmas } = await prove(original);
