@@ -24,6 +24,9 @@ const MAX_STATES_WITHOUT_BUDGET = 100_000;
  * as the search did, and leaves room for indexing the states within a quarter of the search's time.
  */
 const MAX_SHARE_OF_STATES = 1 / 5;
+/** A search that had to run much of the spec's code leaves time for more, often for all states. */
+const MAX_SHARE_OF_TIME = 1 / 4;
+const EXPANSIONS_BETWEEN_CLOCK_READINGS = 1_000;
 /** The cost of other work, compared with expanding a packed state. */
 const EXPANSIONS_PER_DECODED_STATE = 50;
 const EXPANSIONS_PER_GOAL_TEST = 1 / 4;
@@ -31,13 +34,16 @@ const OVER_BUDGET = new Error("the check has used up its steps");
 
 const ADVICE = "check a smaller instance too, or declare the goal with alwaysReachable";
 
-/** The budget counts states and not time, so that the result is the same on every machine. */
-const limitSteps = (search: Search): SearchedStates => {
+/** Every machine gets the share of the states. Only work beyond that depends on the clock. */
+const limitSteps = (search: Search, searchSeconds: number): SearchedStates => {
   if (search.states <= MAX_STATES_WITHOUT_BUDGET) return search;
   let expansionsLeft = search.states * MAX_SHARE_OF_STATES;
+  const deadlineMs = Date.now() + 1_000 * searchSeconds * MAX_SHARE_OF_TIME;
   const spend = (expansions: number): void => {
     expansionsLeft -= expansions;
-    if (expansionsLeft < 0) throw OVER_BUDGET;
+    if (expansionsLeft >= 0) return;
+    if (Date.now() > deadlineMs) throw OVER_BUDGET;
+    expansionsLeft = EXPANSIONS_BETWEEN_CLOCK_READINGS;
   };
   return {
     hasBudget: true,
@@ -97,8 +103,9 @@ export const checkFinishing = async (
   if (model.skipsAudits) return result;
   const { checkCanFinish } = await import("../search/liveness/stuck-states.ts");
   function* addFindings(goal: Goal): Generator<number, Result> {
+    const limited = limitSteps(search, result.seconds);
     // The bounds of a built-in instance are chosen on purpose, and its reader cannot change them.
-    const outcome = yield* checkCanFinish(model, limitSteps(search), goal, isFromCatalogue(model));
+    const outcome = yield* checkCanFinish(model, limited, goal, isFromCatalogue(model));
     if (outcome.verdict === "reachable") return result;
     const run = search.traceTo(outcome.state);
     if (outcome.verdict === "stuck")

@@ -1,5 +1,5 @@
 // Every option and limit that turns a check off is named in the result, and the others change nothing.
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { check, resultText } from "../../../checker/index.ts";
 import { formatResultJson } from "../../../checker/report/json-output.ts";
 import type { CheckOptions, Result, SkippedCheck } from "../../../checker/result.ts";
@@ -117,13 +117,18 @@ const flags = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
   });
 };
 
+const HOUR_MS = 3_600_000;
+
 test.each([
-  [17, true, "it would take too long"],
-  [18, false, undefined],
-  [20, true, "there are over a million states"],
+  [17, true, 0, undefined],
+  [17, true, HOUR_MS, "it would take too long"],
+  [18, false, HOUR_MS, undefined],
+  [20, true, 0, "there are over a million states"],
 ])(
-  "with 2^%i states and canFinish %s, the reason to skip that check is: %s",
-  async (bits, canFinish, reason) => {
+  "with 2^%i states, canFinish %s and %i ms between clock readings, the reason to skip that check is: %s",
+  async (bits, canFinish, tickMs, reason) => {
+    let nowMs = 0;
+    vi.spyOn(Date, "now").mockImplementation(() => (nowMs += tickMs));
     const result = await check(instance(flags, { bits, canFinish }), { secondOpinion: false });
     const message = result.skipped?.find(({ check }) => check === "finish")?.message;
     expect([result.verdict, result.stuckRun === undefined, message]).toEqual([
