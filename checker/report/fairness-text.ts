@@ -2,6 +2,7 @@
 import { equal } from "../../specs/language/equal.ts";
 import type { AnySpec } from "../../specs/language/index.ts";
 import { getProcessAction, SELF } from "../../specs/language/process-metadata.ts";
+import { EARLY } from "../model/definition/fairness.ts";
 import type { FairnessSuggestion, ViolationExplanation } from "../result.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
@@ -23,6 +24,8 @@ export const describeFairnessAdvice = (
   spec?: AnySpec,
 ): FairnessAdvice[] =>
   [
+    describeDroppedSends(why),
+    ...describeAwaitedSteps(why, spec),
     describeForcedSteps(why, spec),
     describeEndlessFaults(why, spec),
     describeMissingFairness(why, spec),
@@ -39,19 +42,55 @@ const formatClaim = ({ boundedRunsOnly, exploredRunsOnly }: ViolationExplanation
 const formatFiniteActions = (actions: readonly PropertyKey[]): string =>
   `finitelyOften: [${actions.map((action) => JSON.stringify(action)).join(", ")}],`;
 
-const describeForcedSteps = (
-  { forced }: ViolationExplanation,
+const createRemark = (text: string): FairnessAdvice => ({
+  summary: escapeControlCharacters(text),
+  literals: [],
+});
+
+const describeDroppedSends = ({ dropped }: ViolationExplanation): FairnessAdvice | undefined => {
+  if (dropped === undefined) return undefined;
+  const steps = [...new Set(dropped.map(({ step }) => step))];
+  const bounds = [...new Set(dropped.map(({ bound }) => bound))];
+  return createRemark(
+    `a full network drops a message at ${steps.length === 1 ? "step" : "steps"} ${steps.join(", ")} (${bounds.join(", ")}). That can go on even if other losses end`,
+  );
+};
+
+const isListedAsEarly = (action: string, spec: AnySpec | undefined): boolean =>
+  spec?.finitelyOften?.includes(EARLY + action) ?? false;
+
+const describeAwaitedSteps = (
+  { forced = [] }: ViolationExplanation,
   spec: AnySpec | undefined,
-): FairnessAdvice | undefined =>
-  forced && {
+): FairnessAdvice[] =>
+  forced
+    .filter((action) => isListedAsEarly(action, spec))
+    .map((action) =>
+      createRemark(
+        `${action} is not early in this loop: without it, the other actions can stop or repeat forever`,
+      ),
+    );
+
+const describeForcedSteps = (
+  why: ViolationExplanation,
+  spec: AnySpec | undefined,
+): FairnessAdvice | undefined => {
+  const forced = why.forced?.filter((action) => !isListedAsEarly(action, spec)) ?? [];
+  if (forced.length === 0) return undefined;
+  const cause = `the loop repeats ${forced.join(", ")}, which finitelyOften alone cannot stop: fairness keeps forcing it`;
+  // The other advice has been checked. Removing fairness has not, and can break a correct design.
+  if (why.finitelyOften || why.sufficient?.length || why.together?.length)
+    return createRemark(cause);
+  return {
     summary: escapeControlCharacters(
-      `the loop repeats ${forced.join(", ")}, which finitelyOften alone cannot stop: fairness keeps forcing it, as when a lease is never released or a message never acknowledged. Change the design so that it does not wait for that. Or, if it need never happen, as with a lease that is renewed, also remove its fairness`,
+      `${cause}, as when a lease is never released or a message never acknowledged. Change the design so that it does not wait for that. Or, if it need never happen, as with a lease that is renewed, also remove its fairness`,
     ),
     literals: [
       formatFiniteActions([...new Set([...(spec?.finitelyOften ?? []), ...forced])]),
       `fairness: { ${forced.map((action) => `${formatKey(action)}: undefined`).join(", ")} },`,
     ].map(escapeControlCharacters),
   };
+};
 
 const describeEndlessFaults = (
   why: ViolationExplanation,
@@ -60,9 +99,12 @@ const describeEndlessFaults = (
   if (why.finitelyOften === undefined) return undefined;
   const { actions, fairness = [] } = why.finitelyOften;
   const added = actions.filter((action) => !spec?.finitelyOften?.includes(action));
+  const gloss = added.some((action) => action.startsWith(EARLY))
+    ? " (a step is early if the other actions are still making progress)"
+    : "";
   return {
     summary: escapeControlCharacters(
-      `the loop needs ${added.join(" or ")} to happen forever. If such faults end in the real system, say so: ${formatClaim(why)} with ${fairness.length > 0 ? "all of this" : "this line in the spec"}`,
+      `the loop needs ${added.join(" or ")} to happen forever${gloss}. If such faults end in the real system, say so: ${formatClaim(why)} with ${fairness.length > 0 ? "all of this" : "this line in the spec"}`,
     ),
     literals: [
       escapeControlCharacters(formatFiniteActions(actions)),

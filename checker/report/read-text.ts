@@ -22,16 +22,21 @@ export const describeRead = (
   return { path: escapeControlCharacters(path), value: formatValue(value, schema) };
 };
 
+/** A spec can write an entry of a map as `row[a]`, `row["a"]`, `row.a` or `row?.a`. */
+const normalizePath = (path: string): string =>
+  path.replace(/(?:\?\.)?\["?([^\]"]*)"?\]/g, ".$1").replaceAll("?.", ".");
+
 /** Lists the reads, several to a line, except for those whose path is in `shownPaths`. */
 export const formatReads = (
   reads: readonly StateRead[],
   shownPaths: ReadonlySet<string>,
   spec: AnySpec | undefined,
 ): string[] => {
+  const shown = new Set([...shownPaths].map(normalizePath));
   const lines: string[] = [];
   for (const read of reads) {
     const { path, value } = describeRead(read, spec);
-    if (shownPaths.has(path)) continue;
+    if (shown.has(normalizePath(path))) continue;
     const text = `${escapeControlCharacters(read.state ?? "s")}.${path} is ${value}`;
     const joined = `${lines.at(-1)}, ${text}`;
     if (lines.length > 0 && joined.length <= MAX_LINE_LENGTH) lines[lines.length - 1] = joined;

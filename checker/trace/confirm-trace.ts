@@ -201,10 +201,11 @@ export const confirmLasso = (
   const unfair = findStarvedActions(model, states.slice(loop), steps.slice(loop));
   if (unfair !== undefined)
     throw new ReplayMismatch(`the run is not fair: the loop never takes ${unfair}.`, loop);
-  // Only a search can tell that fairness forces an action, so the trace has to say so.
+  // Only a search can tell that an action is forced or waited for, so the trace has to say so.
   const isForced = ({ name, index }: ModelAction) =>
     why?.forced?.includes(name) &&
-    model.fairness.some(({ actions }) => actions.some(({ action }) => action === index));
+    (model.earlyActions.includes(index) ||
+      model.fairness.some(({ actions }) => actions.some(({ action }) => action === index)));
   const endless = listFiniteSteps(model, steps.slice(loop)).find((action) => !isForced(action));
   if (endless !== undefined)
     throw new ReplayMismatch(

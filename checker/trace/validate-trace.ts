@@ -86,6 +86,7 @@ const isWhy = objectWith({
     }),
   ),
   forced: optional(listOf(isString)),
+  dropped: optional(listOf(objectWith({ step: Number.isInteger, bound: isString }))),
   fullyFair: optional(isTrue),
   abstract: optional(objectWith({ of: isString, disabled: optional(listOf(isDisabledStep)) })),
 });

@@ -36,9 +36,11 @@ const forbidOpenTransactions = (parts: Parts, part: string, processes: readonly 
   });
 };
 
-/** Reading any other local after it was cleared is an error, so only these can lose a value silently. */
-const describeClearedLocals = ({ scope: { name, locals, initial }, ends }: CompiledProcess): string[] => {
-  const cleared = Object.keys(locals).filter((local) => !Object.hasOwn(initial, local) && !canBeUnset(locals[local]));
+/** Reading any other local after it was cleared is an error, so only these can lose a value silently, unless `resetAt` asks for it. */
+const describeClearedLocals = ({ scope: { name, locals, initial, resetAt }, ends }: CompiledProcess): string[] => {
+  const cleared = Object.keys(locals).filter(
+    (local) => !Object.hasOwn(initial, local) && !Object.hasOwn(resetAt, local) && !canBeUnset(locals[local]),
+  );
   if (ends || cleared.length === 0) return [];
   return [`${name} forgets ${cleared.join(", ")} at the end of its loop; a local with a value in the process's init is kept`];
 };

@@ -1,6 +1,7 @@
 // Validates `fairness` and `fairTogether`, and converts both to a list of constraints. It also
 // resolves `finitelyOften`.
 import { requireBoolean } from "../../../specs/language/predicate.ts";
+import { isPartEffect } from "../../../specs/language/process-metadata.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { callSpec } from "../call-spec.ts";
@@ -10,6 +11,7 @@ import {
   type Arguments,
   type FairnessConstraint,
   getParameterSchema,
+  type Model,
   type ModelAction,
   type Parameter,
   type Refinement,
@@ -32,13 +34,35 @@ export const buildFairness = (
   ),
 ];
 
-export const listFiniteActions = (spec: AnySpec, actions: readonly ModelAction[]): number[] =>
-  findActions(
-    `${spec.name}.finitelyOften`,
-    spec,
-    actions,
-    (spec.finitelyOften ?? []).map(String),
-  ).map(({ index }) => index);
+/** The prefix of an entry of `finitelyOften` that covers only the early steps of its action. */
+export const EARLY = "early ";
+
+/** Whether the action lets time pass: it has `clock: true`, or is the tick of `timers`. */
+export const isClock = (spec: AnySpec, { name, clock }: ModelAction): boolean =>
+  clock ?? (isPartEffect(spec.actions[name].effect) && name.endsWith("Ticks"));
+
+export const resolveFiniteActions = (
+  spec: AnySpec,
+  actions: readonly ModelAction[],
+): Pick<Model, "finiteActions" | "earlyActions"> => {
+  const location = `${spec.name}.finitelyOften`;
+  const entries = (spec.finitelyOften ?? []).map(String);
+  const names = entries.map((entry) =>
+    entry.startsWith(EARLY) && !Object.hasOwn(spec.actions, entry)
+      ? entry.slice(EARLY.length)
+      : entry,
+  );
+  const listed = findActions(location, spec, actions, names);
+  const clock = listed.find((action) => entries.includes(action.name) && isClock(spec, action));
+  if (clock !== undefined)
+    throw new SpecError(
+      `${location}: ${clock.name} lets time pass, and assuming that time stops would hide real violations. Write "${EARLY}${clock.name}" to assume that it eventually passes only while the other actions wait.`,
+    );
+  return {
+    finiteActions: listed.map(({ index }) => index),
+    earlyActions: listed.filter(({ name }) => !entries.includes(name)).map(({ index }) => index),
+  };
+};
 
 /** The abstract spec's liveness would seem to carry over, although it rests on more than fairness. */
 export const rejectAbstractFiniteActions = (

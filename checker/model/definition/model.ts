@@ -155,6 +155,8 @@ export interface Model {
   readonly fairness: readonly FairnessConstraint[];
   /** The indexes of the actions that liveness assumes to be taken only finitely often. */
   readonly finiteActions: readonly number[];
+  /** Those of `finiteActions` that are listed as "early", and so go on while the others wait. */
+  readonly earlyActions: readonly number[];
   /** The id domains used for symmetry reduction. Empty if the reduction is off. */
   readonly symmetric: readonly ScalarSchema[];
   readonly within: readonly WithinBound[];

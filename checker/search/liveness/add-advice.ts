@@ -1,6 +1,7 @@
 // Adds to each violation the assumptions that would make its property hold: more fairness
 // (fairness-advice.ts), faults that end (fault-advice.ts), or both. If there are none, it replaces
 // the trace by one that survives them all, since that one shows the mistake in the design.
+import { EARLY } from "../../model/definition/fairness.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { Finding, Search } from "../search.ts";
 import { cutFrontier, type StateGraph } from "../state-graph.ts";
@@ -63,8 +64,8 @@ function* advise(
   finding: Finding,
   cases: readonly ReportedCase[],
 ): Generator<undefined, Finding> {
-  const withDeclaredFairness = ({ finiteActions }: Model) =>
-    findCounterexample(graph, labels.fairness(labels.declared, finiteActions), cases);
+  const withDeclaredFairness = (assuming: Model) =>
+    findCounterexample(graph, labels.fairness(labels.declared, assuming), cases);
   const withFullFairness = (assuming: Model) =>
     findFullyFairCounterexample(assuming, graph, labels, cases);
   // With other assumptions, fairness may force a finite step that the spec's own rule out.
@@ -105,5 +106,7 @@ function* advise(
   };
 }
 
-const nameFiniteActions = ({ actions, finiteActions }: Model): string[] =>
-  actions.filter(({ index }) => finiteActions.includes(index)).map(({ name }) => name);
+const nameFiniteActions = ({ actions, finiteActions, earlyActions }: Model): string[] =>
+  actions
+    .filter(({ index }) => finiteActions.includes(index))
+    .map(({ name, index }) => (earlyActions.includes(index) ? EARLY + name : name));

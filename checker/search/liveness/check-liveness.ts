@@ -160,11 +160,18 @@ export function* checkLiveness(
   };
 }
 
-const describeFiniteActions = ({ actions, finiteActions }: Model): string[] => {
-  const names = finiteActions.map((action) => actions[action].name);
-  if (names.length === 0) return [];
+const describeFiniteActions = ({ actions, finiteActions, earlyActions }: Model): string[] => {
+  const early = earlyActions.map(
+    (action) =>
+      `for liveness, ${actions[action].name} eventually happens only while the other actions wait`,
+  );
+  const names = finiteActions
+    .filter((action) => !earlyActions.includes(action))
+    .map((action) => actions[action].name);
+  if (names.length === 0) return early;
   return [
     `for liveness, ${names.join(", ")} ${names.length === 1 ? "is" : "are"} taken only finitely often`,
+    ...early,
   ];
 };
 

@@ -52,10 +52,7 @@ export const findFullyFairCounterexample = <Case extends PropertyCase>(
 ): Generator<undefined, Counterexample<Case> | undefined> =>
   findCounterexample(
     graph,
-    labels.fairness(
-      [...labels.declared, ...assumeForAllActions(model, "strong", true)],
-      model.finiteActions,
-    ),
+    labels.fairness([...labels.declared, ...assumeForAllActions(model, "strong", true)], model),
     cases,
   );
 
@@ -79,6 +76,9 @@ const listAdvisable = (
     findIdParameter(model, index).every((position) => by.includes(position)),
   );
 
+const isAssumedToStop = ({ finiteActions, earlyActions }: Model, action: number): boolean =>
+  finiteActions.includes(action) && !earlyActions.includes(action);
+
 /** Makes the same assumption for each action of the protocol. `byAll` means per argument. */
 const assumeForAllActions = (
   model: Model,
@@ -86,7 +86,7 @@ const assumeForAllActions = (
   byAll: boolean,
 ): FairnessAssumption[] =>
   model.actions
-    .filter(({ environment, index }) => !environment && !model.finiteActions.includes(index))
+    .filter(({ environment, index }) => !environment && !isAssumedToStop(model, index))
     .map(({ index, parameters }) => ({
       kind,
       actions: [
@@ -115,12 +115,12 @@ export function* findSufficientFairness(
     const own = declared.filter((fair) => isOnlyAbout(fair, action));
     // Assuming that a fault must happen is bad advice, unless the spec already assumes it.
     if (action.environment && own.length === 0) continue;
-    if (model.finiteActions.includes(action.index)) continue;
+    if (isAssumedToStop(model, action.index)) continue;
     const others = declared.filter((fair) => !isReplacedBy(fair, action));
     for (const one of listAdvisable(model, action.index, own)) {
       yield;
       // An assumption that still allows the known counterexample needs no full search.
-      if (!rulesOut(graph, labels.fairness([one]), counterexample.lasso.cycle)) continue;
+      if (!mayRuleOut(graph, labels.fairness([one]), counterexample.lasso.cycle)) continue;
       if (yield* findCounterexample(graph, labels.fairness([...others, one]), cases)) continue;
       found.push(describeAssumption(model, one));
       break;
@@ -185,6 +185,10 @@ export const rulesOut = (
   );
 };
 
+/** Other fairness also changes where a loop may take finite steps, which only a search can tell. */
+const mayRuleOut = (graph: StateGraph, fairness: FairnessConstraints, cycle: Cycle): boolean =>
+  cycle.labels.some((label) => fairness.isFinite?.[label]) || rulesOut(graph, fairness, cycle);
+
 /** Converts an assumption about a single action to the form that results use. */
 export const describeAssumption = (
   model: Model,
@@ -223,8 +227,8 @@ export function* findJointFairness(
   function* isSufficient(fair: readonly FairnessAssumption[]): Generator<undefined, boolean> {
     const replaced = fair.map(({ actions: [{ action }] }) => model.actions[action]);
     const others = declared.filter((one) => !replaced.some((action) => isReplacedBy(one, action)));
-    const fairness = labels.fairness([...others, ...fair], model.finiteActions);
-    if (!cycles.every((cycle) => rulesOut(graph, fairness, cycle))) return false;
+    const fairness = labels.fairness([...others, ...fair], model);
+    if (!cycles.every((cycle) => mayRuleOut(graph, fairness, cycle))) return false;
     const counterexample = yield* findCounterexample(graph, fairness, cases);
     if (counterexample !== undefined) cycles.push(counterexample.lasso.cycle);
     return counterexample === undefined;

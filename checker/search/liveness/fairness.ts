@@ -16,6 +16,8 @@ export interface FairnessConstraints {
   readonly constraintsOf: readonly (readonly number[])[];
   /** For each label, whether its steps are assumed to be taken only finitely often. */
   readonly isFinite?: readonly boolean[];
+  /** For each label, whether that assumption covers only its early steps (see finite-steps.ts). */
+  readonly isEarly?: readonly boolean[];
 }
 
 export type LabelsByState = Pick<StateGraph, "states" | "offsets" | "labels">;

@@ -28,9 +28,15 @@ export class ConstraintRegistry {
 
   fairness(
     constraintsOf: FairnessConstraints["constraintsOf"],
-    finiteLabels: readonly boolean[],
+    actionOfLabel: readonly number[],
+    { finiteActions, earlyActions }: Model,
   ): FairnessConstraints {
-    return { kinds: this.kinds, constraintsOf, isFinite: finiteLabels };
+    return {
+      kinds: this.kinds,
+      constraintsOf,
+      isFinite: actionOfLabel.map((action) => finiteActions.includes(action)),
+      isEarly: actionOfLabel.map((action) => earlyActions.includes(action)),
+    };
   }
 }
 
@@ -47,7 +53,6 @@ export class StepLabels {
   /** The constraints of each label. */
   readonly #constraintsOf: (readonly number[])[] = [];
   readonly #actions: number[] = [];
-  readonly #isFinite: boolean[] = [];
 
   constructor(model: Model) {
     this.#model = model;
@@ -73,7 +78,6 @@ export class StepLabels {
     if (known !== undefined) return known;
     this.#idsByKey.set(key, this.#constraintsOf.length);
     this.#actions.push(action);
-    this.#isFinite.push(this.#model.finiteActions.includes(action));
     return this.#constraintsOf.push(constraints) - 1;
   }
 
@@ -83,7 +87,7 @@ export class StepLabels {
 
   /** Returns the spec's declared fairness, for the labels created so far. */
   fairness(): FairnessConstraints {
-    return this.#constraints.fairness(this.#constraintsOf, this.#isFinite);
+    return this.#constraints.fairness(this.#constraintsOf, this.#actions, this.#model);
   }
 
   /** The declaration of fairness that a constraint comes from. */
@@ -155,10 +159,7 @@ export class ArgumentLabels {
   }
 
   /** Converts assumptions to constraints on these labels. */
-  fairness(
-    fair: readonly FairnessAssumption[],
-    finiteActions = this.#model.finiteActions,
-  ): FairnessConstraints {
+  fairness(fair: readonly FairnessAssumption[], assuming = this.#model): FairnessConstraints {
     const constraints = new ConstraintRegistry();
     const constraintsOf = this.#labels.map(({ action, argumentKeys, leftOutBy }) =>
       fair.flatMap(({ kind, actions, where }, i) => {
@@ -171,7 +172,8 @@ export class ArgumentLabels {
     );
     return constraints.fairness(
       constraintsOf,
-      this.#labels.map(({ action }) => finiteActions.includes(action)),
+      this.#labels.map(({ action }) => action),
+      assuming,
     );
   }
 }

@@ -118,3 +118,10 @@ test("printing or spreading me shows the id, the choices and the locals", () => 
   expect(printed).toBe("{ id: 'a', ok: true, tries: 1, unset: null }");
   expect(spread).toEqual({ id: "a", ok: true, tries: 1, goto: expect.any(Function) });
 });
+
+test("the result does not name a local that resetAt clears on purpose", async () => {
+  const locals = { tries: optional(Tries), other: optional(Tries) };
+  const resetAt = { tries: Object.keys(retry).slice(-1) };
+  const result = await check(declareProgram({ client: { locals, resetAt, loop: retry } }));
+  expect(resultText(result)).toContain("client forgets other at the end of its loop");
+});

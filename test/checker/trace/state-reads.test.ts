@@ -11,6 +11,7 @@ import {
   implies,
   instance,
   mapOf,
+  oneOf,
   type Read,
   range,
   record,
@@ -93,4 +94,17 @@ test.each([
 
   // None of these properties reads `unread` or `keys`.
   expect(because).not.toMatch(/unread|keys/);
+});
+
+test("an entry of a map that is read with a dot is shown once", async () => {
+  const charges = () =>
+    spec({
+      name: "charges",
+      state: { reserved: mapOf(oneOf("c", "d"), range(0, 1)) },
+      init: { reserved: 0 },
+      actions: { reserve: { effect: (s) => void (s.reserved.c = 1) } },
+      invariants: { balanced: (s) => s.reserved.c === s.reserved.d },
+    });
+  const report = resultText(await check(instance(charges, {})));
+  expect(report.match(/s\.reserved\S+ is 1/g)).toEqual(["s.reserved.c is 1"]);
 });

@@ -27,6 +27,7 @@ const generateTable = (seed: number): Table => {
       next: fill(STATES, (state) => (i > 0 && random(5) < 2 ? null : stepFrom(state))),
       fair: (["weak", "strong", undefined] as const)[random(i < 2 ? 2 : 3)],
       isFinite: i > 0 && random(2) === 0,
+      isEarly: random(3) === 0,
     })),
     kind: KINDS[seed % KINDS.length],
     premise: fill(STATES, () => random(3) === 0),
@@ -52,7 +53,9 @@ const buildInstance = ({ actions, kind, premise, goal }: Table) => {
       ]),
     ),
     fairness: Object.fromEntries(actions.map(({ fair }, i) => [`a${i}`, fair])),
-    finitelyOften: actions.flatMap((action, i) => (action.isFinite ? [`a${i}`] : [])),
+    finitelyOften: actions.flatMap((action, i) =>
+      action.isFinite ? [`${action.isEarly ? "early " : ""}a${i}`] : [],
+    ),
     liveness: {
       goal:
         kind === "leadsTo"
@@ -88,7 +91,8 @@ const followAdvice = (table: Table, { violations }: Result): Table | undefined =
       actions: table.actions.map(({ next, fair }, i) => ({
         next,
         fair: advice.fairness?.find(({ action }) => action === `a${i}`)?.fairness ?? fair,
-        isFinite: advice.actions.includes(`a${i}`),
+        isFinite: advice.actions.some((entry) => entry.endsWith(`a${i}`)),
+        isEarly: advice.actions.includes(`early a${i}`),
       })),
     }
   );

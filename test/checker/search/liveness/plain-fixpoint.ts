@@ -5,6 +5,8 @@ export interface TableAction {
   readonly next: readonly (number | null)[];
   readonly fair: "weak" | "strong" | undefined;
   readonly isFinite: boolean;
+  /** For a finite action: whether it goes on where the other actions can stop or loop. */
+  readonly isEarly: boolean;
 }
 
 export const KINDS = [
@@ -71,13 +73,23 @@ export const isViolated = (
   if (kind === "alwaysReachable")
     return expanded.some((state) => !reach(table, [state]).some((at) => goal[at] || isOutside(at)));
 
-  const calm = listRecurrent(table, expanded, (action) => !!action.fair && !action.isFinite);
+  const unlisted = { ...table, actions: table.actions.filter((action) => !action.isFinite) };
+  const waits = listRecurrent(unlisted, expanded, () => true);
+  const fairWaits = listRecurrent(unlisted, expanded, ({ fair }) => !!fair);
+  const calm = listRecurrent(
+    table,
+    expanded,
+    (action, from) =>
+      !!action.fair && (!action.isFinite || (action.isEarly && fairWaits.includes(from))),
+  );
   const forcing = expanded.filter(
     (state) =>
       !reach(table, [state], ({ fair }) => !!fair).some((at) => calm.includes(at) || isOutside(at)),
   );
   const mayRepeat: StepFilter = (action, from) =>
-    !action.isFinite || (allowsForced && !!action.fair && forcing.includes(from));
+    !action.isFinite ||
+    (allowsForced && action.isEarly && waits.includes(from)) ||
+    (allowsForced && !!action.fair && forcing.includes(from));
   if (kind === "eventuallyAlways")
     return listRecurrent(table, expanded, mayRepeat).some((state) => !goal[state]);
 

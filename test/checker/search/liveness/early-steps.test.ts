@@ -1,0 +1,153 @@
+// `finitelyOften: ["early tick"]` assumes that timeouts stop coming too soon, and not that time stops.
+import { expect, test } from "vitest";
+import { replay } from "../../../../checker/check/replay.ts";
+import { resultText } from "../../../../checker/report/result-text.ts";
+import {
+  type AnySpec,
+  boolean,
+  eventually,
+  instance,
+  loses,
+  oneOf,
+  program,
+  range,
+  spec,
+  timers,
+  unordered,
+} from "../../../../specs/language/index.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
+
+const checkWith = (design: AnySpec, finitelyOften: readonly string[] = []) =>
+  checkQuickly(instance((): AnySpec => ({ ...design, finitelyOften }), {}));
+
+/** A client waits for another's grant to run out. The bug is that each refusal renews that grant. */
+const seat = ({ renews = false, clock = true }) =>
+  spec({
+    name: "seat",
+    state: { left: range(0, 2), client: oneOf("idle", "asking", "granted", "done") },
+    init: { left: 2, client: "idle" },
+    actions: {
+      ask: { guard: (s) => s.client === "idle", effect: (s) => void (s.client = "asking") },
+      answer: {
+        guard: (s) => s.client === "asking",
+        effect: (s) => {
+          s.client = s.left === 0 ? "granted" : "idle";
+          if (renews || s.left === 0) s.left = 2;
+        },
+      },
+      finish: { guard: (s) => s.client === "granted", effect: (s) => void (s.client = "done") },
+      tick: {
+        clock,
+        environment: true,
+        guard: (s) => s.left > 0,
+        effect: (s) => {
+          if (--s.left === 0 && s.client === "granted") s.client = "idle";
+        },
+      },
+    },
+    terminal: (s) => s.client === "done",
+    fairness: { ask: "weak", answer: "weak", finish: "weak", tick: "weak" },
+    finitelyOften: ["early tick"],
+    liveness: { served: eventually((s) => s.client === "done") },
+  });
+
+const query = program({
+  name: "query",
+  state: {},
+  init: {},
+  parts: { clock: timers({ query: { ticks: 1 } }) },
+  processes: (process) => ({
+    reader: process({
+      fair: "weak",
+      once: {
+        open: (_, me) => me.clock.start("query"),
+        fetch: (_, me) => {
+          if (me.clock.hasFired("query")) me.goto("open");
+        },
+      },
+    }),
+  }),
+  liveness: { ends: eventually((s) => s.reader.at === "done") },
+});
+
+/** A client that ignores an answer once it has timed out. */
+const retrying = ({ isAnswerFair = true }) => {
+  const net = unordered({
+    messages: { Ask: { from: oneOf("client"), to: oneOf("server") } },
+    atMost: 1,
+    whenFull: "loseNewest",
+  });
+  return spec({
+    name: "retrying",
+    state: { net, waits: boolean, done: boolean },
+    init: { net: [], waits: false, done: false },
+    actions: {
+      request: {
+        guard: (s) => !s.waits,
+        effect: (s) => {
+          s.net.send({ type: "Ask", from: "client", to: "server" });
+          s.waits = true;
+        },
+      },
+      timeout: { guard: (s) => s.waits && !s.done, effect: (s) => void (s.waits = false) },
+      answer: {
+        params: { m: net.any("Ask") },
+        effect: (s, { m }) => {
+          s.net.consume(m);
+          s.done = s.waits;
+        },
+      },
+      lose: loses(net),
+    },
+    terminal: (s) => s.done,
+    fairness: { request: "weak", timeout: "weak", answer: isAnswerFair ? "weak" : undefined },
+    liveness: { ends: eventually((s) => s.done) },
+  });
+};
+
+test.for<[string, AnySpec]>([
+  ["tick", seat({ renews: true })],
+  ["clockTicks", query],
+])("finitelyOften rejects the clock %s", async ([clock, design]) => {
+  expect(await checkWith(design, [clock])).toMatchObject({
+    verdict: "error",
+    message: expect.stringContaining(`Write "early ${clock}"`),
+  });
+});
+
+test.for([true, false])("no advice hides starvation as time passes (clock: %s)", async (clock) => {
+  const [{ why }] = (await checkWith(seat({ renews: true, clock }))).violations;
+  expect(why?.finitelyOften).toBeUndefined();
+  const assuming = instance(seat, { renews: true, clock });
+  const result = await checkQuickly(assuming);
+  expect(resultText(result)).toContain("tick is not early in this loop");
+  expect(replay(result.violations[0], assuming)).toMatchObject({ confirmed: true });
+});
+
+test.for<[string[], AnySpec]>([
+  [["early tick"], seat({})],
+  [["early clockTicks"], query],
+  [["early timeout", "lose"], retrying({})],
+])("the advice %j verifies a correct design", async ([actions, design]) => {
+  expect((await checkWith(design)).violations[0].why?.finitelyOften).toEqual({ actions });
+  const result = await checkWith(design, actions);
+  expect(result.verdict).toBe("verified");
+  expect(resultText(result)).toMatch(/assumes +for liveness, \w+ eventually happens only while/);
+});
+
+test("the report does not offer to remove fairness if adding some is enough", async () => {
+  const result = await checkWith(retrying({ isAnswerFair: false }), ["timeout", "lose"]);
+  expect(resultText(result)).toMatch(/with this fairness\n +fairness: { answer: "weak" }/);
+  expect(resultText(result)).not.toContain("timeout: undefined");
+});
+
+test("the report names the steps of a loop whose message a full network drops", async () => {
+  const design = retrying({});
+  const { request, timeout, lose } = design.actions;
+  const fairness = { request: "weak", timeout: "weak" } as const;
+  const unanswered = { ...design, actions: { request, timeout, lose }, fairness };
+  expect(resultText(await checkWith(unanswered, ["lose"]))).toContain(
+    "a full network drops a message at step 3 (net.atMost)",
+  );
+  expect(resultText(await checkWith(design))).not.toContain("a full network");
+});
