@@ -36,6 +36,8 @@ type Conclusion = Pick<
 
 /** Limits each check at another size than the instance's. */
 const MAX_CHECKED_STATES = 200_000;
+const MAX_CHEAP_STATES = 8_000;
+const MAX_GROWTH = 8;
 const PROGRESS_INTERVAL_MS = 1_000;
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
@@ -209,7 +211,7 @@ class ProofRun {
 
   /** A step that breaks induction may be unreachable at its own size, and reachable at a larger one. */
   async #investigate(search: ProofSearch, failure: Failure): Promise<Conclusion> {
-    const { system, instance } = search.task;
+    const { system } = search.task;
     await this.#report("looking for a small step that breaks induction");
     const size = await findSmallestSize(search, failure);
     this.#checkedSizes.add(getSizeKey(system.size));
@@ -218,14 +220,23 @@ class ProofRun {
       ...(size ? [0, 1, 2].map((by) => growAll(size, by)) : []),
       ...(search.suspectSize ? [search.suspectSize] : []),
     ];
-    for (const other of adjustSizes(system, wanted)) {
-      const sized = catchSpecError(() => resize(instance, other));
-      if (sized instanceof SpecError || this.#checkedSizes.has(getSizeKey(other))) continue;
-      this.#checkedSizes.add(getSizeKey(other));
+    let refutation = await this.#checkSizes(adjustSizes(system, wanted));
+    // While checks are cheap, they go on to larger sizes.
+    const areCheap = () => this.checks.every(({ states }) => states <= MAX_CHEAP_STATES);
+    for (let by = 3; !refutation && by <= MAX_GROWTH && areCheap(); by++)
+      refutation = await this.#checkSizes(adjustSizes(system, growEach(system.size, by)));
+    return refutation ?? { verdict: "unproved", ...(await explainFailure(search, failure, size)) };
+  }
+
+  async #checkSizes(sizes: readonly Size[]): Promise<Conclusion | undefined> {
+    for (const size of sizes) {
+      const sized = catchSpecError(() => resize(this.instance, size));
+      if (sized instanceof SpecError || this.#checkedSizes.has(getSizeKey(size))) continue;
+      this.#checkedSizes.add(getSizeKey(size));
       const refutation = await this.#check(sized, MAX_CHECKED_STATES);
       if (refutation) return { ...refutation, message: `${refutation.message}\n${SIZE_ADVICE}` };
     }
-    return { verdict: "unproved", ...(await explainFailure(search, failure, size)) };
+    return undefined;
   }
 }
 

@@ -34,7 +34,7 @@ const STAGES = [
 ];
 const CHEAP_STAGES = 2;
 const MAX_ROUNDS_PER_STAGE = 150;
-const MAX_UNDECIDED_LEMMAS = 3;
+const MAX_UNDECIDED_LEMMAS = 1;
 const SAMPLED_STEPS = 1_000;
 const MAX_SMALL_SIZE = 7;
 

@@ -91,10 +91,10 @@ test("a property of a list is refused with its line", async () => {
 test("a lemma that is false at a larger size is violated", async () => {
   const result = await prove(guarded, {
     properties,
-    lemmas: () => ({ isSmall: (s) => s.count <= 3 }),
+    lemmas: () => ({ isSmall: (s) => s.count <= 6 }),
   });
   expect(result.verdict).toBe("violated");
-  expect(result.message).toContain('the lemma isSmall does not hold with the constants {"limit":4');
+  expect(result.message).toContain('the lemma isSmall does not hold with the constants {"limit":7');
 });
 
 test("formulas that differ from the instance are an error", async () => {

@@ -23,10 +23,11 @@ import { loadLemmas } from "./load-lemmas.ts";
 import { FAILING, LIMITED } from "./traps.ts";
 
 const tryInduction = async (target: Instance<AnySpec>, proof: Proof) => {
-  const solver = new Solver(0, isLarge ? 3 : 0.3, new AbortController().signal);
+  const solver = new Solver(0, 0.3, new AbortController().signal);
   try {
     const system = translate(target, proof);
-    const outcome = await new GeneralInduction(system, solver).proveBriefly(system.helpers);
+    const induction = new GeneralInduction(system, solver);
+    const outcome = await induction[isLarge ? "prove" : "proveBriefly"](system.helpers);
     return Array.isArray(outcome) ? "proved" : "unproved";
   } catch (error) {
     if (error instanceof TranslationError) return "refused";
@@ -99,6 +100,7 @@ test.for(originals.filter(({ spec }) => isLarge || /overlap|commit/.test(spec.na
       ...original.options.proof,
       ...(lemmas?.source && { lemmas: loadLemmas(lemmas.source) }),
     };
+    expect(await tryInduction(original, proof)).toBe("proved");
     const mutants = MUTANTS.filter(
       ({ spec, breaks, also }) =>
         spec.name === original.spec.name &&
