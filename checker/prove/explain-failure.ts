@@ -58,7 +58,7 @@ export const explainFailure = async (
   const found = size && (await search.atSize(size, (finite) => finite.reproduce(failure, true)));
   if (!size || !found)
     return explain(
-      "No small size has a step that breaks it. It may fail at a large size, or the solver gave up.",
+      "No small size has a counterexample. It may fail at a large size, or be true but too hard for the solver.",
       "Add a lemma, or try --effort 10.",
     );
   const explorer = new Explorer(system, instance, size, solver.seed);

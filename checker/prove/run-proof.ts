@@ -144,10 +144,13 @@ class ProofRun {
   }
 
   /** Checks the properties and the lemmas at one size. Returns a conclusion if they fail. */
-  async #check(sized: Instance<AnySpec>, states?: number): Promise<Conclusion | undefined> {
+  async #check(
+    sized: Instance<AnySpec>,
+    states?: number,
+    lemmas = createLemmas(sized, this.settings),
+  ): Promise<Conclusion | undefined> {
     await this.#report(`checking ${sized.target}`);
     const { spec } = sized;
-    const lemmas = createLemmas(sized, this.settings);
     const names = Object.keys(lemmas);
     const extended = {
       ...spec,
@@ -170,6 +173,10 @@ class ProofRun {
       },
     );
     this.#stop.signal.throwIfAborted();
+    // A lemma often fails a few steps before a property does, and the property matters more.
+    const hasFalseLemma = result.violations.some(({ property = "" }) => names.includes(property));
+    const withoutLemmas = hasFalseLemma && (await this.#check(sized, states, {}));
+    if (withoutLemmas) return withoutLemmas;
     this.checks.push(result);
     const { verdict, message = "", violations } = result;
     const where = `with the constants ${JSON.stringify(sized.constants)}`;

@@ -97,6 +97,12 @@ test("a lemma that is false at a larger size is violated", async () => {
   expect(result.message).toContain('the lemma isSmall does not hold with the constants {"limit":7');
 });
 
+test("if a property fails after a lemma does, the result names the property", async () => {
+  const broken = instance(election, { nodes: 4, isBroken: true });
+  const { message } = await prove(broken, { lemmas: () => ({ never: () => false }) });
+  expect(message).toMatch(/^oneLeader does not hold/);
+});
+
 test("formulas that differ from the instance are an error", async () => {
   let extra = 1;
   const create = ({ limit }: { limit: number }) =>
