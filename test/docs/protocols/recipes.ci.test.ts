@@ -151,7 +151,7 @@ testRecipe("saga", "a saga that calls one service twice gets the work done twice
   rows: STOCK,
   async scenario({ recipe, runAlone, readFinal }) {
     await runAlone(async (db) => {
-      const stock = { request: (callId) => recipe.reserve(db, callId, "lamp") };
+      const stock = { request: (callId: string) => recipe.reserve(db, callId, "lamp") };
       await recipe.runSaga(db, 1, [stock, stock]);
     });
     assert.deepEqual(await readFinal(LAMPS), [0], "wrong stock");
