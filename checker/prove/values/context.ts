@@ -91,8 +91,7 @@ export const noteHazard = (
   const { bound, path, isInQuantifier } = context;
   const fresh = bound.map(T.copyVariable);
   const when = T.exists(fresh, T.substitute(T.and(path, condition), bound, fresh));
-  if (when !== false)
-    context.hazards.push({ when, kind, isCertain: isCertain && !isInQuantifier });
+  if (when !== false) context.hazards.push({ when, kind, isCertain: isCertain && !isInQuantifier });
 };
 
 /** Thrown when the translated code throws on every path that leads here. */
