@@ -48,7 +48,7 @@ test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, 
 const { receive } = protocol;
 type Mutation = Parameters<typeof mutate<typeof protocol.schema, MultiPaxosState>>[1];
 test.each<[bug: string, knownSeed: number, mutation: Mutation]>([
-  ["the replacement votes before it has caught up", 253, { apply: { Joining: () => {} } }],
+  ["the replacement votes before it has caught up", 848, { apply: { Joining: () => {} } }],
   [
     "the promise of one other node is enough",
     6,

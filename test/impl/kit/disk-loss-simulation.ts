@@ -19,7 +19,7 @@ class SimulatedCluster<P extends Types> {
   readonly #core;
   readonly #config: P["config"];
   readonly #states = new Map<string, P["state"]>();
-  readonly #inFlight: { from: string; to: string; message: P["message"] }[] = [];
+  readonly #inFlight: { from: string; to: string; message: P["message"]; isOld?: true }[] = [];
   readonly #timers = new Map<string, string>();
   history: readonly ClientOperation[] = [];
 
@@ -69,10 +69,18 @@ class SimulatedCluster<P extends Types> {
     });
   }
 
+  /** Returns a random index, except that no message overtakes one from before the loss. */
+  #pickMessage(): number {
+    const index = this.#random(this.#inFlight.length);
+    const { from, to } = this.#inFlight[index];
+    const old = this.#inFlight.findIndex((one) => one.isOld && one.from === from && one.to === to);
+    return old === -1 ? index : old;
+  }
+
   /** Delivers a message or, occasionally, fires a timer. Returns false if there is neither. */
   advance(): boolean {
     if (this.#inFlight.length > 0 && this.#random(20) > 0) {
-      const [{ from, to, message }] = this.#inFlight.splice(this.#random(this.#inFlight.length), 1);
+      const [{ from, to, message }] = this.#inFlight.splice(this.#pickMessage(), 1);
       this.#handle(to, { kind: "message", from, message });
       return true;
     }
@@ -84,9 +92,10 @@ class SimulatedCluster<P extends Types> {
     return true;
   }
 
-  /** Reboots the node on an empty disk. Its connections close, so messages in flight are lost. */
+  /** Reboots the node on an empty disk. Messages from it are lost, and those to it stay queued. */
   loseDisk(node: string): void {
-    const others = this.#inFlight.filter(({ from, to }) => from !== node && to !== node);
+    const others = this.#inFlight.filter(({ from }) => from !== node);
+    for (const one of others) if (one.to === node) one.isOld = true;
     this.#inFlight.splice(0, Number.POSITIVE_INFINITY, ...others);
     for (const [timer, of] of this.#timers) if (of === node) this.#timers.delete(timer);
     this.#boot(node, [this.#core.replacing!(7)]);

@@ -8,6 +8,7 @@
 import { expect, test } from "vitest";
 import { createLiveCore } from "../../../../impl/kit/create-core.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
+import { FENCE } from "../../../../impl/replication/quorum-store/joining.ts";
 import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/schema.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
@@ -113,4 +114,35 @@ test("a read discards the answer of a replica that has since lost its disk", () 
   node.receive("b", { type: "Answer", op: op(1), copy: copy("x", "1:b.1.1") });
   node.receive("b", { type: "List", after: null, joining: true });
   expect(node.receive("c", { type: "Answer", op: op(1), copy: null })).toEqual([]);
+});
+
+const REPLACED_AT = 1_000;
+
+const startReplacement = (): TestNode =>
+  new TestNode({}, { lsn: 1, records: [correctCore.replacing!(REPLACED_AT)] });
+
+const receiveEmptyLists = (node: TestNode, after: string | null): void => {
+  for (const peer of ["b", "c"])
+    node.receive(peer, { type: "Versions", after, versions: [], more: false });
+};
+
+test("a replacement ignores old lists of versions that arrive before the replies to its fence", () => {
+  const node = startReplacement();
+  receiveEmptyLists(node, null);
+  receiveEmptyLists(node, FENCE);
+  expect(node.state.joining).toEqual([]);
+  receiveEmptyLists(node, null);
+  expect(node.state.joining).toBeNull();
+});
+
+test("a replacement ignores an answer to the lost node's operation of the same number", () => {
+  const node = startReplacement();
+  receiveEmptyLists(node, FENCE);
+  receiveEmptyLists(node, null);
+  node.request(1, get());
+  node.syncTo(node.state.lsn);
+  expect(node.receive("b", { type: "Answer", op: op(1), copy: null })).toEqual([]);
+  expect(
+    node.receive("b", { type: "Answer", op: op(1, REPLACED_AT + 1), copy: null }),
+  ).toContainEqual(expect.stringContaining("value none"));
 });

@@ -1,6 +1,7 @@
 // Recovery from a lost disk needs that a node which has heard from the replacement receives nothing
 // more from the lost node. Raw connections play bob before and after the loss, so that the test
-// decides when their bytes reach ann.
+// decides when their bytes reach ann. Old messages to the lost node do reach its replacement, and
+// the quorum store relies on their order.
 import { describe, expect, test } from "vitest";
 import { createIncarnation } from "../../../../impl/runtime/incarnation.ts";
 import { until } from "../../../support/until.ts";
@@ -55,4 +56,21 @@ describe.for([
       expect((await late.refusal())?.code).toBe("incarnation");
     }
   });
+});
+
+test("messages queued for a lost node reach its replacement, before any newer message", async () => {
+  const ann = await startEchoNode("ann", { limits });
+  const lost = await startEchoNode("bob", { limits, incarnation: createIncarnation(false) });
+  ann.transport.moved("bob", lost.transport.address);
+  ann.transport.send("bob", textMessage("delivered"));
+  await until("the first message arrives", () => lost.messages.length > 0);
+  await lost.transport.close();
+  await until("ann notices", () => ann.events.some(({ kind }) => kind === "disconnected"));
+  ann.transport.send("bob", textMessage("old"));
+
+  const replacement = await startEchoNode("bob", { limits, incarnation: createIncarnation(true) });
+  ann.transport.moved("bob", replacement.transport.address);
+  ann.transport.send("bob", textMessage("new"));
+  await until("the new message arrives", () => listTexts(replacement).includes("new"));
+  expect(listTexts(replacement)).toEqual(["old", "new"]);
 });
