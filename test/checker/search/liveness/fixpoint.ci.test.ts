@@ -8,7 +8,17 @@ import {
   FIRST_CHECK_OPTION,
   type ScheduleOptions,
 } from "../../../../checker/search/liveness-schedule.ts";
-import * as language from "../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  alwaysReachable,
+  eventually,
+  eventuallyAlways,
+  infinitelyOften,
+  instance,
+  leadsTo,
+  range,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { listSeeds, seedCount } from "../../../large.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
@@ -40,7 +50,7 @@ const buildInstance = ({ actions, kind, premise, goal }: Table) => {
   const isGoal = (s: State) => goal[s.at];
   const definition = {
     name: "table",
-    state: { at: language.range(0, STATES - 1) },
+    state: { at: range(0, STATES - 1) },
     init: { at: 0 },
     actions: Object.fromEntries(
       actions.map(({ next }, i) => [
@@ -59,11 +69,11 @@ const buildInstance = ({ actions, kind, premise, goal }: Table) => {
     liveness: {
       goal:
         kind === "leadsTo"
-          ? language.leadsTo((s: State) => premise[s.at], isGoal)
-          : language[kind](isGoal),
+          ? leadsTo((s: State) => premise[s.at], isGoal)
+          : { eventually, eventuallyAlways, infinitelyOften, alwaysReachable }[kind](isGoal),
     },
   };
-  return language.instance(() => language.spec(definition as never) as language.AnySpec, {});
+  return instance(() => spec(definition as never) as AnySpec, {});
 };
 
 /** The number of stored states once the first `expanded` ones are expanded. */
