@@ -8,8 +8,8 @@ import { GeneralInduction } from "./search/general-induction.ts";
 import type { Task } from "./search/proof-search.ts";
 import type { Settings } from "./settings.ts";
 import { findLeaf } from "./state/leaves.ts";
-import { hasList, listCases, listNestedShapes } from "./state/shapes.ts";
-import { type Fact, listTerms, QUEUE_ORDER, type System } from "./system/system.ts";
+import { hasList, listCases, listNestedShapes, QUEUE_ORDER } from "./state/shapes.ts";
+import { type Fact, listTerms, type System } from "./system/system.ts";
 import { listConstants } from "./system/translate.ts";
 import { formatCondition, formatLeafName } from "./typescript.ts";
 
@@ -127,8 +127,11 @@ export const stateTheorem = async (
 ): Promise<Theorem> => {
   const { instance, system } = task;
   const { invariants, steps, refinements, liveness } = buildModel(instance, undefined, false);
+  // The helpers include the invariants that `when` leaves out only at the instance's size.
   const declared = new Set(
-    [...invariants, ...steps, ...refinements, ...liveness].map(({ name }) => name),
+    [...invariants, ...steps, ...refinements, ...liveness, ...system.helpers].map(
+      ({ name }) => name,
+    ),
   );
   return {
     properties: settings.properties,

@@ -75,7 +75,7 @@ class Printer {
   /** Nests one call for each variable. */
   #bind(
     [v, ...others]: readonly Variable[],
-    format: (domain: string, name: string, inner: string, isLast: boolean) => string,
+    format: (domain: string, name: string, inner: string) => string,
     printBody: () => string,
   ): string {
     if (v === undefined) return printBody();
@@ -85,7 +85,7 @@ class Printer {
     let name = letter;
     for (let n = 2; taken.includes(name); n++) name = `${letter}${n}`;
     this.#names.set(v, name);
-    const text = format(domain, name, this.#bind(others, format, printBody), others.length === 0);
+    const text = format(domain, name, this.#bind(others, format, printBody));
     this.#names.delete(v);
     return text;
   }
@@ -98,16 +98,12 @@ class Printer {
     if (t.op === "exists")
       return this.#bind(t.vars, callWith(isNegated ? "every" : "some"), printCondition);
     if (t.op === "first") return `${this.#bind(t.vars, callWith("values.find"), printCondition)}!`;
-    if (t.op === "max") {
-      const printValue = () =>
-        `${this.print(condition, OR)} ? [${this.#printNumber(t.args[1], OR)}] : []`;
-      return `Math.max(...${this.#bind(t.vars, callWith("values.flatMap"), printValue)})`;
-    }
     if (t.args[1] === 1 && t.vars.length === 1)
       return this.#bind(t.vars, callWith("count"), printCondition);
     const printShare = () =>
       `${this.print(condition, OR)} ? [${this.#printNumber(t.args[1], OR)}] : []`;
-    return `${this.#bind(t.vars, callWith("values.flatMap"), printShare)}.reduce((a, b) => a + b, 0)`;
+    const shares = this.#bind(t.vars, callWith("values.flatMap"), printShare);
+    return t.op === "max" ? `Math.max(...${shares})` : `${shares}.reduce((a, b) => a + b, 0)`;
   }
 
   #printLeaf(leaf: Leaf, args: readonly Expr[], isTest = false): string {

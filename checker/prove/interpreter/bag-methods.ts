@@ -113,7 +113,7 @@ const listCommonMethods = (bag: Bag): Methods => ({
   every: (holds) => Bags.every(bag, toVisitor(bag, holds)),
   some: (holds) => Bags.some(bag, toVisitor(bag, holds)),
   filter: (keep) => toArrayIfKnown(Bags.filter(bag, toVisitor(bag, keep))),
-  values: () => new Bags.BagIterator(bag),
+  values: () => new Bags.BagIterator(() => bag),
   forEach: (body) =>
     void runForAll(bag, (part) =>
       V.call(body, [
@@ -135,7 +135,8 @@ const listArrayMethods = (bag: Bag): Methods => ({
   indexOf: (wanted) => findIndex(bag, (member) => isSame(member, wanted)),
   includes: (wanted) => Bags.some(bag, (member) => isSameValue(member, wanted)),
   at: (position) => getAt(bag, resolvePosition(bag, position)),
-  entries: () => new Bags.BagIterator(Bags.map(bag, (member, index) => markNew([index, member]))),
+  entries: () =>
+    new Bags.BagIterator(() => Bags.map(bag, (member, index) => markNew([index, member]))),
   reduce: (combine, initial) => reduce(bag, combine, initial),
   slice: (start, end) =>
     Bags.filter(bag, (_, index) =>
@@ -149,7 +150,7 @@ const listArrayMethods = (bag: Bag): Methods => ({
 const listSetMethods = (bag: Bag): Methods => ({
   count: (holds) => Bags.count(Bags.filter(bag, toVisitor(bag, holds))),
   has: (wanted) => contains(bag, wanted),
-  keys: () => new Bags.BagIterator(bag),
+  keys: () => new Bags.BagIterator(() => bag),
   isSubsetOf: (other) => isSubset(bag, other),
   isSupersetOf: (other) => isSubset(other, bag),
   isDisjointFrom: (other) => T.not(Bags.some(toBag(other), (member) => contains(bag, member))),

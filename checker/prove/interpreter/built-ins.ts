@@ -4,7 +4,7 @@ import assert from "node:assert";
 import { isInterned } from "../../../specs/language/intern.ts";
 import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
-import { MapView, RecordView, requireUnaliased } from "../state/views.ts";
+import { MapView, RecordView } from "../state/views.ts";
 import * as Bags from "../values/bags.ts";
 import { Bag, toArrayIfKnown, toBag } from "../values/bags.ts";
 import {
@@ -12,6 +12,7 @@ import {
   fail,
   markNew,
   refuse,
+  requireUnaliased,
   requireUnconditionalChange,
   runWhere,
 } from "../values/context.ts";
@@ -33,6 +34,7 @@ import { listEntries, SymbolicProxy, setMember } from "./members.ts";
 export const isConcrete = (value: unknown): boolean => {
   const pending = new Set([value]);
   for (const v of pending) {
+    requireUnaliased(v);
     if (isSymbolic(v)) return false;
     if (!V.isObject(v) || isInterned(v)) continue;
     if (V.internedValues.has(v) || V.anonymousObjects.has(v)) return false;
@@ -46,20 +48,21 @@ export const isConcrete = (value: unknown): boolean => {
 };
 
 /** Returns the result for the first element that passes the test. Later ones are not tested. */
-export const search = (
+const search = (
   array: readonly unknown[],
   test: (element: unknown, index: number) => Expr,
   getResult: (index: number) => unknown,
   otherwise: unknown,
 ): unknown => {
-  const hits: Expr[] = [];
+  const hits: V.Arm[] = [];
   let isOpen: Expr = true;
   for (let i = 0, { length } = array; i < length && isOpen !== false; i++) {
+    const result = getResult(i);
     const [isHit = false]: Expr[] = runWhere(isOpen, () => test(array[i], i));
-    hits.push(isHit);
+    hits.push([isHit, result]);
     isOpen = T.and(isOpen, T.not(isHit));
   }
-  return hits.reduceRight((rest, isHit, i) => V.merge(isHit, getResult(i), rest), otherwise);
+  return hits.reduceRight((rest, [isHit, result]) => V.merge(isHit, result, rest), otherwise);
 };
 
 const toTest = (array: unknown[], callback: unknown) => (element: unknown, index: number) =>
@@ -105,8 +108,8 @@ export const ARRAY_METHODS: Record<string, (array: unknown[], arg: unknown) => u
 const extend = (real: (value: never) => unknown, symbolic: (v: T.Term | V.Symbolic) => unknown) =>
   [
     real,
-    (value: unknown) =>
-      split(value, (v) => {
+    (...args: unknown[]) =>
+      split(args.length > 0 ? args[0] : refuse(`${real.name} without an argument`), (v) => {
         if (v instanceof Opaque) return new Opaque(v.description);
         return isSymbolic(v) ? symbolic(v) : real(v as never);
       }),
@@ -284,8 +287,8 @@ const callPure = (fn: Callable, self: unknown, args: unknown[]): unknown => {
   );
   const result = Reflect.apply(fn, self, given);
   if (/^(entries|keys|values)$/.test(name)) {
-    const items = [...(result as Iterable<object>)];
-    return new Bags.BagIterator(name === "entries" ? items.map(markNew) : items, self);
+    const mark = (item: object) => (name === "entries" ? markNew(item) : item);
+    return new Bags.BagIterator(() => Array.from(result as Iterable<object>, mark), self);
   }
   return Array.isArray(result) && CREATORS.test(name) ? markNew(result) : result;
 };

@@ -3,7 +3,7 @@ import type * as ast from "@babel/types";
 import * as T from "../logic/terms.ts";
 import { RecordView, View } from "../state/views.ts";
 import * as Bags from "../values/bags.ts";
-import { context, markNew, refuse, runWhere } from "../values/context.ts";
+import { context, markNew, refuse, runWhere, whileFrozen } from "../values/context.ts";
 import {
   calculate,
   compare,
@@ -271,7 +271,10 @@ export abstract class ExpressionEvaluator {
       case "ArrayPattern": {
         const toList = (v: unknown) =>
           v instanceof Opaque ? v : Bags.toArrayIfKnown(Bags.concatenate([Bags.toBag(v)]));
-        return this.bindList(pattern.elements, split(value, toList), env, isNew);
+        return whileFrozen(
+          V.listArms(value).map(([, v]) => v),
+          () => this.bindList(pattern.elements, split(value, toList), env, isNew),
+        );
       }
       case "ObjectPattern":
         return this.#bindObject(pattern, value, env, isNew);

@@ -95,7 +95,9 @@ export const runAtOnce = (
     // Folding looks at all members, so it must not assume what holds for this one.
     withContext(outside, () => {
       for (const [i, accumulator] of accumulators.entries()) {
-        const { result, kind } = fold(part, accumulator.total, before[i], accumulator.cell.value);
+        const { value } = accumulator.cell;
+        if (T.isTerm(value) && T.mentions(value, before.toSpliced(i, 1))) refuse(UNSUPPORTED_FOLD);
+        const { result, kind } = fold(part, accumulator.total, before[i], value);
         if (kind && accumulator.kinds.add(kind).size > 1) refuse(UNSUPPORTED_FOLD);
         accumulator.total = result;
       }

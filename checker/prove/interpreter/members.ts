@@ -1,6 +1,7 @@
 // Reading, writing and calling the members of any value.
 import * as T from "../logic/terms.ts";
-import { MapView, RecordView, requireUnaliased, SetView } from "../state/views.ts";
+import { requireListContents } from "../state/shapes.ts";
+import { MapView, RecordView, SetView } from "../state/views.ts";
 import * as Bags from "../values/bags.ts";
 import {
   createUnknown,
@@ -8,6 +9,7 @@ import {
   getChangeCondition,
   origins,
   refuse,
+  requireUnaliased,
   requireUnconditionalChange,
 } from "../values/context.ts";
 import { isSame } from "../values/operators.ts";
@@ -37,7 +39,7 @@ export class SymbolicProxy extends V.Symbolic {
 }
 
 const lookUpInTable = (table: V.Fields, key: T.Term | V.Symbolic): unknown => {
-  if (key instanceof Opaque) return new Opaque(key.description);
+  if (key instanceof Opaque) return new Opaque(requireListContents(key).description);
   if (!T.isTerm(key) || key.sort === "Bool") refuse("this key of a local table");
   const arms = Object.keys(table)
     .filter((name) => String(Number.parseInt(name, 10)) === name)
@@ -48,11 +50,11 @@ const lookUpInTable = (table: V.Fields, key: T.Term | V.Symbolic): unknown => {
 export const getMember = (object: unknown, key: unknown): unknown =>
   V.splitBoth(object, key, (o, k) => {
     if (o === null || o === undefined) fail();
+    requireUnaliased(o);
     if (o instanceof SetView) return o.findMethod(String(k)) ?? getBagMember(o.iterate(), k);
     if (o instanceof Bags.Bag) return getBagMember(o, k);
     if (o instanceof V.Symbolic) return o.get(k);
     if (T.isTerm(o)) refuse("a member of a number or an id");
-    requireUnaliased(o);
     if (V.isObject(k)) refuse("an object as a key");
     return isSymbolic(k) ? lookUpInTable(o as V.Fields, k) : (o as V.Fields)[k as string];
   });
@@ -93,7 +95,7 @@ const LIST_READERS =
   /^(at|concat|count|entries|every|filter|find(Last)?(Index)?|flat(Map)?|forEach|has|includes|indexOf|join|keys|lastIndexOf|map|reduce|slice|some|to(Reversed|Sorted|Spliced)|values|with)$/;
 
 /** Runs code for an unknown member of a list, only to show that it changes nothing. */
-export const visitUnknownMember = (list: Opaque, body: (member: Opaque) => unknown): void => {
+const visitUnknownMember = (list: Opaque, body: (member: Opaque) => unknown): void => {
   const part = Bags.createSingleton(undefined, createUnknown("Bool", list.description));
   Bags.visit(part, () => body(new Opaque(list.description)));
 };

@@ -40,14 +40,22 @@ export const assign = (shape: Shape, at: Address, given: unknown, isInit = false
     });
 };
 
+const isAscending = ({ parts, traits }: Bags.Bag): boolean =>
+  parts.length <= 1 &&
+  parts.every(({ vars, value }) => vars.every((v) => v === value && traits.isOrdered));
+
 const assignAlternative = (shape: Shape, at: Address, value: unknown, isInit: boolean): void => {
   switch (shape.kind) {
     case "record":
+      if (shape.holder === "state" && V.isObject(value))
+        noteHazard(Object.keys(value).some((name) => !Object.hasOwn(shape.fields, name)));
       for (const [name, of] of Object.entries(shape.fields))
         assign(of, enter(at, name), Shapes.getField(value, name), isInit);
       break;
     case "subset": {
       const members = Bags.toBag(value);
+      if (shape.isArray && !isAscending(members))
+        refuse("a subset whose members may be repeated or out of order; filter the domain instead");
       const stored = Shapes.createSubset(shape, (x) => contains(members, x), true);
       noteHazard(T.not(T.and(shape.admits(stored), isSubset(members, stored))));
       writeLeaf(enter(at, ""), ([x]) => contains(members, x));
@@ -70,7 +78,7 @@ export const assignSet = (shape: SetShape, at: Address, value: unknown): void =>
     return;
   }
   const members = Bags.map(Bags.toBag(value), V.snapshot);
-  if (shape.dropsWhenFull && members.parts.length > 1)
+  if (shape.dropsWhenFull && members.parts.some(({ vars }, i) => i > 0 || vars.length > 0))
     refuse("several initial messages in a network that drops messages when it is full");
   const fits = (member: unknown) => Shapes.isLocated(Shapes.locate(shape.of, member));
   noteHazard(T.not(Bags.every(members, fits)), "overflows");

@@ -52,6 +52,13 @@ export type Shape =
   | { readonly kind: "opaque" };
 
 export const LIST_CONTENTS = "the contents of a list";
+export const QUEUE_ORDER = "the order of messages in an ordered network";
+
+/** An unknown value may be no key, or outside a type. The theorem excuses that only for lists. */
+export const requireListContents = (value: Opaque): Opaque =>
+  value.description === LIST_CONTENTS
+    ? value
+    : refuse(`storing or looking up ${value.description}`);
 
 const literal = (value: unknown): Shape => ({ kind: "literal", value });
 const unite = (alternatives: readonly Shape[]): Shape =>
@@ -132,6 +139,7 @@ export const toShape = (type: Untyped, holder: Holder): Shape => {
         of: toShape(type.values, "state"),
       };
     case "network":
+      if (type.discipline === "ordered") context.ignored.add(QUEUE_ORDER);
       return {
         kind: "set",
         holder,
@@ -277,6 +285,7 @@ export const select = (shape: Shape, given: unknown): Selection[] => {
           const fits = hasForm(alternative, value, numbers.length === 1);
           return { condition: T.and(guard, fits), alternative, index, value };
         }
+        requireListContents(value);
         const isLast = index === alternatives.length - 1;
         const condition = T.and(rest, isLast || createUnknown("Bool", value.description));
         rest = T.and(rest, T.not(condition));

@@ -3,6 +3,7 @@ import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 import { type Bag, type Part, visit } from "../values/bags.ts";
 import { context, refuse, withContext } from "../values/context.ts";
+import { Accumulator, UNSUPPORTED_FOLD } from "../values/folds.ts";
 import { findLeaf, type Leaf } from "./leaves.ts";
 
 interface Access {
@@ -11,12 +12,23 @@ interface Access {
   readonly isWrite: boolean;
 }
 
+/** An object that the effect has stored. The checker may keep it, but the leaves hold a copy. */
+interface Placement {
+  readonly object: object;
+  readonly path: string;
+  readonly when: Expr;
+  /** Whether an edit would also show in another part of the state, or in another round of a loop. */
+  isShared: boolean;
+  isEdited: boolean;
+}
+
 /** The store of the effect that is being translated. */
 let editedStore: Store | undefined;
 
 export class Store {
   /** The paths that were assigned as a whole, in order. */
   readonly replaced: string[] = [];
+  readonly placements: Placement[] = [];
   /** Whether the effect has put an object into a list, and might reach it through the list. */
   hasObjectInList = false;
 
@@ -65,13 +77,24 @@ export class Store {
     const value = withContext({ bound: [...context.bound, ...fresh] }, () => compute(fresh));
     this.accesses.push({ leaf, args, isWrite: true });
     const isHit = T.and(context.path, ...args.map((arg, i) => T.eq(leaf.params[i], arg)));
+    if ([isHit, value].flatMap(T.listFree).some((v) => v instanceof Accumulator))
+      refuse(UNSUPPORTED_FOLD);
     const old = this.changed.get(leaf) ?? T.apply(leaf, leaf.params);
     this.changed.set(leaf, T.ite(isHit, T.substitute(value, fresh, rest), old));
   }
 
-  /** Whether something inside the path was written, from the given access on. */
-  wasWritten(path: string, from = 0): boolean {
-    return this.accesses.slice(from).some((one) => one.isWrite && one.leaf.name.startsWith(path));
+  /** Notes that the record, set or list at the path is changed in place. */
+  noteEdit(path: string): void {
+    for (const placement of this.placements.filter((one) => path.startsWith(one.path))) {
+      if (placement.isShared)
+        refuse("an edit of a stored object that is also used elsewhere; store a copy");
+      placement.isEdited = true;
+    }
+  }
+
+  /** Whether something inside the path was written. */
+  wasWritten(path: string): boolean {
+    return this.accesses.some((one) => one.isWrite && one.leaf.name.startsWith(path));
   }
 
   /** Returns a term's value after the step. The effect must have ended. */

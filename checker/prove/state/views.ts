@@ -4,12 +4,14 @@ import * as T from "../logic/terms.ts";
 import * as Bags from "../values/bags.ts";
 import { Bag } from "../values/bags.ts";
 import {
+  context,
   createUnknown,
   markNew,
   noteHazard,
   origins,
   refuse,
   runWhere,
+  storedObjects,
 } from "../values/context.ts";
 import { isEqual, MapSnapshot } from "../values/operators.ts";
 import * as V from "../values/values.ts";
@@ -23,7 +25,7 @@ export const read = (shape: Shape, at: Address): unknown => {
     case "literal":
       return shape.value;
     case "opaque":
-      return readList(at.store);
+      return readList(at);
     case "union": {
       const tag = readLeaf(at);
       const arms = shape.alternatives.map(
@@ -49,36 +51,43 @@ export const read = (shape: Shape, at: Address): unknown => {
 const isEditable = (value: unknown) =>
   V.listArms(value).some(([, v]) => v instanceof View || (V.isObject(v) && origins.has(v)));
 
-const readList = (store: Store) =>
+const readList = ({ store, path }: Address) =>
   new V.Opaque(Shapes.LIST_CONTENTS, (values, isField) => {
     if (!store.isBeingEdited()) store.requireWritable();
+    store.noteEdit(path);
     if (isField && store.hasObjectInList)
       refuse("an edit of a list after an object was put in one");
     store.hasObjectInList ||= values.some(isEditable);
   });
 
-/** For each local object that was stored, whether the state's version has been edited since. */
-const storedObjects = new WeakMap<object, () => boolean>();
-
-/** The checker copies some objects when they are stored, and others when the effect ends. */
-export const requireUnaliased = (object: unknown): void => {
-  if (storedObjects.get(object as object)?.())
-    refuse("an object that is read after it was stored and then edited in the state");
-};
-
-const noteStored = (value: unknown, { store, path }: Address): void => {
-  const from = store.accesses.length;
-  for (const [, v] of V.listArms(value)) {
-    if (!V.isObject(v) || !origins.has(v)) continue;
+const noteStored = (value: unknown, at: Address): void => {
+  const { store, path } = at;
+  const depth = context.bound.length;
+  for (const [, object] of V.listArms(value)) {
+    if (!(V.isObject(object) || object instanceof V.Symbolic)) continue;
+    if (object instanceof View || object instanceof V.Opaque || V.internedValues.has(object))
+      continue;
+    const origin = origins.get(object);
     // A scope of its own forbids all further changes.
-    origins.set(v, { ...origins.get(v)!, scope: {} });
-    storedObjects.set(v, () => store.isBeingEdited() && store.wasWritten(path, from));
-    for (const inner of Object.values(v)) noteStored(inner, { store, path, args: [] });
+    if (origin) origins.set(object, { ...origin, scope: {} });
+    // Each round of a loop stores the same object, unless the round has made it.
+    const isShared = (origin?.bound.length ?? 0) < depth;
+    const own = { object, path, when: context.path, isShared, isEdited: false };
+    store.placements.push(own);
+    const all = store.placements.filter((one) => one.object === object);
+    for (const other of all)
+      if (other !== own && T.and(other.when, own.when) !== false)
+        own.isShared = other.isShared = true;
+    storedObjects.set(object, () => {
+      // A read in a loop may follow the edit of an earlier round.
+      for (const one of all) one.isShared ||= context.bound.length > depth;
+      return store.isBeingEdited() && all.some(({ isEdited }) => isEdited);
+    });
+    if (V.isObject(object)) for (const inner of Object.values(object)) noteStored(inner, at);
   }
 };
 
 const replace = (shape: Shape, at: Address, value: unknown): void => {
-  requireUnaliased(value);
   assign(shape, at, V.snapshot(value));
   at.store.replaced.push(at.path);
   at.store.hasObjectInList ||= Shapes.hasList(shape) && isEditable(value);
@@ -105,6 +114,10 @@ export abstract class View<S extends Shape = Shape> extends V.Symbolic {
     return this.#address;
   }
 
+  protected noteEdit(): void {
+    this.address.store.noteEdit(this.address.path);
+  }
+
   override substitute(inner: V.Substitution): unknown {
     const address = { ...this.#address, args: this.#address.args.map(inner) };
     return Reflect.construct(this.constructor, [this.shape, address, this.replacedBefore]);
@@ -125,6 +138,7 @@ export class RecordView extends View<RecordShape> {
     return this.#withField(key, read);
   }
   override set(key: unknown, value: unknown): void {
+    this.noteEdit();
     this.#withField(key, (shape, at) => replace(shape, at, value));
   }
   override snapshot(): unknown {
@@ -203,6 +217,7 @@ export class MapView extends View<MapShape> {
     return Object.hasOwn(methods, key) ? V.markSymbolic(methods[key]) : refuse(`${key} of a map`);
   }
   override set(key: unknown, value: unknown): void {
+    this.noteEdit();
     this.#withEntry(key, (shape, at) => replace(shape, at, value));
   }
   override iterate(): unknown {
@@ -310,6 +325,7 @@ export class SetView extends View<SetShape> {
 
   /** Returns undefined for the methods that all collections have. */
   findMethod(name: string): unknown {
+    if (/^(add|remove|clear|assign|delete)$/.test(name)) this.noteEdit();
     const ofNetwork: Methods = {
       send: (message) => this.#add(message),
       consume: (message) => this.#consume(message),

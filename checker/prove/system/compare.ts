@@ -6,9 +6,9 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import * as T from "../logic/terms.ts";
 import { getCellKey, type Scalar, type Tables } from "../logic/universe.ts";
 import type { Leaf } from "../state/leaves.ts";
-import { hasList } from "../state/shapes.ts";
+import { hasList, QUEUE_ORDER } from "../state/shapes.ts";
 import { catchSpecError, type Explorer, isCapacityError } from "./explorer.ts";
-import { getThrowCondition, NO_ERRORS, QUEUE_ORDER, type Step } from "./system.ts";
+import { getThrowCondition, NO_ERRORS, type Step } from "./system.ts";
 
 /** The formulas do not mean what the spec does. */
 export class MismatchError extends SpecError {}

@@ -28,7 +28,7 @@ import { UNSUPPORTED_FOLD } from "../values/folds.ts";
 import { contains } from "../values/operators.ts";
 import * as V from "../values/values.ts";
 import { callPredicate } from "./language.ts";
-import { QUEUE_ORDER, type Step } from "./system.ts";
+import type { Step } from "./system.ts";
 
 /** Returns a part of a spec, which must be the same object for all values of the constants. */
 export const requireFixed = (part: unknown): Untyped =>
@@ -100,7 +100,9 @@ export class StepTranslator {
       for (const holds of conditions)
         guard = T.and(guard, testWhere(guard, holds, getInput(), choice.args));
       const { store, hazards } = this.#runEffect((edited) => {
-        if (guard !== false) V.call(action.effect, [getInput(edited), choice.args]);
+        if (guard === false) return;
+        const returned = V.call(action.effect, [getInput(edited), choice.args]);
+        for (const [when, value] of V.listArms(returned)) if (value !== undefined) noteHazard(when);
       });
       return this.#finish({ kind: "action", name, store, ...choice }, guard, hazards);
     };
@@ -124,7 +126,6 @@ export class StepTranslator {
     }
     if (param.kind === "drawn") {
       const name = this.#findVariable(param.network);
-      if (this.state[name].discipline === "ordered") context.ignored.add(QUEUE_ORDER);
       const hasType = (m: unknown) =>
         param.tag === undefined || getField(m, "type") === requireFixed(param.tag);
       return Bags.filter(Bags.toBag(this.view().get(name)), hasType);

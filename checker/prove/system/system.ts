@@ -53,8 +53,6 @@ export interface System {
   readonly orderedTitles: ReadonlySet<string>;
 }
 
-export const QUEUE_ORDER = "the order of messages in an ordered network";
-
 /** An invariant must hold even after a step that leaves the types, or a narrow type would prove it. */
 export const createStateFact = (kind: Fact["kind"], name: string, holds: Expr): Fact => ({
   kind,

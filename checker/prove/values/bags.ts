@@ -9,6 +9,7 @@ import {
   noteHazard,
   omitAssumed,
   refuse,
+  requireUnaliased,
   runWhere,
   withContext,
 } from "./context.ts";
@@ -112,7 +113,7 @@ export class BagIterator extends Symbolic {
   readonly description = "an iterator that is kept for later";
   #scope: object | undefined = context.scope;
   constructor(
-    readonly members: unknown,
+    readonly listMembers: () => unknown,
     readonly source?: unknown,
   ) {
     super();
@@ -120,12 +121,13 @@ export class BagIterator extends Symbolic {
   override iterate(): unknown {
     if (this.#scope !== context.scope) refuse(this.description);
     this.#scope = undefined;
-    return this.members;
+    return this.listMembers();
   }
 }
 
 /** Returns what iterating over the value yields. */
 export const toBag = (v: unknown): Bag => {
+  requireUnaliased(v);
   if (v instanceof Bag) return v;
   if (v instanceof Union) {
     const restrict = (condition: Expr, { parts, traits }: Bag) =>

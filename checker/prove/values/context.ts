@@ -125,6 +125,15 @@ export type Origin = Pick<Context, "scope" | "path" | "bound">;
 /** Where the translated code made each object. Objects that it only captured are not in here. */
 export const origins: WeakMap<object, Origin> = new WeakMap();
 
+/** For each object that was stored, whether the state's version has been edited since. */
+export const storedObjects: WeakMap<object, () => boolean> = new WeakMap();
+
+/** The checker copies some objects when they are stored, and others when the effect ends. */
+export const requireUnaliased = (object: unknown): void => {
+  if (storedObjects.get(object as object)?.())
+    refuse("an object that is read after it was stored and then edited in the state");
+};
+
 export const getOrigin = (): Origin => {
   const { scope, path, bound } = context;
   return { scope, path, bound };

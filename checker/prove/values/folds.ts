@@ -10,10 +10,12 @@ import { findSort, listArms } from "./values.ts";
 export const UNSUPPORTED_FOLD =
   "an accumulator over a collection of any size that is not a sum, a maximum, a minimum or a flag";
 
-/** Returns a variable for the value of the accumulator before some round. */
+/** The value before some round. It differs between rounds, so it must not outlive its own. */
+export class Accumulator extends T.Variable {}
+
 export const createAccumulator = (initial: unknown): Variable => {
   const sort = findSort(initial);
-  return sort === "Int" || sort === "Bool" ? new T.Variable({ sort }) : refuse(UNSUPPORTED_FOLD);
+  return sort === "Int" || sort === "Bool" ? new Accumulator({ sort }) : refuse(UNSUPPORTED_FOLD);
 };
 
 /** If `t` is `before` plus something, returns that. */

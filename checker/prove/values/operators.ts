@@ -263,8 +263,7 @@ const areEqualCollections = (a: object, b: object): Expr => {
 
 /** The language's `equal`. */
 export const isEqual = (left: unknown, right: unknown): Expr => {
-  const read = (v: unknown) => (v instanceof Symbolic ? v.snapshot() : v);
-  return splitBoth(read(left), read(right), (a, b) => {
+  return splitBoth(V.snapshot(left), V.snapshot(right), (a, b) => {
     if (!isReference(a) || !isReference(b) || findOpaque(a, b)) return isSame(a, b);
     if (a instanceof MapSnapshot && b instanceof MapSnapshot)
       return T.and(

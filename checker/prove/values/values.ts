@@ -12,6 +12,7 @@ import {
   NumberedIds,
   origins,
   refuse,
+  requireUnaliased,
   runWhere,
 } from "./context.ts";
 
@@ -123,6 +124,7 @@ export const intern = <O extends object>(object: O): O => {
 };
 
 export const snapshot = (v: unknown): unknown => {
+  requireUnaliased(v);
   if (v instanceof Symbolic) return v.snapshot();
   if (Array.isArray(v)) return intern(v.map(snapshot));
   return isLiteralObject(v) ? intern(mapFields(v, snapshot)) : v;

@@ -1,6 +1,7 @@
 // Broken specs are never proved. `prove` stops most of them with a check of a small size, so these
 // tests also go straight to the induction for all sizes, on which the verdict rests.
 import { expect, test } from "vitest";
+import { check } from "../../../checker/check/check.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { forgetTerms } from "../../../checker/prove/logic/terms.ts";
 import { prove } from "../../../checker/prove/prove.ts";
@@ -20,7 +21,7 @@ import { getProcessAction } from "../../../specs/language/process-metadata.ts";
 import { isLarge } from "../../large.ts";
 import { MUTANTS, PROVED } from "./declared-proofs.ts";
 import { loadLemmas } from "./load-lemmas.ts";
-import { FAILING, LIMITED } from "./traps.ts";
+import { FAILING, HIDDEN_KINDS, hidden, LIMITED } from "./traps.ts";
 
 const tryInduction = async (target: Instance<AnySpec>, proof: Proof) => {
   const solver = new Solver(0, 0.3, new AbortController().signal);
@@ -49,6 +50,15 @@ test.for(LIMITED)("$target is proved for three nodes, and not for all", async (t
 test.for(FAILING)("$target is proved for up to 40 nodes, and not for all", async (trap) => {
   expect(await tryInduction(trap, {})).toBe("unproved");
   expect(await tryInduction(trap, { assuming: ({ nodes }) => nodes <= 40 })).toBe("proved");
+});
+
+test.for(HIDDEN_KINDS)("the effect %s fails with five nodes, and is not proved", async (kind) => {
+  const { verdict } = await check(instance(hidden, { nodes: 5, kind }), {
+    symmetry: false,
+    workers: 1,
+  });
+  expect(["violated", "error"]).toContain(verdict);
+  expect(await tryInduction(instance(hidden, { nodes: 3, kind }), {})).not.toBe("proved");
 });
 
 test.for(isLarge ? [...LIMITED, ...FAILING] : LIMITED.filter(({ name }) => /narrow/.test(name)))(

@@ -1,13 +1,20 @@
 // Specs that hold with three nodes and fail with more.
 import assert from "node:assert";
+import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import {
   type AnySpec,
+  equal,
   type Instance,
   ids,
   instance,
+  mapOf,
+  oneOf,
+  optional,
   range,
+  record,
   setOf,
   spec,
+  subsets,
 } from "../../../specs/language/index.ts";
 
 /** Each kind captures a number that is 2 for three nodes. */
@@ -81,6 +88,106 @@ export const failing = ({ nodes, kind }: { nodes: number; kind: string }) => {
   });
 };
 
+/** Each effect sets `result` or ends in an error, which a careless translation would miss. */
+const EFFECTS: Record<string, (s: Untyped, all: readonly Untyped[]) => unknown> = {
+  storedTwice: (s) => {
+    const row = { x: 0 };
+    s.a = row;
+    s.b = row;
+    s.a.x = 1;
+    s.result = s.b.x;
+  },
+  storedInLoop: (s, all) => {
+    const row = { x: 0 };
+    for (const n of all) s.rows[n] = row;
+    s.rows[all[0]].x = 1;
+    s.result = s.rows[all[1]].x;
+  },
+  comparedAfterEdit: (s) => {
+    const row = { x: 0 };
+    s.a = row;
+    s.a.x = 1;
+    s.result = equal(row, { x: 0 }) ? 0 : 1;
+  },
+  counterInState: (s, all) => {
+    let i = 0;
+    for (const n of all) s.rank[n] = i++;
+    s.result = s.rank[all[0]] === s.rank[all.find((n) => n !== all[0]) ?? all[0]] ? 0 : 1;
+    for (const n of all) s.rank[n] = 0;
+  },
+  counterInSum: (s, all) => {
+    let [i, first, named] = [0, 0, 0];
+    s.owner = all.find((n) => n !== all[0]) ?? all[0];
+    for (const n of all) {
+      if (n === all[0]) first += i;
+      if (n === s.owner) named += i;
+      i++;
+    }
+    s.result = first === named ? 0 : 1;
+  },
+  lateIterator: (s) => {
+    const list: number[] = [];
+    const iterator = list.values();
+    list.push(1);
+    s.result = [...iterator].length;
+  },
+  changedWhileFound: (s) => {
+    const list = [1];
+    s.result = list.find(() => list[0]-- > 0);
+  },
+  changedWhileUnpacked: (s) => {
+    const list = [1, 0];
+    [list[1], s.result] = list;
+  },
+  computedText: (s, all) => {
+    s.name = `size${all.length}`;
+  },
+  unsortedSubset: (s, all) => {
+    s.group = [all[1], all[0]];
+  },
+  extraField: (s) => {
+    s.row = { ...s.row, y: 1 };
+  },
+  returnedValue: () => 1,
+};
+
+/** The effect runs only from five nodes on, so the comparison at three and four never sees it. */
+export const hidden = ({ nodes, kind }: { nodes: number; kind: string }) => {
+  const Node = ids("node", nodes);
+  const Row = record({ x: range(0, 1) });
+  return spec({
+    name: "hidden",
+    state: {
+      result: range(0, 1),
+      row: Row,
+      a: optional(Row),
+      b: optional(Row),
+      rows: mapOf(Node, optional(Row)),
+      rank: mapOf(Node, range(0, nodes)),
+      owner: Node,
+      name: oneOf("size3", "size4"),
+      group: subsets(Node),
+    },
+    init: {
+      result: 0,
+      row: { x: 0 },
+      a: null,
+      b: null,
+      rows: null,
+      rank: 0,
+      owner: Node.values[0],
+      name: "size3",
+      group: [],
+    },
+    actions: {
+      go: { guard: () => nodes >= 5, effect: (s): Untyped => EFFECTS[kind](s, Node.values) },
+    },
+    invariants: { staysZero: (s) => s.result === 0 },
+    terminal: () => true,
+  });
+};
+
+export const HIDDEN_KINDS: string[] = Object.keys(EFFECTS);
 export const LIMITED: Instance<AnySpec>[] =
   "size half length branch slice loop callback text remainder count narrow"
     .split(" ")
