@@ -2,6 +2,7 @@
 import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 import { runForAll } from "../state/store.ts";
+import { MapView } from "../state/views.ts";
 import * as Bags from "../values/bags.ts";
 import { Bag, toArrayIfKnown, toBag } from "../values/bags.ts";
 import { markNew, omitAssumed, refuse } from "../values/context.ts";
@@ -43,7 +44,7 @@ export const createSet = (items: unknown): unknown => {
   const { parts, traits } = toBag(items);
   const isDistinct = (p: Bags.Part) => !p.copies && p.vars.length === 1 && p.vars[0] === p.value;
   if (parts.length > 1 || !parts.every(isDistinct)) return new ComputedSet(new Bag(parts));
-  return new Bag(parts, { kind: "Set", isOrdered: traits.isOrdered });
+  return new Bag(parts, { kind: "Set", isNative: true, isOrdered: traits.isOrdered });
 };
 
 /** Wraps what is no array in one, as `flatMap` and `concat` do. */
@@ -103,11 +104,13 @@ const reduce = (bag: Bag, combine: unknown, initial: unknown): unknown => {
 
 type Methods = Record<string, (a: unknown, b: unknown) => unknown>;
 
-/** Only the methods of arrays pass an index to their callbacks. */
+/** Only the methods of arrays pass an index to their callbacks, and accept any result. */
 const toVisitor =
   (bag: Bag, callback: unknown): Bags.Visitor =>
   (member, index) =>
-    V.call(callback, bag.kind === "array" ? [member, index, bag] : [member]);
+    bag.kind === "array"
+      ? V.call(callback, [member, index, bag])
+      : V.callPredicate(callback, member);
 
 const listCommonMethods = (bag: Bag): Methods => ({
   every: (holds) => Bags.every(bag, toVisitor(bag, holds)),
@@ -147,14 +150,21 @@ const listArrayMethods = (bag: Bag): Methods => ({
     ),
 });
 
+const toOperand = (bag: Bag, other: unknown): Bag => {
+  const operand = toBag(other);
+  for (const { value } of operand.parts) bag.traits.checkOperand?.(value);
+  return operand;
+};
+
 const listSetMethods = (bag: Bag): Methods => ({
   count: (holds) => Bags.count(Bags.filter(bag, toVisitor(bag, holds))),
   has: (wanted) => contains(bag, wanted),
   keys: () => new Bags.BagIterator(() => bag),
   isSubsetOf: (other) => isSubset(bag, other),
-  isSupersetOf: (other) => isSubset(other, bag),
-  isDisjointFrom: (other) => T.not(Bags.some(toBag(other), (member) => contains(bag, member))),
-  union: (other) => createSet(Bags.concatenate([bag, toBag(other)])),
+  isSupersetOf: (other) => isSubset(toOperand(bag, other), bag),
+  isDisjointFrom: (other) =>
+    T.not(Bags.some(toOperand(bag, other), (member) => contains(bag, member))),
+  union: (other) => createSet(Bags.concatenate([bag, toOperand(bag, other)])),
   intersection: (other) => createSet(Bags.filter(bag, (member) => contains(toBag(other), member))),
   difference: (other) =>
     createSet(Bags.filter(bag, (member) => T.not(contains(toBag(other), member)))),
@@ -167,6 +177,8 @@ export const getBagMember = (bag: Bag, key: unknown): unknown => {
     const isIndex = isArray && (Object(key) !== key || T.isTerm(key) || key instanceof V.Opaque);
     return isIndex && typeof key !== "symbol" ? getAt(bag, key) : bag.get(key);
   }
+  if (bag.traits.isNative && !/^(has|keys|values|forEach)$/.test(key))
+    refuse(`${key} on a computed Set; spread it into an array`);
   const methods = {
     ...listCommonMethods(bag),
     ...(isArray ? listArrayMethods(bag) : listSetMethods(bag)),
@@ -176,6 +188,9 @@ export const getBagMember = (bag: Bag, key: unknown): unknown => {
     const isMissing = args.length === 0 && key === "concat";
     if (isMissing || args.length > methods[key].length)
       refuse(`${key} with ${args.length} arguments`);
+    // The methods of Set take a map for its keys, but iterating over it gives its entries.
+    if (!isArray && V.listArms(args[0]).some(([, v]) => v instanceof MapView || v instanceof Map))
+      refuse(`${key} with a map; pass its keys`);
     return methods[key](args[0], args[1]);
   });
 };

@@ -7,6 +7,7 @@ import {
   createUnknown,
   fail,
   getChangeCondition,
+  noteHazard,
   origins,
   refuse,
   requireUnaliased,
@@ -47,6 +48,12 @@ const lookUpInTable = (table: V.Fields, key: T.Term | V.Symbolic): unknown => {
   return V.combine([...arms, [T.not(T.any(arms.map(([isHit]) => isHit))), undefined]]);
 };
 
+const isUnknownField = (record: V.Fields, key: unknown): boolean => {
+  const siblingFields = V.internedValues.get(record);
+  if (siblingFields === undefined) return false;
+  return isSymbolic(key) || !(String(key) in record || siblingFields.includes(String(key)));
+};
+
 export const getMember = (object: unknown, key: unknown): unknown =>
   V.splitBoth(object, key, (o, k) => {
     if (o === null || o === undefined) fail();
@@ -56,6 +63,7 @@ export const getMember = (object: unknown, key: unknown): unknown =>
     if (o instanceof V.Symbolic) return o.get(k);
     if (T.isTerm(o)) refuse("a member of a number or an id");
     if (V.isObject(k)) refuse("an object as a key");
+    if (V.isLiteralObject(o)) noteHazard(isUnknownField(o, k));
     return isSymbolic(k) ? lookUpInTable(o as V.Fields, k) : (o as V.Fields)[k as string];
   });
 

@@ -18,6 +18,8 @@ export interface RecordShape {
   readonly fields: Readonly<Record<string, Shape>>;
   readonly holder: Holder;
   readonly tag?: string;
+  /** The fields of all cases of the same variants or network. */
+  readonly siblingFields?: readonly string[];
   readonly isTuple?: boolean;
 }
 export interface MapShape {
@@ -30,6 +32,7 @@ export interface SetShape {
   readonly kind: "set";
   readonly of: Shape;
   readonly holder: Holder;
+  readonly isNetwork?: boolean;
   /** Whether it is a network that can hold a message several times. */
   readonly hasCopies?: boolean;
   readonly dropsWhenFull?: boolean;
@@ -92,6 +95,7 @@ const toVariants = (shapes: Record<string, Untyped>): Shape =>
     Object.entries(shapes).map(([tag, fields]) => ({
       kind: "record",
       tag,
+      siblingFields: Object.values(shapes).flatMap(Object.keys),
       holder: "value",
       fields: { type: literal(tag), ...mapFields(fields, (of) => toShape(of, "value")) },
     })),
@@ -144,6 +148,7 @@ export const toShape = (type: Untyped, holder: Holder): Shape => {
         kind: "set",
         holder,
         of: toVariants(type.shapes),
+        isNetwork: true,
         hasCopies: type.discipline !== "sent",
         dropsWhenFull: type.whenFull === "loseNewest",
       };
@@ -166,6 +171,7 @@ export const assemble = (shape: RecordShape, values: readonly unknown[]): object
     shape.isTuple
       ? [...values]
       : Object.fromEntries(Object.keys(shape.fields).map((name, i) => [name, values[i]])),
+    shape.siblingFields ?? [],
   );
 
 export const createSubset = (shape: SubsetShape, has: (x: Expr) => Expr, subset: Expr): Bag => {
@@ -293,6 +299,21 @@ export const select = (shape: Shape, given: unknown): Selection[] => {
       });
     })
     .filter(({ condition }) => isPossible(condition));
+};
+
+/** The checker drops undeclared fields before some comparisons, and keeps them in others. */
+export const requireDeclaredFields = (shape: Shape, given: unknown): void => {
+  for (const [, value] of V.listArms(V.snapshot(given))) {
+    if (!V.isObject(value)) continue;
+    for (const { alternative } of select(shape, value)) {
+      if (alternative.kind !== "record") continue;
+      for (const [name, field] of Object.entries(value))
+        requireDeclaredFields(
+          alternative.fields[name] ?? refuse(`the undeclared field ${name}; leave it out`),
+          field,
+        );
+    }
+  }
 };
 
 const guess = (shape: Shape, value: Opaque): unknown => {

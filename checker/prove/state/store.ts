@@ -29,6 +29,8 @@ export class Store {
   /** The paths that were assigned as a whole, in order. */
   readonly replaced: string[] = [];
   readonly placements: Placement[] = [];
+  /** The paths of the maps and sets that must not be edited, because they were stored elsewhere. */
+  readonly moved: string[] = [];
   /** Whether the effect has put an object into a list, and might reach it through the list. */
   hasObjectInList = false;
 
@@ -85,6 +87,10 @@ export class Store {
 
   /** Notes that the record, set or list at the path is changed in place. */
   noteEdit(path: string): void {
+    if (this.moved.some((prefix) => path.startsWith(prefix)))
+      refuse(
+        "an edit of a map or set after it was stored elsewhere; edit it first, or store a copy",
+      );
     for (const placement of this.placements.filter((one) => path.startsWith(one.path))) {
       if (placement.isShared)
         refuse("an edit of a stored object that is also used elsewhere; store a copy");

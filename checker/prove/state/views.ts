@@ -87,7 +87,24 @@ const noteStored = (value: unknown, at: Address): void => {
   }
 };
 
+/** The checker rejects later edits of a stored map, and of a set that was stored inside a value. */
+const noteMoved = (destination: Shape, value: unknown): void => {
+  const isInValue = (one: Shape) =>
+    one.kind === "subset" || (one.kind === "set" && one.holder !== "state");
+  for (const [, v] of V.listArms(value)) {
+    if (
+      v instanceof MapView ||
+      (v instanceof SetView && Shapes.listNestedShapes(destination).some(isInValue))
+    )
+      v.address.store.moved.push(v.address.path);
+    else if (V.isObject(v)) for (const inner of Object.values(v)) noteMoved(destination, inner);
+  }
+};
+
 const replace = (shape: Shape, at: Address, value: unknown): void => {
+  if (shape.kind === "set" && shape.isNetwork)
+    refuse("an assignment to a network; use its methods");
+  noteMoved(shape, value);
   assign(shape, at, V.snapshot(value));
   at.store.replaced.push(at.path);
   at.store.hasObjectInList ||= Shapes.hasList(shape) && isEditable(value);
@@ -195,6 +212,7 @@ export class MapView extends View<MapShape> {
   override get(key: unknown): unknown {
     if (typeof key !== "string" || this.#listNames().includes(key))
       return this.#withEntry(key, read);
+    if (!this.shape.isPartial) refuse(`${key} of a mapOf, which has only its keys`);
     if (key === "size") return Bags.count(this.#mapPresent(() => true));
     const has = (k: unknown) => T.not(V.isNullish(this.#withEntry(k, read)));
     const methods: Methods = {
@@ -237,6 +255,13 @@ const hasOpaque = (value: unknown): boolean =>
     ([, v]) => v instanceof V.Opaque || (V.isObject(v) && Object.values(v).some(hasOpaque)),
   );
 
+const lacksField = (given: V.Fields, declared: object): Expr =>
+  T.any(Object.keys(declared).map((name) => V.split(given[name], (v) => v === undefined)));
+const hasExtraField = (given: V.Fields, declared: object): boolean =>
+  Object.keys(given).some((name) => !Object.hasOwn(declared, name));
+
+const NETWORK_MEMBERS = /^(add|send|consume|reply|copies|has|where|size|every|some|filter|count)$/;
+
 /** A set or a network. */
 export class SetView extends View<SetShape> {
   readonly description = "a set or network of the state";
@@ -250,8 +275,9 @@ export class SetView extends View<SetShape> {
       const copies = hasList ? new V.Opaque("messages that hold lists") : undefined;
       return { vars, value, condition: T.and(condition, stored), copies };
     });
+    const checkOperand = (member: unknown) => Shapes.requireDeclaredFields(of, member);
     const isOrdered = holder === "state" && Shapes.hasKnownOrder(of);
-    return new Bag(parts, { kind: "collection", isOrdered });
+    return new Bag(parts, { kind: "collection", isOrdered, checkOperand });
   }
   override snapshot(): unknown {
     return this.iterate();
@@ -288,7 +314,22 @@ export class SetView extends View<SetShape> {
     return !this.#isInexact(member) || createUnknown("Bool", Shapes.LIST_CONTENTS);
   }
 
+  /** A query of a network fails unless it names a message type, and fits that type's fields. */
+  #checkQuery(query: unknown, misfits: (given: V.Fields, declared: object) => Expr): void {
+    V.split(query, (given) => {
+      if (!V.isObject(given)) return noteHazard(!(given instanceof V.Opaque));
+      V.split(given.type, (tag) => {
+        if (tag instanceof V.Opaque) return void Shapes.requireListContents(tag);
+        const types = Shapes.listAlternatives(this.shape.of) as RecordShape[];
+        const type = types.find((one) => one.tag === tag);
+        return noteHazard(type === undefined || misfits(given, type.fields));
+      });
+    });
+  }
+
   #has(member: unknown): Expr {
+    if (this.shape.holder !== "state") Shapes.requireDeclaredFields(this.shape.of, member);
+    if (this.shape.isNetwork) this.#checkQuery(V.snapshot(member), lacksField);
     const stored = this.#lookUp(this.#locate(member));
     return T.and(this.shape.hasCopies ? T.le(1, stored) : stored, this.#isExactMatch(member));
   }
@@ -301,6 +342,7 @@ export class SetView extends View<SetShape> {
   }
 
   #remove(member: unknown): void {
+    if (this.shape.holder !== "state") Shapes.requireDeclaredFields(this.shape.of, member);
     runWhere(this.#isExactMatch(member), () => this.#update(this.#locate(member), -1));
   }
 
@@ -313,6 +355,7 @@ export class SetView extends View<SetShape> {
   #where(query: unknown): unknown {
     return V.split(V.snapshot(query), (fields) => {
       if (!V.isObject(fields)) refuse("this argument of where");
+      this.#checkQuery(fields, hasExtraField);
       const matches = (message: unknown, name: string) =>
         V.split(fields[name], (wanted) => {
           if (wanted instanceof V.Opaque) return V.isTruthy(wanted);
@@ -325,6 +368,8 @@ export class SetView extends View<SetShape> {
 
   /** Returns undefined for the methods that all collections have. */
   findMethod(name: string): unknown {
+    const { isNetwork } = this.shape;
+    if (isNetwork && !NETWORK_MEMBERS.test(name)) refuse(`${name} on a network`);
     if (/^(add|remove|clear|assign|delete)$/.test(name)) this.noteEdit();
     const ofNetwork: Methods = {
       send: (message) => this.#add(message),
@@ -355,7 +400,7 @@ export class SetView extends View<SetShape> {
     };
     const methods: Methods = {
       has: (member) => this.#has(member),
-      where: (query) => this.#where(query),
+      ...(isNetwork && { where: (query) => this.#where(query) }),
       ...(this.shape.hasCopies ? ofNetwork : ofSet),
     };
     return Object.hasOwn(methods, name) ? V.markSymbolic(methods[name]) : undefined;

@@ -10,7 +10,6 @@ import * as Bags from "../values/bags.ts";
 import {
   type Callable,
   context,
-  fail,
   markNew,
   noteHazard,
   omitAssumed,
@@ -35,17 +34,11 @@ const toLimit = (value: unknown): Expr => {
   return T.isStatic(limit) ? limit : refuse("a domain that depends on the state or a parameter");
 };
 
-/** The language's quantifiers pass no index, and accept only true or false. */
-export const callPredicate = (holds: unknown, ...args: unknown[]): Expr =>
-  V.split(V.call(holds, args), (result) =>
-    result instanceof V.Opaque || V.findSort(result) === "Bool" ? V.isTruthy(result) : fail(),
-  );
-
 const QUANTIFIERS = ["every", "some", "filter", "count"];
 
 const quantify = (name: string, values: unknown, holds: unknown): unknown => {
   if (name === "count") return getMember(quantify("filter", values, holds), "length");
-  const test = V.markSymbolic((value: unknown) => callPredicate(holds, value));
+  const test = V.markSymbolic((value: unknown) => V.callPredicate(holds, value));
   return Array.isArray(values)
     ? ARRAY_METHODS[name](values, test)
     : V.call(getMember(values, name), [test]);

@@ -10,6 +10,7 @@ import {
   listValues,
   locate,
   type RecordShape,
+  requireDeclaredFields,
   toShape,
 } from "../state/shapes.ts";
 import { Store } from "../state/store.ts";
@@ -27,7 +28,6 @@ import {
 import { UNSUPPORTED_FOLD } from "../values/folds.ts";
 import { contains } from "../values/operators.ts";
 import * as V from "../values/values.ts";
-import { callPredicate } from "./language.ts";
 import type { Step } from "./system.ts";
 
 /** Returns a part of a spec, which must be the same object for all values of the constants. */
@@ -42,7 +42,11 @@ export const requireClosed = (term: Expr, vars: readonly Variable[] = []): Expr 
 
 /** Evaluates a guard or property. Where it throws, the result means nothing. */
 export const testWhere = (condition: Expr, holds: unknown, ...args: unknown[]): Expr =>
-  runWhere(condition, () => callPredicate(holds, ...args))[0] ?? false;
+  runWhere(condition, () => V.callPredicate(holds, ...args))[0] ?? false;
+
+/** Returns the condition under which the spec includes an action or property. */
+export const getWhen = ({ when = true }: Untyped): Expr =>
+  V.findSort(when) === "Bool" ? when : refuse("a when that may be neither true nor false");
 
 type Choice = Pick<Step, "args" | "vars">;
 
@@ -106,7 +110,7 @@ export class StepTranslator {
       });
       return this.#finish({ kind: "action", name, store, ...choice }, guard, hazards);
     };
-    const isIncluded = V.isTruthy(action.when ?? true);
+    const isIncluded = getWhen(action);
     return runWhere(isIncluded, () => this.#forEachChoice(action.params ?? {}, translate)).flat();
   }
 
@@ -136,6 +140,7 @@ export class StepTranslator {
     if (result instanceof V.Opaque) return Bags.filter(listValues(shape), () => result);
     const offered = Bags.toBag(result);
     noteHazard(T.not(Bags.every(offered, (v) => isLocated(locate(shape, V.snapshot(v))))));
+    for (const { value } of offered.parts) requireDeclaredFields(shape, value);
     return Bags.filter(listValues(shape), (value) => contains(offered, value));
   }
 

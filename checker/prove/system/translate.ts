@@ -20,7 +20,7 @@ import {
 } from "../values/context.ts";
 import * as V from "../values/values.ts";
 import { Language } from "./language.ts";
-import { requireClosed, requireFixed, StepTranslator, testWhere } from "./steps.ts";
+import { getWhen, requireClosed, requireFixed, StepTranslator, testWhere } from "./steps.ts";
 import { createStateFact, type Fact, NO_ERRORS, type Step, type System } from "./system.ts";
 
 /** The spec uses something that the prover has no translation for. */
@@ -69,7 +69,7 @@ const translateProperty = (
   step?: Step,
 ): Expr =>
   withContext({ mode: "property", scope: {}, hazards: [] }, () => {
-    const isIncluded = V.isTruthy(holds.when ?? true);
+    const isIncluded = getWhen(holds);
     const term = T.implies(isIncluded, testWhere(isIncluded, holds, ...args));
     const isChecked = step?.isTaken ?? true;
     for (const hazard of context.hazards)

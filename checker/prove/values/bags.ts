@@ -37,6 +37,10 @@ export interface Part {
 export interface BagTraits {
   /** A `Set` of JavaScript counts equal members once. A `collection` is a part of the state. */
   readonly kind?: "array" | "Set" | "collection";
+  /** It is a plain `Set`, which lacks the methods that the language adds. */
+  readonly isNative?: boolean;
+  /** Refuses a value that cannot be compared with the members. */
+  readonly checkOperand?: (member: unknown) => void;
   /** The parts come in order, and the members of each in the order of its variables. */
   readonly isOrdered?: boolean | undefined;
   /** There is one part, with a member for each value of its one variable. */

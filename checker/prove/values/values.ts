@@ -113,13 +113,16 @@ export const mapFields = <A, B>(
 ): Record<string, B> =>
   Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, map(value, name)]));
 
-/** Messages, tuples and the like, which the checker interns, so that `===` compares contents. */
-export const internedValues: WeakSet<object> = new WeakSet();
+/**
+ * Messages, tuples and the like, which the checker interns, so that `===` compares contents. One
+ * with a declared type maps to the fields of its other cases. Reading any further field is an error.
+ */
+export const internedValues: WeakMap<object, readonly string[] | undefined> = new WeakMap();
 /** Objects that stand for one object for each member of a collection, and so have no identity. */
 export const anonymousObjects: WeakSet<object> = new WeakSet();
 
-export const intern = <O extends object>(object: O): O => {
-  internedValues.add(object);
+export const intern = <O extends object>(object: O, siblingFields?: readonly string[]): O => {
+  internedValues.set(object, siblingFields);
   return object;
 };
 
@@ -127,7 +130,7 @@ export const snapshot = (v: unknown): unknown => {
   requireUnaliased(v);
   if (v instanceof Symbolic) return v.snapshot();
   if (Array.isArray(v)) return intern(v.map(snapshot));
-  return isLiteralObject(v) ? intern(mapFields(v, snapshot)) : v;
+  return isLiteralObject(v) ? intern(mapFields(v, snapshot), internedValues.get(v)) : v;
 };
 
 export const substituteIn = <V>(
@@ -144,7 +147,8 @@ export const substituteIn = <V>(
     if (!Array.isArray(v) && !isLiteralObject(v))
       refuse("a function, Set or Map for each member of a collection of any size");
     const copy = Array.isArray(v) ? v.map(visit) : mapFields(v, visit);
-    (internedValues.has(v) ? internedValues : anonymousObjects).add(copy);
+    if (internedValues.has(v)) return intern(copy, internedValues.get(v));
+    anonymousObjects.add(copy);
     return copy;
   };
   return vars.length === 0 ? value : (visit(value) as V);
@@ -241,3 +245,9 @@ export const call = (callee: unknown, args: readonly unknown[], self?: unknown):
       refuse(`a call of ${fn instanceof Symbolic ? fn.description : "what is no function"}`);
     return Reflect.apply(symbolicFunctions.has(fn) ? fn : context.lift(fn as Callable), self, args);
   });
+
+/** Guards, properties and the language's quantifiers accept only true or false. */
+export const callPredicate = (holds: unknown, ...args: unknown[]): Expr =>
+  split(call(holds, args), (result) =>
+    result instanceof Opaque || findSort(result) === "Bool" ? isTruthy(result) : fail(),
+  );

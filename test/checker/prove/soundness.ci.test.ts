@@ -52,6 +52,10 @@ test.for(FAILING)("$target is proved for up to 40 nodes, and not for all", async
   expect(await tryInduction(trap, { assuming: ({ nodes }) => nodes <= 40 })).toBe("proved");
 });
 
+test("the spec that hides the effects is proved without them", async () => {
+  expect(await tryInduction(instance(hidden, { nodes: 3, kind: "none" }), {})).toBe("proved");
+});
+
 test.for(HIDDEN_KINDS)("the effect %s fails with five nodes, and is not proved", async (kind) => {
   const { verdict } = await check(instance(hidden, { nodes: 5, kind }), {
     symmetry: false,

@@ -10,8 +10,10 @@ import {
   mapOf,
   oneOf,
   optional,
+  partialMapOf,
   range,
   record,
+  sentMessages,
   setOf,
   spec,
   subsets,
@@ -149,6 +151,34 @@ const EFFECTS: Record<string, (s: Untyped, all: readonly Untyped[]) => unknown> 
     s.row = { ...s.row, y: 1 };
   },
   returnedValue: () => 1,
+  unknownField: (s) => void s.sent.some((m: Untyped) => m.y === 1),
+  unknownMessageType: (s) => void s.sent.where({ type: "Tell" }),
+  unknownFieldInQuery: (s) => void s.sent.where({ type: "Ask", y: 1 }),
+  incompleteMessage: (s) => void s.sent.has({ type: "Ask" }),
+  clearedNetwork: (s) => s.sent.clear(),
+  replacedNetwork: (s) => {
+    s.sent = [];
+  },
+  sizeOfMap: (s) => void s.rank.size,
+  numberAsPredicate: (s) => void s.up.some(() => 1),
+  quantifierOfNativeSet: (s) => void (new Set(s.up) as Untyped).some(() => true),
+  movedSet: (s) => {
+    s.box = { members: s.up };
+    s.up.clear();
+  },
+  movedMap: (s, all) => {
+    s.oldRank = s.rank;
+    s.rank[all[0]] = 1;
+  },
+  extraFieldInOperand: (s) => {
+    s.result = s.seen.isSupersetOf([{ x: 0, y: 1 }]) ? 1 : 0;
+  },
+  extraFieldInLookup: (s) => {
+    s.result = s.shelf?.rows.has({ x: 0 }) !== s.shelf?.rows.has({ x: 0, y: 1 }) ? 1 : 0;
+  },
+  mapAsSet: (s) => {
+    s.result = s.up.size > 0 && s.up.isSubsetOf(s.known) ? 1 : 0;
+  },
 };
 
 /** The effect runs only from five nodes on, so the comparison at three and four never sees it. */
@@ -167,6 +197,13 @@ export const hidden = ({ nodes, kind }: { nodes: number; kind: string }) => {
       owner: Node,
       name: oneOf("size3", "size4"),
       group: subsets(Node),
+      sent: sentMessages({ Ask: { x: range(0, 1) } }),
+      up: setOf(Node),
+      box: optional(record({ members: setOf(Node) })),
+      oldRank: mapOf(Node, range(0, nodes)),
+      seen: setOf(Row),
+      shelf: optional(record({ rows: setOf(Row) })),
+      known: partialMapOf(Node, range(0, 1)),
     },
     init: {
       result: 0,
@@ -178,16 +215,30 @@ export const hidden = ({ nodes, kind }: { nodes: number; kind: string }) => {
       owner: Node.values[0],
       name: "size3",
       group: [],
+      sent: [{ type: "Ask", x: 0 }],
+      up: Node.values,
+      box: null,
+      oldRank: 0,
+      known: 0,
+      seen: [{ x: 0 }],
+      shelf: { rows: new Set([{ x: 0 }]) },
     },
     actions: {
-      go: { guard: () => nodes >= 5, effect: (s): Untyped => EFFECTS[kind](s, Node.values) },
+      go: { guard: () => nodes >= 5, effect: (s): Untyped => EFFECTS[kind]?.(s, Node.values) },
+      take: {
+        when: kind === "extraFieldInParameter",
+        params: { row: { of: Row, from: () => (nodes >= 5 ? [{ x: 1, y: 1 }] : []) } },
+        effect: (s) => {
+          s.result = 1;
+        },
+      },
     },
     invariants: { staysZero: (s) => s.result === 0 },
     terminal: () => true,
   });
 };
 
-export const HIDDEN_KINDS: string[] = Object.keys(EFFECTS);
+export const HIDDEN_KINDS: string[] = [...Object.keys(EFFECTS), "extraFieldInParameter"];
 export const LIMITED: Instance<AnySpec>[] =
   "size half length branch slice loop callback text remainder count narrow"
     .split(" ")
