@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { proofText } from "../../../checker/prove/proof-text.ts";
 import { prove } from "../../../checker/prove/prove.ts";
+import { ids, instance, program, range } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 import { PROVED } from "./declared-proofs.ts";
 import { loadLemmas } from "./load-lemmas.ts";
@@ -47,3 +48,29 @@ test.for(select(true))(
     expect(result.verdict, proofText(result)).toBe("violated");
   },
 );
+
+const fixedBooking = ({ buyers }: { buyers: number }) =>
+  program({
+    name: "booking",
+    state: { sold: range(0, buyers) },
+    init: { sold: 0 },
+    processes: (process) => ({
+      buyer: process({
+        each: ids("buyer", buyers),
+        once: {
+          check: (s, me) => {
+            if (s.sold >= 1) me.goto("done");
+          },
+          buy: (s) => {
+            if (s.sold < 1) s.sold += 1;
+          },
+        },
+      }),
+    }),
+    invariants: { neverOversold: (s) => s.sold <= 1 },
+  });
+
+test.for(SEEDS)("the README's fixed booking is proved, with seed %i", async (seed) => {
+  const result = await prove(instance(fixedBooking, { buyers: 2 }), { seed });
+  expect(result.verdict, proofText(result)).toBe("proved");
+});
