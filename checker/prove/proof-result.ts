@@ -28,7 +28,7 @@ export interface ProofProgress {
   readonly seconds: number;
 }
 
-/** What a proof claims: no run violates the properties, for any values that meet the conditions. */
+/** The claim of a proof: no run violates the properties, for any values that meet the conditions. */
 export interface Theorem {
   /** The invariants and step properties. */
   readonly properties: readonly string[];
@@ -59,7 +59,7 @@ export interface ProofResult {
   readonly verdict: "proved" | "violated" | "unproved" | "error";
   /** The instance's full name. */
   readonly target: string;
-  /** What was proved. Only the verdict `proved` has it. */
+  /** The proved theorem. It is set only if the verdict is `proved`. */
   readonly theorem?: Theorem;
   /** The lemmas of the proof. `source` has the found ones, as a function for `proof.lemmas`. */
   readonly lemmas?: {
@@ -71,7 +71,7 @@ export interface ProofResult {
   readonly message?: string;
   /** A step that breaks induction. Its first state need not be reachable. */
   readonly step?: Trace;
-  /** The checks of single sizes, starting with the instance. The last one has any violation. */
+  /** The checks of single sizes, starting with the instance. A violation is in the last one. */
   readonly checks: readonly Result[];
   /** The instances on whose states the formulas were compared with the reference engine. */
   readonly compared: readonly { readonly target: string; readonly states: number }[];

@@ -53,7 +53,7 @@ const listFixedDomains = (system: System): string[] => {
   return [...new Set([...texts, ...keys])];
 };
 
-/** Of several lower bounds on one constant, only the greatest is shown. */
+/** If a constant has several lower bounds, only the greatest is shown. */
 const listConditions = (system: System): string[] => {
   const getBound = (t: T.Expr): [term: T.Expr, least: number] | undefined => {
     const [a, b] = T.match(t, "<=")?.args ?? [];

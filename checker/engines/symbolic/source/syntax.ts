@@ -135,7 +135,7 @@ export const findMutated = (node: Node): Node | undefined => {
 export const hasWrite = (node: Node): boolean =>
   listAssigned(node).length > 0 ||
   findMutated(node) !== undefined ||
-  // Of a function, only the computed key of a method is evaluated at once.
+  // A function's body runs later, but a method's computed key is evaluated at once.
   (isFunction(node) ? "key" in node && hasWrite(node.key) : listChildren(node).some(hasWrite));
 
 /** Returns `list` for `list.sort().reverse()`, since these methods return their own array. */
