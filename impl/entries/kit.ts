@@ -77,6 +77,7 @@ export {
 export { BackupError } from "../runtime/backup-error.ts";
 export { actionsByNode } from "../runtime/cluster.ts";
 export type { Lsn, Member, NodeId } from "../runtime/core.ts";
+export { defineLimit, type Limit } from "../runtime/limit.ts";
 export type { RunProfile } from "../runtime/simulator/profile.ts";
 export type { CoreStatus, Leadership } from "../runtime/status.ts";
 export { RequestFailed } from "../runtime/tcp/request-failed.ts";

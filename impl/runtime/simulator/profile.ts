@@ -4,6 +4,7 @@ import type { Protocol } from "../core.ts";
 import { resolveFaults } from "./faults.ts";
 import { DEFAULT_FAULTY_MS, type Simulation } from "./simulation.ts";
 import { type Chooser, drawOneOf } from "./tape.ts";
+import { drawTinyValue } from "./tiny-limits.ts";
 
 /** The load and the limits of one run of a conformance plan. */
 export interface RunProfile {
@@ -16,6 +17,7 @@ export interface RunProfile {
   /**
    * Takes the smallest valid value of each limit. Returns about half of the limits, each with a
    * value at or just above that: `{ keep: 20, ...profile?.drawLimits({ keep: 0, batch: 1 }) }`.
+   * This is for options. Declare a constant with `defineLimit`, and it varies without the plan.
    */
   drawLimits<Name extends string>(minima: Record<Name, number>): Partial<Record<Name, number>>;
 }
@@ -80,7 +82,9 @@ const drawLimits = <Name extends string>(
   minima: Record<Name, number>,
 ): Partial<Record<Name, number>> => {
   const limits: Partial<Record<Name, number>> = {};
-  for (const name in minima)
-    if (draw.chance(0.5)) limits[name] = minima[name] + drawOneOf(draw, [0, 0, 1, 2]);
+  for (const name in minima) {
+    const value = drawTinyValue(draw, minima[name]);
+    if (value !== undefined) limits[name] = value;
+  }
   return limits;
 };
