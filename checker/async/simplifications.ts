@@ -7,10 +7,9 @@ export interface Simplification {
    * - modelled: the search tries it.
    * - refused: a scenario that needs it gives `error`.
    * - printed: a verdict names it in an assumption or a warning, if a schedule touched it.
-   * - undetected: no run shows whether it matters, so the guide lists it.
    */
-  readonly handling: "modelled" | "refused" | "printed" | "undetected";
-  /** What can happen in reality, as a short noun phrase for the guide. */
+  readonly handling: "modelled" | "refused" | "printed";
+  /** The real behavior, as a short noun phrase for the guide. */
   readonly behavior: string;
   /** A file in test/checker/async, and a part of the title or the case that shows the handling. */
   readonly test: readonly [file: string, title: string];
@@ -92,20 +91,14 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   {
     standIn: "files",
     handling: "printed",
-    behavior: "a power failure, if code that can crash calls `fsync`",
-    test: ["app/assumptions.ci.test.ts", "power failure"],
-  },
-  {
-    standIn: "files",
-    handling: "printed",
     behavior: "a crash during `writeFileSync`",
     test: ["app/assumptions.ci.test.ts", "interrupt a synchronous write"],
   },
   {
     standIn: "files",
-    handling: "undetected",
-    behavior: "disk errors and power failures that the code ignores",
-    test: ["app/assumptions.ci.test.ts", "ignores the failures of disks"],
+    handling: "printed",
+    behavior: "failed writes and power failures, if the scenario has faults",
+    test: ["app/assumptions.ci.test.ts", "power failure"],
   },
   {
     standIn: "files",
@@ -319,15 +312,15 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   },
   {
     standIn: "PostgreSQL",
-    handling: "undetected",
-    behavior: "the query plans of large tables",
-    test: ["simplifications.ci.test.ts", "the order of a small table"],
+    handling: "printed",
+    behavior: "other query plans, for rows that no `ORDER BY` tells apart",
+    test: ["simplifications.ci.test.ts", "the order of rows in"],
   },
   {
     standIn: "PostgreSQL",
-    handling: "undetected",
+    handling: "printed",
     behavior: "different times of `now()` in the first rows",
-    test: ["simplifications.ci.test.ts", "one time for the first rows"],
+    test: ["simplifications.ci.test.ts", "first rows one time"],
   },
   {
     standIn: "clocks",
@@ -373,9 +366,9 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   },
   {
     standIn: "clocks",
-    handling: "undetected",
-    behavior: "the timers of idle pools",
-    test: ["app/assumptions.ci.test.ts", "an idle pool's timer"],
+    handling: "printed",
+    behavior: "a pool that closes an idle connection, with its locks and settings",
+    test: ["simplifications.ci.test.ts", "closes an idle connection"],
   },
   {
     standIn: "processes",
@@ -428,14 +421,8 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   {
     standIn: "processes",
     handling: "printed",
-    behavior: "state in undeclared variables or on common built-in objects",
+    behavior: "state in undeclared variables or on built-in objects",
     test: ["app/assumptions.ci.test.ts", "all processes share"],
-  },
-  {
-    standIn: "processes",
-    handling: "undetected",
-    behavior: "state on some built-in objects, such as prototypes",
-    test: ["app/assumptions.ci.test.ts", "state on a prototype"],
   },
   {
     standIn: "processes",
@@ -518,7 +505,7 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   {
     standIn: "clocks",
     handling: "printed",
-    behavior: "different times where two requests read the same",
+    behavior: "different times where two readings give the same",
     test: ["app/clock-readings.test.ts", "a tie of the clock"],
   },
   {
@@ -535,16 +522,15 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   },
   {
     standIn: "clocks",
-    handling: "undetected",
-    behavior:
-      "the duration of a query, for Sequelize's log and for the monotonic clocks of packages",
-    test: ["simplifications.ci.test.ts", "no time for a query"],
+    handling: "modelled",
+    behavior: "the duration of a query, on the clocks of other packages",
+    test: ["simplifications.ci.test.ts", "the clock of a package"],
   },
   {
     standIn: "clocks",
-    handling: "undetected",
-    behavior: "different times where one request, or a package, reads the same twice",
-    test: ["app/clock-readings.test.ts", "a tie of the clock"],
+    handling: "printed",
+    behavior: "the durations that frameworks and drivers report",
+    test: ["simplifications.ci.test.ts", "leave out queries"],
   },
   {
     standIn: "clocks",

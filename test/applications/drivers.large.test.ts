@@ -45,9 +45,15 @@ test.each(APPLICATIONS)("with %s, a lost update is found at its line", async (_,
   expect(readFileSync(at!.file, "utf8").split("\n")[at!.line - 1]).toMatch(/update.*balance/);
 });
 
-test.each(sampleEvenly(APPLICATIONS, 2))("with %s, the fix is verified", async (_, file) => {
-  await assertVerified(depositTwice(join(project, file), "fixed"));
-});
+test.each(sampleEvenly(APPLICATIONS, 2))(
+  "with %s, the fix is verified quietly",
+  async (_, file) => {
+    const { touchedAssumptions } = await assertVerified(depositTwice(join(project, file), "fixed"));
+    expect(JSON.stringify(touchedAssumptions)).not.toMatch(
+      /readings of the clock|query plans|idle/,
+    );
+  },
+);
 
 test("NestJS that is not compiled is refused", async () => {
   expect((await explore(depositTwice(join(project, "nest/main.cts"), "fixed"))).message).toContain(

@@ -1,7 +1,7 @@
 // Writes the limits of the guide to applications from the table of simplifications.
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { SIMPLIFICATIONS, type Simplification } from "../../checker/async/simplifications.ts";
+import { SIMPLIFICATIONS } from "../../checker/async/simplifications.ts";
 
 const PAGE = new URL("../../docs/how-to/applications.md", import.meta.url);
 const LIMITS = /(?<=<!-- limits -->\n\n).*?(?=\n\n<!-- end of limits -->)/s;
@@ -9,16 +9,12 @@ const LIMITS = /(?<=<!-- limits -->\n\n).*?(?=\n\n<!-- end of limits -->)/s;
 const formatLimits = (): string => {
   const standIns = new Set(SIMPLIFICATIONS.map(({ standIn }) => standIn));
   const rows = [...standIns].flatMap((standIn) => {
-    const list = (handling: Simplification["handling"]) =>
-      SIMPLIFICATIONS.filter((row) => row.standIn === standIn && row.handling === handling)
-        .map(({ behavior }) => behavior)
-        .join("; ");
-    const cells = [list("refused"), list("undetected")];
-    return cells.some(Boolean) ? [`| ${standIn} | ${cells.join(" | ")} |`] : [];
+    const refused = SIMPLIFICATIONS.filter(
+      (row) => row.standIn === standIn && row.handling === "refused",
+    ).map(({ behavior }) => behavior);
+    return refused.length > 0 ? [`| ${standIn} | ${refused.join("; ")} |`] : [];
   });
-  return ["| part | gives `error` | neither tried nor printed |", "|---|---|---|", ...rows].join(
-    "\n",
-  );
+  return ["| part | gives `error` |", "|---|---|", ...rows].join("\n");
 };
 
 test("the guide's limits are those of the table of simplifications", () => {

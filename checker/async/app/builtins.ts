@@ -10,6 +10,7 @@ import { runOutside } from "../sandbox/host.ts";
 import { noteLoadMeasurement } from "../sandbox/process-wide-state.ts";
 import { createFileSystem } from "./file-system.ts";
 import { getRunningInstance } from "./instance.ts";
+import { watchLeakedState } from "./leaked-state.ts";
 import type { ModuleEnvironment } from "./module-loader.ts";
 
 /** These only compute, or the sandbox intercepts their I/O. Each stands for its subpaths too. */
@@ -56,6 +57,14 @@ const V8_WRITERS = ["writeHeapSnapshot", "setHeapSnapshotNearHeapLimit", "takeCo
 const requireNatively = createRequire(process.execPath);
 
 const loadReal = (name: string): object => runOutside(() => requireNatively(name));
+
+/** Every application gets the same object, so one could leave state on it for another. */
+const loadShared = (name: string): object => {
+  const module = loadReal(name);
+  const instance = getRunningInstance();
+  if (instance !== undefined) watchLeakedState(instance.simulation, instance.sources, module);
+  return module;
+};
 
 /** Many packages import a module that they never call, so only a call is refused. */
 const refuseFunctions = (builtin: string, isRefused: (name: string) => boolean): object => {
@@ -132,6 +141,6 @@ export const createBuiltinFactory = (
     const create = factories[name];
     if (create !== undefined) return create();
     const isSafe = SAFE_MODULES.has(name.split(/[:/]/)[1]) || LEGACY_MODULE.test(name);
-    return isSafe ? loadReal(name) : refuseFunctions(name, () => true);
+    return isSafe ? loadShared(name) : refuseFunctions(name, () => true);
   };
 };

@@ -72,6 +72,7 @@ export class TimerSorter {
   private adoptPoolTimer(timer: VirtualTimer): void {
     if (timer.delayMs < MIN_IDLE_TIMEOUT_MS && !timer.repeats) return;
     timer.markAsExpiry();
+    timer.isOfPool = true;
     this.simulation.coverage.listAssumption(
       "a schedule ends without waiting for the timers of idle pools",
     );

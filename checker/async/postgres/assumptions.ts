@@ -23,6 +23,10 @@ export const NO_DEADLINE_PASSES =
 export const COLLATION_C = "text sorts and changes case as in the collation C";
 export const ROW_SECURITY =
   "row security applies only if the URL or SET ROLE names a role of the schema";
+export const SMALL_PLANS =
+  "query plans are those of these small tables, and decide the order of these rows (sort by a unique column too)";
+export const ONE_SEED_TIME =
+  "now() gave all of the schema's first rows one time (insert them with different times)";
 export const ONE_SEED = "PostgreSQL's random values are those of one seed";
 
 export const ASSUMPTIONS: readonly string[] = [
@@ -34,7 +38,7 @@ export const ASSUMPTIONS: readonly string[] = [
   DISTINCT_TIMESTAMPS,
   // The uses that can be recognized get a warning, which says more than this sentence.
   "no result depends on the real clock, which 'now', 'today', extensions and migrations can read",
-  "query plans are those of these small tables",
+  SMALL_PLANS,
   "PostgreSQL always answers the same statements alike (a sample is checked)",
 ];
 

@@ -9,9 +9,15 @@
 import { type Actor, hashText } from "../run/actor.ts";
 import type { Detail } from "../run/details.ts";
 import type { Message, Simulation } from "../run/simulation.ts";
-import { BEGIN_ORDER, DISTINCT_TIMESTAMPS, NO_DEADLINE_PASSES } from "./assumptions.ts";
+import {
+  BEGIN_ORDER,
+  DISTINCT_TIMESTAMPS,
+  NO_DEADLINE_PASSES,
+  ONE_SEED_TIME,
+} from "./assumptions.ts";
 import { cacheBySql } from "./definitions.ts";
 import type { Statement } from "./framer.ts";
+import { readsTiedColumn } from "./seed-times.ts";
 import { removeValues } from "./sql-text.ts";
 import type { Template } from "./template.ts";
 import { READS_CLOCK } from "./timestamp-order.ts";
@@ -124,6 +130,7 @@ export class DatabaseClock {
     if (timestampOrder.hasColumns || definitions.reaches(sql, READS_CLOCK)) this.start();
     if (!isAlone && (await timestampOrder.mattersTo(sql))) {
       details.need("begin");
+      this.noteComparedRows(sql, template);
       if (details.has("clock")) this.orderingSql ??= sql;
       else simulation.addNote("(timestamps tie, because this schedule lacks :with-clock)");
     }
@@ -132,6 +139,12 @@ export class DatabaseClock {
     this.mayReadClock ||= READS_CLOCK.test(sql);
     if (this.mayReadClock && this.orderingSql !== undefined)
       simulation.assume(DISTINCT_TIMESTAMPS, { statement: this.orderingSql });
+  }
+
+  /** Call it if a statement sorts timestamps, or gives the application several rows to sort. */
+  noteComparedRows(sql: string, { tiedColumns }: Template): void {
+    if (!this.simulation.isInSetup && readsTiedColumn(sql, tiedColumns))
+      this.simulation.assume(ONE_SEED_TIME, { statement: sql });
   }
 
   /** The application may compare the timestamps of different replies, which no statement shows. */

@@ -21,8 +21,10 @@ import {
   RUNS_ALONE,
   SCHEMA_FACTS_SQL,
   type SchemaFacts,
+  SMALL_PLANS,
 } from "./assumptions.ts";
 import type { Statement } from "./framer.ts";
+import { createTiesSql, listSortKeys, MAY_PICK_ROWS } from "./row-order.ts";
 import type { Answer, Input } from "./scratch-database.ts";
 import { removeComments, removeValues } from "./sql-text.ts";
 import { findError, getType, readField, readLoginParameter, readStrings, SERVER } from "./wire.ts";
@@ -72,8 +74,11 @@ export class StatementObserver {
     if (simulation.options.coverage === undefined) return cursor.apply(input);
     const { isInSetup } = simulation.applications;
     this.versions = isInSetup ? undefined : (this.versions ?? (await readVersions(cursor)));
-    const answer = await cursor.apply(input);
     const sent = typeof input.action === "string" ? undefined : input.action;
+    // A statement that claims one of several rows may leave no tie behind, so this comes first.
+    if (sent !== undefined && !isInSetup && MAY_PICK_ROWS.test(sent.sql))
+      await this.noteTiedRows(cursor, sent.sql, false);
+    const answer = await cursor.apply(input);
     if (sent !== undefined) this.noteSent(input.connection, sent);
 
     let mayHaveCommitted = false;
@@ -143,6 +148,8 @@ export class StatementObserver {
     const assume = (assumption: string) => simulation.assume(assumption, { statement: sql });
     if (listTags(frames).some((tag) => locksSeveralRows(sql, tag))) assume(RUNS_ALONE);
     if (changesCaseBeyondAscii(text)) assume(COLLATION_C);
+    if (listTags(frames).some((tag) => Number(/^SELECT (\d+)/.exec(tag)?.[1]) > 1))
+      await this.noteTiedRows(cursor, sql, true);
     const user = readLoginParameter(parameters, "user");
     const key = `${user} ${subject}`;
     if (this.inspected.has(key)) return;
@@ -156,6 +163,14 @@ export class StatementObserver {
     if (schema.setsDeadlockTimeout) simulation.assume(DEFAULT_DEADLOCK_TIMEOUT, {});
     for (const { setting, role } of schema.timeouts)
       if (role === null || role === user) simulation.assume(NO_TIMEOUTS, { statement: setting });
+  }
+
+  private async noteTiedRows(cursor: Cursor, sql: string, hasSeveralRows: boolean): Promise<void> {
+    const { simulation } = this;
+    if (simulation.coverage.assumptions.get(SMALL_PLANS) !== undefined) return;
+    for (const key of await listSortKeys(sql, hasSeveralRows))
+      if ((await readRow<{ hasTies: boolean }>(cursor, createTiesSql(key)))?.hasTies)
+        simulation.assume(SMALL_PLANS, { statement: sql });
   }
 
   private assumeWithLine(assumption: string, statement: string): void {

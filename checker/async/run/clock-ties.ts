@@ -4,21 +4,21 @@
 import type { SourceLocation } from "../result.ts";
 import { locateFrame } from "../sandbox/call-site.ts";
 import { START_TIME_MS } from "../sandbox/host.ts";
+import { findUserCaller, isUserFrame } from "../sandbox/module-loading.ts";
 import type { Coverage } from "./coverage.ts";
 
 export const CLOCK_TIES =
-  "no result depends on whether two requests read the same time, as they do here";
+  "no result depends on whether two readings of the clock give the same time, as they do here";
 
-interface Reader {
-  /** Its open requests. */
-  readonly serving: ReadonlySet<object>;
-}
+/** A process. */
+type Reader = object;
 
 interface Reading {
   readonly step: number;
-  /** The request that it was for, or the reader if none was open. Undefined if several were. */
-  readonly owner: object | undefined;
+  /** The user's line, or a package's if the user's code did not call it. */
   readonly at: SourceLocation;
+  /** The position of the user's call. */
+  readonly call: number | undefined;
 }
 
 export class ClockTies {
@@ -33,16 +33,20 @@ export class ClockTies {
     return this.coverage.assumptions.get(CLOCK_TIES) !== undefined;
   }
 
-  /** The requests of one process can compare their readings in memory. */
+  /** A process can compare its own readings in memory. */
   noteReading(reader: Reader, timeMs: number, step: number, frame: NodeJS.CallSite): void {
-    const [request = reader, another] = reader.serving;
-    const owner = another === undefined ? request : undefined;
+    const caller = isUserFrame(frame) ? frame : findUserCaller();
+    const reading = { step, at: locateFrame(caller ?? frame), call: caller?.getPosition() };
     const readings = this.readings.get(reader) ?? new Map<number, Reading>();
     this.readings.set(reader, readings);
     const first = readings.get(timeMs);
-    if (first === undefined) readings.set(timeMs, { step, owner, at: locateFrame(frame) });
-    else if (first.step !== step && (owner === undefined || owner !== first.owner))
-      this.coverage.assume(CLOCK_TIES, { at: locateFrame(frame) });
+    if (first === undefined) {
+      readings.set(timeMs, reading);
+      return;
+    }
+    // One call of a package counts as one reading, however often the package looks at the clock.
+    const isSameCall = caller !== frame && first.step === step && first.call === reading.call;
+    if (!isSameCall) this.coverage.assume(CLOCK_TIES, { at: (caller ? reading : first).at });
   }
 
   /** Two processes must send theirs somewhere. timestamp-races.ts handles the dates in statements. */

@@ -53,6 +53,10 @@ export const findClockReader = (): NodeJS.CallSite | undefined => {
 export const isUserFrame = (frame: NodeJS.CallSite): boolean =>
   !/^node:|node_modules[\\/]/.test(getFile(frame));
 
+/** Returns the innermost synchronous call in the user's code. */
+export const findUserCaller = (): NodeJS.CallSite | undefined =>
+  captureFrames(MAX_FRAMES).find((frame) => isForeignFrame(frame) && isUserFrame(frame));
+
 const LOADER =
   /^node:internal\/modules\/|node_modules[\\/](tsx|esbuild|vite|vite-node|vitest|jest-runtime)[\\/]/;
 

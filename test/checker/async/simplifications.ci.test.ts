@@ -12,7 +12,7 @@ import {
   realPostgres,
   type ScenarioResult,
 } from "../../../checker/async/index.ts";
-import { FRESH_SNAPSHOT } from "../../../checker/async/postgres/assumptions.ts";
+import { FRESH_SNAPSHOT, SMALL_PLANS } from "../../../checker/async/postgres/assumptions.ts";
 import { SIMPLIFICATIONS } from "../../../checker/async/simplifications.ts";
 import { writeApp } from "./app/write-app.ts";
 import { inTransaction, type Program, runProgram } from "./postgres/programs.ts";
@@ -64,6 +64,8 @@ const postgres = realPostgres(`create table t (id int, at timestamptz default no
   insert into t values (1);
   create table seeds (id int primary key, at timestamptz default now());
   insert into seeds values (2); commit; insert into seeds values (1);
+  create table jobs (id int, queue text, seed int);
+  insert into jobs values (1, 'mail', 1), (2, 'mail', 1);
   create function bounded() returns void language sql set lock_timeout = '5s' as 'update t set id = 1';
   create function guarded() returns void language plpgsql
     as $$ begin update t set id = 1; exception when others then null; end $$`);
@@ -99,11 +101,12 @@ const checkQueries = async (code: string) => {
       const query = async (sql) => (await pool.query(sql)).rows.map(Object.values);
       const answer = async () => ${code}`,
     "node_modules/timing/index.js": "module.exports = () => performance.now()",
+    "node_modules/kysely/index.js": "module.exports = () => performance.now()",
     "node_modules/retry-as-promised/index.js": "module.exports = () => Date.now()",
   });
   let seen = "";
   const result = await explore(async (world) => {
-    const app = world.app("a", entry, { env: { URL: postgres.attach(world).url } });
+    const app = world.app("a", entry, { env: { URL: postgres.attach(world).url }, shared: true });
     const [response] = await world.together([app.request("GET /")]);
     seen = await response.text();
   }, OPTIONS);
@@ -118,18 +121,69 @@ test("a lock that never waits is printed with the user's line, also through a po
 });
 
 test.each([
-  ["the order of a small table", `query("select id from seeds")`, "2,1"],
-  ["one time for the first rows", `query("select count(distinct at) from seeds")`, "1"],
+  ["select id from jobs", true],
+  ["select * from jobs where queue = 'mail' limit 1", true],
+  ["select id from jobs order by queue", true],
+  ["select id from jobs where id = 1 or id = 2 limit 1", true],
+  ["select distinct on (queue) id from jobs", true],
+  ["select array_agg(id) from jobs", true],
+  ["select jobs.* from t join jobs on seed = 1 limit 1", true],
+  ["delete from jobs where id = (select id from jobs limit 1)", true],
+  ["select * from jobs order by queue, id", false],
+  ["select id as n, queue from jobs order by n", false],
+  ["select id, queue from jobs order by 1 limit 1", false],
+  ["select * from jobs where id = 1 and seed > 0 limit 1", false],
+  ["select 1 from jobs limit 1", false],
+  ["select queue from jobs order by queue", false],
+  ["select array_agg(id order by id) from jobs", false],
+  ["select * from t limit 1", false],
+  ["select nspname from pg_namespace", false],
+])("the order of rows in {%s} is printed as an assumption: %s", async (sql, isPrinted) => {
+  const result = await explore((world) => {
+    const { url } = postgres.attach(world);
+    world.process("client", () => runProgram(url, [sql]));
+  }, OPTIONS);
+  expect([result.verdict, result.warnings]).toEqual(["verified", undefined]);
+  expect(listPrinted(result).includes(SMALL_PLANS)).toBe(isPrinted);
+});
+
+const runAll = (...statements: string[]) =>
+  `{ for (const sql of ${JSON.stringify(statements)}) await query(sql) }`;
+const TAKE_LOCK = "select pg_try_advisory_lock(1)";
+const SET_PATH = "set search_path = public";
+
+test.each([
+  ["first rows one time", runAll("select max(at) from seeds"), runAll("select max(at) from t")],
+  ["first rows one time", runAll("select * from seeds"), runAll("select id from seeds")],
   [
-    "no time for a query on the clocks of packages",
-    `{ const clocks = [require("timing"), require("retry-as-promised")];
-      const before = clocks.map((read) => read());
-      await query("select now()");
-      return clocks.map((read, i) => read() - before[i]) }`,
-    "0,0",
+    "closes an idle connection",
+    runAll(TAKE_LOCK),
+    runAll(TAKE_LOCK, "select pg_advisory_unlock(1)"),
   ],
-])("an application sees %s", async (_, code, seen) => {
-  expect(await checkQueries(code)).toMatchObject({ verdict: "verified", seen });
+  ["closes an idle connection", runAll("table t", SET_PATH), runAll(SET_PATH, "table t")],
+  [
+    "closes an idle connection",
+    runAll("listen news"),
+    `{ await (await pool.connect()).query("listen news"); await query("table t") }`,
+  ],
+  ["leave out queries", "({}).queryDurationMillis", "0"],
+])("{%s} is printed for %s, but not for %s", async (text, dependent, other) => {
+  expect(listPrinted(await checkQueries(dependent))).toContain(text);
+  const result = await checkQueries(other);
+  expect(result.verdict).toBe("verified");
+  expect(listPrinted(result)).not.toContain(text);
+});
+
+test.each([
+  ["timing", true],
+  ["kysely", false],
+  ["retry-as-promised", false],
+])("a query moves the clock of a package such as %s: %s", async (name, isMoved) => {
+  const result = await checkQueries(`{ const read = require("${name}");
+    const before = read();
+    await query("select now()");
+    return read() > before }`);
+  expect(result).toMatchObject({ verdict: "verified", seen: String(isMoved) });
 });
 
 test("cancelling a query is refused", async () => {

@@ -47,8 +47,8 @@ const logTo = (target: string) =>
 test.each([
   ["never full", handle("ENOSPC"), handle("ENOENT"), {}],
   ["owns every file", handle("EACCES"), `return ["EACCES", "EADDRINUSE"]`, {}],
-  ["power failure", SYNC, REPLACE, { crash: 1 }],
-  ["interrupt a synchronous write", WRITE, REPLACE, { crash: 1 }],
+  ["power failure", SYNC, "", { crash: 1 }],
+  ["power failure", REPLACE, `fs.writeSync(fs.openSync("log", "a"), "+")`, { crash: 1 }],
   [
     "middle of synchronous code",
     `${REMOVE}; else if (fs.existsSync("state")) fs.readFileSync("state")`,
@@ -63,6 +63,8 @@ test.each([
   ],
   ["all processes share", "isLocked = true", "globalThis.isLocked = true", { targets: "ab" }],
   ["all processes share", "Math.locks ??= new Set()", "count = 1", { targets: "ab" }],
+  ["all processes share", "WeakRef.prototype.visits = 0", "", { targets: "ab" }],
+  ["all processes share", `require("net").Socket.prototype.locks = []`, "", { targets: "ab" }],
   ["never under load", `require("perf_hooks").monitorEventLoopDelay()`, `require("metrics")`, {}],
   ["never under load", "performance.eventLoopUtilization()", "", {}],
   ["pino's transports", logTo(`__dirname + "/audit.cjs"`), logTo(`"pino/file"`), {}],
@@ -71,7 +73,11 @@ test.each([
   expect(await listPrinted(other, options)).toEqual([]);
 });
 
-test("code that ignores the failures of disks gets no line without a crash", async () => {
+test("a verdict says that a crash does not interrupt a synchronous write", async () => {
+  expect((await listPrinted(WRITE, { crash: 1 })).join()).toContain("a synchronous write");
+});
+
+test("a write gets no line in a verdict whose bounds say that there are no faults", async () => {
   expect(await listPrinted(`${WRITE}; ${SYNC}; fs.chmodSync("state", 0o600)`)).toEqual([]);
 });
 
@@ -80,14 +86,6 @@ test("an undeclared variable does not outlive its schedule", async () => {
     "main.cjs": `const answer = () => (visits = typeof visits === "number" ? visits + 1 : 1)`,
   });
   expect([seen, "visits" in globalThis]).toEqual(["1 2 3", false]);
-});
-
-test("applications share state on a prototype", async ({ onTestFinished }) => {
-  onTestFinished(() => void Reflect.deleteProperty(WeakRef.prototype, "visits"));
-  const { seen } = await ask({
-    "main.cjs": "WeakRef.prototype.visits = 0; const answer = () => ++WeakRef.prototype.visits",
-  });
-  expect(seen).toBe("1 2 3");
 });
 
 test("a schedule ends before an idle pool's timer fires", async () => {

@@ -43,9 +43,13 @@ test.each([
   ["last = performance.now()", "aa", true],
   ["await store.save(Date.now())", "ab", true],
   ["last = require('dayjs')()", "aa", true],
-  ["last = require('logger')()", "aa", false],
+  ["last = require('winston')()", "aa", false],
+  ["last = require('tokens')()", "aa", true],
+  ["last = require('tokens')()", "a", false],
+  ["last = require('tokens')() === require('tokens')()", "a", true],
+  ["last = Date.now() === Date.now()", "a", true],
   [STAMP, "ab", false],
-  [`${STAMP}; await store.save(); ${STAMP}`, "a", false],
+  [`${STAMP}; await store.save(); ${STAMP}`, "a", true],
   ["console.log(Date.now())", "aa", false],
 ])(
   "a tie of the clock in {%s} with requests to %s is printed: %s",
@@ -54,7 +58,8 @@ test.each([
       "main.cjs": `const store = require("store"); let last;
       const answer = async () => { ${body} }`,
       "node_modules/dayjs/index.js": "module.exports = () => new Date()",
-      "node_modules/logger/index.js": "module.exports = () => require('dayjs')()",
+      "node_modules/tokens/index.js": "module.exports = () => Date.now() + Date.now()",
+      "node_modules/winston/index.js": "module.exports = () => require('dayjs')()",
     });
     const { verdict, touchedAssumptions } = await explore(
       async (world) => {
