@@ -10,7 +10,7 @@ import {
   WORKER_COUNT,
 } from "./option-values.ts";
 
-/** What a check may use, under the name that error messages give it. */
+/** A feature of a check, under the name that error messages give it. */
 export type Feature =
   | keyof CheckOptions
   | "the reference engine"

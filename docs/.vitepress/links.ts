@@ -18,7 +18,7 @@ const rewriteLink = (href: string, page: string): string => {
   const served = target.replace(GOLDEN_PAGES, COPIED_PAGES);
   if (served.startsWith("docs/") && served.endsWith(".md"))
     return posix.relative(posix.dirname(page), served) + suffix;
-  // A link to a missing file stays as it is, so that the site's test reports it.
+  // A link to a missing file stays unchanged, so that the site's test reports it.
   if (target.startsWith("..") || !existsSync(join(REPOSITORY, target))) return href;
   if (REPOSITORY_URL) return `${REPOSITORY_URL}/blob/${REVISION}/${target}${suffix}`;
   linkedSources.add(target);

@@ -65,7 +65,7 @@ export const serve = async <P extends Protocol>(
   let address: string | undefined;
   let isReady = false;
   let isEnding = false;
-  // Whoever sees the ready line may fetch the metrics at once.
+  // A script that sees the ready line may fetch the metrics at once.
   let awaitsMetrics = metrics !== undefined;
   // A peer may accept the node before its start has finished, so wait for all these events.
   const announce = (): void => {

@@ -1,6 +1,6 @@
 // Compiles a file into a function that creates a new instance of its module on each call.
 //
-// CommonJS runs as it is. esbuild compiles TypeScript, as it does for tsx, and transform-imports.ts
+// CommonJS runs unchanged. esbuild compiles TypeScript, as it does for tsx, and transform-imports.ts
 // turns an ES module into a function. compile-cache.ts keeps the output of both for later commands.
 
 import { existsSync, readFileSync } from "node:fs";

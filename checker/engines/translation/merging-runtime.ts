@@ -201,7 +201,7 @@ export class MergingRuntime implements Runtime {
   call(callee: unknown, args: unknown[], receiver?: unknown): unknown {
     this.#state.explorer.diagrams.table.addWork(1);
     if (callee === Boolean) this.test(args[0]);
-    // The audit checks these calls, or they would run the spec's code as it is written.
+    // The audit checks these calls, or they would run the spec's untranslated code.
     if (callee === isDeepStrictEqual || callee === Function.prototype.apply)
       this.#leaveGap(`it calls ${(callee as SpecFunction).name}; rewrite that`);
     if (KEY_LISTERS.includes(callee) && isPartialMap(args[0]))

@@ -112,7 +112,7 @@ export interface Table {
     readonly ownerKey: string;
     readonly column: string;
   };
-  /** The other sites that store a copy. A table that has any has only one fragment. */
+  /** The other sites that store a copy. A table with copies has only one fragment. */
   readonly replicas?: readonly string[] | undefined;
   /** The site of the copy that each site reads. `chooseCopies` sets it for a query. */
   readonly nearestCopy?: ReadonlyMap<string, string>;

@@ -139,7 +139,7 @@ export class Sums implements SumRuntime {
       const other = { value: undefined, condition: isOther, states };
       return isNumber === NONE ? [other] : [{ value, condition: isNumber, states }, other];
     });
-    // Where it gives something else or throws, it runs as any other code.
+    // Where it gives something else or throws, it runs like other code.
     return number ?? evaluate();
   }
 
