@@ -22,6 +22,7 @@ import {
   ORDERED_STARTUP,
   ROW_SECURITY,
   RUNS_ALONE,
+  SMALL_PLANS,
 } from "../../../../checker/async/postgres/assumptions.ts";
 import { writeApp } from "../app/write-app.ts";
 import { type Program, runProgram } from "./programs.ts";
@@ -278,7 +279,10 @@ test.each([
   ["select from free for update skip locked", [FRESH_SNAPSHOT]],
   ["select from bookings where pg_try_advisory_xact_lock(1)", [FRESH_SNAPSHOT]],
   ["select pg_try_advisory_xact_lock(1)", []],
-  ["delete from rooms where id = (select id from rooms limit 1 for update skip locked)", []],
+  [
+    "delete from rooms where id = (select id from rooms limit 1 for update skip locked)",
+    [SMALL_PLANS],
+  ],
   ["select lower('É')", [COLLATION_C]],
   ['insert into "Guests" default values', [ONE_SEED]],
   ["table notes", [ROW_SECURITY]],
