@@ -43,7 +43,12 @@ export interface ActionArgs<P extends Protocol> {
   /** A node stops, and its disk keeps the log up to here. */
   readonly crash: { readonly node: NodeId; readonly lsn: Lsn };
   /** A node boots from its disk, from which the discarded records up to `forgotten` are gone. */
-  readonly restart: { readonly node: NodeId; readonly forgotten: Lsn };
+  readonly restart: {
+    readonly node: NodeId;
+    readonly forgotten: Lsn;
+    /** The node has lost its disk, and boots as a replacement. Only `lostDisks` causes that. */
+    readonly isReplacement?: true;
+  };
 }
 
 export type ClusterActionName = keyof ActionArgs<never>;

@@ -83,5 +83,12 @@ export const emptyDisk: Disk<never> = Object.freeze({
   discarded: 0,
 });
 
+/** Creates the disk of a node that replaces a lost one. It holds only this record. */
+export const createReplacementDisk = <P extends Protocol>(record: P["record"]): Disk<P> => ({
+  ...emptyDisk,
+  lsn: 1,
+  records: [record],
+});
+
 /** The nodes of a cluster, each with its configuration. */
 export type Configs<P extends Protocol> = Readonly<Record<NodeId, P["config"]>>;

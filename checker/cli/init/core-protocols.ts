@@ -39,7 +39,13 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
     },
     spec: "two-phase-commit-recovery",
     own: ["commit/two-phase-commit/"],
-    shared: ["kit/node-steps.mapping.ts", "runtime/buckets.ts", "runtime/fnv1a.ts"],
+    shared: [
+      "commit/resource-managers/manager-adapter.ts",
+      "kit/node-steps.mapping.ts",
+      "runtime/buckets.ts",
+      "runtime/deadlines.ts",
+      "runtime/fnv1a.ts",
+    ],
   },
   "three-phase-commit": {
     protocol: { file: "commit/three-phase-commit/three-phase-commit.ts", name: "threePhaseCommit" },

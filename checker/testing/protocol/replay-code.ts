@@ -29,6 +29,7 @@ const stepFields = z.discriminatedUnion("action", [
   z.object({ action: z.literal("choice"), index: natural }),
   z.object({ action: z.enum(["sync", "crash"]), unsynced: natural }),
   z.object({ action: z.literal("restart"), kept: natural }),
+  z.object({ action: z.enum(["stop", "replace"]) }),
 ]);
 const swarm = natural.optional();
 const replays = z.literal(true).optional();
@@ -49,7 +50,7 @@ const recordedRun = z.object({
 
 /**
  * Format 2 adds swarm runs and lists of steps. Format 3 adds the fault that replays old messages,
- * and format 4 adds profiles.
+ * and format 4 adds profiles, with their graceful stops and lost disks.
  */
 const FORMATS = ["1", "2", "3", "4"];
 

@@ -1,7 +1,6 @@
 // Both commit coordinators call a program's resource manager through this adapter. It gives each
 // call a time limit, raises an alarm for a transaction that cannot be finished, and hides the
 // prepared transactions of other programs. The coordinators decide when to try again.
-import { setTimeout as sleep } from "node:timers/promises";
 import { MAX_TIMEOUT_MS } from "../../runtime/deadlines.ts";
 
 type MaybeAsync = void | Promise<void>;
@@ -30,6 +29,9 @@ export interface ResourceManager {
 
 export type Report = (level: "info" | "warning" | "alarm", text: string) => void;
 
+/** Calls `run` after a delay, and returns a function that cancels the call. */
+export type StartTimer = (delayMs: number, run: () => void) => () => void;
+
 export interface ManagerAdapterOptions {
   /** How messages name the manager, such as "the resource manager bank". */
   readonly title: string;
@@ -37,6 +39,8 @@ export interface ManagerAdapterOptions {
   readonly ownNames: RegExp;
   readonly report: Report;
   readonly timeoutMs?: number | undefined;
+  /** Replaces the real timers in a simulated run. */
+  readonly startTimer?: StartTimer | undefined;
 }
 
 export interface PrepareOptions {
@@ -62,6 +66,7 @@ export class ManagerAdapter {
   readonly #manager: ResourceManager;
   readonly #options: ManagerAdapterOptions;
   readonly #timeoutMs: number;
+  readonly #startTimer: StartTimer;
   /** The last failure of each transaction that is not finished. */
   readonly #alarms = new Map<string, string>();
   /** The running commit or abort of each transaction. */
@@ -75,13 +80,14 @@ export class ManagerAdapter {
     this.#manager = manager;
     this.#options = options;
     this.#timeoutMs = timeoutMs;
+    this.#startTimer = options.startTimer ?? startRealTimer;
   }
 
   /** Rejects if the manager votes no, which is routine, or does not vote, which is an alarm. */
   async prepare(name: string, work: string, { voteMs, onLateEnd }: PrepareOptions): Promise<void> {
     const call = (async () => this.#manager.prepare(name, work))();
     try {
-      const result: unknown = await limitTime(call, Math.max(voteMs, this.#timeoutMs));
+      const result: unknown = await this.#limitTime(call, Math.max(voteMs, this.#timeoutMs));
       if (result === false) this.#warnOfFalse(name);
     } catch (error) {
       const text = this.#describeFailure(`prepare ${name}`, error);
@@ -108,12 +114,12 @@ export class ManagerAdapter {
     const deadline = performance.now() + this.#timeoutMs;
     for (;;) {
       try {
-        return await limitTime(this.#manager[decision](name), this.#timeoutMs);
+        return await this.#limitTime(this.#manager[decision](name), this.#timeoutMs);
       } catch (error) {
         const isBusy = (error as { code?: unknown } | null | undefined)?.code === BUSY_SQLSTATE;
         if (!isBusy || performance.now() >= deadline) throw error;
       }
-      await sleep(BUSY_RETRY_MS);
+      await this.sleep(BUSY_RETRY_MS);
     }
   }
 
@@ -132,7 +138,7 @@ export class ManagerAdapter {
   /** Lists this coordinator's prepared transactions. */
   async listPrepared(): Promise<string[]> {
     try {
-      const names = await limitTime(this.#manager.recover(), this.#timeoutMs);
+      const names = await this.#limitTime(this.#manager.recover(), this.#timeoutMs);
       const own = requireNames(names).filter((name) => this.#options.ownNames.test(name));
       this.#alarms.delete(LISTING);
       return own;
@@ -161,6 +167,25 @@ export class ManagerAdapter {
     return alarms;
   }
 
+  /** Waits before a retry, by the same timers that limit the calls. */
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.#startTimer(delayMs, resolve));
+  }
+
+  async #limitTime<T>(call: T | Promise<T>, timeoutMs: number): Promise<T> {
+    let cancel: (() => void) | undefined;
+    const timeout = new Promise<never>((_, reject) => {
+      const fail = () =>
+        reject(new ManagerTimeoutError(`it did not return within ${timeoutMs} ms`));
+      cancel = this.#startTimer(timeoutMs, fail);
+    });
+    try {
+      return await Promise.race([call, timeout]);
+    } finally {
+      cancel?.();
+    }
+  }
+
   #warnOfFalse(name: string): void {
     if (this.#hasWarnedOfFalse) return;
     this.#hasWarnedOfFalse = true;
@@ -186,15 +211,7 @@ const requireNames = (listed: unknown): string[] => {
   );
 };
 
-const limitTime = async <T>(call: T | Promise<T>, timeoutMs: number): Promise<T> => {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    const fail = () => reject(new ManagerTimeoutError(`it did not return within ${timeoutMs} ms`));
-    timer = setTimeout(fail, Math.min(timeoutMs, MAX_TIMEOUT_MS));
-  });
-  try {
-    return await Promise.race([call, timeout]);
-  } finally {
-    clearTimeout(timer);
-  }
+const startRealTimer: StartTimer = (delayMs, run) => {
+  const timer = setTimeout(run, Math.min(delayMs, MAX_TIMEOUT_MS));
+  return () => clearTimeout(timer);
 };

@@ -13,6 +13,7 @@ import { ReferenceAccounts, type RequestedTransfer } from "./reference-accounts.
 import type { Command, CommitRecord, Result } from "./schema.ts";
 import type { Account } from "./state.ts";
 import { type TransactionId, toKey } from "./transaction-id.ts";
+import type { WorkTable } from "./work.mapping.ts";
 
 type Step = NodeStep<KitTwoPhaseCommit>;
 type StoredAccount = Pick<Account, "opened" | "balance"> & { readonly lock?: string | null };
@@ -22,8 +23,15 @@ export class AccountsComparison {
   /** The accounts after all appended records, and after the durable ones. */
   private memory: ReferenceAccounts;
   private readonly disk: ReferenceAccounts;
+  /** The store's resource manager, if it has one. */
+  private readonly work: WorkTable | undefined;
 
-  constructor(store: NodeId, getTransfer: (tx: TransactionId) => RequestedTransfer) {
+  constructor(
+    store: NodeId,
+    getTransfer: (tx: TransactionId) => RequestedTransfer,
+    work?: WorkTable,
+  ) {
+    this.work = work;
     this.getTransfer = getTransfer;
     this.memory = new ReferenceAccounts(store);
     this.disk = new ReferenceAccounts(store);
@@ -40,6 +48,7 @@ export class AccountsComparison {
         yield* compareAccounts(`checkpoint[${node}]`, saved, this.disk);
       }
     }
+    if (this.work) yield* this.work.compare(step, this.getTransfer);
     if (!before.up) this.memory = this.disk.copy();
     if (after.core?.state.role !== "participant") return;
 
@@ -67,7 +76,8 @@ export class AccountsComparison {
       // A repeated vote comes from the log, and no longer depends on the accounts.
       const isLoggedNow = appended.some((record) => "tx" in record);
       if (!isLoggedNow && (vote === "yes" || reason === "refused")) continue;
-      const obstacles = this.memory.listObstacles(this.getTransfer(tx));
+      const isWorkPrepared = this.work !== undefined && !hasFailedWork(event);
+      const obstacles = this.memory.listObstacles(this.getTransfer(tx), isWorkPrepared);
       const expected = obstacles.find((one) => one === reason) ?? obstacles[0] ?? "none";
       yield* listMismatches(`vote of ${node} on ${toKey(tx)}`, {
         obstacle: [reason ?? "none", expected],
@@ -97,6 +107,12 @@ export class AccountsComparison {
     return lock === null ? { type: "balance", amount: balance, after } : { type: "locked" };
   }
 }
+
+/** If a resource manager fails to prepare, its adapter passes the Prepare on with null as the work. */
+const hasFailedWork = ({ action, args }: Step["event"]): boolean =>
+  action === "deliver" &&
+  args.message.type === "Prepare" &&
+  args.message.operations.some((operation) => "work" in operation && operation.work === null);
 
 /** A checkpoint has no locks, because a restart derives them from the prepared transactions. */
 function* compareAccounts(

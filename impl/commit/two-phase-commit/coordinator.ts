@@ -2,6 +2,7 @@
 // decides, sends the decision, and forgets the transaction once no store needs the decision.
 
 import type { Lsn, NodeId, Request } from "../../runtime/core.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import {
   advanceReplacement,
   onInheritedAck,
@@ -68,7 +69,7 @@ export const listWriters = (
 // client learns only the outcome of the last attempt.
 
 /** The backoff doubles with each attempt, up to this multiple of the first. */
-const MAX_BACKOFF_FACTOR = 16;
+const MAX_BACKOFF_FACTOR = defineLimit("twoPhaseCommit.backoffFactor", 16, { tiny: 1 });
 
 /** Schedules another attempt if any is left, and then returns the transaction without clients. */
 export const scheduleRetry = (node: CoordinatorNode, transaction: Transaction): Transaction => {
@@ -78,7 +79,7 @@ export const scheduleRetry = (node: CoordinatorNode, transaction: Transaction): 
   const key = toKey(tx);
   putRetry(node, key, { transfer, askers: clients, tries: tries + 1 });
   const [least, maxMs] = config.milliseconds.locked;
-  const factor = Math.min(2 ** tries, MAX_BACKOFF_FACTOR);
+  const factor = Math.min(2 ** tries, MAX_BACKOFF_FACTOR.value);
   node.expireIn({ type: "locked", key }, [least * factor, maxMs * factor]);
   return { ...transaction, askers: [] };
 };

@@ -9,6 +9,7 @@
 import { bucketEntries, getValue, setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import { fingerprintText } from "../../runtime/fnv1a.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { CoordinatorNode } from "./node.ts";
 import type { AccountRef, Outcome, Transfer } from "./schema.ts";
 import type { CoordinatorState, ForgottenIds, RememberedOutcome } from "./state.ts";
@@ -40,7 +41,7 @@ const toPair = ({ store, account }: AccountRef) => [store, account];
 
 const HASH_DIGITS = 16;
 const BUCKET_DIGITS = 3;
-const MAX_HASHES_PER_RECORD = 65_536;
+const MAX_HASHES_PER_RECORD = defineLimit("twoPhaseCommit.hashesPerRecord", 65_536, { tiny: 1 });
 
 export const NO_FORGOTTEN_IDS: ForgottenIds = Object.freeze({ size: 0, hashes: Object.freeze({}) });
 
@@ -83,8 +84,8 @@ export const encodeForgottenIds = ({ hashes }: ForgottenIds): readonly string[] 
   const all = Object.entries(hashes).flatMap(([bucket, text]) =>
     splitEvery(text, HASH_DIGITS - BUCKET_DIGITS).map((rest) => bucket.slice(1) + rest),
   );
-  return Array.from({ length: Math.ceil(all.length / MAX_HASHES_PER_RECORD) }, (_, i) =>
-    all.slice(i * MAX_HASHES_PER_RECORD, (i + 1) * MAX_HASHES_PER_RECORD).join(""),
+  return Array.from({ length: Math.ceil(all.length / MAX_HASHES_PER_RECORD.value) }, (_, i) =>
+    all.slice(i * MAX_HASHES_PER_RECORD.value, (i + 1) * MAX_HASHES_PER_RECORD.value).join(""),
   );
 };
 

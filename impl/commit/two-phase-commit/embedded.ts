@@ -2,18 +2,24 @@
 // `connectCommit` connects to one elsewhere. Both offer the same calls.
 
 import { type ClientOptions, connect } from "../../kit/client.ts";
+import { createLiveCore } from "../../kit/create-core.ts";
 import { createNodeHandle, type NodeHandle } from "../../kit/node-handle.ts";
 import { buildNodeOptions, type CommonStartOptions, resolveStartOptions } from "../../kit/start.ts";
 import { COMMON_OPTION_NAMES, warnOfMistakes } from "../../kit/start-options.ts";
 import { withStateView } from "../../kit/state-view.ts";
 import { describeUnknownOptions, describeUnknownSettings } from "../../kit/unknown-options.ts";
-import type { NodeId } from "../../runtime/core.ts";
+import type { Core, NodeId } from "../../runtime/core.ts";
 import { type FixedSettings, withSettings } from "../../runtime/server/settings.ts";
 import { type NodeOptions, startNode } from "../../runtime/server/start-node.ts";
 import { commit, replaceableCoordinator, replaceableStore } from "./commit.ts";
 import { type CommitConfig, type CommitOptions, commitConfig } from "./config.ts";
 import type { KitTwoPhaseCommit, TwoPhaseCommit } from "./node.ts";
-import { attachManager, createStoreManager, type ResourceManager } from "./resource-manager.ts";
+import {
+  acceptWork,
+  attachManager,
+  createStoreManager,
+  type ResourceManager,
+} from "./resource-manager.ts";
 import type { Command, Result } from "./schema.ts";
 import { wire } from "./schema.ts";
 import { flattenState } from "./state.ts";
@@ -144,7 +150,12 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
         : resolved.onEvent({ kind: "machine", level, text }),
     options.resourceTimeoutMs,
   );
-  const resource = attachManager(manager, coordinator, config.milliseconds.votes[1]);
+  const resource = attachManager(
+    createCoreWithWork(),
+    manager,
+    coordinator,
+    config.milliseconds.votes[1],
+  );
   const { between } = resource;
   // Needed even without `replace`: an earlier start with it may have died before its first record.
   const prepared = (await manager.listPrepared()).map(parseKey);
@@ -178,6 +189,10 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     ...createNodeHandle(withStateView(node, flattenState), close),
   };
 };
+
+/** Creates the core of a real store that has a resource manager. */
+export const createCoreWithWork = (): Core<KitTwoPhaseCommit> =>
+  createLiveCore(acceptWork(replaceableStore)) as unknown as Core<KitTwoPhaseCommit>;
 
 /** Connects to a coordinator or a store that runs in another process. */
 export const connectCommit = (options: ClientOptions): Transactions => {

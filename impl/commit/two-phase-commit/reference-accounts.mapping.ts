@@ -33,10 +33,11 @@ export class ReferenceAccounts {
   }
 
   /** Lists every reason for which the store must vote against a transfer now. */
-  listObstacles(transfer: RequestedTransfer): AbortReason[] {
+  listObstacles(transfer: RequestedTransfer, isWorkPrepared: boolean): AbortReason[] {
     const { provided = [], work = [] } = transfer;
-    // A simulated store has no resource manager that could do the work.
-    const obstacles: AbortReason[] = this.selectOwn(work).map(() => "refused");
+    const obstacles: AbortReason[] = isWorkPrepared
+      ? []
+      : this.selectOwn(work).map(() => "refused");
     for (const [name, change] of this.sumChanges(transfer)) {
       const account = this.accounts.get(name);
       const conditions = this.selectOwn(provided).filter((one) => one.account === name);

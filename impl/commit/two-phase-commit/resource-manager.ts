@@ -2,22 +2,21 @@
 // protocol core is synchronous, so an adapter sits around it. The adapter delays each Prepare until
 // the resource manager has prepared, and each Ack until it has applied the decision. The calls
 // themselves go through ../resource-managers/manager-adapter.ts.
-import { setTimeout as sleep } from "node:timers/promises";
-import { createLiveCore } from "../../kit/create-core.ts";
 import { mutate } from "../../kit/protocol.ts";
 import type { Core, Effect, Lsn, NodeId } from "../../runtime/core.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { NodeEvent } from "../../runtime/server/node-event.ts";
 import {
   ManagerAdapter,
   ManagerTimeoutError,
   type Report,
   type ResourceManager,
+  type StartTimer,
 } from "../resource-managers/manager-adapter.ts";
-import { replaceableStore } from "./commit.ts";
+import type { commit } from "./commit.ts";
 import { isFencedOff } from "./coordinator-replacement.ts";
 import type { KitTwoPhaseCommit } from "./node.ts";
-import { type ParticipantNode, termField } from "./node.ts";
-import { onPrepare } from "./participant.ts";
+import { termField } from "./node.ts";
 import { type CommitRules, commitRules } from "./rules.ts";
 import type { Message } from "./schema.ts";
 import type { Participant } from "./state.ts";
@@ -53,15 +52,18 @@ type Deliver = (from: NodeId, message: Message) => void;
 type Prepare = Extract<Message, { type: "Prepare" }>;
 
 /** The delay before a failed commit or abort is retried. */
-const RETRY_MS = 1_000;
+const RETRY_MS = defineLimit("twoPhaseCommit.retryMs", 1_000, { tiny: 1 });
 
 const rulesWithWork: CommitRules = { ...commitRules, takesWork: (work) => work !== null };
-const storeWithWork = mutate(replaceableStore, {
-  receive: {
-    Prepare: (node, prepare, from) =>
-      onPrepare(node as ParticipantNode, from, prepare, rulesWithWork),
-  },
-});
+
+/** Returns the protocol for a store whose resource manager prepares the work in each Prepare. */
+export const acceptWork = (protocol: typeof commit): typeof commit =>
+  mutate(protocol, {
+    receive: {
+      Prepare: (node, prepare, from) =>
+        protocol.receive.Prepare(Object.assign(node, { rules: rulesWithWork }), prepare, from),
+    },
+  });
 
 /** Matches the text of a transaction id, such as `3.17`. */
 const OWN_NAMES = /^[1-9]\d{0,14}\.[1-9]\d{0,14}$/;
@@ -70,21 +72,26 @@ export const createStoreManager = (
   manager: ResourceManager,
   report: Report,
   timeoutMs?: number,
+  startTimer?: StartTimer,
 ): ManagerAdapter =>
   new ManagerAdapter(manager, {
     title: "the resource manager",
     ownNames: OWN_NAMES,
     report,
     timeoutMs,
+    startTimer,
   });
 
-/** `voteMs` is the longest that the coordinator waits for a vote. */
+/**
+ * Wraps the core of a protocol from `acceptWork`. `voteMs` is the longest that the coordinator
+ * waits for a vote.
+ */
 export const attachManager = (
+  inner: Core<KitTwoPhaseCommit>,
   manager: ManagerAdapter,
   coordinator: NodeId,
   voteMs: number,
 ): ResourceAdapter => {
-  const inner = createLiveCore(storeWithWork) as unknown as Core<KitTwoPhaseCommit>;
   /** Transactions that the resource manager may have prepared, and has not finished. */
   const unfinished = new Set<TransactionKey>();
   const preparing = new Set<TransactionKey>();
@@ -138,7 +145,7 @@ export const attachManager = (
         // The adapter has raised an alarm.
         if (decision === "abort" && !doomed.has(key)) doom(key);
         onFailure?.();
-        if (!isStopping) await sleep(RETRY_MS);
+        if (!isStopping) await manager.sleep(RETRY_MS.value);
       }
     }
     return false;
@@ -265,21 +272,3 @@ export const attachManager = (
     },
   };
 };
-
-/** @deprecated Use `startCommitNode` with `resource`. */
-export const createResourceAdapter = (
-  manager: ResourceManager,
-  coordinator: NodeId,
-  log: (line: string) => void,
-): ResourceAdapter =>
-  attachManager(
-    createStoreManager(manager, (_, text) => log(text)),
-    coordinator,
-    0,
-  );
-
-/** @deprecated Use `startCommitNode` with `resource`. */
-export const recoverPrepared = async (
-  manager: ResourceManager,
-): Promise<readonly TransactionId[]> =>
-  (await createStoreManager(manager, () => undefined).listPrepared()).map(parseKey);

@@ -44,8 +44,18 @@ export class TransactionMapping implements NodeStepMapping<KitTwoPhaseCommit, Co
   private isRetried = false;
   /** Whether the current step concerns this transaction. */
   private isAffected = false;
+  private isFollowed = true;
+  private readonly hasManagers: boolean;
+  /** The stores to which the coordinator has sent its decision. */
+  private readonly notified = new Set<NodeId>();
 
-  constructor(instance: Instance<CommitSpec>, config: CommitConfig, key: TransactionKey) {
+  constructor(
+    instance: Instance<CommitSpec>,
+    config: CommitConfig,
+    key: TransactionKey,
+    hasManagers = false,
+  ) {
+    this.hasManagers = hasManagers;
     this.instance = instance;
     this.config = config;
     this.key = key;
@@ -57,8 +67,24 @@ export class TransactionMapping implements NodeStepMapping<KitTwoPhaseCommit, Co
 
   listActions(step: Step): readonly SpecAction<CommitSpec>[] {
     if (!this.attempt?.coordinator.hasAsked) this.attempt = this.findAttempt(step) ?? this.attempt;
+    if (this.hasManagers && this.hasUnrequestedAck(step)) this.isFollowed = false;
+    if (!this.isFollowed) return [];
     this.isAffected = this.attempt !== undefined && this.isAffectedBy(step, this.attempt.names);
     return (this.isAffected && this.attempt?.sites.get(step.node)?.listActions(step)) || [];
+  }
+
+  /**
+   * A store sends Ack when its resource manager has finished, even if it voted no or learned the
+   * outcome from another store. The spec has no such step, so only transfers.mapping.ts checks the
+   * rest of that transaction.
+   */
+  private hasUnrequestedAck({ node, sent }: Step): boolean {
+    for (const { to, message } of sent) {
+      if (!this.attempt?.names.isIts(message.tx)) continue;
+      if (message.type === "Decision") this.notified.add(to);
+      if (message.type === "Ack" && !this.notified.has(node)) return true;
+    }
+    return false;
   }
 
   /** Returns the attempt that gets this transaction's id in the step, if there is one. */
@@ -95,7 +121,7 @@ export class TransactionMapping implements NodeStepMapping<KitTwoPhaseCommit, Co
   }
 
   compare(spec: SpecState, step: Step): readonly Mismatch[] {
-    if (this.attempt === undefined) return [];
+    if (this.attempt === undefined || !this.isFollowed) return [];
     const { names, sites, coordinator, transferId } = this.attempt;
     const { node } = step;
     const mismatches = this.isAffected ? [...(sites.get(node)?.compare(spec, step) ?? [])] : [];

@@ -13,6 +13,7 @@ import type { KitTwoPhaseCommit } from "./node.ts";
 import type { RequestedTransfer } from "./reference-accounts.mapping.ts";
 import type { Command, Result } from "./schema.ts";
 import { type TransactionId, toKey } from "./transaction-id.ts";
+import type { WorkTable } from "./work.mapping.ts";
 
 type Step = NodeStep<KitTwoPhaseCommit>;
 
@@ -58,10 +59,13 @@ export class TransfersMapping implements NodeStepMapping<KitTwoPhaseCommit, Comm
   private readonly histories = new Map<string, TransferHistory>();
   private readonly transfersByTransaction = new Map<string, RequestedTransfer>();
 
-  constructor(config: CommitConfig) {
+  constructor(config: CommitConfig, work?: ReadonlyMap<NodeId, WorkTable>) {
     this.config = config;
     this.stores = new Map(
-      config.participants.map((store) => [store, new AccountsComparison(store, this.getTransfer)]),
+      config.participants.map((store) => [
+        store,
+        new AccountsComparison(store, this.getTransfer, work?.get(store)),
+      ]),
     );
   }
 
@@ -76,7 +80,9 @@ export class TransfersMapping implements NodeStepMapping<KitTwoPhaseCommit, Comm
     const store = this.stores.get(step.node);
     if (store !== undefined) return yield* store.compare(step);
     yield* this.compareCommits(step);
-    for (const { command, result } of step.allReplies) yield* this.compareReply(command, result);
+    yield* this.compareLoad(step);
+    for (const { command, result } of step.allReplies)
+      if (result.type !== "unavailable") yield* this.compareReply(command, result);
     yield* this.compareRemembered(step);
   }
 
@@ -116,6 +122,15 @@ export class TransfersMapping implements NodeStepMapping<KitTwoPhaseCommit, Comm
         };
       history.isCommitted = true;
     }
+  }
+
+  /** The coordinator turns a new transfer away exactly if it runs as many as its limit allows. */
+  private *compareLoad({ event, before, after, allReplies }: Step): Iterable<Mismatch> {
+    const [running, limit] = [countRunning(before), this.config.limits.transactions];
+    const isTurnedAway = allReplies.some(({ result }) => result.type === "unavailable");
+    const isBegun = event.action === "request" && countRunning(after) > running;
+    if (isTurnedAway || isBegun)
+      yield* listMismatches("coordinator", { isAtLimit: [isTurnedAway, running >= limit] });
   }
 
   private compareReply(command: Command, result: Result): Mismatch[] {
@@ -161,6 +176,11 @@ export class TransfersMapping implements NodeStepMapping<KitTwoPhaseCommit, Comm
     return this.histories.size > this.config.limits.results;
   }
 }
+
+const countRunning = ({ core }: Step["before"]): number =>
+  core?.state.role === "coordinator"
+    ? Object.keys(core.state.transactions).length + Object.keys(core.state.waiting).length
+    : 0;
 
 const getOutcome = ({ isCommitted }: TransferHistory): string =>
   isCommitted ? "committed" : "aborted";

@@ -17,7 +17,9 @@ import type { Simulation } from "../../runtime/simulator/simulation.ts";
 import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { commit } from "./commit.ts";
 import { type CommitConfig, commitConfig } from "./config.ts";
+import { ManagedStores } from "./managed-stores.mapping.ts";
 import type { KitTwoPhaseCommit } from "./node.ts";
+import { acceptWork } from "./resource-manager.ts";
 import type { Site } from "./state.ts";
 import { TransactionMapping } from "./transaction.mapping.ts";
 import { isBefore, type TransactionKey, toKey } from "./transaction-id.ts";
@@ -28,29 +30,47 @@ import { createRequests, type TransferShape } from "./workload.mapping.ts";
 /** The subject that stands for the data of the whole run. The others are transactions. */
 const DATA = "accounts and transfers";
 
+interface Scenario {
+  readonly presumed: Presumed;
+  readonly title: string;
+  readonly takesOver: boolean;
+  readonly hasManagers?: boolean;
+}
+
+const SCENARIOS: readonly Scenario[] = [
+  ...PRESUMED.flatMap((presumed) => [
+    { presumed, title: "stores take over", takesOver: true },
+    { presumed, title: "one store only reads", takesOver: false },
+  ]),
+  // Presumed commit cannot be used with a resource manager.
+  { presumed: "nothing", title: "resource managers", takesOver: true, hasManagers: true },
+  { presumed: "abort", title: "resource managers", takesOver: true, hasManagers: true },
+];
+
+/** The longest names in the workload, such as the account "x-18", just fit. */
+const MIN_LIMITS = { log: 1, results: 1, transactions: 2, name: 4 };
+
+/** Resource managers add faults of their own, and some transactions must still commit. */
+const MILD_FAULTS = { loss: 0.05, delay: 0.05, crashesOnAppend: 0.02 };
+
 /** Returns the plan for two-phase commit, or for a changed version of it. */
 export const createTwoPhaseCommitPlan = (protocol = commit): ConformancePlan => ({
   name: "two-phase-commit",
   swarm: true,
   minNodes: 2,
   setups: Object.fromEntries(
-    PRESUMED.flatMap((presumed) => [
-      [
-        `presumed ${presumed}, stores take over`,
-        (size: number) => createSetup(protocol, size, presumed, true),
-      ],
-      [
-        `presumed ${presumed}, one store only reads`,
-        (size: number) => createSetup(protocol, size, presumed, false),
-      ],
+    SCENARIOS.map((scenario) => [
+      `presumed ${scenario.presumed}, ${scenario.title}`,
+      (size: number) => createSetup(protocol, size, scenario),
     ]),
   ),
   notChecked: [
     "the transaction records of a store that only reads, whose votes and accounts are compared",
-    "resource managers, so a transaction with work always aborts",
+    "a call of a resource manager that takes effect after its store has crashed",
+    "the spec's actions in a transaction once a store with a resource manager acknowledges a decision that the coordinator has not sent",
     "stores that do not ask each other (`cooperative: false`)",
     "whether an abort for a timeout or a restart was needed",
-    "malformed requests, the limit on running transactions, and the texts of refusals",
+    "malformed requests, and the texts of refusals",
     "lost disks, and `inDoubt` and `resolve` after one, which two-phase-commit-replacement covers",
   ].join("; "),
 });
@@ -58,8 +78,7 @@ export const createTwoPhaseCommitPlan = (protocol = commit): ConformancePlan => 
 const createSetup = (
   protocol: typeof commit,
   size: number,
-  presumed: Presumed,
-  takesOver: boolean,
+  { presumed, takesOver, hasManagers = false }: Scenario,
 ): ConformanceSetup => {
   requireNodes(protocol.name, size, 2);
   const [coordinator, ...stores] = nameNodes(size);
@@ -72,8 +91,9 @@ const createSetup = (
     milliseconds: { votes: [100, 200], again: [50, 100], inDoubt: [40, 120] },
     limits: { log: 12, results: takesOver ? 1_000 : 4 },
   });
-  // The settings of the current run, which its mappings need too.
+  // The settings and the resource managers of the current run, which its mappings need too.
   let config = usualConfig;
+  let managed: ManagedStores | undefined;
   // A single store has to write.
   const shape =
     takesOver || stores.length === 1
@@ -87,19 +107,29 @@ const createSetup = (
     crashes: "everybody",
     transfer: takesOver,
   });
+  const runManagers: ManagedStores["run"] = async (cluster) => managed?.run(cluster);
   return defineSetup({
     instance: target,
     invariants: true,
     simulation: (_?: Chooser, profile?: RunProfile) => {
-      const limits = { ...usualConfig.limits, ...profile?.drawLimits({ log: 1, results: 1 }) };
+      const limits = { ...usualConfig.limits, ...profile?.drawLimits(MIN_LIMITS) };
       config = { ...usualConfig, ...profile?.drawLimits({ lockedTries: 0 }), limits };
-      return createSimulation(protocol, config, shape, profile);
+      if (!hasManagers) return createSimulation(protocol, config, shape, profile);
+      const simulation = createSimulation(
+        acceptWork(protocol),
+        config,
+        { ...shape, hasManagers },
+        profile,
+      );
+      managed = new ManagedStores({ ...simulation, faults: MILD_FAULTS }, config);
+      return managed.simulation;
     },
+    ...(hasManagers && { clients: runManagers }),
     mapping: (key) =>
       mapNodeSteps(
         key === DATA
-          ? new TransfersMapping(config)
-          : new TransactionMapping(target, config, key as TransactionKey),
+          ? new TransfersMapping(config, managed?.tables)
+          : new TransactionMapping(target, config, key as TransactionKey, hasManagers),
       ),
     subjects: (_, before, after) => [DATA, ...listNewTransactions(coordinator, before, after)],
   });
@@ -172,13 +202,14 @@ const createSimulation = (
   profile?: RunProfile,
 ): Omit<Simulation<KitTwoPhaseCommit>, "observe"> => {
   const { coordinator, participants: stores } = config;
-  const next = createRequests(config, shape, profile);
+  const { next, isInBurst } = createRequests(config, shape, profile);
   const nodes = [coordinator, ...stores];
   const { tracked, writersByKey } = trackWriters(protocol);
   const simulation = kitSimulation(tracked, {
     nodes,
     config,
-    seconds: 6,
+    // Opening dozens of accounts takes a part of the time.
+    seconds: profile?.keys === undefined ? 6 : 8,
     unsettled: findUnfinishedTransaction,
     unsettledWhileDown: (sites) => findNeedlessDoubt(sites, coordinator, writersByKey),
     next: (draw) => next(draw).command as never,
@@ -190,6 +221,7 @@ const createSimulation = (
     patience: 200,
     impatient: "asks again",
     next,
+    isInBurst,
   };
   return { ...simulation, workload } as unknown as Simulation<KitTwoPhaseCommit>;
 };

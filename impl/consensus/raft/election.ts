@@ -10,6 +10,7 @@ import {
   listVoters,
 } from "../../kit/log/configuration.ts";
 import { lastIndex, termAt } from "../../kit/log/log.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import { replicate, trackFollower } from "./replication.ts";
 import { resendRequests, sendClusterResult } from "./requests.ts";
 import {
@@ -187,7 +188,7 @@ export const countVote = (
 };
 
 /** A leader whose own disk holds up the majority for this many election timeouts steps down. */
-const MAX_STALLED_TIMEOUTS = 10;
+const MAX_STALLED_TIMEOUTS = defineLimit("raft.stalledTimeouts", 10, { tiny: 1 });
 
 /**
  * Runs at each heartbeat. A leader that no majority has answered for an election timeout may have
@@ -205,7 +206,7 @@ export const checkQuorum = (node: RaftNode): void => {
     (id) => id === self || state.peers[id].silence <= timeoutBeats,
   );
   const isStalled =
-    state.unheard > MAX_STALLED_TIMEOUTS * timeoutBeats && state.peers[self].round <= round;
+    state.unheard > MAX_STALLED_TIMEOUTS.value * timeoutBeats && state.peers[self].round <= round;
   if (isStalled || !isMajority(latestConfiguration(state.log), heard)) becomeFollower(node, null);
 };
 

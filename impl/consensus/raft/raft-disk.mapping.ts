@@ -15,6 +15,7 @@ import type { Lsn, NodeId } from "../../runtime/core.ts";
 import { lastLsn, type UpHost } from "../../runtime/host.ts";
 import { RaftClients } from "./clients.mapping.ts";
 import { compareNode, compareOutgoing } from "./comparison.mapping.ts";
+import { compareHandOver } from "./hand-over.mapping.ts";
 import {
   getCommitIndex,
   type RaftCluster,
@@ -186,6 +187,7 @@ export const createRaftDiskMapping = (
       yield* clients.reference.compareReplica(`server[${node}]`, state, state.commitIndex);
       yield* compareOutgoing(view, clients, spec, node, before.nodes[node], host, step);
       const earlier = before.nodes[node].core?.state;
+      if (earlier) yield* compareHandOver(protocol, earlier, state, step);
       if (earlier?.role === "leader" && state.role === "leader")
         yield* comparePendingRequests(`server[${node}]`, earlier, state, step);
     },

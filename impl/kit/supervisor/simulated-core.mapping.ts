@@ -15,7 +15,7 @@ import type {
   Protocol as RuntimeProtocol,
   Step,
 } from "../../runtime/core.ts";
-import { createLiveCore, type RuntimeTypes } from "../create-core.ts";
+import { coreMetadata, createLiveCore, type RuntimeTypes } from "../create-core.ts";
 import type { NodeEnvironment } from "../environment.ts";
 import type { NodeMemory } from "../node-memory.ts";
 import type { Protocol } from "../protocol.ts";
@@ -74,9 +74,12 @@ export const createSimulatedSupervisedCore = <W extends Schema, S>(
     },
   };
   const nodes = new Map<NodeId, SupervisedProcess>();
+  const { stopping, replacing } = coreMetadata(protocol);
   const core: Core<RuntimeProtocol> = {
     name: protocol.name,
     version: protocol.version,
+    ...(stopping && { stopping }),
+    ...(replacing && { replacing }),
     boot: (config, self, { lsn, records }) => {
       const node = new SupervisedProcess(protocol as never, environment, limits.maxSessions, time);
       nodes.set(self, node);

@@ -3,7 +3,7 @@
 import type { Cluster } from "../cluster.ts";
 import type { NodeId, Protocol, Request } from "../core.ts";
 import { RequestFailed } from "../tcp/request-failed.ts";
-import type { SimulatedNode } from "./simulated-node.ts";
+import type { Deliver, SimulatedNode } from "./simulated-node.ts";
 import type { Chooser } from "./tape.ts";
 import type { World } from "./world.ts";
 
@@ -15,6 +15,12 @@ export interface SimulatedCluster<P extends Protocol> {
   readonly time: VirtualTime;
   /** Opens a session with this id, which must be new. */
   connect(session: string): SimulatedSession<P>;
+  /** Puts real code between the network and a node's core, to delay, change or add messages. */
+  intercept(node: NodeId, between: (deliver: Deliver<P>) => Deliver<P>): void;
+  /** Crashes a node, unless it is down. It restarts within a virtual second. */
+  crash(node: NodeId): void;
+  /** Whether the workload's clients are done, and the simulation's `unsettled` finds nothing. */
+  isSettled(): boolean;
   /** Ends the faults, if their time is not over yet. */
   heal(): void;
   /** Returns the cluster as the observer saw it after the last step. */
@@ -126,6 +132,22 @@ export class AsyncClients<P extends Protocol> {
     return { request, die };
   }
 
+  intercept(node: NodeId, between: (deliver: Deliver<P>) => Deliver<P>): void {
+    const machine = this.#machines[node];
+    const receive = between((from, message) => {
+      if (machine.isUp) this.#takeStep(() => machine.take({ kind: "message", from, message }));
+    });
+    machine.receive = (from, message) => {
+      this.#hasPendingCallbacks = true;
+      receive(from, message);
+    };
+  }
+
+  crash(node: NodeId): void {
+    const machine = this.#machines[node];
+    if (machine.isUp) this.#takeStep(() => machine.crash());
+  }
+
   /** Runs the cluster until the promise settles. Returns false if the deadline comes first. */
   async runUntil(done: Promise<unknown>, deadlineMs: number): Promise<boolean> {
     let isOver = false;
@@ -143,11 +165,17 @@ export class AsyncClients<P extends Protocol> {
   }
 
   #deliver(machine: SimulatedNode<P>, request: Request<P>): void {
-    if (this.#failure) return;
-    this.#world.ledger.asked(request);
-    this.#world.statistics.asked++;
-    try {
+    this.#takeStep(() => {
+      this.#world.ledger.asked(request);
+      this.#world.statistics.asked++;
       machine.take({ kind: "request", ...request });
+    });
+  }
+
+  #takeStep(take: () => void): void {
+    if (this.#failure) return;
+    try {
+      take();
     } catch (error) {
       this.#failure = { error };
     }

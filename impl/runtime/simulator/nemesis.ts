@@ -1,6 +1,6 @@
 // Injects crashes, pauses, partitions, full disks and clock skew, like Jepsen's nemesis. Faults of
 // single messages are injected in network.ts.
-import type { NodeId, Protocol } from "../core.ts";
+import type { Core, NodeId, Protocol } from "../core.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { TargetedFaults } from "./simulation.ts";
@@ -8,6 +8,12 @@ import type { World } from "./world.ts";
 
 /** The mean virtual time between two opportunities for a fault. */
 const MEAN_INTERVAL_MS = 50;
+const MAX_STOP_INTERVAL_MS = 3_000;
+/** As in a server, a node that has not handed over by then stops anyway. */
+const HAND_OVER_TIMEOUT_MS = 1_000;
+const HAND_OVER_POLL_MS = 5;
+
+type Stopping<P extends Protocol> = NonNullable<Core<P>["stopping"]>;
 
 /** Injects faults at random times until `heal` is called. */
 export class Nemesis<P extends Protocol> {
@@ -66,6 +72,32 @@ export class Nemesis<P extends Protocol> {
       const busiest = this.machines[driver.nodes.indexOf(this.network.findBusiestNode())];
       (tape.chance(0.3) ? busiest : this.randomNode()).holdDown();
     });
+  }
+
+  /** Keeps shutting the busiest node down, since that is the one with a role to hand over. */
+  scheduleGracefulStops(stopping: Stopping<P>): void {
+    const { tape, agenda, driver } = this.world;
+    agenda.after(MAX_STOP_INTERVAL_MS - tape.choose(MAX_STOP_INTERVAL_MS), () => {
+      if (this.isHealed) return;
+      const machine = this.machines[driver.nodes.indexOf(this.network.findBusiestNode())];
+      // The decision 0 injects nothing, so that shrinking can remove a stop.
+      if (machine.isUp && machine.pause === 0 && tape.chance(0.9))
+        this.stopGracefully(machine, stopping);
+      this.scheduleGracefulStops(stopping);
+    });
+  }
+
+  private stopGracefully(machine: SimulatedNode<P>, stopping: Stopping<P>): void {
+    const { agenda, nodes } = this.world;
+    const deadlineMs = agenda.now + HAND_OVER_TIMEOUT_MS;
+    const stopWhenDone = (): void => {
+      const host = nodes[machine.node];
+      if (this.isHealed || !host.up) return;
+      if (stopping.isDone(host.core) || agenda.now >= deadlineMs) machine.crash();
+      else agenda.after(HAND_OVER_POLL_MS, stopWhenDone);
+    };
+    machine.take({ kind: "message", from: machine.node, message: stopping.message });
+    stopWhenDone();
   }
 
   private strike(node: NodeId, kind: TargetedFaults["kinds"][number]): void {

@@ -20,6 +20,8 @@ export class SimulatedNetwork<P extends Protocol> {
   private readonly sentByType = new Map<string, number>();
   /** Messages in flight that will be lost when they arrive. */
   private readonly doomed = new Set<Envelope<P>>();
+  /** Messages from or to a node that has since been replaced. No copy of them arrives. */
+  private readonly obsolete = new Set<Envelope<P>>();
 
   constructor(
     world: World<P>,
@@ -71,6 +73,12 @@ export class SimulatedNetwork<P extends Protocol> {
       if (envelope.from === node && tape.chance(0.5)) this.doomed.add(envelope);
   }
 
+  /** Loses all messages from and to a node, whose replacement will open new connections. */
+  disconnect(node: NodeId): void {
+    for (const envelope of this.world.cluster.network)
+      if (envelope.from === node || envelope.to === node) this.obsolete.add(envelope);
+  }
+
   private send(flight: InFlightMessage<P>): void {
     const { world } = this;
     const { type } = flight.envelope.message;
@@ -111,7 +119,7 @@ export class SimulatedNetwork<P extends Protocol> {
 
   private deliver(flight: InFlightMessage<P>, machine: SimulatedNode<P>): void {
     const { world } = this;
-    if (!machine.isUp) return this.lose(flight);
+    if (!machine.isUp || this.obsolete.has(flight.envelope)) return this.lose(flight);
     const { pause } = machine;
     if (pause > 0) return world.agenda.after(pause, () => this.deliver(flight, machine));
     const { from, to, message } = flight.envelope;
@@ -120,7 +128,7 @@ export class SimulatedNetwork<P extends Protocol> {
     if (flight.order < last) world.statistics.faults.reordering++;
     else links.set(to, flight.order);
     world.flights.remove(flight);
-    machine.take({ kind: "message", from, message });
+    machine.receive(from, message);
   }
 
   private lose(flight: InFlightMessage<P>): void {

@@ -56,7 +56,11 @@ export const applyProfile = <P extends Protocol>(
     return request;
   };
   // With many keys, a node that is away misses a burst, and returns without some of them.
-  const bursts = { next, isInBurst, ...(keys !== undefined && { onOutage: startBurst }) };
+  const bursts = {
+    next,
+    isInBurst: () => isInBurst() || workload.isInBurst?.() === true,
+    ...(keys !== undefined && { onOutage: startBurst }),
+  };
   const withBursts = { ...simulation, workload: { ...workload, ...bursts } };
   if (resolveFaults(simulation.faults).crashes === 0) return withBursts;
   // The outages get the time that this saves. With many keys, each step takes longer to compare.

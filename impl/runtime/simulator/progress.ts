@@ -1,6 +1,6 @@
 // The end of a simulated run. The random faults are over, so the cluster must make progress: first
-// with all its nodes, then through outages of one node at a time, and last without the nodes that
-// crash for good.
+// with all its nodes, then through outages of one node at a time, then after the loss of a disk, and
+// last without the nodes that crash for good.
 import type { NodeId, Protocol } from "../core.ts";
 import type { Clients } from "./clients.ts";
 import { resolveFaults } from "./faults.ts";
@@ -22,6 +22,7 @@ const ROLE_WEIGHT = 5;
 const IDLE_OUTAGE_MS = 1_000;
 /** The last messages of a node arrive within this time, and may leave the others something to do. */
 const DELIVERY_MS = 10;
+const MAX_REPLACEMENT_DELAY_MS = 400;
 
 export class ProgressCheck<P extends Protocol> {
   private readonly simulation: Simulation<P>;
@@ -51,10 +52,11 @@ export class ProgressCheck<P extends Protocol> {
   /** @throws RunFailure if the cluster makes no progress. */
   run(): void {
     const { statistics } = this.world;
-    const { roleOutages, toleratedCrashes = 0 } = this.simulation;
+    const { roleOutages, lostDisks, toleratedCrashes = 0 } = this.simulation;
     this.requireProgress();
     const maxSteps = roleOutages ? statistics.events * MAX_GROWTH_BY_OUTAGES : 0;
     for (let i = 0; i < MAX_OUTAGES && statistics.events < maxSteps; i++) this.runOutage();
+    if (lostDisks && this.world.tape.chance(0.5)) this.loseDisk();
     if (toleratedCrashes >= 1) this.crashForGood(toleratedCrashes);
   }
 
@@ -62,6 +64,12 @@ export class ProgressCheck<P extends Protocol> {
   describeStall(): string | undefined {
     const { wait, world } = this;
     return wait && this.formatStall(Math.round(world.agenda.now - wait.startMs), wait.missing);
+  }
+
+  /** Lists the clients that still wait, or else what keeps the cluster from being settled. */
+  listMissing(): readonly string[] {
+    const { clients, simulation, world } = this;
+    return clients.areDone ? toList(simulation.unsettled?.(world.cluster)) : clients.waiting;
   }
 
   createFailure(missing: readonly string[]): RunFailure {
@@ -96,8 +104,7 @@ export class ProgressCheck<P extends Protocol> {
       machine.isGone = true;
       this.requireProgress();
     } else {
-      const endMs = world.agenda.now + (unsettledWhileDown ? DELIVERY_MS : IDLE_OUTAGE_MS);
-      while (world.agenda.advance(endMs)) {}
+      this.runFor(unsettledWhileDown ? DELIVERY_MS : IDLE_OUTAGE_MS);
       this.runUntilNone(() => toList(unsettledWhileDown?.(world.cluster)));
     }
     this.since = `${node} returned from an outage`;
@@ -132,6 +139,34 @@ export class ProgressCheck<P extends Protocol> {
     return { node: drawOneOf(tape, driver.nodes), moment: "" };
   }
 
+  /** Replaces a node with an empty one. Any node may crash while the replacement joins. */
+  private loseDisk(): void {
+    const { tape, agenda } = this.world;
+    const { core } = this.simulation;
+    if (core.replacing === undefined) return;
+    const { node, moment } = this.awaitRole();
+    this.since = `${node} lost its disk${moment}`;
+    this.machines[node].holdDown();
+    this.runFor(DELIVERY_MS + tape.choose(MAX_REPLACEMENT_DELAY_MS));
+    this.network.disconnect(node);
+    this.machines[node].replace(core.replacing(Math.ceil(agenda.now)));
+    this.clients.heal();
+    if (tape.chance(0.5)) {
+      const machine = drawOneOf(tape, Object.values(this.machines));
+      this.runFor(tape.choose(MAX_REPLACEMENT_DELAY_MS));
+      machine.holdDown();
+      this.runFor(tape.choose(MAX_REPLACEMENT_DELAY_MS));
+      machine.release();
+    }
+    this.requireProgress();
+  }
+
+  private runFor(durationMs: number): void {
+    const { agenda } = this.world;
+    const endMs = agenda.now + durationMs;
+    while (agenda.advance(endMs)) {}
+  }
+
   private crashForGood(maxCrashes: number): void {
     const { tape, agenda } = this.world;
     // With requests under way, a crash can interrupt any phase of the protocol.
@@ -149,10 +184,7 @@ export class ProgressCheck<P extends Protocol> {
 
   /** Runs the cluster until the clients are done and it has settled. */
   private requireProgress(): void {
-    const { clients, simulation, world } = this;
-    this.runUntilNone(() =>
-      clients.areDone ? toList(simulation.unsettled?.(world.cluster)) : clients.waiting,
-    );
+    this.runUntilNone(() => this.listMissing());
   }
 
   private runUntilNone(listMissing: () => readonly string[]): void {

@@ -2,9 +2,9 @@
 // changes the meaning of all later ones, but removing a step from a schedule leaves the others as
 // they are. That makes schedules much easier to shrink.
 import type { ClusterAction } from "../cluster.ts";
-import type { Input, NodeId, Protocol } from "../core.ts";
+import type { Core, Input, NodeId, Protocol } from "../core.ts";
 import { createDirectDriver } from "../driver.ts";
-import { emptyDisk, lastLsn, type UpHost } from "../host.ts";
+import { createReplacementDisk, emptyDisk, lastLsn, type UpHost } from "../host.ts";
 import { bootHost, crashHost, handleInput, syncHost } from "../host-steps.ts";
 import { noFaults } from "./faults.ts";
 import { catchFailure, stopOnThrow } from "./simulate.ts";
@@ -39,6 +39,8 @@ export type ScheduledStep = { readonly id: number; readonly node: NodeId } & (
   | { readonly action: "sync" | "crash"; readonly unsynced: number }
   /** `kept` counts the discarded records that are still on the disk. */
   | { readonly action: "restart"; readonly kept: number }
+  /** `stop` delivers the core's `stopping` message, and `replace` restarts on a new disk. */
+  | { readonly action: "stop" | "replace" }
 );
 
 /** The id of the step that sent a message, and the message's position among those of that step. */
@@ -61,7 +63,7 @@ export class ScheduleRecorder {
     if (scheduled === undefined) return;
     this.steps.push(scheduled);
     if (step.action === "duplicate") return;
-    const older = step.before.network.length - (step.action === "deliver" ? 1 : 0);
+    const older = step.before.network.length - (scheduled.action === "deliver" ? 1 : 0);
     for (const [position, { to, message }] of step.after.network.slice(older).entries()) {
       const byReceiver = this.origins.get(message) ?? new Map();
       this.origins.set(message, byReceiver.set(to, { sentIn: id, position }));
@@ -78,6 +80,9 @@ export class ScheduleRecorder {
       case "deliver":
       case "duplicate": {
         const { from, to, message } = args;
+        // Only the message that stops a node does not come through the network.
+        if (from === to && !before.network.some((sent) => sent.message === message))
+          return { id, action: "stop", node: to };
         const origin = this.origins.get(message)?.get(to) ?? AT_BOOT;
         return { id, action, node: to, from, type: message.type, ...origin };
       }
@@ -90,6 +95,7 @@ export class ScheduleRecorder {
           unsynced: lastLsn(before.nodes[args.node].disk) - args.lsn,
         };
       case "restart":
+        if (args.isReplacement) return { id, action: "replace", node: args.node };
         return {
           id,
           action,
@@ -117,7 +123,7 @@ export const runSchedule = (
     steps.length,
     observe?.(),
   );
-  const failure = catchFailure(world, () => new ScheduleRunner(world).run(steps));
+  const failure = catchFailure(world, () => new ScheduleRunner(world, core).run(steps));
   return { failure, tape: [], statistics };
 };
 
@@ -125,11 +131,12 @@ type StepOf<A extends ScheduledStep["action"]> = ScheduledStep & { readonly acti
 
 class ScheduleRunner {
   private readonly world: World<Protocol>;
-  private readonly inFlight: (MessageOrigin & { readonly flight: InFlightMessage<Protocol> })[] =
-    [];
+  private readonly core: Core<Protocol>;
+  private inFlight: (MessageOrigin & { readonly flight: InFlightMessage<Protocol> })[] = [];
   private nextOrigin = { ...AT_BOOT };
 
-  constructor(world: World<Protocol>) {
+  constructor(world: World<Protocol>, core: Core<Protocol>) {
+    this.core = core;
     this.world = world;
     world.onSend = (flight) => {
       this.inFlight.push({ flight, ...this.nextOrigin });
@@ -153,6 +160,7 @@ class ScheduleRunner {
     const { node } = step;
     const host = this.world.nodes[node];
     if (step.action === "duplicate") return this.duplicate(step as StepOf<"duplicate">);
+    if (!host.up && step.action === "replace") return this.replace(step);
     if (!host.up) return step.action === "restart" ? this.restart(step) : undefined;
     if (step.action === "crash") return this.crash(node, host, step.unsynced);
     if (host.choice !== undefined) {
@@ -171,6 +179,8 @@ class ScheduleRunner {
         return this.deliver(step as StepOf<"deliver">);
       case "sync":
         return this.sync(node, host, step.unsynced);
+      case "stop":
+        return this.stop(node);
       case "timer": {
         const { timer } = step;
         if (Object.hasOwn(host.timers, timer))
@@ -249,6 +259,28 @@ class ScheduleRunner {
       { action: "restart", args: { node, forgotten } },
       node,
       bootHost(world.driver, node, disk, forgotten),
+    );
+  }
+
+  private stop(node: NodeId): void {
+    const message = this.core.stopping?.message;
+    if (message === undefined) return;
+    const args = { from: node, to: node, message };
+    this.handle(node, { action: "deliver", args }, { kind: "message", from: node, message });
+  }
+
+  /** A schedule has no clock, so the step's id stands for the time of the replacement. */
+  private replace({ node, id }: ScheduledStep): void {
+    const { world } = this;
+    const record = this.core.replacing?.(id);
+    if (record === undefined) return;
+    this.inFlight = this.inFlight.filter(
+      ({ flight: { envelope } }) => envelope.from !== node && envelope.to !== node,
+    );
+    world.moved(
+      { action: "restart", args: { node, forgotten: 0, isReplacement: true } },
+      node,
+      bootHost(world.driver, node, createReplacementDisk(record)),
     );
   }
 

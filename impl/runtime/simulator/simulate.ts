@@ -164,11 +164,17 @@ class Run<P extends Protocol> {
       draw: world.tape,
       time: real.time,
       connect: (session) => real.connect(session),
+      intercept: (node, between) => real.intercept(node, between),
+      crash: (node) => real.crash(node),
       heal,
+      isSettled: () => progress.listMissing().length === 0,
       getSnapshot: () => world.lastSnapshot,
     });
     if (!(await real.runUntil(done, faulty + healing)))
-      throw progress.createFailure(["the real clients have not finished"]);
+      throw progress.createFailure([
+        "the real clients have not finished",
+        ...progress.listMissing(),
+      ]);
     await done.catch((error) => Promise.reject(toRunFailure(error, "the real clients")));
     heal();
     progress.run();
@@ -181,7 +187,7 @@ class Run<P extends Protocol> {
     readonly heal: () => void;
   } {
     const { world } = this;
-    const { workload, targetedFaults, longOutageFromMs } = this.simulation;
+    const { core, workload, targetedFaults, longOutageFromMs, gracefulStops } = this.simulation;
     const continuations = Object.values(this.machines).map((machine) => machine.boot());
     world.begin();
     for (const proceed of continuations) proceed();
@@ -189,6 +195,7 @@ class Run<P extends Protocol> {
     const nemesis = new Nemesis(world, this.network, Object.values(this.machines));
     if (targetedFaults) nemesis.targetBusiestNode(targetedFaults, (node) => clients.rushTo(node));
     if (longOutageFromMs !== undefined) nemesis.scheduleLongOutage(longOutageFromMs);
+    if (gracefulStops && core.stopping) nemesis.scheduleGracefulStops(core.stopping);
     let isHealed = false;
     const heal = (): void => {
       if (isHealed) return;

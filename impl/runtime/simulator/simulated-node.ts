@@ -1,10 +1,12 @@
 // One node in virtual time. It schedules its host's timers and disk syncs, and can crash or pause.
 import type { Input, Lsn, NodeId, Protocol } from "../core.ts";
-import { emptyDisk, type HostStep, lastLsn, type UpHost } from "../host.ts";
+import { createReplacementDisk, emptyDisk, type HostStep, lastLsn, type UpHost } from "../host.ts";
 import { bootHost, crashHost, handleInput, syncHost } from "../host-steps.ts";
 import type { World } from "./world.ts";
 
 type ExternalInputKind = Exclude<Input<Protocol>["kind"], "durable" | "choice">;
+
+export type Deliver<P extends Protocol> = (from: NodeId, message: P["message"]) => void;
 
 export class SimulatedNode<P extends Protocol> {
   readonly node: NodeId;
@@ -15,6 +17,8 @@ export class SimulatedNode<P extends Protocol> {
   diskIsFull = false;
   /** Whether the node is down for so long that clients do not wait for it. */
   isGone = false;
+  /** Takes a message from the network. Real code around the core may replace this function. */
+  receive: Deliver<P> = (from, message) => this.take({ kind: "message", from, message });
   private isHeldDown = false;
   private readonly world: World<P>;
   private timers = new Map<P["timer"], object>();
@@ -108,6 +112,19 @@ export class SimulatedNode<P extends Protocol> {
     const step = bootHost(world.driver, node, disk, forgotten);
     world.moved({ action: "restart", args: { node, forgotten } }, node, step);
     world.onRestart(node);
+    this.applyEffects(step);
+  }
+
+  /** Restarts a node that is held down, on a new disk that has only this record. */
+  replace(record: P["record"]): void {
+    const { world, node } = this;
+    this.isHeldDown = false;
+    const step = bootHost(world.driver, node, createReplacementDisk(record));
+    world.moved(
+      { action: "restart", args: { node, forgotten: 0, isReplacement: true } },
+      node,
+      step,
+    );
     this.applyEffects(step);
   }
 

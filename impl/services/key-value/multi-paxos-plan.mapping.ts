@@ -4,6 +4,7 @@ import { multiPaxosOnDisk } from "../../../specs/consensus/multi-paxos-on-disk.t
 import { instance } from "../../../specs/language/index.ts";
 import { mapActions, type ProtocolSchema } from "../../consensus/multi-paxos/actions.mapping.ts";
 import { createComparison } from "../../consensus/multi-paxos/compare.mapping.ts";
+import { LostDiskComparison } from "../../consensus/multi-paxos/lost-disk.mapping.ts";
 import { multiPaxos } from "../../consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../consensus/multi-paxos/schema.ts";
 import { Translator } from "../../consensus/translator.mapping.ts";
@@ -38,6 +39,8 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 };
 
 const findUnfilledLog = (states: Record<string, MultiPaxosState>): string | undefined => {
+  const joining = Object.keys(states).find((node) => states[node].joining !== null);
+  if (joining !== undefined) return `${joining} has not rejoined`;
   const leaders = Object.values(states).filter(({ role }) => role === "leader");
   if (leaders.length !== 1) return `${leaders.length} nodes lead`;
   const [{ proposals, executed }] = leaders;
@@ -81,11 +84,14 @@ export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): Conformanc
           return getInstance(roundBound(ballots, maxBallots), roundBound(slots, MAX_ENTRIES));
         },
       },
-      simulation: (draw?: Chooser, profile?: RunProfile) =>
-        simulateScenario(protocol, varyScenario({ ...scenario, profile }, draw), nodes, {
+      simulation: (draw?: Chooser, profile?: RunProfile) => ({
+        ...simulateScenario(protocol, varyScenario({ ...scenario, profile }, draw), nodes, {
           unsettled: findUnfilledLog,
           toleratedCrashes: Math.floor((nodes.length - 1) / 2),
         }),
+        // A single node has the only copy of the log.
+        lostDisks: profile !== undefined && nodes.length > 1,
+      }),
       mapping: () => {
         const names = new Translator(nodes, ids, storeModel);
         const disks = new DiskReplay(protocol, scenario.config);
@@ -94,14 +100,14 @@ export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): Conformanc
           (cluster, node) => disks.read(cluster, node),
           (state) => protocol.replicas?.(state) ?? [],
         );
-        return {
+        return new LostDiskComparison(names).extend({
           actions: mapActions(names),
           compare,
           bounds: ["room"],
           names: () => nameIds("node", nodes),
-        };
+        });
       },
     });
   }),
-  notChecked: `${NEVER_CHECKED}; rejoining after a lost disk; the rules of pre-vote; promises and votes in memory while their writes are pending`,
+  notChecked: `${NEVER_CHECKED}; the spec's actions after a lost disk, when the runs compare only the rejoining, the chosen entries, the stores and the replies; the rules of pre-vote; promises and votes in memory while their writes are pending`,
 });

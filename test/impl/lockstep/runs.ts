@@ -33,9 +33,9 @@ const CLUSTER_SIZES = [3, 5];
 export const listAllSizes = ({ minNodes = 1 }: ConformancePlan): number[] =>
   [1, 2, 3, 4, 5].filter((nodes) => nodes >= minNodes);
 
-/** `runSetup` cannot wait for real clients. client-conformance.ci.test.ts takes their runs. */
+/** `runSetup` cannot wait for asynchronous code. Other tests take those runs with `runPlan`. */
 const listSyncSetups = ({ setups }: ConformancePlan): string[] =>
-  Object.keys(setups).filter((name) => !name.startsWith("real client"));
+  Object.keys(setups).filter((name) => !/^real client|resource managers$/.test(name));
 
 /**
  * Turns off the audit of the spec's code, which is about a quarter of a short run's cost. The first

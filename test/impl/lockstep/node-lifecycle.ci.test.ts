@@ -1,0 +1,99 @@
+// Tests the runs in which a node is shut down, loses its disk, or has a resource manager.
+import { describe, expect, test } from "vitest";
+import {
+  runSetup,
+  runSetupAsync,
+  type SetupRun,
+} from "../../../checker/testing/protocol/plan-run.ts";
+import { decodeRun, encodeRun } from "../../../checker/testing/protocol/replay-code.ts";
+import { createTwoPhaseCommitPlan } from "../../../impl/commit/two-phase-commit/two-phase-commit-plan.mapping.ts";
+import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
+import { raft } from "../../../impl/consensus/raft/raft.ts";
+import type {
+  ConformancePlan,
+  ConformanceSetup,
+} from "../../../impl/kit/conformance-plan.mapping.ts";
+import { mutate } from "../../../impl/kit/protocol.ts";
+import { ScheduleRecorder } from "../../../impl/runtime/simulator/schedule.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { createMultiPaxosPlan } from "../../../impl/services/key-value/multi-paxos-plan.mapping.ts";
+import { createRaftPlan } from "../../../impl/services/key-value/raft-plan.mapping.ts";
+import { expectConformingRun, skipAudits } from "./runs.ts";
+
+const MAX_RUNS = 30;
+
+const buildShortSetup = (plan: ConformancePlan, faulty: number): ConformanceSetup => {
+  const setup = skipAudits(plan.setups.plain(3));
+  return {
+    ...setup,
+    simulation: (...args) => ({ ...setup.simulation(...args), faulty, healing: 3_000 }),
+  };
+};
+
+const findFailedRun = (setup: ConformanceSetup) => {
+  for (let seed = 0; seed < MAX_RUNS; seed++) {
+    const recorder = new ScheduleRecorder();
+    const run = runSetup(setup, { seed, profile: seed }, { onStep: (step) => recorder.add(step) });
+    if (run.failure) return { run, schedule: { steps: recorder.steps, profile: seed } };
+  }
+  return expect.fail(`None of ${MAX_RUNS} runs fails.`);
+};
+
+const describeDivergence = ({ outcome }: SetupRun): string =>
+  outcome.verdict === "diverges" ? JSON.stringify(outcome.divergence.closest) : outcome.verdict;
+
+/** Shrinking turns a run into a list of steps, so the code of that list must show the bug too. */
+const expectReplayableDivergence = (setup: ConformanceSetup, field: string): void => {
+  const { run, schedule } = findFailedRun(setup);
+  expect(describeDivergence(run)).toContain(field);
+  const { source } = decodeRun(encodeRun({ setup: "plain", nodes: 3, source: schedule }));
+  expect(describeDivergence(runSetup(setup, source))).toContain(field);
+};
+
+test("Raft diverges if a leader that is shut down does not hand over", () => {
+  const plan = createRaftPlan(mutate(raft(keyValue), { receive: { Resign: () => {} } }));
+  expectReplayableDivergence(buildShortSetup(plan, 5_000), "transfer.to");
+});
+
+describe("Multi-Paxos after a lost disk", () => {
+  const correct = multiPaxos(keyValue);
+
+  test("diverges if the replacement takes part at once", () => {
+    const plan = createMultiPaxosPlan(mutate(correct, { apply: { Joining: () => {} } }));
+    expectReplayableDivergence(buildShortSetup(plan, 100), "promisesBeforeRejoining");
+  });
+
+  test("makes no progress if the replacement ignores its welcome", () => {
+    const plan = createMultiPaxosPlan(mutate(correct, { receive: { Welcome: () => {} } }));
+    const {
+      run,
+      schedule: { profile },
+    } = findFailedRun(buildShortSetup(plan, 100));
+    expect(run.failure?.what).toMatch(/no progress .* lost its disk/);
+    const control = runSetup(buildShortSetup(createMultiPaxosPlan(), 100), {
+      seed: profile,
+      profile,
+    });
+    expectConformingRun(control, "the same run without the bug");
+  });
+});
+
+describe("two-phase commit with resource managers", () => {
+  const setup = skipAudits(
+    createTwoPhaseCommitPlan().setups["presumed abort, resource managers"](3),
+  );
+  const source = { seed: 7, profile: 7 };
+
+  test("conforms, and repeats a run exactly", async () => {
+    const run = await runSetupAsync(setup, source);
+    expectConformingRun(run, "seed 7");
+    expect((await runSetupAsync(setup, source)).tape).toEqual(run.tape);
+  });
+
+  test("diverges if a store votes without asking its resource manager", async () => {
+    const clients: typeof setup.clients = async (cluster) =>
+      setup.clients?.({ ...cluster, intercept: () => {} });
+    const run = await runSetupAsync({ ...setup, clients }, source);
+    expect(describeDivergence(run)).toMatch(/resourceManager\[\w\]\[[\d.]+\]\.work/);
+  });
+});
