@@ -48,7 +48,10 @@ test.each(APPLICATIONS)("with %s, a lost update is found at its line", async (_,
 test.each(sampleEvenly(APPLICATIONS, 2))(
   "with %s, the fix is verified quietly",
   async (_, file) => {
-    const { touchedAssumptions } = await assertVerified(depositTwice(join(project, file), "fixed"));
+    const { verdict, message, touchedAssumptions } = await explore(
+      depositTwice(join(project, file), "fixed"),
+    );
+    expect(verdict, message).toBe("verified");
     expect(JSON.stringify(touchedAssumptions)).not.toMatch(
       /readings of the clock|query plans|idle/,
     );
