@@ -29,6 +29,6 @@ export const formatHeadlineFigures = (): string => {
 - Larger specs are slower: Raft with three servers and crashes has ${raft("states")} states. Its search takes ${raft("seconds")} seconds, and ${raft("bytes per state")} bytes per state.
 - The symbolic engine verifies the ${paxos("states")} states of Paxos with five acceptors in ${paxos("seconds")} seconds.
 
-These figures are from a virtual machine with two cores. [Performance](${PAGE}) has the methods and the hardware.
+These figures are from virtual machines with two cores. [Performance](${PAGE}) has the methods and the hardware.
 `;
 };
