@@ -68,5 +68,6 @@ export const keepsVersion = mutant(fixed, "a save does not raise the version", {
     },
   },
   breaks: "noLostUpdate",
+  also: ["conflictDetected"],
   after: 6,
 });
