@@ -1,19 +1,37 @@
-// Warns of a client that an application takes from a pool of `pg` and never gives back. A schedule
-// has too few requests to exhaust the pool, but production has enough.
+// Warns of mistakes with a pool of `pg` that take more requests to show than a schedule has: a
+// client that is never given back, and a session's lock on a connection that is given back at once.
 
 import type { EventEmitter } from "node:events";
 import { Actor } from "../run/actor.ts";
 import { Simulation } from "../run/simulation.ts";
 import { findCallSite } from "../sandbox/call-site.ts";
 import { contexts } from "../sandbox/host.ts";
+import { SESSION_LOCK } from "./session-state.ts";
+import { maskSql } from "./sql-text.ts";
 
 export const isPoolModule = (path: string): boolean =>
   path.endsWith("/node_modules/pg-pool/index.js");
 
+const warnOfSessionLock = (sql: string): void => {
+  const actor = contexts.getStore()?.host;
+  if (!(actor instanceof Actor && SESSION_LOCK.test(maskSql(sql)))) return;
+  const at = findCallSite();
+  actor.environment.coverage.warnUnlessEver(
+    false,
+    `pool.query${at ? ` at ${at.file}:${at.line}` : ""}`,
+    "takes an advisory lock for a connection that other requests can use meanwhile. Hold a client of pool.connect() until you unlock",
+  );
+};
+
 /** Call it once with the exports of each copy of that module. */
 export const watchPoolClients = (exports: unknown): void => {
   const { prototype } = Object(exports);
-  const { connect } = prototype;
+  const { connect, query } = prototype;
+  prototype.query = function (this: EventEmitter, ...args: unknown[]) {
+    const sql = Object(args[0]).text ?? args[0];
+    if (typeof sql === "string") warnOfSessionLock(sql);
+    return query.apply(this, args);
+  };
   prototype.connect = function (this: EventEmitter, ...args: unknown[]) {
     const connecting = connect.apply(this, args);
     const actor = contexts.getStore()?.host;

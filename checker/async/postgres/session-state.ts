@@ -8,7 +8,9 @@ import { removeComments } from "./sql-text.ts";
 import { getType, readValues, SERVER } from "./wire.ts";
 
 const NO_IDLE_TIMEOUT =
-  "no pool closes an idle connection, which would undo this statement (use a transaction, or keep a client for it)";
+  "no pool closes an idle connection, or lends it to a later request, with this statement in effect (use a transaction, or keep a client for it)";
+
+export const SESSION_LOCK: RegExp = /\bpg_(try_)?advisory_lock/i;
 
 interface StateKind {
   readonly starts: RegExp;
@@ -19,7 +21,7 @@ const SETTING: StateKind = {
   starts: /^\s*set\s+(?!local\b|transaction\b|constraints\b)\S|\bset_config\s*\(.*,\s*false\s*\)/is,
   ends: /^\s*reset\b/i,
 };
-const LOCK: StateKind = { starts: /\bpg_(try_)?advisory_lock/i, ends: /\bpg_advisory_unlock/i };
+const LOCK: StateKind = { starts: SESSION_LOCK, ends: /\bpg_advisory_unlock/i };
 const KINDS: readonly StateKind[] = [
   SETTING,
   LOCK,

@@ -166,6 +166,11 @@ test.each([
     runAll("listen news"),
     `{ await (await pool.connect()).query("listen news"); await query("table t") }`,
   ],
+  [
+    "main.cjs:2 takes an advisory lock",
+    runAll(TAKE_LOCK, "select pg_advisory_unlock(1)"),
+    runAll("select pg_advisory_xact_lock(1)"),
+  ],
   ["leave out queries", "({}).queryDurationMillis", "0"],
 ])("{%s} is printed for %s, but not for %s", async (text, dependent, other) => {
   expect(listPrinted(await checkQueries(dependent))).toContain(text);

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { LoggedReadings } from "../../../../checker/async/app/logged-readings.ts";
 import { explore } from "../../../../checker/async/index.ts";
-import { CLOCK_TIES } from "../../../../checker/async/run/clock-ties.ts";
+import { CLOCK_TIES, PACKAGE_CLOCK_TIES } from "../../../../checker/async/run/clock-ties.ts";
 import { writeApp } from "./write-app.ts";
 
 const isOnlyLogged = (body: string) => {
@@ -47,6 +47,7 @@ test.each([
   ["last = require('tokens')()", "aa", true],
   ["last = require('tokens')()", "a", false],
   ["last = require('tokens')() === require('tokens')()", "a", true],
+  ["last = require('tokens')() + Date.now()", "a", false],
   ["last = Date.now() === Date.now()", "a", true],
   [STAMP, "ab", false],
   [`${STAMP}; await store.save(); ${STAMP}`, "a", true],
@@ -71,7 +72,9 @@ test.each([
       },
       { randomSchedules: 0, seconds: 600 },
     );
-    const tie = touchedAssumptions?.find(({ text }) => text === CLOCK_TIES);
+    const expected = body.includes("tokens") ? PACKAGE_CLOCK_TIES : CLOCK_TIES;
+    const tie = touchedAssumptions?.find(({ text }) => text.includes("same time"));
+    expect(tie?.text).toBe(isPrinted ? expected : undefined);
     expect([verdict, tie?.at?.line]).toEqual(["verified", isPrinted ? 2 : undefined]);
   },
 );
