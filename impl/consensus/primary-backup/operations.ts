@@ -13,13 +13,14 @@ import { isEvicted } from "../../kit/machine/evictions.ts";
 import { getObserver } from "../../kit/machine/replica.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import { getViewServerState, type ServerNode, type ServerState } from "./schema.ts";
 
 /** Sends without waiting for this node's log. */
 const early = { early: true } as const;
 
 /** The most operations that are resent to the backup at once. */
-const MAX_RESENT_OPERATIONS = 1_000;
+const MAX_RESENT_OPERATIONS = defineLimit("primary-backup.maxResentOperations", 1_000, { tiny: 1 });
 
 // Any node.
 
@@ -111,10 +112,22 @@ const forwardToBackup = (node: ServerNode, at: number): void => {
 };
 
 export const resendToBackup = (node: ServerNode): void => {
-  const operations = Object.entries(node.state.forwarded)
-    .slice(0, MAX_RESENT_OPERATIONS)
+  const backlog = Object.entries(node.state.forwarded);
+  const operations = backlog
+    .slice(0, MAX_RESENT_OPERATIONS.value)
     .map(([at, { command }]) => ({ at: Number(at), command }));
-  for (const { at } of limitToMessageSize(operations)) forwardToBackup(node, at);
+  const batch = limitToMessageSize(operations);
+  for (const { at } of batch) forwardToBackup(node, at);
+  node.state.resentUpTo = batch.length < backlog.length ? batch[batch.length - 1].at : null;
+};
+
+/**
+ * Resends the next batch once the backup has accepted the last. The backup drops new operations
+ * until it has caught up, so with only one batch for each timer, a busy primary's backlog would grow.
+ */
+export const continueResending = (node: ServerNode): void => {
+  const { resentUpTo, done } = node.state;
+  if (resentUpTo !== null && done >= resentUpTo) resendToBackup(node);
 };
 
 /** Executes and answers the operations up to `upTo`, which the backup has executed. */

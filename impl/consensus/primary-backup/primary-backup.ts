@@ -42,6 +42,7 @@ import type {
 } from "../../kit/state-machine.ts";
 import {
   acceptRequest,
+  continueResending,
   deliverResult,
   executeUpTo,
   expireRequests,
@@ -82,6 +83,7 @@ const createInitialState = (
   isReady: false,
   forwarded: {},
   numbers: dictionary(),
+  resentUpTo: null,
   next: 1,
 });
 
@@ -202,7 +204,9 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           node.send(from, { type: "Accepted", number, at: state.done });
         },
         Accepted: (node, { number, at }) => {
-          if (number === node.state.view.number && node.state.isReady) executeUpTo(node, at);
+          if (number !== node.state.view.number || !node.state.isReady) return;
+          executeUpTo(node, at);
+          continueResending(node);
         },
         Answer: (node, { request, result }) => deliverResult(node, request, result),
       },

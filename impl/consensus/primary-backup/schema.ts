@@ -99,6 +99,8 @@ export interface ServerState {
   forwarded: Record<number, PendingRequest & { readonly via: string }>;
   /** The numbers of those operations, by request key. */
   numbers: Record<string, number>;
+  /** The last operation that was resent, if later ones did not fit into its batch. */
+  resentUpTo: number | null;
   /** The number of the next operation. */
   next: number;
 }

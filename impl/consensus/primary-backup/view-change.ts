@@ -26,6 +26,7 @@ export const resetForView = (state: ServerState): void => {
   state.isReady = view.primary === self && view.backup === null;
   state.forwarded = {};
   state.numbers = dictionary();
+  state.resentUpTo = null;
   state.next = done + 1;
 };
 
