@@ -28,6 +28,32 @@ const findIdleLock = ({ nodes }: ClusterOf<typeof lamportMutex>): string | undef
     : undefined;
 };
 
+/**
+ * There is one lock and no key, so a run with dozens of keys has dozens of owners. A random release
+ * would rarely come from the holder. So each owner has one node, and the oldest mostly goes first.
+ */
+const createManyOwners = (
+  nodes: readonly string[],
+  owners: readonly string[],
+  profile: RunProfile,
+) => {
+  const queued = new Set<string>();
+  return {
+    next: (draw: Chooser): Types["command"] => {
+      const anyOwner = drawOneOf(draw, owners);
+      if (profile.isInBurst() || draw.chance(0.4)) {
+        queued.add(anyOwner);
+        return { type: "acquire", owner: anyOwner };
+      }
+      const [oldest = anyOwner] = queued;
+      const owner = draw.chance(0.7) ? oldest : anyOwner;
+      queued.delete(owner);
+      return { type: "release", owner };
+    },
+    to: ({ owner }: Types["command"]): string => nodes[owners.indexOf(owner) % nodes.length],
+  };
+};
+
 /** Returns the plan for Lamport's mutex, or for a changed version of it. */
 export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan => {
   const createSetup = (size: number, owners: readonly string[]): ConformanceSetup => {
@@ -45,6 +71,9 @@ export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan
             type: draw.chance(0.6) ? ("release" as const) : ("acquire" as const),
             owner: drawOneOf(draw, owners),
           }),
+          ...(profile?.keys &&
+            owners.length > 1 &&
+            createManyOwners(nodes, profile.listKeys(owners), profile)),
         }),
         unsettled: findIdleLock,
       }),

@@ -151,5 +151,5 @@ export const createByzantineBroadcastPlan = (protocol = byzantineBroadcast): Con
     "lying senders": (size) => createSetup(protocol, size, true),
   },
   notChecked:
-    "lies in a cluster of fewer than four nodes, which tolerates none; more than two values of one broadcast; the reply `nothing`; a node's memory while its writes are pending; checkpoints that take several steps; lost disks",
+    "lies in a cluster of fewer than four nodes, which tolerates none; more than two values of one broadcast; the reply `nothing`; a node's memory while its writes are pending; lost disks",
 });

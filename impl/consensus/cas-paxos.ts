@@ -10,6 +10,7 @@ import { dictionary, interval, name, natural, text, z } from "../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { type Rejoining, rejoining, rejoiningSchema } from "../kit/rejoining.ts";
 import { schema, type Union } from "../kit/schema.ts";
+import { defineLimit } from "../runtime/limit.ts";
 
 export const ballot = z.object({ round: natural, proposer: z.string() });
 const key = name(256).describe("name of the register");
@@ -115,12 +116,12 @@ export const getRegister = (state: CasPaxosState, key: string): Register =>
   state.registers[key] ?? { promised: ZERO_BALLOT, accepted: ZERO_BALLOT, value: null };
 
 /** After this many retries the client gets `unknown`. */
-const MAX_RETRIES = 8;
+const MAX_RETRIES = defineLimit("cas-paxos.maxRetries", 8, { tiny: 1 });
 /** The retry interval doubles each time, up to this multiple of the first. */
-const MAX_BACKOFF_FACTOR = 16;
+const MAX_BACKOFF_FACTOR = defineLimit("cas-paxos.maxBackoffFactor", 16, { tiny: 2 });
 
 /** Rounds are reserved in blocks, since logging each one would cost every change another sync. */
-const ROUNDS_PER_RESERVATION = 1000;
+const ROUNDS_PER_RESERVATION = defineLimit("cas-paxos.roundsPerReservation", 1000, { tiny: 1 });
 
 /** Lets a node that lost its disk rejoin by copying the other acceptors' votes. */
 export const rejoin = rejoining<z.infer<typeof vote>, CasPaxosNode>({
@@ -254,7 +255,7 @@ export const casPaxos = protocol(
         const proposal = node.state.proposals[round];
         if (proposal === undefined) return;
         // The new value may have been chosen and then overwritten. A retry could undo that.
-        if (proposal.changes || proposal.tries === MAX_RETRIES)
+        if (proposal.changes || proposal.tries === MAX_RETRIES.value)
           return finish(node, proposal, { type: "unknown" });
         delete node.state.proposals[round];
         propose(node, proposal, proposal.tries + 1);
@@ -303,7 +304,7 @@ const retryInterval = (
   { config: { retry } }: CasPaxosNode,
   tries: number,
 ): [least: number, most: number] => {
-  const factor = Math.min(2 ** tries, MAX_BACKOFF_FACTOR);
+  const factor = Math.min(2 ** tries, MAX_BACKOFF_FACTOR.value);
   return [retry[0] * factor, retry[1] * factor];
 };
 
@@ -345,8 +346,8 @@ const beginAcceptPhase = (node: CasPaxosNode, proposal: Proposal): void => {
 const nextRound = (node: CasPaxosNode): number => {
   const { state } = node;
   if (state.left <= 0) {
-    node.append({ type: "Round", round: state.reserved + ROUNDS_PER_RESERVATION });
-    state.left = ROUNDS_PER_RESERVATION;
+    node.append({ type: "Round", round: state.reserved + ROUNDS_PER_RESERVATION.value });
+    state.left = ROUNDS_PER_RESERVATION.value;
   }
   return state.reserved - --state.left;
 };

@@ -92,6 +92,6 @@ export const createGossipPlan = (protocol = gossip): ConformancePlan => {
       "only pulling": (size) => createSetup(size, { antiEntropy: "pull", rumour: 0 }),
     },
     notChecked:
-      "when a rumour stops; which node starts an exchange; the digests, except that the nodes must agree in the end; checkpoints that take several steps; lost disks",
+      "when a rumour stops; which node starts an exchange; the digests, except that the nodes must agree in the end; lost disks",
   };
 };

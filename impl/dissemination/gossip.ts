@@ -26,6 +26,7 @@ import {
   isLeaf,
   updateDigests,
 } from "../replication/merkle-tree.ts";
+import { defineLimit } from "../runtime/limit.ts";
 
 const key = name(1_024).describe("name of the key");
 const value = text(65_536).describe("text of up to 65536 UTF-16 units");
@@ -83,7 +84,7 @@ export interface GossipState {
 }
 type GossipNode = Node<typeof gossipSchema, GossipState>;
 
-const MAX_RUMOURS_PER_ROUND = 100;
+const MAX_RUMOURS_PER_ROUND = defineLimit("gossip.maxRumoursPerRound", 100, { tiny: 1 });
 
 /** An eventually consistent key-value store that spreads writes by rumours and anti-entropy. */
 export const gossip = protocol(
@@ -179,7 +180,7 @@ export const gossip = protocol(
         const { state, self } = node;
         // Handlers must be deterministic, so a hash stands in for a random number.
         const partner = pickPartner(node, hashText(`${self} ${state.rounds++}`));
-        for (const key of Object.keys(state.interest).slice(0, MAX_RUMOURS_PER_ROUND))
+        for (const key of Object.keys(state.interest).slice(0, MAX_RUMOURS_PER_ROUND.value))
           node.send(partner, { type: "Rumour", item: getItem(state, key) as Item });
         node.expireIn({ type: "round" }, node.config.round);
       },

@@ -4,6 +4,7 @@
 // one (streamed-checkpoint.ts) takes many, and has no effect until its last record is durable.
 import type { ClusterEvent } from "../runtime/cluster.ts";
 import type { Lsn, Protocol } from "../runtime/core.ts";
+import { checkpointStarts } from "./create-core.ts";
 import type { Tagged } from "./schema.ts";
 import { isWrapper, separateCheckpoint } from "./streamed-checkpoint.ts";
 
@@ -23,6 +24,8 @@ export const listAppended = <P extends Protocol>({
 
 /** Returns the last record before those of a checkpoint that the step appends, or Infinity. */
 export const findCheckpointStart = <P extends Protocol>({ effects }: ClusterEvent<P>): Lsn => {
+  const start = checkpointStarts.get(effects);
+  if (start !== undefined) return start;
   for (const effect of effects) {
     if (effect.kind === "discard") return effect.upTo;
     if (effect.kind !== "append") continue;

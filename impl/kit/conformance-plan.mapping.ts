@@ -140,7 +140,7 @@ export interface KitSimulationOptions<W extends Schema, S = unknown> {
   readonly toleratedCrashes?: number;
   /** Like `unsettled`, for what must finish while one node is down although no crash is tolerated. */
   readonly unsettledWhileDown?: (states: Readonly<Record<NodeId, S>>) => string | undefined;
-  /** The run's profile, which may make the nodes write checkpoints as early as they can. */
+  /** The run's profile, which may make the nodes write checkpoints early, and over many steps. */
   readonly profile?: RunProfile | undefined;
 }
 
@@ -176,7 +176,7 @@ export const kitSimulation = <W extends Schema, S>(
     core: createPureCore(protocol, {
       slack: 20,
       ...options.core,
-      ...profile?.drawLimits({ slack: 0 }),
+      ...profile?.drawLimits({ slack: 0, partsPerStep: 1 }),
     }),
     nodes: Object.fromEntries(nodes.map((node) => [node, config])),
     workload: {

@@ -1,5 +1,7 @@
 // Bounds the memory that a running node spends on results for retries, and on applied commands for
 // lagging peers. Each node decides alone, because neither affects what a command does.
+
+import { defineLimit } from "../runtime/limit.ts";
 import { noAnswer } from "../runtime/no-answer.ts";
 import type { Tagged } from "./schema.ts";
 import { estimateSize } from "./values.ts";
@@ -51,7 +53,7 @@ export interface ResultTable<Key> {
   replace(key: Key, result: Tagged): void;
 }
 
-const MIN_RESULTS_PER_SWEEP = 4_096;
+const MIN_RESULTS_PER_SWEEP = defineLimit("retention.minResultsPerSweep", 4_096, { tiny: 1 });
 
 /** Drops the oldest large results of a table when they exceed `maxSize` together. */
 export class ResultBudget<Key> {
@@ -62,7 +64,7 @@ export class ResultBudget<Key> {
   /** The size for each key. A second array saves an object for every write. */
   #sizes: number[] = [];
   #size = 0;
-  #sweepAtLength = MIN_RESULTS_PER_SWEEP;
+  #sweepAtLength = MIN_RESULTS_PER_SWEEP.value;
 
   constructor(table: ResultTable<Key>, maxSize: number) {
     this.#table = table;
@@ -98,7 +100,7 @@ export class ResultBudget<Key> {
     }
     this.#keys = keys.slice(dropped, kept);
     this.#sizes = sizes.slice(dropped, kept);
-    this.#sweepAtLength = Math.max(MIN_RESULTS_PER_SWEEP, 2 * this.#keys.length);
+    this.#sweepAtLength = Math.max(MIN_RESULTS_PER_SWEEP.value, 2 * this.#keys.length);
   }
 }
 

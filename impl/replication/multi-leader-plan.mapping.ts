@@ -114,6 +114,6 @@ export const createMultiLeaderPlan = (protocol = multiLeader): ConformancePlan =
       "last writer wins": (size) => createSetup(size, "last-writer-wins"),
     },
     notChecked:
-      "the digests of anti-entropy, except that the nodes must converge; vectors that no reply gave; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; checkpoints that take several steps; lost disks",
+      "the digests of anti-entropy, except that the nodes must converge; vectors that no reply gave; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; lost disks",
   };
 };

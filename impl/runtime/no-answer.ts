@@ -26,6 +26,10 @@ export const noAnswer = (why: string, canRetry: boolean): NoAnswer => ({
   canRetry,
 });
 
+/** The `why` for a request whose session has dropped its result. */
+export const FORGOTTEN_REASON =
+  "the request is so old that the cluster no longer remembers its result";
+
 const hasFields = isMatching({
   why: P.string,
   canRetry: P.boolean,

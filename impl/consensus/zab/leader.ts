@@ -7,6 +7,7 @@ import { limitToMessageSize } from "../../kit/log/log.ts";
 import { requestKey } from "../../kit/log/sessions.ts";
 import { sendSnapshot } from "../../kit/log/snapshot-transfer.ts";
 import { freezeDeeply } from "../../kit/values.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import { type Ballot, isSame } from "../ballot.ts";
 import { createSnapshot } from "./follower.ts";
 import {
@@ -24,7 +25,7 @@ import { type Follower, isMajority, type ZabNode, type ZabState } from "./schema
 const early = { early: true } as const;
 
 /** Unacknowledged transactions are resent after this many heartbeats without progress. */
-const RESEND_AFTER_HEARTBEATS = 5;
+const RESEND_AFTER_HEARTBEATS = defineLimit("zab.resendAfterHeartbeats", 5, { tiny: 1 });
 
 export const getRecency = ({ currentEpoch, history }: ZabState): Recency => ({
   currentEpoch,
@@ -81,7 +82,10 @@ export const onAckEpoch = (
   const matched = commonPrefixLength(epochEnds(state.history), ends);
   if (known !== undefined) known.isHeard = true;
   // Do not resend yet: more of the history may still be in flight.
-  if (known?.isSynchronised || (known?.has === matched && known.idle < RESEND_AFTER_HEARTBEATS))
+  if (
+    known?.isSynchronised ||
+    (known?.has === matched && known.idle < RESEND_AFTER_HEARTBEATS.value)
+  )
     return;
   const isAhead = isMoreRecent({ currentEpoch, last: ends[ends.length - 1] }, getRecency(state));
   state.followers[from] = {
@@ -208,8 +212,8 @@ export const onAck = (
   if (hasAdvanced) {
     follower.sent = follower.isSynchronised ? Math.max(follower.sent, upTo) : upTo;
     follower.has = upTo;
-  } else if (follower.idle >= RESEND_AFTER_HEARTBEATS) follower.sent = follower.has;
-  if (hasAdvanced || follower.idle >= RESEND_AFTER_HEARTBEATS) follower.idle = 0;
+  } else if (follower.idle >= RESEND_AFTER_HEARTBEATS.value) follower.sent = follower.has;
+  if (hasAdvanced || follower.idle >= RESEND_AFTER_HEARTBEATS.value) follower.idle = 0;
   follower.isSynchronised = true;
   follower.isHeard = true;
   if (from !== node.self) sendMissing(node, from);

@@ -2,6 +2,7 @@
 // JSON string. A string is sent, written and retained as a whole, whereas objects would be
 // traversed at each of these steps, and by the garbage collector.
 import { z } from "zod";
+import { defineLimit } from "../../runtime/limit.ts";
 import { natural } from "../fields.ts";
 import type { Tagged } from "../schema.ts";
 import { deepCopy, estimateSize, isJson } from "../values.ts";
@@ -11,7 +12,7 @@ import type { Entry, RequestEntry } from "./log.ts";
 type SessionRun = readonly [session: string, requests: (readonly [seq: number, command: Tagged])[]];
 
 /** A rough limit on a bundle's commands. Escapes can make the JSON six times as long. */
-const MAX_BUNDLE_CHARACTERS = 2 ** 16;
+const MAX_BUNDLE_CHARACTERS = defineLimit("log.maxBundleCharacters", 2 ** 16, { tiny: 100 });
 
 /** Packs requests of one term into entries that hold at most `maxRequests` each. */
 export const packIntoBundles = (entries: readonly RequestEntry[], maxRequests: number): Entry[] => {
@@ -21,7 +22,7 @@ export const packIntoBundles = (entries: readonly RequestEntry[], maxRequests: n
     const size = estimateSize(entry.command);
     if (size > remaining || groups[groups.length - 1].length >= maxRequests) {
       groups.push([]);
-      remaining = MAX_BUNDLE_CHARACTERS;
+      remaining = MAX_BUNDLE_CHARACTERS.value;
     }
     groups[groups.length - 1].push(entry);
     remaining -= size;
@@ -57,10 +58,10 @@ interface CachedBundle {
 
 /** Saves parsing: a node applies a bundle soon after it has created or validated it. */
 const cache: CachedBundle[] = [];
-const MAX_CACHED_BUNDLES = 16;
+const MAX_CACHED_BUNDLES = defineLimit("log.maxCachedBundles", 16, { tiny: 0 });
 
 const addToCache = (cached: CachedBundle): void => {
-  if (cache.push(cached) > MAX_CACHED_BUNDLES) cache.shift();
+  if (cache.push(cached) > MAX_CACHED_BUNDLES.value) cache.shift();
 };
 
 /**

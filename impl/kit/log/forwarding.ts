@@ -8,7 +8,9 @@
 //
 // Every request has a deadline, after which the node drops it and tells the client why. A client
 // that is still waiting sends it again, so a request outlives its caller by at most one deadline.
-import { type NoAnswer, noAnswer } from "../../runtime/no-answer.ts";
+
+import { defineLimit } from "../../runtime/limit.ts";
+import { FORGOTTEN_REASON, type NoAnswer, noAnswer } from "../../runtime/no-answer.ts";
 import { isOwnSession } from "../groups.ts";
 import { describeEviction, isEvicted } from "../machine/evictions.ts";
 import { getObserver, type Replica } from "../machine/replica.ts";
@@ -30,7 +32,9 @@ type IntervalMs = readonly [min: number, max: number];
 const DEFAULT_RETRY_MS: IntervalMs = [500, 1_000];
 
 /** Shorter than the default timeout of a client, so that its error can state the reason. */
-export const REQUEST_DEADLINE_MS = 8_000;
+export const REQUEST_DEADLINE_MS = defineLimit("forwarding.requestDeadlineMs", 8_000, {
+  tiny: 500,
+});
 
 /** Neither a forwarded request nor a committed result has to wait for this node's disk. */
 const early = { early: true } as const;
@@ -54,7 +58,7 @@ export const expireIfOverdue = (
   const hasWaited = pending.waitedMs !== undefined;
   pending.waitedMs = (pending.waitedMs ?? 0) + elapsedMs;
   // A request may have arrived just before the first retry.
-  if (!hasWaited || pending.waitedMs < REQUEST_DEADLINE_MS) return false;
+  if (!hasWaited || pending.waitedMs < REQUEST_DEADLINE_MS.value) return false;
   const why =
     leader === null
       ? "the node knows of no leader; check that a majority of the nodes is up and connected"
@@ -71,8 +75,7 @@ export const describeForgotten = (
   { session }: RequestId,
   command?: Tagged,
 ): NoAnswer => {
-  if (!isEvicted(state, session))
-    return noAnswer("the request is so old that the cluster no longer remembers its result", false);
+  if (!isEvicted(state, session)) return noAnswer(FORGOTTEN_REASON, false);
   const machine = getObserver(state as Replica)?.machine;
   const isRead = machine !== undefined && command !== undefined && isReadCommand(machine, command);
   return describeEviction(state, { isRead });

@@ -3,6 +3,7 @@
 // states and results of the nodes with the model's.
 import type { Mismatch } from "../../../specs/language/index.ts";
 import { isNoAnswer } from "../../runtime/no-answer.ts";
+import { mayDropLateRequests } from "../../runtime/session.ts";
 import { getBirth } from "../../runtime/session-birth.ts";
 import type { EvictCommand } from "../machine/evictions.ts";
 import type { TrimCommand } from "../machine/trim-results.ts";
@@ -12,7 +13,7 @@ import { deepCopy } from "../values.ts";
 import { compareAsJson, findDifference } from "./compare-json.mapping.ts";
 import type { Member } from "./configuration.ts";
 import { SessionHistory } from "./session-history.mapping.ts";
-import { requestKey, type SessionTable } from "./sessions.ts";
+import { RESULTS_PER_PERIOD, requestKey, type SessionTable } from "./sessions.ts";
 
 export { compareAsJson };
 
@@ -83,6 +84,14 @@ export class EntryNumbers {
   }
 }
 
+/** A session that is idle for a whole period loses its results. */
+interface Period {
+  /** The net number of results that this period has added. */
+  readonly growth: number;
+  readonly used: readonly string[];
+  readonly usedBefore: readonly string[];
+}
+
 interface Replica {
   readonly machine?: unknown;
   readonly answered?: unknown;
@@ -99,6 +108,8 @@ export class ReferenceMachine {
   readonly #numbers: EntryNumbers;
   /** The state after each prefix of the log, starting with the empty one. */
   readonly #states: unknown[];
+  /** The period after each of these prefixes. */
+  readonly #periods: Period[] = [{ growth: 0, used: [], usedBefore: [] }];
   readonly #sessions = new Map<string, SessionHistory>();
   /** Each eviction that took effect, with the latest birth of a client that it removed. */
   #evictions: { readonly index: number; readonly birth: number }[] = [];
@@ -130,6 +141,7 @@ export class ReferenceMachine {
     this.#evictions = this.#evictions.filter(({ index }) => index < length);
     this.#executed.length = length;
     this.#states.length = length + 1;
+    this.#periods.length = length + 1;
     this.#matchingTables.clear();
   }
 
@@ -168,7 +180,6 @@ export class ReferenceMachine {
     return [...this.compareState(`${owner}.machine`, replica.machine, length), ...mismatches];
   }
 
-  /** No run is long enough for a result to expire, so only commands in the log remove any. */
   #compareSessions(
     field: string,
     sessions: SessionTable,
@@ -248,16 +259,36 @@ export class ReferenceMachine {
     return this.#apply(state, command);
   }
 
+  /** Counts a use of a session that has added this many results, and ends the period if it is full. */
+  #advancePeriod(period: Period, session: string, added: number, index: number): Period {
+    const growth = period.growth + added;
+    const used = period.used.includes(session) ? period.used : [...period.used, session];
+    if (growth < RESULTS_PER_PERIOD.value) return { ...period, growth, used };
+    for (const other of period.usedBefore)
+      if (!used.includes(other)) this.#getHistory(other).trim(0, index);
+    return { growth: 0, used: [], usedBefore: used };
+  }
+
   #execute(number: number): void {
     const entry = this.#numbers.entries[number];
     const index = this.#executed.push(number) - 1;
     const state = deepCopy(this.#states[index]);
+    let period = this.#periods[index];
     for (const [request, logged] of listRequests(entry)) {
-      const history = this.#getHistory(request.session);
-      if (!this.#shouldRun(request) || history.isTrimmed(request.seq)) continue;
-      const command = this.#numbers.findCommand(request, logged) ?? logged;
-      history.add(request.seq, index, this.#run(state, request, command, index));
+      const { session, seq } = request;
+      const history = this.#getHistory(session);
+      if (this.#isEvicted(session) || history.isTrimmed(seq)) continue;
+      const canExpire = mayDropLateRequests(session);
+      let added = 0;
+      if (this.#shouldRun(request)) {
+        const command = this.#numbers.findCommand(request, logged) ?? logged;
+        const result = this.#run(state, request, command, index);
+        if (canExpire) added = 1 - history.slideWindow(seq, index);
+        history.add(seq, index, result);
+      }
+      if (canExpire) period = this.#advancePeriod(period, session, added, index);
     }
+    this.#periods.push(period);
     // A session also remembers that a membership change has begun, so that a retry starts no other.
     const { request, members } = entry;
     if (members && request && this.#shouldRun(request))

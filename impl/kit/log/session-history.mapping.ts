@@ -1,10 +1,17 @@
 // The model of one client session: which of its requests a log has run, and with which results.
 // reference-machine.mapping.ts fills it, and compares the session tables of the nodes with it.
 import type { Mismatch } from "../../../specs/language/index.ts";
+import { mayDropLateRequests } from "../../runtime/session.ts";
 import type { Tagged } from "../schema.ts";
 import { freezeDeeply } from "../values.ts";
 import { compareAsJson, findDifference } from "./compare-json.mapping.ts";
-import { findResult, isForgotten, type SessionTable } from "./sessions.ts";
+import {
+  findResult,
+  isForgotten,
+  MAX_RESULTS_PER_SESSION,
+  type SessionTable,
+  withoutRing,
+} from "./sessions.ts";
 
 type SessionResults = SessionTable[string];
 
@@ -70,10 +77,36 @@ export class SessionHistory {
   /** Drops all but the latest `keep` results, in the entry at `index`. */
   trim(keep: number, index: number): void {
     this.#hasRemovals = true;
-    const latestFirst = this.listRemembered()
-      .filter(({ result, trimmedAt }) => trimmedAt === undefined && result.type !== "begun")
-      .sort((a, b) => b.seq - a.seq);
+    const latestFirst = this.#listResults().sort((a, b) => b.seq - a.seq);
     for (const execution of latestFirst.slice(keep)) execution.trimmedAt = index;
+  }
+
+  /**
+   * Drops the results that are too far behind a new request, in the entry at `index`. Call it before
+   * `add`. Returns how many it dropped.
+   */
+  slideWindow(newSeq: number, index: number): number {
+    const size = MAX_RESULTS_PER_SESSION.value;
+    if (newSeq < size) return 0;
+    const latest = this.#findLatestSeq();
+    const old = this.listRemembered().filter(
+      ({ seq, trimmedAt }) =>
+        trimmedAt === undefined && seq > latest - size && seq <= Math.min(latest, newSeq - size),
+    );
+    for (const execution of old) execution.trimmedAt = index;
+    this.#hasRemovals ||= old.length > 0;
+    return old.length;
+  }
+
+  #findLatestSeq(): number {
+    return Math.max(0, ...this.#listResults().map(({ seq }) => seq));
+  }
+
+  /** Lists the executions whose results are kept, except for membership changes. */
+  #listResults(): Execution[] {
+    return this.listRemembered().filter(
+      ({ result, trimmedAt }) => trimmedAt === undefined && result.type !== "begun",
+    );
   }
 
   /** Undoes all but the first `length` entries of the log. */
@@ -113,8 +146,10 @@ export class SessionHistory {
     );
   }
 
-  /** Whether the result of this request, or of a later one, was dropped. */
+  /** Whether the result of this request, or of a later one, was dropped or is too far behind. */
   isTrimmed(seq: number): boolean {
+    const isBehind = seq <= this.#findLatestSeq() - MAX_RESULTS_PER_SESSION.value;
+    if (isBehind && mayDropLateRequests(this.#session)) return true;
     return (
       this.#hasRemovals &&
       this.listRemembered().some((one) => one.trimmedAt !== undefined && one.seq >= seq)
@@ -161,7 +196,7 @@ export class SessionHistory {
       if (stored !== undefined && Object.isFrozen(stored)) execution.frozenCopy = stored;
     }
     if (countFieldsBesideBookkeeping(results) > storedCount) {
-      const extra = listSeqs(results).find((seq) => !this.isStored(seq, length));
+      const extra = listSeqs(withoutRing(results)).find((seq) => !this.isStored(seq, length));
       if (extra !== undefined) return report(extra, undefined);
     }
     match.frozen = Object.isFrozen(results) ? { session: results, count } : undefined;

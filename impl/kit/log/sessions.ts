@@ -7,6 +7,7 @@
 // when they take too much memory (retention.ts), and the leader limits the number of all results
 // (machine/trim-results.ts) and of the sessions themselves (machine/evictions.ts).
 
+import { defineLimit } from "../../runtime/limit.ts";
 import { mayDropLateRequests } from "../../runtime/session.ts";
 import { getBirth } from "../../runtime/session-birth.ts";
 import {
@@ -27,9 +28,11 @@ import { deepCopy } from "../values.ts";
 /** The remembered results, by session and sequence number. */
 export type SessionTable = Record<string, Record<number, Tagged>>;
 
-const MAX_RESULTS_PER_SESSION = 1_000;
+export const MAX_RESULTS_PER_SESSION = defineLimit("sessions.maxResultsPerSession", 1_000, {
+  tiny: 2,
+});
 /** A period ends when the table has grown by this much. Replacing a result is not growth. */
-const RESULTS_PER_PERIOD = 20_000;
+export const RESULTS_PER_PERIOD = defineLimit("sessions.resultsPerPeriod", 20_000, { tiny: 8 });
 
 type Session = Record<number, Tagged> & {
   /** The highest sequence number so far. */
@@ -69,7 +72,7 @@ export const isForgotten = (
 ): boolean => {
   const known: Session | undefined = state.answered[session];
   if (known === undefined) return isEvicted(state, session);
-  return seq <= Math.max((known.latest ?? 0) - MAX_RESULTS_PER_SESSION, known.dropped ?? -1);
+  return seq <= Math.max((known.latest ?? 0) - MAX_RESULTS_PER_SESSION.value, known.dropped ?? -1);
 };
 
 /** Returns the highest sequence number that a session has run. */
@@ -87,8 +90,8 @@ export const findResult = (
   const { ring, latest = 0 } = results;
   return (
     results[seq] ??
-    (seq <= latest && seq > latest - MAX_RESULTS_PER_SESSION
-      ? (ring[seq % MAX_RESULTS_PER_SESSION] ?? undefined)
+    (seq <= latest && seq > latest - MAX_RESULTS_PER_SESSION.value
+      ? (ring[seq % MAX_RESULTS_PER_SESSION.value] ?? undefined)
       : undefined)
   );
 };
@@ -101,7 +104,7 @@ export const storeResult = (
 ): void => {
   const results: Session = answered[session];
   if (results.ring === undefined) results[seq] = result;
-  else results.ring[seq % MAX_RESULTS_PER_SESSION] = result;
+  else results.ring[seq % MAX_RESULTS_PER_SESSION.value] = result;
 };
 
 /**
@@ -113,14 +116,14 @@ export const useRing = (answered: SessionTable, session: string): void => {
   const results: Session | undefined = answered[session];
   if (
     results?.latest === undefined ||
-    results.latest <= MAX_RESULTS_PER_SESSION ||
+    results.latest <= MAX_RESULTS_PER_SESSION.value ||
     results.ring !== undefined
   )
     return;
-  const ring: (Tagged | null)[] = Array.from({ length: MAX_RESULTS_PER_SESSION }, () => null);
-  for (let seq = results.latest - MAX_RESULTS_PER_SESSION + 1; seq <= results.latest; seq++) {
+  const ring: (Tagged | null)[] = Array.from({ length: MAX_RESULTS_PER_SESSION.value }, () => null);
+  for (let seq = results.latest - MAX_RESULTS_PER_SESSION.value + 1; seq <= results.latest; seq++) {
     if (results[seq] === undefined || results[seq].type === "begun") continue;
-    ring[seq % MAX_RESULTS_PER_SESSION] = results[seq];
+    ring[seq % MAX_RESULTS_PER_SESSION.value] = results[seq];
     delete results[seq];
   }
   // A fresh object drops V8's emptied table of integer keys, which lookups would still search.
@@ -137,8 +140,8 @@ export const withoutRing = (results: Session): Session => {
   if (results.ring === undefined) return results;
   const { ring, ...rest }: Session = results;
   const { latest = 0 } = results;
-  for (let seq = latest - MAX_RESULTS_PER_SESSION + 1; seq <= latest; seq++) {
-    const result = results.ring[seq % MAX_RESULTS_PER_SESSION];
+  for (let seq = latest - MAX_RESULTS_PER_SESSION.value + 1; seq <= latest; seq++) {
+    const result = results.ring[seq % MAX_RESULTS_PER_SESSION.value];
     if (result !== null) rest[seq] ??= result;
   }
   return rest;
@@ -151,25 +154,27 @@ export const evictOldResults = (
   isNew: boolean,
 ): void => {
   const results: Session = answered[session];
-  if (!mayDropLateRequests(session)) return void delete results[seq - MAX_RESULTS_PER_SESSION];
+  // Only the size of this window keeps such a session's late requests from running twice.
+  if (!mayDropLateRequests(session))
+    return void delete results[seq - MAX_RESULTS_PER_SESSION.usual];
   const periods = getPeriods(answered);
   const { latest = 0, ring } = results;
   if (isNew) periods.grown++;
   for (
-    let old = Math.max(0, latest - MAX_RESULTS_PER_SESSION + 1);
-    old <= Math.min(latest, seq - MAX_RESULTS_PER_SESSION);
+    let old = Math.max(0, latest - MAX_RESULTS_PER_SESSION.value + 1);
+    old <= Math.min(latest, seq - MAX_RESULTS_PER_SESSION.value);
     old++
   ) {
     // Reading a missing index here makes V8 deoptimize this function and its callers again and again.
     const isKeyed = Object.hasOwn(results, old);
-    if (isKeyed || ring?.[old % MAX_RESULTS_PER_SESSION]) periods.grown--;
+    if (isKeyed || ring?.[old % MAX_RESULTS_PER_SESSION.value]) periods.grown--;
     if (isKeyed) delete results[old];
-    if (ring !== undefined) ring[old % MAX_RESULTS_PER_SESSION] = null;
+    if (ring !== undefined) ring[old % MAX_RESULTS_PER_SESSION.value] = null;
   }
   results.latest = Math.max(latest, seq);
   if (results.period !== periods.number) periods.used.push(session);
   results.period = periods.number;
-  if (periods.grown >= RESULTS_PER_PERIOD) endPeriod(answered, periods);
+  if (periods.grown >= RESULTS_PER_PERIOD.value) endPeriod(answered, periods);
 };
 
 /** Drops the results of idle sessions. Each keeps its last number, so no request can run twice. */

@@ -6,6 +6,7 @@
 // place of the two values.
 
 import { z } from "zod";
+import { defineLimit } from "../../runtime/limit.ts";
 import { undraft } from "../../runtime/plain-data.ts";
 import { dictionary, natural } from "../fields.ts";
 import { addFragment, type Fragment, splitValue } from "../fragments.ts";
@@ -61,7 +62,7 @@ export const STREAMED = { machine: null, answered: null } as const;
 export const snapshotPartRecord = { SnapshotPart: { at: natural, text: z.string() } };
 
 /** Many small items take longer to handle than their size suggests. */
-const MAX_ITEMS_PER_PART = 2_000;
+const MAX_ITEMS_PER_PART = defineLimit("snapshots.maxItemsPerPart", 2_000, { tiny: 1 });
 
 /** The first part has `header`, and each later one has at most one of the next three fields. */
 interface PartContents {
@@ -297,7 +298,7 @@ function* groupBySize<T>(items: Iterable<T>, partSize: number): Iterable<T[]> {
   let [group, size]: [T[], number] = [[], 0];
   for (const item of items) {
     size += estimateSize(item);
-    if (group.push(item) < MAX_ITEMS_PER_PART && size < partSize) continue;
+    if (group.push(item) < MAX_ITEMS_PER_PART.value && size < partSize) continue;
     yield group;
     [group, size] = [[], 0];
   }
@@ -307,7 +308,9 @@ function* groupBySize<T>(items: Iterable<T>, partSize: number): Iterable<T[]> {
 // Loading.
 
 /** The wait for the next part once the replica applies commands again, and so may need no more. */
-const MAX_UNNEEDED_PART_INTERVAL_MS = 1_000;
+const MAX_UNNEEDED_PART_INTERVAL_MS = defineLimit("snapshots.maxUnneededPartIntervalMs", 1_000, {
+  tiny: 0,
+});
 
 /** Applies a `SnapshotPart` record. A part whose predecessors were compacted is ignored. */
 export const applySnapshotPart = (
@@ -371,7 +374,7 @@ export const isReceivingSnapshot = (replica: Replica): boolean => {
   const partial = observer && getContext(replica).partial;
   if (observer === undefined || partial === undefined) return false;
   const isNeeded = partial.index === observer.index();
-  const timeoutMs = isNeeded ? MAX_PART_INTERVAL_MS : MAX_UNNEEDED_PART_INTERVAL_MS;
+  const timeoutMs = isNeeded ? MAX_PART_INTERVAL_MS.value : MAX_UNNEEDED_PART_INTERVAL_MS.value;
   if (observer.environment.clock.monotonicMs() - partial.updatedAt <= timeoutMs) return true;
   discardParts(replica);
   return false;

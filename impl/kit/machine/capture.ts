@@ -1,4 +1,6 @@
 // Reads a machine's state for a snapshot or a digest, and finds whatever JSON would change in it.
+
+import { defineLimit } from "../../runtime/limit.ts";
 import {
   describeNonJson,
   formatPath,
@@ -57,7 +59,7 @@ export interface SeenObjects {
 }
 
 /** V8 pauses whenever it grows a set, for a time that depends on the set's size. */
-const MAX_OBJECTS_PER_SET = 2 ** 18;
+const MAX_OBJECTS_PER_SET = defineLimit("capture.maxObjectsPerSet", 2 ** 18, { tiny: 4 });
 
 /** Remembers any number of objects without their places, and without keeping them alive. */
 export const trackObjectsWeakly = (): SeenObjects => {
@@ -66,14 +68,14 @@ export const trackObjectsWeakly = (): SeenObjects => {
   return {
     get: (object) => (sets.some((set) => set.has(object)) ? null : undefined),
     set: (object) => {
-      if (count++ % MAX_OBJECTS_PER_SET === 0) sets.unshift(new WeakSet());
+      if (count++ % MAX_OBJECTS_PER_SET.value === 0) sets.unshift(new WeakSet());
       sets[0].add(object);
     },
   };
 };
 
 /** Messages may be nested 48 levels deep, and need some of those themselves. */
-const MAX_UNENCODED_DEPTH = 40;
+const MAX_UNENCODED_DEPTH = defineLimit("capture.maxUnencodedDepth", 40, { tiny: 1 });
 
 const toPath = (place: Place): Path => {
   const path: (string | number)[] = [];
@@ -110,7 +112,7 @@ export const inspectJson = (
     if (isExact && typeof part === "string") needsText ||= !isWellFormed(part);
     if (typeof part !== "object" || part === null) return;
     if (depth > MAX_JSON_DEPTH) fail(place, "part of a cycle, or nested too deeply");
-    needsText ||= depth > MAX_UNENCODED_DEPTH;
+    needsText ||= depth > MAX_UNENCODED_DEPTH.value;
     const isAlias = isInAlias || recordPlace(part, place);
     if (isExact && !isAlias) inspectObject(part, place);
     const isArray = Array.isArray(part);

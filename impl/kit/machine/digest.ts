@@ -1,13 +1,14 @@
 // Hashes a machine's state in short slices. The order of an object's fields does not count.
 import { createHash } from "node:crypto";
+import { defineLimit } from "../../runtime/limit.ts";
 import { type AnyStateMachine, toPlainState } from "../state-machine.ts";
 import { type Alias, inspectJson, startIterating } from "./capture.ts";
 
 /** A state without `chunks` must be read in one step, so it is hashed only up to this size. */
-export const MAX_UNCHUNKED_VALUES = 50_000;
+export const MAX_UNCHUNKED_VALUES = defineLimit("digest.maxUnchunkedValues", 50_000, { tiny: 10 });
 
 /** The hash yields after about this many characters. */
-const SLICE_LENGTH = 65_536;
+const SLICE_LENGTH = defineLimit("digest.sliceLength", 65_536, { tiny: 1 });
 
 const HASH_LENGTH = 16;
 
@@ -33,7 +34,7 @@ export const startDigest = (
   const plain = toPlainState(state);
   const { isComplete, aliases } = inspectJson(machine, plain, {
     isExact: true,
-    maxValues: MAX_UNCHUNKED_VALUES,
+    maxValues: MAX_UNCHUNKED_VALUES.value,
   });
   return isComplete ? { work: hashTokens([tokenize(plain, [])]), aliases } : undefined;
 };
@@ -83,7 +84,7 @@ function* hashTokens(groups: Iterable<readonly string[]>): Iterator<void, string
   for (const tokens of groups)
     for (const token of tokens) {
       slice += token;
-      if (slice.length < SLICE_LENGTH) continue;
+      if (slice.length < SLICE_LENGTH.value) continue;
       hash.update(slice);
       slice = "";
       yield;

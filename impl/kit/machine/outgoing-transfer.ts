@@ -3,6 +3,8 @@
 // It keeps enough parts in flight to fill the link, and no more, because heartbeats queue behind
 // them. A timeout cannot tell a slow link from a lost part, so it sends only a small probe. Links
 // keep their order, so a part is lost if a later probe is answered before it.
+
+import { defineLimit } from "../../runtime/limit.ts";
 import { isDeepEqual } from "../../runtime/plain-data.ts";
 import type { Clock, NodeEnvironment } from "../environment.ts";
 import type { Tagged } from "../schema.ts";
@@ -48,12 +50,12 @@ export type OutgoingState = "streaming" | "finishing" | "done" | "rejected";
 
 type Send = (part: PartMessage<Tagged>) => void;
 
-const MAX_PARTS_IN_FLIGHT = 16;
+const MAX_PARTS_IN_FLIGHT = defineLimit("snapshots.maxPartsInFlight", 16, { tiny: 1 });
 const PROBE_INTERVAL_MS = 500;
 /** A part that takes this many times the shortest round trip has waited for the link. */
 const MAX_DELAY_FACTOR = 3;
 /** The time that a peer has after a transfer to fetch the entries that follow the snapshot. */
-const CATCH_UP_MS = 10_000;
+const CATCH_UP_MS = defineLimit("snapshots.catchUpMs", 10_000, { tiny: 1_000 });
 
 export class OutgoingTransfer {
   /** The offer with which the transfer began. */
@@ -92,7 +94,7 @@ export class OutgoingTransfer {
   /** Whether the receiver needs neither more parts nor the entries after the snapshot. */
   get isObsolete(): boolean {
     if (this.#state === "rejected") return true;
-    const timeoutMs = this.#state === "done" ? CATCH_UP_MS : MAX_PART_INTERVAL_MS;
+    const timeoutMs = this.#state === "done" ? CATCH_UP_MS.value : MAX_PART_INTERVAL_MS.value;
     return this.#clock.monotonicMs() - this.#acknowledgedAt > timeoutMs;
   }
 
@@ -144,7 +146,7 @@ export class OutgoingTransfer {
     const isLinkFull = roundTripMs > MAX_DELAY_FACTOR * this.#minRoundTripMs;
     this.#window = isLinkFull
       ? Math.max(1, this.#window - 1)
-      : Math.min(MAX_PARTS_IN_FLIGHT, this.#window + 1);
+      : Math.min(MAX_PARTS_IN_FLIGHT.value, this.#window + 1);
   }
 
   #fillWindow(send: Send): void {

@@ -1,6 +1,7 @@
 // The parts of a streamed snapshot, and what their receiver builds from them. log/snapshots.ts
 // writes and reads the parts, and log/snapshot-transfer.ts sends them.
 import type { NodeId } from "../../runtime/core.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { Tagged } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import type { Alias } from "./capture.ts";
@@ -13,7 +14,9 @@ export interface SnapshotPart {
 }
 
 /** A snapshot is given up if its next part takes longer than this. It allows for a slow link. */
-export const MAX_PART_INTERVAL_MS = 120_000;
+export const MAX_PART_INTERVAL_MS = defineLimit("snapshots.maxPartIntervalMs", 120_000, {
+  tiny: 10_000,
+});
 
 /** Says that the sessions of a snapshot up to each position were last used by that Unix time. */
 export type SessionTimes = readonly (readonly [position: number, seconds: number])[];

@@ -2,6 +2,7 @@
 // anything smaller (retention.ts), and removing one changes what a retry does. So the leader decides
 // what to remove, and a command in the log makes all nodes do so at the same entry.
 import { z } from "zod";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { Tagged } from "../schema.ts";
 import type { Replica } from "./replica.ts";
 
@@ -19,7 +20,7 @@ export const trimCommands = {
 };
 
 /** This keeps each log entry small, and the pause to apply it short. */
-const MAX_SESSIONS_PER_COMMAND = 200;
+const MAX_SESSIONS_PER_COMMAND = defineLimit("trim.maxSessionsPerCommand", 200, { tiny: 1 });
 
 /** Returns the commands that reduce the results to `target`, or else to one for each session. */
 export const planTrims = (
@@ -34,7 +35,7 @@ export const planTrims = (
   const names = [...counts].filter(([, size]) => size > keep).map(([session]) => session);
   const commands: TrimCommand[] = [];
   while (names.length > 0) {
-    const sessions = names.splice(0, MAX_SESSIONS_PER_COMMAND);
+    const sessions = names.splice(0, MAX_SESSIONS_PER_COMMAND.value);
     commands.push({ type: "$trimResults", sessions, keep, replica });
   }
   return commands;

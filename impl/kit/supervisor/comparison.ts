@@ -5,6 +5,7 @@
 // If the state is too large to capture, nodes hash the results of each block of entries instead.
 import { z } from "zod";
 import type { NodeId } from "../../runtime/core.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { Clock } from "../environment.ts";
 import { natural } from "../fields.ts";
 import { describeAlias, UnsavableStateError } from "../machine/capture.ts";
@@ -19,8 +20,8 @@ export type Digest = z.infer<typeof digestField>;
 
 /** The leader waits this many times the cost of a digest before it asks for the next. */
 const IDLE_FACTOR = 50;
-const MAX_DIGESTS_PER_NODE = 32;
-const ENTRIES_PER_BLOCK = 100;
+const MAX_DIGESTS_PER_NODE = defineLimit("digest.maxDigestsPerNode", 32, { tiny: 1 });
+const ENTRIES_PER_BLOCK = defineLimit("digest.entriesPerBlock", 100, { tiny: 2 });
 
 type Reporter = Pick<ReplicaObserver, "reportUnsavable" | "warnOnce">;
 
@@ -79,10 +80,11 @@ export class Comparison {
   }
 
   #enterBlock(index: number): void {
-    const end = Math.ceil(index / ENTRIES_PER_BLOCK) * ENTRIES_PER_BLOCK;
+    const end = Math.ceil(index / ENTRIES_PER_BLOCK.value) * ENTRIES_PER_BLOCK.value;
     if (this.#block?.end === end) return;
     this.#finishBlock();
-    if (this.#changedAt <= end - ENTRIES_PER_BLOCK) this.#block = { end, hash: new ResultHash() };
+    if (this.#changedAt <= end - ENTRIES_PER_BLOCK.value)
+      this.#block = { end, hash: new ResultHash() };
   }
 
   #finishBlock(): void {
@@ -141,7 +143,7 @@ export class Comparison {
     this.#isTooLarge = true;
     this.#reporter.warnOnce(
       "size",
-      `${this.#view.machine.name}: the state has more than ${MAX_UNCHUNKED_VALUES} values, so only the results of its commands are compared with other nodes, and snapshots pause this node. Give the state machine \`chunks\`.`,
+      `${this.#view.machine.name}: the state has more than ${MAX_UNCHUNKED_VALUES.value} values, so only the results of its commands are compared with other nodes, and snapshots pause this node. Give the state machine \`chunks\`.`,
     );
   }
 
@@ -178,7 +180,7 @@ export class Comparison {
   /** Records a node's digest. It replaces one at the same position, since a peer may be repaired. */
   record(node: NodeId, digest: Digest): void {
     const others = (this.#digests.get(node) ?? []).filter((old) => !isComparable(old, digest));
-    this.#digests.set(node, [...others, digest].slice(-MAX_DIGESTS_PER_NODE));
+    this.#digests.set(node, [...others, digest].slice(-MAX_DIGESTS_PER_NODE.value));
   }
 
   /** Updates `mismatches` and `divergedAt`. */

@@ -1,12 +1,13 @@
 // Compares this node's clock with those of its peers, so that one wrong clock cannot put a wrong
 // time into the log. Clocks are kept as offsets from the monotonic clock, which never jumps.
 import type { NodeId } from "../../runtime/core.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import { MAX_CLOCK_SKEW_MS } from "../clock.ts";
 import type { Clock } from "../environment.ts";
 
 /** A slower reply says too little about when the peer read its clock. */
-const MAX_ROUND_TRIP_MS = 1_000;
-const MAX_SAMPLE_AGE_MS = 30_000;
+const MAX_ROUND_TRIP_MS = defineLimit("clocks.maxRoundTripMs", 1_000, { tiny: 100 });
+const MAX_SAMPLE_AGE_MS = defineLimit("clocks.maxSampleAgeMs", 30_000, { tiny: 1_000 });
 
 const readOffset = (clock: Clock): number => clock.wallMs() - clock.monotonicMs();
 
@@ -59,14 +60,14 @@ export class PeerClocks {
   /** Records the time that a peer gave in reply to a ping, which was sent at `sentAt`. */
   record(peer: NodeId, time: number, sentAt: number): void {
     const takenAt = this.#clock.monotonicMs();
-    if (sentAt <= takenAt && takenAt - sentAt <= MAX_ROUND_TRIP_MS)
+    if (sentAt <= takenAt && takenAt - sentAt <= MAX_ROUND_TRIP_MS.value)
       this.#samples.set(peer, { offset: time - (sentAt + takenAt) / 2, takenAt });
   }
 
   /** Finds the majority's clock among this node and `peers`, and warns if this node's differs. */
   update(peers: readonly NodeId[]): void {
     for (const [peer, { takenAt }] of this.#samples)
-      if (!peers.includes(peer) || this.#clock.monotonicMs() - takenAt > MAX_SAMPLE_AGE_MS)
+      if (!peers.includes(peer) || this.#clock.monotonicMs() - takenAt > MAX_SAMPLE_AGE_MS.value)
         this.#samples.delete(peer);
     const own = readOffset(this.#clock);
     const others = [...this.#samples.values()].map(({ offset }) => offset);

@@ -2,6 +2,7 @@
 // the least recently used (machine/evictions.ts) if all nodes can and want to. Otherwise it refuses
 // the writes of new ones.
 import type { NodeId } from "../../runtime/core.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import { type RetentionLimits, retentionLimits } from "../retention.ts";
 import type { Gossip } from "./gossip.ts";
 
@@ -41,9 +42,11 @@ const HEAP_ADVICE =
   "start the nodes with a larger --max-old-space-size in NODE_OPTIONS, which allows up to 8 million";
 
 /** This keeps each log entry small, and the pause to apply it short. */
-const MAX_EVICTIONS_PER_COMMAND = 4_000;
+const MAX_EVICTIONS_PER_COMMAND = defineLimit("evictions.maxEvictionsPerCommand", 4_000, {
+  tiny: 1,
+});
 /** Sessions are evicted in batches of a sixteenth of the limit, and at most this many. */
-const MAX_BATCH = 1_000;
+const MAX_BATCH = defineLimit("evictions.maxBatch", 1_000, { tiny: 1 });
 /** A node refuses new sessions if evictions fall this far behind, as a part of the heap's limit. */
 const MAX_BACKLOG_RATIO = 0.25;
 /** The alarm comes at this part of the limit, which leaves time to act. */
@@ -130,9 +133,9 @@ export class SessionLimit {
     const { max } = this;
     const excess = counts.count - max;
     // The first command tells the nodes that have not heard from every peer to stop refusing.
-    const batch = counts.hasEvicted ? Math.min(MAX_BATCH, Math.ceil(max / 16)) : 0;
+    const batch = counts.hasEvicted ? Math.min(MAX_BATCH.value, Math.ceil(max / 16)) : 0;
     if (excess < batch || this.#findObstacle(counts) !== undefined) return undefined;
-    return Math.min(excess, MAX_EVICTIONS_PER_COMMAND);
+    return Math.min(excess, MAX_EVICTIONS_PER_COMMAND.value);
   }
 
   /** The number of sessions at which a node that cannot evict refuses new ones. */
@@ -148,7 +151,8 @@ export class SessionLimit {
     if (counts.count < capacity) return undefined;
     const obstacle = this.#findObstacle(counts);
     if (obstacle !== undefined) return this.#describe(counts, obstacle);
-    const isBehind = counts.count > (1 + MAX_BACKLOG_RATIO) * capacity + MAX_EVICTIONS_PER_COMMAND;
+    const isBehind =
+      counts.count > (1 + MAX_BACKLOG_RATIO) * capacity + MAX_EVICTIONS_PER_COMMAND.value;
     return isBehind
       ? this.#describe(counts, "The leader has yet to evict the oldest. Try again")
       : undefined;

@@ -1,5 +1,7 @@
 // Orders the sessions of a replica by their last use. Each node keeps its own order, which is not
 // part of the replicated state: the leader's command names the sessions to evict.
+
+import { defineLimit } from "../../runtime/limit.ts";
 import { SESSION_PREFIX } from "../../runtime/session.ts";
 import type { Clock } from "../environment.ts";
 import type { SessionTimes } from "../machine/snapshot-parts.ts";
@@ -16,7 +18,7 @@ export const isSupervisorSession = (session: string): boolean =>
 const isCounted = (session: string): boolean => !isSupervisorSession(session);
 
 /** A snapshot stores the times of about this many sessions. */
-const TIMES_PER_SNAPSHOT = 256;
+const TIMES_PER_SNAPSHOT = defineLimit("sessions.timesPerSnapshot", 256, { tiny: 1 });
 
 /** Whole seconds are small integers, which V8 stores without allocating. */
 const getSeconds = (clock: Clock): number => Math.round(clock.wallMs() / 1_000);
@@ -112,7 +114,7 @@ export class SessionOrder {
 
   sampleTimes(): SessionTimes {
     const { size } = this.#slots;
-    const interval = Math.ceil(size / TIMES_PER_SNAPSHOT);
+    const interval = Math.ceil(size / TIMES_PER_SNAPSHOT.value);
     const times: [position: number, seconds: number][] = [];
     let slot = END;
     for (let position = 0; position < size; position++) {

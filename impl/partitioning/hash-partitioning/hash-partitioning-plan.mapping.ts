@@ -13,21 +13,20 @@ import {
 import { mapNodeSteps } from "../../kit/node-steps.mapping.ts";
 import type { Cluster, Reply } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import type { RunProfile } from "../../runtime/simulator/profile.ts";
+import { MANY_KEYS, type RunProfile } from "../../runtime/simulator/profile.ts";
 import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";
 import { getSlotStatus, SLOTS, slotOf } from "./schema.ts";
 import { SlotMigrationMapping, type Types } from "./slot-migration.mapping.ts";
 
-const KEYS_PER_SLOT = 3;
+const FEW_KEYS_PER_SLOT = 3;
 /** Bounds on one slot, which no run should reach. */
 const MAX_MOVES = 500;
 const MAX_VALUES = 5_000;
 
-const findKeys = (slot: number): string[] => {
+const findKeys = (slot: number, count: number): string[] => {
   const keys: string[] = [];
-  for (let i = 0; keys.length < KEYS_PER_SLOT; i++)
-    if (slotOf(`k${i}`) === slot) keys.push(`k${i}`);
+  for (let i = 0; keys.length < count; i++) if (slotOf(`k${i}`) === slot) keys.push(`k${i}`);
   return keys;
 };
 
@@ -62,6 +61,7 @@ const createClients = (
   nodes: readonly NodeId[],
   keys: readonly string[],
   { sortKeys, types }: Load,
+  profile?: RunProfile,
 ) => {
   const redirections = new Map<string, number>();
   const lastTargets = new Map<number, NodeId>();
@@ -76,7 +76,7 @@ const createClients = (
       if (draw.chance(0.02)) return { type: "table" };
       const sort = pick(draw, sortKeys);
       const fields = { key, ...(redirections.has(key) && { redirected: redirections.get(key) }) };
-      const type = pick(draw, types);
+      const type = profile?.isInBurst() ? "put" : pick(draw, types);
       if (type === "put") return { type, ...fields, sort, value: `v${count}` };
       if (type !== "list") return { type, ...fields, sort };
       const end = draw.chance(0.3) && { until: pick(draw, sortKeys) };
@@ -117,18 +117,23 @@ export const createHashPartitioningPlan = (protocol = hashPartitioning): Conform
     load = USUAL_LOAD,
   ): ConformanceSetup => {
     const nodes = nameNodes(size);
-    const keys = slots.map(findKeys);
+    const maxKeysPerSlot = MANY_KEYS / slots.length;
+    /** The keys of each slot in the current run. */
+    let keys: string[][] = [];
     const subjects = slots.map((slot) => `slot ${slot}`);
     const target = instance(slotMigration, {
       nodes: size,
-      keys: KEYS_PER_SLOT,
+      keys: maxKeysPerSlot,
       values: MAX_VALUES,
       moves: MAX_MOVES,
     });
     return defineSetup({
       instance: target,
       simulation: (_?: Chooser, profile?: RunProfile) => {
-        const { next, to, onReply } = createClients(nodes, keys.flat(), load);
+        keys = slots.map((slot) =>
+          findKeys(slot, profile?.keys ? maxKeysPerSlot : FEW_KEYS_PER_SLOT),
+        );
+        const { next, to, onReply } = createClients(nodes, keys.flat(), load, profile);
         const simulation = kitSimulation(protocol, {
           nodes,
           profile,
@@ -173,6 +178,6 @@ export const createHashPartitioningPlan = (protocol = hashPartitioning): Conform
       "short-lived keys": (size) => createSetup(size, [0], SHORT_LIVED_KEYS),
     },
     notChecked:
-      "the router; refused commands; redirections that no node gave; Noted messages; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; checkpoints that take several steps; lost disks",
+      "the router; invalid commands; redirections that no node gave; Noted messages; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; lost disks",
   };
 };

@@ -16,6 +16,7 @@
 import { dictionary } from "../../kit/fields.ts";
 import { inParts, protocol } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import { announceOwnership, migrationHandlers, sendPending } from "./migration.ts";
 import {
   getRows,
@@ -31,8 +32,10 @@ import {
 type Result = Union<(typeof hashPartitioningSchema)["results"]>;
 
 /** A key is limited in rows and in UTF-16 units, because it migrates in a single message. */
-const MAX_ROWS_PER_KEY = 10_000;
-const MAX_UNITS_PER_KEY = 1_000_000;
+export const MAX_ROWS_PER_KEY = defineLimit("hash-partitioning.maxRowsPerKey", 10_000, { tiny: 1 });
+export const MAX_UNITS_PER_KEY = defineLimit("hash-partitioning.maxUnitsPerKey", 1_000_000, {
+  tiny: 6,
+});
 
 /** A store that spreads keys over its nodes by hash. Use `connectRouter` as its client. */
 export const hashPartitioning = protocol(
@@ -152,12 +155,12 @@ const storeRows = ({ keys }: HashPartitioningState, key: string, rows: Row[]): v
 const writeRow = (node: PartitionNode, key: string, sort: string, value: string | null): Result => {
   const rows = withRow(getRows(node.state, key), sort, value);
   if (
-    rows.length > MAX_ROWS_PER_KEY ||
-    rows.reduce((sum, row) => sum + row.sort.length + row.value.length, 0) > MAX_UNITS_PER_KEY
+    rows.length > MAX_ROWS_PER_KEY.value ||
+    rows.reduce((sum, row) => sum + row.sort.length + row.value.length, 0) > MAX_UNITS_PER_KEY.value
   )
     return {
       type: "refused",
-      why: `key: the key is full; a key holds at most ${MAX_ROWS_PER_KEY} rows, of ${MAX_UNITS_PER_KEY} UTF-16 units in all`,
+      why: `key: the key is full; a key holds at most ${MAX_ROWS_PER_KEY.value} rows, of ${MAX_UNITS_PER_KEY.value} UTF-16 units in all`,
     };
   node.append({ type: "Row", key, sort, value });
   return { type: "written" };

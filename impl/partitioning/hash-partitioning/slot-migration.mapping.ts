@@ -4,6 +4,7 @@
 // all rows of a key. They are computed here from the commands, without the store's own code.
 import type { Id, Instance, Mismatch, Read } from "../../../specs/language/index.ts";
 import type { slotMigration } from "../../../specs/partitioning/slot-migration.ts";
+import { listOwnRecords } from "../../kit/checkpoints.mapping.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
 import {
   compareDeeply,
@@ -13,7 +14,7 @@ import {
 } from "../../kit/deferred-actions.mapping.ts";
 import type { NodeStep, NodeStepMapping, SpecAction } from "../../kit/node-steps.mapping.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { lastLsn } from "../../runtime/host.ts";
+import { MAX_ROWS_PER_KEY, MAX_UNITS_PER_KEY } from "./hash-partitioning.ts";
 import {
   getRows,
   getSlotStatus,
@@ -29,6 +30,9 @@ type Action = SpecAction<Spec>;
 export type Types = RuntimeTypes<typeof hashPartitioningSchema, HashPartitioningState>;
 type Step = NodeStep<Types>;
 type RowCommand = Extract<Types["command"], { key: string }>;
+
+/** The wording of a refusal is not compared. */
+const REFUSED = { type: "refused", why: "" } as const;
 
 /** Runs a command on the rows of its key, as a store on one node would. */
 const execute = (rows: Row[], command: RowCommand): { rows: Row[]; result: Types["result"] } => {
@@ -47,13 +51,10 @@ const execute = (rows: Row[], command: RowCommand): { rows: Row[]; result: Types
     };
   const updated = rows.filter((row) => row.sort !== sort);
   if (command.type === "put") updated.push({ sort, value: command.value });
+  const units = updated.map((row) => row.sort + row.value).join("").length;
+  if (updated.length > MAX_ROWS_PER_KEY.value || units > MAX_UNITS_PER_KEY.value)
+    return { rows, result: REFUSED };
   return { rows: updated.sort((a, b) => (a.sort < b.sort ? -1 : 1)), result: { type: "written" } };
-};
-
-/** Lists a step's records, except those of a checkpoint. With few keys, that takes only one step. */
-const listNewRecords = ({ event, appended, before }: Step): readonly Types["record"][] => {
-  const discard = event.effects.find((effect) => effect.kind === "discard");
-  return discard ? appended.slice(0, discard.upTo - lastLsn(before.disk)) : appended;
 };
 
 export class SlotMigrationMapping implements NodeStepMapping<Types, Spec> {
@@ -87,8 +88,8 @@ export class SlotMigrationMapping implements NodeStepMapping<Types, Spec> {
   listActions(step: Step): readonly Action[] {
     const { node, event } = step;
     const isRetry = this.retries.observe(step);
-    const records = listNewRecords(step);
-    for (const [i, record] of records.entries())
+    const records = listOwnRecords(event);
+    for (const [i, { record }] of records.entries())
       if (record.type === "Place" && record.slot === this.slot)
         this.deferred.add(step, i + 1, () => this.mapStatusChange(step, record.place));
     if (event.action === "request" && this.concernsSlot(event.args.command) && !isRetry)
@@ -182,7 +183,8 @@ export class SlotMigrationMapping implements NodeStepMapping<Types, Spec> {
       if (!this.concernsSlot(command)) continue;
       const request = formatRequest(reply);
       const field = `reply[${request}]`;
-      yield* compareDeeply(field, result, this.results.get(request) ?? "not sent");
+      const actual = result.type === "refused" ? REFUSED : result;
+      yield* compareDeeply(field, actual, this.results.get(request) ?? "not sent");
       if (result.type !== "ask" || !("key" in command)) continue;
       const [to, key] = [this.toNode(result.to), this.toKey(command.key)];
       if (!spec.messages.has({ type: "Ask", to, key, move: result.redirected }))

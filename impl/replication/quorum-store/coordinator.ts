@@ -4,6 +4,7 @@
 import { EARLY } from "../../kit/protocol.ts";
 import { setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { NodeId } from "../../runtime/core.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import {
   type Copy,
   compareVersions,
@@ -308,15 +309,16 @@ const onOutbid = (
 const backOff = (node: StoreNode, operation: Operation): void => {
   const { attempts = 0 } = operation;
   const hasSent = listSentVersions(operation).length > 0;
-  if (hasSent && attempts === MAX_ATTEMPTS_TO_LEARN)
+  if (hasSent && attempts >= MAX_ATTEMPTS_TO_LEARN.value)
     return finishOperation(node, operation, OUTBID);
-  if (!hasSent && attempts === MAX_ATTEMPTS)
+  if (!hasSent && attempts === MAX_ATTEMPTS.value)
     return finishOperation(node, operation, {
       type: "unavailable",
       why: "other nodes keep changing the key; try again",
     });
   saveOperation(node, { ...operation, beginsAnew: true });
-  const minDelayMs = 5 * 2 ** (hasSent ? Math.min(attempts, MAX_DOUBLINGS_TO_LEARN) : attempts);
+  const minDelayMs =
+    5 * 2 ** (hasSent ? Math.min(attempts, MAX_DOUBLINGS_TO_LEARN.value) : attempts);
   node.expireIn(operationTimer(operation), [minDelayMs, 4 * minDelayMs]);
 };
 
@@ -324,23 +326,25 @@ const backOff = (node: StoreNode, operation: Operation): void => {
  * Coordinators that restart immediately could outbid each other forever. So the delay doubles with
  * each attempt, and an operation gives up after a few seconds.
  */
-const MAX_ATTEMPTS = 9;
+const MAX_ATTEMPTS = defineLimit("quorum-store.maxAttempts", 9, { tiny: 4 });
 
 /** A `cas` that has sent its value must learn the outcome, so it tries more often in that time. */
-const MAX_ATTEMPTS_TO_LEARN = 40;
-const MAX_DOUBLINGS_TO_LEARN = 4;
+const MAX_ATTEMPTS_TO_LEARN = defineLimit("quorum-store.maxAttemptsToLearn", 40, { tiny: 1 });
+const MAX_DOUBLINGS_TO_LEARN = defineLimit("quorum-store.maxDoublingsToLearn", 4, { tiny: 1 });
 
 /**
  * A blocked read first just retries, to see the outcome of a `cas` in progress. An abandoned `cas`
  * blocks it for longer, so the read then makes a claim of its own.
  */
-const READ_ATTEMPTS_BEFORE_CLAIM = 3;
+const READ_ATTEMPTS_BEFORE_CLAIM = defineLimit("quorum-store.readAttemptsBeforeClaim", 3, {
+  tiny: 0,
+});
 
 /** Restarts under a new operation number, so that replies to the last attempt are ignored. */
 const restartOperation = (node: StoreNode, operation: Operation): void => {
   const { attempts = 0, command, outbid } = operation;
   removeOperation(node, operation);
-  const retriesWithoutClaim = command.type === "get" && attempts < READ_ATTEMPTS_BEFORE_CLAIM;
+  const retriesWithoutClaim = command.type === "get" && attempts < READ_ATTEMPTS_BEFORE_CLAIM.value;
   const sent = listSentVersions(operation);
   startPhase(
     node,

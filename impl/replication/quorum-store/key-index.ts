@@ -3,6 +3,7 @@
 // The state must stay plain data, so the index lives in a WeakMap. It is built by the first `list`.
 // Keys are only ever added, because a deleted key keeps its tombstone.
 import { bucketEntries } from "../../runtime/buckets.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { Copies } from "./copies.ts";
 
 interface KeyIndex {
@@ -12,7 +13,7 @@ interface KeyIndex {
 }
 
 /** For more new keys than this, one sort is cheaper than inserting each. */
-const MAX_INSERTIONS = 256;
+const MAX_INSERTIONS = defineLimit("quorum-store.maxInsertions", 256, { tiny: 0 });
 
 const indices = new WeakMap<Copies, KeyIndex>();
 
@@ -35,7 +36,8 @@ const getSortedKeys = (copies: Copies): readonly string[] => {
     added: bucketEntries(copies).map(([key]) => key),
   };
   indices.set(copies, index);
-  if (index.added.length > MAX_INSERTIONS) index.sorted = index.sorted.concat(index.added).sort();
+  if (index.added.length > MAX_INSERTIONS.value)
+    index.sorted = index.sorted.concat(index.added).sort();
   else for (const key of index.added) index.sorted.splice(countBefore(index.sorted, key), 0, key);
   index.added = [];
   return index.sorted;

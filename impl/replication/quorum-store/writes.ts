@@ -10,6 +10,7 @@ import {
 } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import { fingerprintText } from "../../runtime/fnv1a.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { Version } from "./copies.ts";
 import type { KeyCommand, StoreRecord } from "./schema.ts";
 
@@ -40,9 +41,9 @@ export interface Writes {
 type RequestKey = Pick<Write, "session" | "seq">;
 export type WriteRecord = Extract<StoreRecord, { type: "Write" }>;
 
-const REQUESTS_PER_BUCKET = 16;
+const REQUESTS_PER_BUCKET = defineLimit("quorum-store.requestsPerBucket", 16, { tiny: 1 });
 const getBucketName = ({ session, seq }: RequestKey): string =>
-  `${Math.floor(seq / REQUESTS_PER_BUCKET)} ${session}`;
+  `${Math.floor(seq / REQUESTS_PER_BUCKET.value)} ${session}`;
 
 const isSameRequest = (one: RequestKey, other: RequestKey): boolean =>
   one.seq === other.seq && one.session === other.session;

@@ -21,6 +21,7 @@
  */
 import { dictionary } from "../../kit/fields.ts";
 import { protocol } from "../../kit/protocol.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import { beginOperation, onFound, onStored, onTimeout, storeHint } from "./coordinator.ts";
 import {
   type Copy,
@@ -32,7 +33,7 @@ import {
 } from "./schema.ts";
 
 /** Maximum number of hints to send to one replica in each round. */
-const MAX_HANDOFF_BATCH = 100;
+const MAX_HANDOFF_BATCH = defineLimit("sloppy-quorum.maxHandoffBatch", 100, { tiny: 1 });
 
 /** A key-value store in which other nodes stand in for replicas that are down. */
 export const sloppyQuorum = protocol(
@@ -105,7 +106,7 @@ export const sloppyQuorum = protocol(
       patience: (node, { id }) => onTimeout(node, id),
       handoff: (node) => {
         for (const [replica, byKey] of Object.entries(node.state.hints))
-          for (const [key, copy] of Object.entries(byKey).slice(0, MAX_HANDOFF_BATCH))
+          for (const [key, copy] of Object.entries(byKey).slice(0, MAX_HANDOFF_BATCH.value))
             node.send(replica, { type: "HandOff", key, copy });
         node.expireIn({ type: "handoff" }, node.config.handoff);
       },

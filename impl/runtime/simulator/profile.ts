@@ -22,7 +22,8 @@ export interface RunProfile {
   drawLimits<Name extends string>(minima: Record<Name, number>): Partial<Record<Name, number>>;
 }
 
-const MANY_KEYS = 24;
+/** The number of keys in a run that has dozens. */
+export const MANY_KEYS = 24;
 const REQUESTS_PER_BURST = 16;
 
 /** Draws a profile, builds the simulation for it, and adds the profile's bursts and outages. */

@@ -5,7 +5,7 @@ import { unrequestedReplyError } from "../contract.ts";
 import type { Effect, NodeId, Protocol, Request } from "../core.ts";
 import type { Driver } from "../driver.ts";
 import type { Host, HostStep, OutgoingEffect, ReplyEffect } from "../host.ts";
-import { isNoAnswer } from "../no-answer.ts";
+import { FORGOTTEN_REASON, isNoAnswer } from "../no-answer.ts";
 import { canonicalText } from "../plain-data.ts";
 import type { Faults } from "./faults.ts";
 import { Scheduler } from "./scheduler.ts";
@@ -99,6 +99,8 @@ export class World<P extends Protocol> {
   onReply: (session: string, seq: number) => void = () => {};
   /** A node has given up on a request, which stays unanswered. */
   onNoAnswer: (session: string, seq: number) => void = () => {};
+  /** The cluster no longer has the result of a request, so no retry can get it. */
+  onForgotten: (session: string, seq: number) => void = () => {};
 
   readonly driver: Driver<P>;
   readonly tape: Tape;
@@ -172,6 +174,8 @@ export class World<P extends Protocol> {
         this.onSend(this.flights.add({ from: node, to: effect.to, message: effect.message }));
       else if (isNoAnswer(effect.result)) {
         if (effect.result.canRetry) this.onNoAnswer(effect.session, effect.seq);
+        else if (effect.result.why === FORGOTTEN_REASON)
+          this.onForgotten(effect.session, effect.seq);
       } else {
         this.ledger.answered(this.driver.name, node, effect);
         this.onReply(effect.session, effect.seq);

@@ -1,4 +1,6 @@
 // Streams a shard's state in small chunks, for snapshots and digests that do not pause the node.
+
+import { defineLimit } from "../../runtime/limit.ts";
 import type { LockTable } from "../../transactions/lock-manager.ts";
 import type { Row } from "../../transactions/versioned-store.ts";
 import type { KeyValue } from "./schema.ts";
@@ -12,7 +14,7 @@ type ShardChunk =
   | { readonly type: "rows"; readonly rows: Row[] };
 
 /** A chunk ends once it has about this many characters. */
-const CHUNK_LENGTH = 65_536;
+const CHUNK_LENGTH = defineLimit("database.chunkLength", 65_536, { tiny: 1 });
 /** The number of characters that are counted for the field names and punctuation of an item. */
 const ITEM_OVERHEAD = 50;
 
@@ -21,7 +23,7 @@ function* groupByLength<T>(items: Iterable<T>, measure: (item: T) => number): It
   let group: T[] = [];
   let length = 0;
   for (const item of items) {
-    if (length >= CHUNK_LENGTH) {
+    if (length >= CHUNK_LENGTH.value) {
       yield group;
       group = [];
       length = 0;

@@ -3,6 +3,7 @@
 // Logs of earlier releases are replayed by this code. So a logged command may change its effect on
 // locks, decisions and `oldest` only through a field that those releases did not send.
 import { ownedRanges } from "../../partitioning/owned-ranges.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import { IndexedLocks } from "../../transactions/indexed-locks.ts";
 import { readRow } from "../../transactions/indexed-rows.ts";
 import { type LockTable, onKey, type Span } from "../../transactions/lock-manager.ts";
@@ -10,7 +11,7 @@ import type { KeyValue, WaitRequest } from "./schema.ts";
 import { type Commit, getTables, type Shard } from "./shard-tables.ts";
 
 /** Snapshots stay readable for this many commits. */
-const RETAINED_COMMITS = 10_000;
+export const RETAINED_COMMITS = defineLimit("database.retainedCommits", 10_000, { tiny: 1 });
 
 export const elsewhere = { type: "elsewhere" } as const;
 export const aborted = { type: "aborted" } as const;
@@ -149,7 +150,7 @@ export const finish = (
   if (at === null) return;
   for (const [key, value] of writes) rows.write(key, { at, value });
   // With serializable isolation `at` is 0, so the history is collected at once.
-  advanceOldest(shard, at - RETAINED_COMMITS);
+  advanceOldest(shard, at - RETAINED_COMMITS.value);
   advanceOldest(shard, rows.shrinkHistory(maxHistory));
 };
 

@@ -12,6 +12,7 @@ import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { dictionary, natural } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { ownedRanges } from "../../partitioning/owned-ranges.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { Row } from "../../transactions/versioned-store.ts";
 import { epoch, row, span, transaction, waitFields } from "./schema.ts";
 import { shardChunks } from "./shard-chunks.ts";
@@ -44,20 +45,22 @@ const maxHistory = natural.optional();
 
 const done = { type: "done" } as const;
 
-/** Maximum characters in the answer to a read. */
-const MAX_READ_LENGTH = 262_144;
+/** Maximum characters in the answer to a read. Every row must fit. */
+export const MAX_READ_LENGTH = defineLimit("database.maxReadLength", 262_144, { tiny: 16 });
 /** The limit for `lock` is lower, because the answers to logged commands are retained. */
-const MAX_LOGGED_READ_LENGTH = 1_024;
+export const MAX_LOGGED_READ_LENGTH = defineLimit("database.maxLoggedReadLength", 1_024, {
+  tiny: 1,
+});
 
 /** Maximum characters of one row's versions in a page. A page then fits into one request. */
-const MAX_MOVED_ROW_LENGTH = 65_536;
+export const MAX_MOVED_ROW_LENGTH = defineLimit("database.maxMovedRowLength", 65_536, { tiny: 1 });
 
 /** Returns the row with as many of its newest versions as fit into a page, and at least one. */
 const trimRow = ({ key, versions }: Row): Row => {
   let first = versions.length - 1;
   for (let length = JSON.stringify(versions[first]).length; first > 0; first--) {
     length += JSON.stringify(versions[first - 1]).length;
-    if (length > MAX_MOVED_ROW_LENGTH) break;
+    if (length > MAX_MOVED_ROW_LENGTH.value) break;
   }
   return { key, versions: versions.slice(first) };
 };
@@ -163,7 +166,7 @@ export const shard = replicated({
       return readRows(
         state,
         request,
-        { rows: most, length: MAX_READ_LENGTH },
+        { rows: most, length: MAX_READ_LENGTH.value },
         snapshot ?? undefined,
       );
     },
@@ -176,7 +179,7 @@ export const shard = replicated({
       if (snapshot !== null && snapshot < state.oldest) return { type: "old" };
       if (snapshot !== null && rows.isChanged(request.from, snapshot)) return { type: "conflict" };
       if (!locks.acquire(name, request, forUpdate !== undefined)) return toWaitsResult(locks, name);
-      return readRows(state, request, { rows: most, length: MAX_LOGGED_READ_LENGTH });
+      return readRows(state, request, { rows: most, length: MAX_LOGGED_READ_LENGTH.value });
     },
     prepare: (state, { transaction: name, commits, ...request }) => {
       if (commits !== null && !request.begins && !(name in state.begun)) return aborted;
@@ -222,7 +225,8 @@ export const shard = replicated({
       let { oldest } = state;
       let length = 0;
       for (const whole of getTables(state).rows.rowsIn(request)) {
-        if (length >= MAX_READ_LENGTH) return { type: "page", rows, until: whole.key, oldest };
+        if (length >= MAX_READ_LENGTH.value)
+          return { type: "page", rows, until: whole.key, oldest };
         const row = trims ? trimRow(whole) : whole;
         if (row.versions.length < whole.versions.length)
           oldest = Math.max(oldest, row.versions[0].at);

@@ -56,7 +56,7 @@ const reservePadding = (store: Store, calls: NonNullable<Write["calls"]>): boole
     BYTES_PER_ZERO * calls.reduce((sum, call) => sum + estimatePadding(store, call), 0);
   const canPad = calls.some(([name]) => name.toUpperCase() === "SETRANGE");
   if (padding === 0 && !canPad) return true;
-  const period = Math.floor(performance.now() / REQUEST_DEADLINE_MS);
+  const period = Math.floor(performance.now() / REQUEST_DEADLINE_MS.value);
   let recent = recentPadding.get(store);
   if (recent?.period !== period) {
     recent = { period, current: 0, previous: recent?.period === period - 1 ? recent.current : 0 };
@@ -96,7 +96,7 @@ const reserveWrite = (store: Store, write: Write): boolean => {
   if (length < MIN_RESERVED_LENGTH || !canGrow(write)) return true;
   const [writeCount, now] = [getWriteCount(store), performance.now()];
   let underWay = writesUnderWay.get(store);
-  if (underWay === undefined || now - underWay.admittedAt > REQUEST_DEADLINE_MS) {
+  if (underWay === undefined || now - underWay.admittedAt > REQUEST_DEADLINE_MS.value) {
     underWay = { lengths: [], totalLength: 0, writeCount, admittedAt: now };
     writesUnderWay.set(store, underWay);
   }

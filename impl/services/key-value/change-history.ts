@@ -1,6 +1,7 @@
 // The latest changes to a store, for `watch`. Each node keeps its own history in memory. It starts
 // at the snapshot that the node loaded, and is not part of the replicated state.
 import { getUsableHeapBytes } from "../../kit/heap.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 
 /** A change to the store. */
 export type Change =
@@ -25,14 +26,18 @@ export type Cursor = readonly [version: number, expiries: number];
 
 export const isBefore = (a: Cursor, b: Cursor): boolean => (a[0] - b[0] || a[1] - b[1]) < 0;
 
-export const MAX_RETAINED_CHANGES = 20_000;
+export const MAX_RETAINED_CHANGES = defineLimit("watch.maxRetainedChanges", 20_000, { tiny: 1 });
 /** In characters of keys and values. A small heap allows less. */
-export const MAX_RETAINED_CHANGE_SIZE: number = Math.min(2 ** 25, getUsableHeapBytes() / 32);
+export const MAX_RETAINED_CHANGE_SIZE = defineLimit(
+  "watch.maxRetainedChangeSize",
+  Math.min(2 ** 25, getUsableHeapBytes() / 32),
+  { tiny: 10 },
+);
 
 const MILESTONES_PER_HISTORY = 8;
 
-const MAX_CHANGES_PER_PAGE = 10_000;
-const PAGE_SIZE = 2 ** 18;
+const MAX_CHANGES_PER_PAGE = defineLimit("watch.maxChangesPerPage", 10_000, { tiny: 1 });
+const PAGE_SIZE = defineLimit("watch.pageSize", 2 ** 18, { tiny: 1 });
 
 const measureChange = (change: Change): number =>
   (change.type === "flush" ? 0 : change.key.length) +
@@ -71,22 +76,22 @@ export class ChangeHistory {
     this.#sizes.push(size);
     this.#size += size;
     this.#shareSinceMilestone += Math.max(
-      1 / MAX_RETAINED_CHANGES,
-      size / MAX_RETAINED_CHANGE_SIZE,
+      1 / MAX_RETAINED_CHANGES.value,
+      size / MAX_RETAINED_CHANGE_SIZE.value,
     );
     if (this.#shareSinceMilestone >= 1 / MILESTONES_PER_HISTORY) {
       this.milestone = [change.version, expiries];
       this.#shareSinceMilestone = 0;
     }
     while (
-      this.#changes.length - this.#first > MAX_RETAINED_CHANGES ||
-      this.#size > MAX_RETAINED_CHANGE_SIZE
+      this.#changes.length - this.#first > MAX_RETAINED_CHANGES.value ||
+      this.#size > MAX_RETAINED_CHANGE_SIZE.value
     ) {
       this.start = this.#cursorAfter(this.#first);
       this.#size -= this.#sizes[this.#first];
       this.#changes[this.#first++] = undefined;
     }
-    if (this.#first < MAX_RETAINED_CHANGES) return;
+    if (this.#first < MAX_RETAINED_CHANGES.value) return;
     this.#changes = this.#changes.slice(this.#first);
     this.#expiries = this.#expiries.slice(this.#first);
     this.#sizes = this.#sizes.slice(this.#first);
@@ -123,7 +128,7 @@ export class ChangeHistory {
     const changes: Change[] = [];
     let size = 0;
     for (let index = low; index < this.#changes.length; index++) {
-      if (size >= PAGE_SIZE || index - low === MAX_CHANGES_PER_PAGE)
+      if (size >= PAGE_SIZE.value || index - low === MAX_CHANGES_PER_PAGE.value)
         return { changes, next: this.#cursorAfter(index - 1) };
       const change = this.#changes[index] as Change;
       if (change.type !== "flush" && !change.key.startsWith(prefix)) continue;

@@ -2,6 +2,7 @@
 // always up to date, so no command ever has to sort or rehash the whole store.
 import { EmptyBTree, type ISortedMap } from "sorted-btree";
 import { checksum } from "../../runtime/crc32c.ts";
+import { defineLimit } from "../../runtime/limit.ts";
 import type { ExpiryTime } from "./integers.ts";
 
 export interface StoredValue {
@@ -54,7 +55,7 @@ const toExpiryKey = (name: string, entry: StoredValue | undefined): string | und
   typeof entry?.expires === "number" ? formatSortableTime(entry.expires) + name : undefined;
 
 /** This many keys can be copied, or written back to the tree, without a noticeable pause. */
-const MAX_CACHED_KEYS = 2 ** 14;
+const MAX_CACHED_KEYS = defineLimit("store.maxCachedKeys", 2 ** 14, { tiny: 1 });
 
 type Entry = readonly [name: string, entry: StoredValue];
 
@@ -98,7 +99,7 @@ export class KeyTable {
       if (before === undefined || this.#cache === undefined) this.#byName.set(name, entry);
       this.#cache?.set(name, entry);
     }
-    if (this.#cache !== undefined && this.#cache.size > MAX_CACHED_KEYS) {
+    if (this.#cache !== undefined && this.#cache.size > MAX_CACHED_KEYS.value) {
       for (const [key, value] of this.#cache) this.#byName.set(key, value);
       this.#cache = undefined;
     }

@@ -143,7 +143,7 @@ export const simulateScenario = <W extends Schema, S>(
 export const INVARIANT_INTERVAL = 250;
 
 /** The behavior that no plan of a replicated log checks. */
-export const NEVER_CHECKED = `the expiry of sessions; a watch from an earlier cursor; ${UNCHECKED_SUPERVISION}; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`;
+export const NEVER_CHECKED = `a watch from an earlier cursor; ${UNCHECKED_SUPERVISION}; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`;
 
 /** Builds each instance only once. */
 export const cacheInstances = <D extends AnySpec>(

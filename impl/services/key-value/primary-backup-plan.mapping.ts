@@ -94,7 +94,6 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
     UNCHECKED_SUPERVISION,
     "the Raft group inside the view server, of which only the applied state is compared",
     "a server's view and state in memory while their writes are pending",
-    "the expiry of sessions",
     "a watch from an earlier cursor",
     "whether a request had to time out",
     "invalid requests",

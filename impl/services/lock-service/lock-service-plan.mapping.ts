@@ -57,7 +57,7 @@ export const createLockServicePlan = (
       (scenario, nodes) => createSetup(protocol, scenario, nodes),
       machine.commands,
     ),
-    notChecked: `the clocks by which clients wait out a lease; membership changes, which the plan of raft covers; ${UNCHECKED_SUPERVISION}; the expiry of sessions; lost disks; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`,
+    notChecked: `the clocks by which clients wait out a lease; membership changes, which the plan of raft covers; ${UNCHECKED_SUPERVISION}; lost disks; invariants that fail for fewer than ${INVARIANT_INTERVAL} steps`,
   };
 };
 
@@ -70,7 +70,8 @@ const createSetup = (
     ...followRaftDisk(nodes.length, nodes.length),
     simulation: (swarm?: Chooser, profile?: RunProfile) => {
       const { next, onReply } = createWorkload(profile?.listKeys(NAMES) ?? NAMES);
-      const varied = varyScenario({ ...scenario, next, seconds: SECONDS, profile }, swarm);
+      const config = { ...scenario.config, ...profile?.drawLimits({ piece: 200 }) };
+      const varied = varyScenario({ ...scenario, config, next, seconds: SECONDS, profile }, swarm);
       // Getting a lock takes many random requests, and outages require it again and again.
       const awaited = profile ? NAMES.slice(0, 1) : NAMES;
       const simulation = simulateScenario(protocol, varied, nodes, {

@@ -35,7 +35,7 @@ test.each(Object.entries({ raft, multiPaxos, zab, primaryBackup, leaderFollower 
     const replies = cluster.request("c", put);
     cluster.run(3_000);
     expect(replies).toEqual([]);
-    cluster.run(REQUEST_DEADLINE_MS - 3_000 + 1);
+    cluster.run(REQUEST_DEADLINE_MS.value - 3_000 + 1);
     expect(replies).toEqual(gaveUp);
     expect(cluster.stateOf("c")?.waiting).toEqual({});
   },
@@ -45,7 +45,7 @@ test("a node gives up on a request although further requests keep arriving", () 
   const cluster = startAlone(raft(keyValue));
   const replies = cluster.request("c", put);
   const intervalMs = 50;
-  for (let elapsedMs = 0; elapsedMs <= REQUEST_DEADLINE_MS; elapsedMs += intervalMs) {
+  for (let elapsedMs = 0; elapsedMs <= REQUEST_DEADLINE_MS.value; elapsedMs += intervalMs) {
     cluster.request("c", put, 1, `client ${elapsedMs}`);
     cluster.run(intervalMs);
   }
@@ -59,7 +59,7 @@ test("a database node gives up on a client's request, but keeps retrying its own
     of: 0,
     command: { type: "members" },
   } as never);
-  cluster.run(REQUEST_DEADLINE_MS);
+  cluster.run(REQUEST_DEADLINE_MS.value);
   expect(replies).toEqual(gaveUp);
   expect(cluster.stateOf("c")).toMatchObject({
     directory: [{ waiting: { "node c": { size: 1 } } }],

@@ -1,5 +1,7 @@
 // One attempt of a transaction, with the logic that both isolation levels share: its name, its home
 // shard, its heartbeats, and its commit or abort at every shard that it involved.
+
+import { defineLimit } from "../../../runtime/limit.ts";
 import { formatTransactionName, getHomeShard, type KeyValue } from "../schema.ts";
 import { HEARTBEAT_MS } from "./cleanup.ts";
 import type { ClientContext } from "./context.ts";
@@ -129,7 +131,7 @@ export class Attempt {
 }
 
 /** Maximum UTF-16 units of keys and values in a request. A node accepts requests of 1 MB. */
-const MAX_REQUEST_LENGTH = 300_000;
+const MAX_REQUEST_LENGTH = defineLimit("database.maxRequestLength", 300_000, { tiny: 24 });
 /** The length of the field names and headers of one write in a request, in the same units. */
 const WRITE_OVERHEAD = 8;
 
@@ -142,7 +144,7 @@ export const splitWrites = (writes: readonly KeyValue[]): KeyValue[][] => {
   let length = 0;
   for (const write of writes) {
     const writeLength = WRITE_OVERHEAD + write.key.length + (write.value?.length ?? 0);
-    if (length + writeLength > MAX_REQUEST_LENGTH) {
+    if (length + writeLength > MAX_REQUEST_LENGTH.value) {
       parts.push([]);
       length = 0;
     }

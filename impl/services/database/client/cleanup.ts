@@ -6,6 +6,8 @@
  * Spec: specs/commit/two-phase-commit-recovery/, where a participant takes over from the
  *       coordinator.
  */
+
+import { defineLimit } from "../../../runtime/limit.ts";
 import { getHomeShard } from "../schema.ts";
 import type { GroupClient } from "./group-client.ts";
 import { limitHistory } from "./limits.ts";
@@ -18,7 +20,7 @@ interface DecidedTransaction {
 }
 
 /** How long finished transactions are collected before their home is told to forget them. */
-const FORGET_BATCH_MS = 200;
+const FORGET_BATCH_MS = defineLimit("database.forgetBatchMs", 200, { tiny: 0 });
 
 export class BackgroundCleanup {
   readonly #groups: GroupClient;
@@ -66,7 +68,7 @@ export class BackgroundCleanup {
     const transactions = [name];
     this.#batches.set(home, transactions);
     this.later(async () => {
-      await this.#time.sleep(FORGET_BATCH_MS);
+      await this.#time.sleep(FORGET_BATCH_MS.value);
       this.#batches.delete(home);
       await this.#groups.shard(home, { type: "forget", transactions });
     });
@@ -76,7 +78,7 @@ export class BackgroundCleanup {
 /** The interval between a transaction's heartbeats. */
 export const HEARTBEAT_MS = 1_000;
 /** A transaction counts as abandoned after this long without a heartbeat. */
-const ABANDONED_AFTER_MS = 5_000;
+const ABANDONED_AFTER_MS = defineLimit("database.abandonedAfterMs", 5_000, { tiny: 1_500 });
 
 interface RecoveryContext {
   readonly ask: GroupClient;
@@ -138,11 +140,11 @@ export class AbandonedTransactions {
   #isSilent(name: string, beat: number): boolean {
     const now = this.#context.time.now();
     const sample = this.#samples.get(name);
-    if (sample?.beat === beat) return now - sample.at >= ABANDONED_AFTER_MS;
+    if (sample?.beat === beat) return now - sample.at >= ABANDONED_AFTER_MS.value;
     this.#samples.set(name, { beat, at: now });
     // Drop the samples of transactions that ended without this client's help.
     for (const [other, { at }] of this.#samples)
-      if (now - at > 10 * ABANDONED_AFTER_MS) this.#samples.delete(other);
+      if (now - at > 10 * ABANDONED_AFTER_MS.value) this.#samples.delete(other);
     return false;
   }
 }

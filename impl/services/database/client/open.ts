@@ -4,6 +4,7 @@
 // through `locking.ts` or `snapshots.ts`, and finds shards through `routes.ts`. `cleanup.ts`
 // finishes transactions in the background. `range-moves.ts` and `members.ts` manage the cluster.
 import { rangeTable } from "../../../partitioning/range-table.ts";
+import { defineLimit } from "../../../runtime/limit.ts";
 import type { Isolation } from "../directory.ts";
 import { Attempt, type RetriableAttempt } from "./attempt.ts";
 import { AbandonedTransactions, BackgroundCleanup } from "./cleanup.ts";
@@ -216,7 +217,7 @@ export const openDatabase = (
 };
 
 /** Each lock that a retry takes first needs a request, so large transactions take only some. */
-const MAX_KEYS_LOCKED_FIRST = 64;
+const MAX_KEYS_LOCKED_FIRST = defineLimit("database.maxKeysLockedFirst", 64, { tiny: 0 });
 
 /**
  * Runs the user's function once, and then commits or aborts. It first locks the `contested` keys,
@@ -253,7 +254,7 @@ const runAttempt = async <T>(
     if (cause instanceof Again && (cause.reason === "deadlock" || cause.reason === "conflict")) {
       // A function that failed in a read has not shown yet which of its keys it writes.
       const keys = failure === undefined ? updatedKeys() : [...updatedKeys(), ...requestedKeys()];
-      for (const key of keys) if (contested.size < MAX_KEYS_LOCKED_FIRST) contested.add(key);
+      for (const key of keys) if (contested.size < MAX_KEYS_LOCKED_FIRST.value) contested.add(key);
     }
     throw cause;
   }

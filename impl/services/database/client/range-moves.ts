@@ -6,13 +6,14 @@
  * Spec: specs/partitioning/range-partitioning.ts, `handOver` and `take`.
  */
 import { rangeTable } from "../../../partitioning/range-table.ts";
+import { defineLimit } from "../../../runtime/limit.ts";
 import type { Span } from "../../../transactions/lock-manager.ts";
 import type { ShardRange } from "../directory.ts";
 import type { ClientContext } from "./context.ts";
 import { awaitAll, backoff } from "./timing.ts";
 
 /** After this long, other clients assume that the client that started a move is gone. */
-const STALLED_MOVE_MS = 3_000;
+const STALLED_MOVE_MS = defineLimit("database.stalledMoveMs", 3_000, { tiny: 0 });
 
 /** Refreshes the routing table, and completes the moves that nobody else is driving. */
 export const resumeStalledMoves = async (context: ClientContext): Promise<void> => {
@@ -22,7 +23,7 @@ export const resumeStalledMoves = async (context: ClientContext): Promise<void> 
   const stalled = moving.filter(
     (range) =>
       range.source === range.owner ||
-      time.now() - routes.movesSince(range, time.now()) > STALLED_MOVE_MS,
+      time.now() - routes.movesSince(range, time.now()) > STALLED_MOVE_MS.value,
   );
   await awaitAll(
     stalled.map((range) => moveRange(context, range, rangeTable.untilOf(ranges, range))),

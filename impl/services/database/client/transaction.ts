@@ -1,5 +1,7 @@
 // The `Transaction` object that a program uses. Writes are buffered until the commit, and reads see
 // them.
+
+import { defineLimit } from "../../../runtime/limit.ts";
 import { createSortedMap } from "../../../transactions/indexed-rows.ts";
 import { onKey, type Span } from "../../../transactions/lock-manager.ts";
 import { type KeyValue, row } from "../schema.ts";
@@ -58,7 +60,7 @@ interface RetriableHandle extends TransactionHandle {
 }
 
 /** Maximum number of rows to fetch in one request. */
-const PAGE_SIZE = 1_000;
+const PAGE_SIZE = defineLimit("database.pageSize", 1_000, { tiny: 1 });
 
 export const beginTransaction = (isolated: IsolatedAttempt): RetriableHandle => {
   const readCache = new Map<string, string | null>();
@@ -91,7 +93,7 @@ export const beginTransaction = (isolated: IsolatedAttempt): RetriableHandle => 
     const rows: KeyValue[] = [];
     let needsLock = forUpdate;
     for (let at = from; ; ) {
-      const maxRows = Math.min(PAGE_SIZE, most - rows.length);
+      const maxRows = Math.min(PAGE_SIZE.value, most - rows.length);
       const found = await isolated.read(at, until, maxRows, needsLock);
       needsLock = false;
       rows.push(...found.rows);

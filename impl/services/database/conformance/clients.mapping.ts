@@ -9,7 +9,7 @@ import type { Isolation, ShardRange } from "../directory.ts";
 import { formatTransactionName, getHomeShard, type KeyValue } from "../schema.ts";
 import type { GroupCommand } from "./database.mapping.ts";
 import { KEYS } from "./keys.mapping.ts";
-import { RETAINED_COMMITS } from "./shard-model.mapping.ts";
+import { MAX_WRITES } from "./transaction.mapping.ts";
 
 /** A task yields each request, and continues with its result. */
 type Task<T = void> = Generator<GroupCommand, T, Tagged>;
@@ -35,8 +35,7 @@ export interface ClientOptions {
   readonly shards: number;
   /** The share of a client's tasks that split, merge or move a range. */
   readonly moveShare: number;
-  /** A snapshot stays readable for this many commits (default: as in a real database). */
-  readonly retainedCommits?: number;
+  readonly keys: readonly string[];
   /** A shard keeps about this many overwritten versions (default: no limit). */
   readonly retainedVersions?: number;
 }
@@ -76,7 +75,7 @@ export class SimulatedClient {
   #drawRangeChange(): Fields {
     const { from, owner } = drawOneOf(this.#draw, this.#ranges);
     const move = { type: "move", key: from, to: (owner + 1) % this.#options.shards };
-    const key = drawOneOf(this.#draw, KEYS);
+    const key = drawOneOf(this.#draw, this.#options.keys);
     return drawOneOf(this.#draw, [
       move,
       move,
@@ -99,7 +98,7 @@ export class SimulatedClient {
   *#moveRange({ from, owner, source, epoch }: ShardRange): Task {
     const span = { from, until: this.#findEnd(from) };
     const isInitial = source === null || source === owner;
-    let oldest = 0;
+    let oldest: number | undefined = 0;
     if (!isInitial) {
       for (let tries = 1; ; tries++) {
         const answer = yield* askShard(source, { type: "close", ...span, epoch });
@@ -107,16 +106,28 @@ export class SimulatedClient {
         if (tries === MAX_TRIES) return;
         yield* this.#finishIfOver(drawOneOf(this.#draw, answer.for), source);
       }
-      const page = yield* askShard(source, { type: "leaving", ...span, trims: true });
-      if (page.type !== "page") return;
-      oldest = page.oldest;
-      // Clients of earlier releases send this only with `take`.
-      const limit = oldest > 0 && this.#draw.chance(0.5) && { oldest };
-      yield* askShard(owner, { type: "receive", ...span, epoch, rows: page.rows, ...limit });
+      oldest = yield* this.#copyRows(span, source, owner, epoch);
+      if (oldest === undefined) return;
     }
     yield* askShard(owner, { type: "take", ...span, epoch, oldest });
     yield* askDirectory({ type: "settled", key: from, epoch });
     if (!isInitial) yield* askShard(source, { type: "drop", ...span, epoch });
+  }
+
+  /** Copies a range page by page. Returns its oldest readable snapshot, or undefined on a failure. */
+  *#copyRows(span: Span, source: number, owner: number, epoch: number): Task<number | undefined> {
+    let oldest = 0;
+    for (let { from } = span; ; ) {
+      const page = yield* askShard(source, { type: "leaving", ...span, from, trims: true });
+      if (page.type !== "page") return undefined;
+      const { rows, until } = page;
+      oldest = Math.max(oldest, page.oldest);
+      // Clients of earlier releases send this only with `take`.
+      const limit = oldest > 0 && this.#draw.chance(0.5) && { oldest };
+      yield* askShard(owner, { type: "receive", from, until, epoch, rows, ...limit });
+      if (until === null || until === span.until) return oldest;
+      from = until;
+    }
   }
 
   #findOwner(key: string): number {
@@ -188,7 +199,9 @@ export class SimulatedClient {
 
   #drawWrites({ number }: Attempt): Map<number, KeyValue[]> {
     const draw = this.#draw;
-    const keys = Array.from({ length: draw.choose(4) }, () => drawOneOf(draw, KEYS));
+    // Among dozens of keys, only larger transactions conflict and fill the ranges.
+    const length = draw.between(0, this.#options.keys.length > KEYS.length ? MAX_WRITES : 3);
+    const keys = Array.from({ length }, () => drawOneOf(draw, this.#options.keys));
     const parts = new Map<number, KeyValue[]>();
     for (const key of new Set(keys)) {
       const write = { key, value: draw.chance(0.2) ? null : `t${number}` };
@@ -201,7 +214,7 @@ export class SimulatedClient {
   *#read(attempt: Attempt): Task<boolean> {
     const draw = this.#draw;
     const { snapshot } = attempt;
-    const key = drawOneOf(draw, KEYS);
+    const key = drawOneOf(draw, this.#options.keys);
     const shard = this.#findOwner(key);
     const kind = drawOneOf(draw, ["get", "get", "list", "for update"]);
     const span: Span = kind === "list" ? { from: key, until: this.#findEnd(key) } : onKey(key);
@@ -256,11 +269,9 @@ export class SimulatedClient {
     return askShard(shard, { type: "wait", transaction, until, timeoutMs });
   }
 
-  /** A shard's retention is fixed. Clients shorten it by leaving gaps between commit numbers. */
   *#fetchTime(type: "now" | "tick"): Task<number> {
-    const { retainedCommits = RETAINED_COMMITS } = this.#options;
     const answer = yield* askDirectory({ type });
-    return answer.type === "time" ? answer.time * Math.ceil(RETAINED_COMMITS / retainedCommits) : 0;
+    return answer.type === "time" ? answer.time : 0;
   }
 
   #limitHistory(): { readonly maxHistory?: number } {

@@ -25,10 +25,11 @@ import { openDatabase } from "../client/open.ts";
 import { database } from "../database.ts";
 import { type ClientOptions, createClients } from "./clients.mapping.ts";
 import { createDatabaseMapping, DatabaseRun, type DatabaseTypes } from "./database.mapping.ts";
+import { KEYS } from "./keys.mapping.ts";
 import { RealClients } from "./real-clients.mapping.ts";
 import { commitInstance } from "./transaction.mapping.ts";
 
-interface Scenario extends ClientOptions {
+interface Scenario extends Omit<ClientOptions, "keys"> {
   /** Whether the nodes run under a supervisor with tiny limits, and so stream their snapshots. */
   readonly isSupervised?: boolean;
   /** Whether the real client runs the transactions and moves, in place of the simulated ones. */
@@ -74,8 +75,7 @@ export const createDatabasePlan = (protocol = database, open = openDatabase): Co
     "Raft's own steps and membership changes, which the plan of raft covers",
     UNCHECKED_SUPERVISION,
     "the results that a replica keeps for retries, until a retry asks for one",
-    "the real client with a snapshot that is too old",
-    "rows and writes too large for one request",
+    "rows and transactions that are refused as too large",
     "the order of the transactions in a `waits` reply",
     "the `waits` command, which only clients of earlier releases send",
     "the log positions that backups use",
@@ -109,6 +109,8 @@ const createSetup = (
   const drawNode = (draw: Chooser) => drawOneOf(draw, nodes);
   /** The subjects of a run share its models, which they find by the state of the cluster. */
   const runs = new WeakMap<Cluster<DatabaseTypes>, DatabaseRun>();
+  /** The keys of the current run. */
+  let keys = KEYS;
   return defineSetup<DatabaseTypes, typeof commitInstance.spec>({
     instance: commitInstance,
     invariants: true,
@@ -118,12 +120,14 @@ const createSetup = (
       const config = resolveConfig(protocol, {
         ...settings,
         isolation,
-        ...profile?.drawLimits({ keep: 0, batch: 1 }),
+        ...profile?.drawLimits({ keep: 0, batch: 1, piece: 500 }),
       });
+      keys = profile?.listKeys(KEYS) ?? KEYS;
       const clients = createClients({
         ...scenario,
+        keys,
         isolation,
-        ...profile?.drawLimits({ retainedCommits: 1, retainedVersions: 0 }),
+        ...profile?.drawLimits({ retainedVersions: 0 }),
       });
       // A shard keeps its indexes beside its state, so it needs the core that a server runs.
       const core = createLiveCore(protocol, { slack: 100, gathers: swarm?.chance(0.5) ?? false });
@@ -154,12 +158,12 @@ const createSetup = (
     },
     ...(isRealClient && {
       clients: (cluster) =>
-        new RealClients(cluster, open, shards).run(
+        new RealClients(cluster, open, shards, keys).run(
           () => (runs.get(cluster.getSnapshot()) as DatabaseRun).isolation,
         ),
     }),
     subjects: (step, before, after) => {
-      const run = runs.get(before) ?? new DatabaseRun(shards);
+      const run = runs.get(before) ?? new DatabaseRun(shards, keys);
       runs.set(after, run);
       return run.follow(step, after);
     },

@@ -27,6 +27,7 @@ import { GroupLog } from "./group-log.mapping.ts";
 import { type FoundRows, IsolationCheck } from "./isolation.mapping.ts";
 import { ReplyCheck } from "./replies.mapping.ts";
 import {
+  createShardState,
   type ShardCommand,
   type ShardModelState,
   shardModel,
@@ -78,19 +79,21 @@ const createFindings = (): Findings => ({
 
 /** Follows one run. Call `follow` for each step, and then the mappings of all subjects so far. */
 export class DatabaseRun {
-  readonly isolation = new IsolationCheck();
+  readonly isolation: IsolationCheck;
   readonly #directory: GroupLog;
   readonly #shards: readonly GroupLog[];
   readonly #replies: ReplyCheck;
   readonly #transactions = new Map<string, FollowedTransaction>();
   #findings = createFindings();
 
-  constructor(shardCount: number) {
+  constructor(shardCount: number, keys: readonly string[]) {
+    this.isolation = new IsolationCheck(keys);
+    const view = (shard: Shard) => viewShard(shard, keys);
     const viewDirectory = ({ after: _, ...state }: HasDependencies) => state;
     this.#directory = new GroupLog("directory", directoryModel, viewDirectory);
     this.#shards = Array.from(
       { length: shardCount },
-      (_, shard) => new GroupLog(`shard[${shard}]`, this.#observeWrites(shard), viewShard),
+      (_, shard) => new GroupLog(`shard[${shard}]`, this.#observeWrites(shard, keys), view),
     );
     this.#replies = new ReplyCheck(this.#shards);
   }
@@ -157,7 +160,7 @@ export class DatabaseRun {
   }
 
   /** Returns the model of a shard, which passes each write of a transaction to `#followWrite`. */
-  #observeWrites(shard: number): MachineModel {
+  #observeWrites(shard: number, keys: readonly string[]): MachineModel {
     const apply = (state: ShardModelState, command: ShardCommand): unknown => {
       const result = shardModel.apply[command.type](state, command) as Tagged;
       if (!shardModel.reads.includes(command.type) && "transaction" in command)
@@ -165,7 +168,11 @@ export class DatabaseRun {
       return result;
     };
     const types = Object.keys(shardModel.apply);
-    return { ...shardModel, apply: Object.fromEntries(types.map((type) => [type, apply])) };
+    return {
+      ...shardModel,
+      initial: () => createShardState(keys),
+      apply: Object.fromEntries(types.map((type) => [type, apply])),
+    };
   }
 
   #followWrite(shard: number, state: ShardModelState, command: ShardCommand, result: Tagged): void {

@@ -5,7 +5,7 @@ import type { Mismatch } from "../../../../specs/language/index.ts";
 import { compareAsJson } from "../../../kit/log/reference-machine.mapping.ts";
 import type { Span } from "../../../transactions/lock-manager.ts";
 import type { KeyValue } from "../schema.ts";
-import { listKeysIn } from "./keys.mapping.ts";
+import { KEYS, listKeysIn } from "./keys.mapping.ts";
 
 export interface CommittedTransaction {
   readonly name: string;
@@ -32,10 +32,15 @@ export class IsolationCheck {
   /** For each key, the latest snapshot in which it was read. */
   readonly #latestSnapshots = new Map<string, number>();
   readonly #lockedReads: LockedRead[] = [];
+  readonly #keys: readonly string[];
+
+  constructor(keys = KEYS) {
+    this.#keys = keys;
+  }
 
   /** Lists the rows in a span as of a snapshot, or after all commits so far. */
   listRows(span: Span, snapshot = Infinity): KeyValue[] {
-    return listKeysIn(span).flatMap((key) => {
+    return listKeysIn(this.#keys, span).flatMap((key) => {
       const writer = this.commits.findLast(({ at, writes }) => at <= snapshot && writes.has(key));
       const value = writer?.writes.get(key) ?? null;
       return value === null ? [] : [{ key, value }];
@@ -44,14 +49,18 @@ export class IsolationCheck {
 
   /** A snapshot has the writes of all transactions whose commit number is not greater than it. */
   checkSnapshotRead(snapshot: number, found: FoundRows): Mismatch[] {
-    for (const key of listKeysIn(found))
+    for (const key of listKeysIn(this.#keys, found))
       this.#latestSnapshots.set(key, Math.max(snapshot, this.#latestSnapshots.get(key) ?? 0));
     return compareAsJson(`snapshot[${snapshot}].rows`, found.rows, this.listRows(found, snapshot));
   }
 
   /** A read that takes a lock sees every decided commit, even if its client has not finished it. */
   checkLockedRead(name: string, found: FoundRows): Mismatch[] {
-    this.#lockedReads.push({ name, keys: listKeysIn(found), earlierCommits: this.commits.length });
+    this.#lockedReads.push({
+      name,
+      keys: listKeysIn(this.#keys, found),
+      earlierCommits: this.commits.length,
+    });
     return compareAsJson(`transaction[${name}].rows`, found.rows, this.listRows(found));
   }
 

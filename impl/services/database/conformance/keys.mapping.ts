@@ -2,13 +2,11 @@
 // on its own, and need none of the database's code for ranges.
 import type { Span } from "../../../transactions/lock-manager.ts";
 
-/** The keys that transactions read and write. With 2 or 3 shards, some begin an initial range. */
+/** The keys that every run has. With 2 or 3 shards, some begin an initial range. */
 export const KEYS: readonly string[] = ["b", "i", "n", "r", "w"];
-
-/** The first range begins at the empty key, which is never written. */
-export const RANGE_STARTS: readonly string[] = ["", ...KEYS];
 
 export const isInSpan = (key: string, { from, until }: Span): boolean =>
   from <= key && (until === null || key < until);
 
-export const listKeysIn = (span: Span): string[] => KEYS.filter((key) => isInSpan(key, span));
+export const listKeysIn = (keys: readonly string[], span: Span): string[] =>
+  keys.filter((key) => isInSpan(key, span));

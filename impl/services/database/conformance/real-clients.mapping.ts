@@ -12,7 +12,6 @@ import type { Timing } from "../client/timing.ts";
 import type { Transaction } from "../client/transaction.ts";
 import type { DatabaseTypes } from "./database.mapping.ts";
 import type { IsolationCheck } from "./isolation.mapping.ts";
-import { KEYS } from "./keys.mapping.ts";
 
 type Cluster = SimulatedCluster<DatabaseTypes>;
 type ShardRequest = Parameters<GroupClient["shard"]>[1];
@@ -41,13 +40,20 @@ export class RealClients {
   readonly #cluster: Cluster;
   readonly #open: typeof openDatabase;
   readonly #shards: number;
+  readonly #keys: readonly string[];
   readonly #attempts: Attempt[] = [];
   #areTransactionsOver = false;
 
-  constructor(cluster: Cluster, open: typeof openDatabase, shards: number) {
+  constructor(
+    cluster: Cluster,
+    open: typeof openDatabase,
+    shards: number,
+    keys: readonly string[],
+  ) {
     this.#cluster = cluster;
     this.#open = open;
     this.#shards = shards;
+    this.#keys = keys;
   }
 
   /** Takes one run. `getModel` returns what has really been committed so far. */
@@ -121,7 +127,7 @@ export class RealClients {
     const { draw } = this.#cluster;
     if (draw.chance(0.1)) await tx.list();
     for (let left = 1 + draw.choose(4); left > 0; left--) {
-      const key = drawOneOf(draw, KEYS);
+      const key = drawOneOf(draw, this.#keys);
       if (draw.chance(0.4)) await tx.get(key, { forUpdate: draw.chance(0.3) });
       else writes.set(key, draw.chance(0.2) ? null : value);
     }

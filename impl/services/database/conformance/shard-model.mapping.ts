@@ -1,14 +1,16 @@
-// Models the replies of a shard of the database, for the keys of a conformance run. It shares no code
-// with ../shard.ts. Its locks are in a `lockManager` table, which is compared with
+// Models the replies of a shard of the database, for the keys of a conformance run. It shares only
+// limits with ../shard.ts. Its locks are in a `lockManager` table, which is compared with
 // specs/transactions/two-phase-locking.ts, while a real shard has indexed locks.
 import type { MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
 import { type Lock, lockManager, type Span } from "../../../transactions/lock-manager.ts";
 import type { Row, Version } from "../../../transactions/versioned-store.ts";
 import type { KeyValue } from "../schema.ts";
+import { MAX_LOGGED_READ_LENGTH, MAX_MOVED_ROW_LENGTH, MAX_READ_LENGTH } from "../shard.ts";
+import { RETAINED_COMMITS } from "../shard-state.ts";
 import type { Shard } from "../shard-tables.ts";
-import { isInSpan, listKeysIn, RANGE_STARTS } from "./keys.mapping.ts";
+import { isInSpan, listKeysIn } from "./keys.mapping.ts";
 
-/** The keys from one of `RANGE_STARTS` up to the next. */
+/** The keys from one key of the run, or from the empty key, up to the next. */
 interface Cell {
   state: "away" | "coming" | "served" | "closing";
   epoch: number;
@@ -47,10 +49,9 @@ export interface ShardCommand extends Span, Commit {
   readonly rows: readonly Row[];
   readonly oldest?: number;
   readonly maxHistory?: number;
+  readonly trims?: boolean;
 }
 
-/** A snapshot stays readable for this many commits. */
-export const RETAINED_COMMITS = 10_000;
 /** The length that a version counts for in `maxHistory`, besides its key and value. */
 const VERSION_OVERHEAD = 32;
 
@@ -62,8 +63,9 @@ const ELSEWHERE = { type: "elsewhere" };
 const toSpan = (key: string): Span => ({ from: key, until: `${key}\0` });
 
 const listCells = (s: State, span: Span): Cell[] => {
-  const first = RANGE_STARTS.findLast((key) => key <= span.from);
-  const starts = RANGE_STARTS.filter((key) => key === first || isInSpan(key, span));
+  const keys = Object.keys(s.cells);
+  const first = keys.findLast((key) => key <= span.from);
+  const starts = keys.filter((key) => key === first || isInSpan(key, span));
   return starts.map((key) => s.cells[key]);
 };
 
@@ -91,14 +93,35 @@ const rejectMisrouted = (s: State, name: string, span: Span) => {
 const isWrittenSince = (s: State, key: string, snapshot: number | null): boolean =>
   snapshot !== null && s.cells[key].versions.some(({ at }) => at > snapshot);
 
-const readRows = (s: State, command: ShardCommand, snapshot: number | null) => {
-  const rows = listKeysIn(command).flatMap((key) => {
+const readRows = (s: State, command: ShardCommand, snapshot: number | null, maxLength: number) => {
+  const rows = listKeysIn(Object.keys(s.cells), command).flatMap((key) => {
     const visible = s.cells[key].versions.filter(({ at }) => at <= (snapshot ?? at));
     const value = visible.at(-1)?.value ?? null;
     return value === null ? [] : [{ key, value }];
   });
-  const until = rows[command.most]?.key ?? command.until;
-  return { type: "found", rows: rows.slice(0, command.most), until };
+  const page = rows.slice(0, command.most);
+  while (page.map(({ key, value }) => key + value).join("").length > maxLength) page.pop();
+  return { type: "found", rows: page, until: rows[page.length]?.key ?? command.until };
+};
+
+const measureJson = (items: readonly object[]): number =>
+  items.reduce((sum, item) => sum + JSON.stringify(item).length, 0);
+
+/** A page of a move ends with the row that fills it. A trimmed row keeps its newest versions. */
+const readLeavingPage = (s: State, command: ShardCommand) => {
+  const page = { type: "page", rows: [] as Row[], until: command.until, oldest: s.oldest };
+  for (const key of listKeysIn(Object.keys(s.cells), command)) {
+    const versions = [...s.cells[key].versions];
+    if (versions.length === 0) continue;
+    if (measureJson(page.rows) >= MAX_READ_LENGTH.value) return { ...page, until: key };
+    const maxLength = command.trims ? MAX_MOVED_ROW_LENGTH.value : Infinity;
+    while (versions.length > 1 && measureJson(versions) > maxLength) {
+      versions.shift();
+      page.oldest = Math.max(page.oldest, versions[0].at);
+    }
+    page.rows.push({ key, versions });
+  }
+  return page;
 };
 
 /** The order of the names is not part of the model. */
@@ -158,7 +181,7 @@ const finish = (s: State, name: string, at: number | null, maxHistory = Infinity
     for (const [key, value] of Object.entries(s.prepared[name] ?? {}))
       s.cells[key].versions = [...s.cells[key].versions, { at, value }];
     // Serializable transactions commit at 0, and so leave no history.
-    forgetBefore(s, at - RETAINED_COMMITS);
+    forgetBefore(s, at - RETAINED_COMMITS.value);
     while (listHistory(s).reduce((sum, { length }) => sum + length, 0) > maxHistory)
       forgetBefore(s, Math.min(...listHistory(s).map(({ expiry }) => expiry)));
   }
@@ -208,17 +231,19 @@ const prepare = (s: State, { transaction: name, begins, writes, snapshot }: Shar
 const listLocksIn = (s: State, span: Span): Lock[] =>
   s.locks.filter((lock) => isInSpan(lock.from, span) || isInSpan(span.from, lock));
 
-export const shardModel: MachineModel<State, ShardCommand> = {
+/** Returns the model's initial state. `keys` must be sorted. */
+export const createShardState = (keys: readonly string[]): State => ({
+  cells: Object.fromEntries(
+    ["", ...keys].map((key) => [key, { state: "away", epoch: 0, versions: [] }]),
+  ),
+  locks: [],
+  prepared: {},
+  begun: {},
+  oldest: 0,
+});
+
+export const shardModel: Omit<MachineModel<State, ShardCommand>, "initial"> = {
   reads: ["read", "fate", "wait", "waits", "leaving"],
-  initial: (): State => ({
-    cells: Object.fromEntries(
-      RANGE_STARTS.map((key) => [key, { state: "away", epoch: 0, versions: [] }]),
-    ),
-    locks: [],
-    prepared: {},
-    begun: {},
-    oldest: 0,
-  }),
   apply: {
     read: (s, command) => {
       if (isAway(s, command)) return ELSEWHERE;
@@ -226,7 +251,9 @@ export const shardModel: MachineModel<State, ShardCommand> = {
       const committing = listLocksIn(s, command)
         .filter((lock) => lock.isExclusive && lock.isGranted && lock.transaction in s.prepared)
         .map(({ transaction }) => transaction);
-      return committing.length > 0 ? waitFor(committing) : readRows(s, command, command.snapshot);
+      return committing.length > 0
+        ? waitFor(committing)
+        : readRows(s, command, command.snapshot, MAX_READ_LENGTH.value);
     },
     lock: (s, command) => {
       const { transaction: name, forUpdate } = command;
@@ -236,7 +263,9 @@ export const shardModel: MachineModel<State, ShardCommand> = {
       if (forUpdate && isTooOld(s, forUpdate.snapshot)) return OLD;
       if (forUpdate && isWrittenSince(s, command.from, forUpdate.snapshot)) return CONFLICT;
       const isGranted = acquire(s, name, command, forUpdate !== undefined);
-      return isGranted ? readRows(s, command, null) : waitForBlockers(s, name);
+      return isGranted
+        ? readRows(s, command, null, MAX_LOGGED_READ_LENGTH.value)
+        : waitForBlockers(s, name);
     },
     prepare: (s, command) => {
       const { transaction: name, commits, begins } = command;
@@ -278,12 +307,7 @@ export const shardModel: MachineModel<State, ShardCommand> = {
         if (cell.state === "closing") Object.assign(cell, { state: "away", epoch: command.epoch });
       return DONE;
     },
-    leaving: (s, command) => {
-      const rows = listKeysIn(command)
-        .map((key) => ({ key, versions: s.cells[key].versions }))
-        .filter(({ versions }) => versions.length > 0);
-      return { type: "page", rows, until: command.until, oldest: s.oldest };
-    },
+    leaving: readLeavingPage,
     receive: (s, command) => {
       if (!isNewEpoch(s, command)) return DONE;
       for (const cell of listCells(s, command)) {
@@ -309,9 +333,12 @@ export const shardModel: MachineModel<State, ShardCommand> = {
 };
 
 /** Translates a real shard to the model's form. */
-export const viewShard = ({ ranges, rows, locks, prepared, begun, oldest }: Shard): State => ({
+export const viewShard = (
+  { ranges, rows, locks, prepared, begun, oldest }: Shard,
+  keys: readonly string[],
+): State => ({
   cells: Object.fromEntries(
-    RANGE_STARTS.map((key) => {
+    ["", ...keys].map((key) => {
       const { state, epoch } = ranges.findLast(({ from }) => from <= key) ?? ranges[0];
       return [key, { state, epoch, versions: rows.find((row) => row.key === key)?.versions ?? [] }];
     }),

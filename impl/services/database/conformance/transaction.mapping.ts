@@ -7,11 +7,14 @@ import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
 import { listMismatches } from "../../../kit/write-queue.mapping.ts";
 import { getHomeShard } from "../schema.ts";
 import type { Shard } from "../shard-tables.ts";
-import { KEYS } from "./keys.mapping.ts";
 import type { ShardCommand, ShardModelState } from "./shard-model.mapping.ts";
 
 const HOME = "home";
-const MANAGERS = [HOME, ...KEYS];
+/** No transaction of a run writes more keys. */
+export const MAX_WRITES = 5;
+/** A transaction's keys take these places in the order in which its client sends them. */
+const WRITES = Array.from({ length: MAX_WRITES }, (_, i) => `write${i + 1}`);
+const MANAGERS = [HOME, ...WRITES];
 
 export const commitInstance = instance(transactionCommit, { resourceManagers: MANAGERS.length });
 export const MANAGER_NAMES: Readonly<Record<string, string>> = nameIds("rm", MANAGERS);
@@ -69,23 +72,23 @@ export class FollowedTransaction {
 
     // A `prepare` that also commits stores and applies its writes in one step.
     if (command.type === "prepare" && (result === "prepared" || isCommitted))
-      for (const { key } of command.writes) take(key, "prepare");
+      for (const { key } of command.writes) take(this.#toManager(key), "prepare");
 
     if (shard === getHomeShard(this.name)) {
       const hasRecord = this.name in state.begun || isCommitted;
       if (hasRecord && !this.#lastActions.has(HOME)) take(HOME, "prepare");
       if (!hasRecord && isPrepared(HOME)) take(HOME, "abort");
       if (isCommitted && !this.isCommitted) {
-        // A key that is not written has nothing to store.
-        for (const key of KEYS) if (!this.writes.has(key)) take(key, "prepare");
+        // A place that no key has taken has nothing to store.
+        for (const unused of WRITES.slice(this.writes.size)) take(unused, "prepare");
         take(HOME, "commit");
       }
     }
 
     const isApplied = isCommitted || (command.type === "finish" && command.at !== null);
     if (!(this.name in state.prepared))
-      for (const key of this.#listKeysAt(shard).filter(isPrepared))
-        take(key, isApplied ? "commit" : "abort");
+      for (const manager of this.#listKeysAt(shard).map((key) => this.#toManager(key)))
+        if (isPrepared(manager)) take(manager, isApplied ? "commit" : "abort");
     return actions;
   }
 
@@ -98,14 +101,19 @@ export class FollowedTransaction {
     const getState = (manager: string) => spec.rm[toId(manager)].state;
     for (const key of this.#listKeysAt(shard)) {
       const isStored = prepared[this.name]?.some((write) => write.key === key) ?? false;
-      yield* listMismatches(`rm[${key}]`, { isPrepared: [isStored, getState(key) === "prepared"] });
+      const isPrepared = getState(this.#toManager(key)) === "prepared";
+      yield* listMismatches(`rm[${key}]`, { isPrepared: [isStored, isPrepared] });
     }
     if (shard !== getHomeShard(this.name)) return;
     const isOpen = begun[this.name]?.committed === null;
     yield* listMismatches(`rm[${HOME}]`, { isPrepared: [isOpen, getState(HOME) === "prepared"] });
   }
 
+  #toManager(key: string): string {
+    return WRITES[[...this.writes.keys()].indexOf(key)];
+  }
+
   #listKeysAt(shard: number): string[] {
-    return KEYS.filter((key) => this.#shards.get(key) === shard);
+    return [...this.writes.keys()].filter((key) => this.#shards.get(key) === shard);
   }
 }

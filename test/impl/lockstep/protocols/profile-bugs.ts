@@ -12,6 +12,8 @@ import { createGossipPlan } from "../../../../impl/dissemination/gossip-plan.map
 import type { ConformancePlan } from "../../../../impl/kit/conformance-plan.mapping.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
 import { hashText } from "../../../../impl/partitioning/hash.ts";
+import { hashPartitioning } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning.ts";
+import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning-plan.mapping.ts";
 import { getLeafPath } from "../../../../impl/replication/merkle-tree.ts";
 import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/quorum-store-plan.mapping.ts";
 import type { RangeAnswer } from "../../../../impl/replication/quorum-store/state.ts";
@@ -128,6 +130,25 @@ const movingWithoutOldest: typeof shard.apply = {
   take: (state, command) => shard.apply.take(state, { ...command, oldest: 0 }),
 };
 
+const withRefusedRowsStored = mutate(hashPartitioning, {
+  serve: {
+    put: (node, command, request) => {
+      const { key, sort, value } = command;
+      const { reply } = node;
+      node.reply = (id, result) => {
+        if (result.type === "refused") node.append({ type: "Row", key, sort, value });
+        reply.call(node, id, result);
+      };
+      if ("put" in hashPartitioning.serve) hashPartitioning.serve.put(node, command, request);
+    },
+  },
+});
+
+const movingOnlyOnePage: typeof shard.apply = {
+  ...shard.apply,
+  leaving: (state, command) => ({ ...shard.apply.leaving(state, command), until: command.until }),
+};
+
 export const profileBugs: Readonly<Record<string, ProfileBug>> = {
   "a digest leaves out the key, so that two keys with one version cancel": {
     plan: createGossipPlan(withKeylessDigests),
@@ -190,6 +211,21 @@ export const profileBugs: Readonly<Record<string, ProfileBug>> = {
     plan: createQuorumStorePlan(withLongestPage),
     knownSeed: 19,
     report: /\.(after|keys): observed/,
+  },
+  "a full key stores the row that it refuses": {
+    plan: createHashPartitioningPlan(withRefusedRowsStored),
+    knownSeed: 1,
+    report: /rows\[.*: observed/,
+  },
+  "only the first page of a range moves": {
+    plan: createDatabasePlan(
+      createDatabaseProtocol({
+        directory,
+        shard: { ...shard, apply: movingOnlyOnePage } as typeof shard,
+      }),
+    ),
+    knownSeed: 6,
+    report: /leaving .*until/,
   },
   "a range moves without its limit for old snapshots": {
     plan: createDatabasePlan(

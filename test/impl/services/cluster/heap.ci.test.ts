@@ -27,5 +27,5 @@ test("the store's limits follow the old generation, and not V8's whole heap", as
   const admission = await import("../../../../impl/services/key-value/admission.ts");
   const history = await import("../../../../impl/services/key-value/change-history.ts");
   expect(Math.floor(admission.MAX_STORE_BYTES / 2 ** 20)).toBe(27);
-  expect(history.MAX_RETAINED_CHANGE_SIZE / 2 ** 20).toBe(3);
+  expect(history.MAX_RETAINED_CHANGE_SIZE.value / 2 ** 20).toBe(3);
 });

@@ -50,7 +50,7 @@ test("an idle watcher keeps its place while other keys overrun the history", () 
     const watch = watchOnce(node, "user/");
     await sleep(50);
     const calls = Array.from({ length: 1_000 }, () => ["SET", "other", ""]);
-    for (let count = 0; count <= MAX_RETAINED_CHANGES; count += calls.length)
+    for (let count = 0; count <= MAX_RETAINED_CHANGES.value; count += calls.length)
       await node.run({ calls });
     await node.put({ key: "user/1", value: "new" });
     expect((await watch).value).toMatchObject({ type: "put", key: "user/1" });

@@ -65,9 +65,9 @@ const watchStore = (store: Store, from: number) =>
 
 test("a watch that needs changes beyond the history fails, and one within it is paged", async () => {
   const store = keyValue.initial();
-  const total = 2 * MAX_RETAINED_CHANGES + 10;
+  const total = 2 * MAX_RETAINED_CHANGES.value + 10;
   for (let i = 0; i < total; i++) keyValue.apply.put(store, { type: "put", key: "k", value: "" });
-  const oldest = total - MAX_RETAINED_CHANGES + 1;
+  const oldest = total - MAX_RETAINED_CHANGES.value + 1;
   const error = await watchStore(store, oldest - 1)
     .next()
     .catch((cause: unknown) => cause);
