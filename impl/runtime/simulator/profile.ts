@@ -4,7 +4,6 @@ import type { Protocol } from "../core.ts";
 import { resolveFaults } from "./faults.ts";
 import { DEFAULT_FAULTY_MS, type Simulation } from "./simulation.ts";
 import { type Chooser, drawOneOf } from "./tape.ts";
-import { drawTinyValue } from "./tiny-limits.ts";
 
 /** The load and the limits of one run of a conformance plan. */
 export interface RunProfile {
@@ -81,6 +80,10 @@ const extendKeys = (few: readonly string[], count: number): string[] => {
   );
   return [...few, ...others].sort();
 };
+
+/** Half of the time, returns a value at or just above `minimum`. */
+export const drawTinyValue = (draw: Chooser, minimum: number): number | undefined =>
+  draw.chance(0.5) ? minimum + drawOneOf(draw, [0, 0, 1, 2]) : undefined;
 
 const drawLimits = <Name extends string>(
   draw: Chooser,

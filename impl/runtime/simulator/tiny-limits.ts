@@ -3,13 +3,10 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { fnv1a } from "../fnv1a.ts";
 import { type Limit, setLimitResolver } from "../limit.ts";
-import { type Chooser, drawOneOf, Tape } from "./tape.ts";
+import { drawTinyValue } from "./profile.ts";
+import { Tape } from "./tape.ts";
 
 const currentRun = new AsyncLocalStorage<{ seed: number; values: Map<Limit, number> }>();
-
-/** Half of the time, returns a value at or just above `minimum`. */
-export const drawTinyValue = (draw: Chooser, minimum: number): number | undefined =>
-  draw.chance(0.5) ? minimum + drawOneOf(draw, [0, 0, 1, 2]) : undefined;
 
 /** Calls `run` with the limits that this seed selects. Without a seed, it lowers none. */
 export const runWithTinyLimits = <T>(seed: number | undefined, run: () => T): T => {
