@@ -72,3 +72,18 @@ test.for<[string, T.Domain]>([
     }
   }
 });
+
+test.for([0, 1, 2, 5, 6])("the axioms allow only the true count for %i of 6 ids", (members) => {
+  const x = new T.Variable({ sort: T.getIdSort("node", size) });
+  const isMember = T.declare("state", "isMember", "Bool");
+  const fn = T.declare("auxiliary", "count", "Int");
+  const definition = T.sum([x], T.apply(isMember, [x])) as T.Term;
+  const { holds } = describeFamily({ fn, params: [], definition }, true);
+  const universe = new Universe({ size: 6 });
+  const cells = new Map(universe.listRows([x]).map((row, i) => [getCellKey(row), i < members]));
+  const isAllowed = (count: number) => {
+    const assumeCount = T.createRewriter((t) => (t.fn === fn ? count : undefined));
+    return universe.evaluate(assumeCount(holds), new Map([[isMember, cells]]));
+  };
+  expect([0, 1, 2, 3, 4, 5, 6].filter(isAllowed)).toEqual([members]);
+});

@@ -78,6 +78,21 @@ test.for([
   },
 );
 
+test("a constant that only a property uses varies too", async () => {
+  const gate = ({ capacity }: { capacity: number }) =>
+    spec({
+      name: "gate",
+      state: { inside: range(0, 1) },
+      init: { inside: 0 },
+      actions: { enter: { effect: (s) => void (s.inside = 1) } },
+      invariants: { fits: (s) => s.inside <= capacity },
+    });
+  const result = await prove(instance(gate, { capacity: 2 }), {
+    assuming: ({ capacity }) => capacity >= 1,
+  });
+  expect(result.theorem?.varying, proofText(result)).toEqual(["capacity"]);
+});
+
 test("a property of a list is refused with its line", async () => {
   const { verdict, message } = await prove(guarded);
   expect(verdict).toBe("error");

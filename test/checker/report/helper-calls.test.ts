@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { EMPTY_CONTEXT } from "../../../checker/report/context.ts";
 import { explainViolation } from "../../../checker/report/explanation.ts";
 import { createDefinitionFinder } from "../../../checker/report/source/definitions.ts";
+import { findHelperCall } from "../../../checker/report/source/helper-calls.ts";
 import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 import { grows, others } from "./imported-properties.ts";
@@ -23,6 +24,13 @@ test.for([
   ["leaves0", "eventually((s: { n: number }) => s.n !== 0)"],
 ])("the imported or computed property %s is quoted as written", ([name, text]) => {
   expect(findDefinition(name)?.text).toBe(text);
+});
+
+test("the only call of a helper is not quoted if it has another predicate", () => {
+  const call = { helper: "eventually", functions: [(s: { n: number }) => s.n > 0] };
+  const findIn = (text: string) => findHelperCall([{ path: "counter.ts", text }], call);
+  expect(findIn("eventually((s) => s.n > 0)")).toBeDefined();
+  expect(findIn("eventually((s) => s.isDone)")).toBeUndefined();
 });
 
 test("without the source, a report shows the helper with the user's predicate", async () => {

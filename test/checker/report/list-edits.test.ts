@@ -49,6 +49,14 @@ test("the terminal and the page show only what changed inside optionals, variant
   ]);
 });
 
+test("a changed row is paired with the old row that shares the most fields", () => {
+  const [first, second] = [0, 1].map((id) => ({ id, ok: false }));
+  expect(listEdits([first, second], [{ ...first, ok: true }])).toMatchObject([
+    { kind: "changed", before: first },
+    { kind: "removed", items: [second] },
+  ]);
+});
+
 test("applying the edits in order gives the new list", () => {
   const lists = fc.array(fc.tuple(fc.nat(2), fc.boolean()), { maxLength: 6 });
   const createLong = (length: number) =>

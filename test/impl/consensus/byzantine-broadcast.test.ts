@@ -11,7 +11,10 @@ import {
   type ByzantineBroadcastState,
   byzantineBroadcast,
 } from "../../../impl/consensus/byzantine-broadcast.ts";
+import { ByzantineBroadcastMapping } from "../../../impl/consensus/byzantine-broadcast-steps.mapping.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
+import { byzantineBroadcast as broadcastSpec } from "../../../specs/consensus/byzantine-broadcast.ts";
+import { instance } from "../../../specs/language/index.ts";
 import { conformance } from "../kit/conformance.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
 
@@ -117,4 +120,17 @@ test("a node's status counts a broadcast as open until it is delivered", () => {
   expect(cluster.statusOf("a")).toMatchObject({ also: { broadcasts: 1, open: 1 } });
   cluster.settle();
   expect(cluster.statusOf("a")).toMatchObject({ also: { broadcasts: 1, open: 0 } });
+});
+
+test("the mapping takes a correct sender's value from the sender, even if another node echoes first", () => {
+  const target = instance(broadcastSpec, { nodes: 4, faulty: 1, lyingSender: false });
+  const { status } = byzantineBroadcast;
+  const mapping = new ByzantineBroadcastMapping(target, ["a", "b", "c"], "a", name, status);
+  const mapEcho = (node: string, value: string) => {
+    const durable = [{ type: "Echoed", sender: "a", name, value }];
+    return mapping.listActions({ node, event: { action: "sync" }, durable } as never);
+  };
+  // In the spec, a correct sender sends the value 0, so an echo of 1 does not conform.
+  expect(mapEcho("b", "x")).toMatchObject([{ action: "echo", args: { value: 1 } }]);
+  expect(mapEcho("a", "y")).toMatchObject([{ action: "echo", args: { value: 0 } }]);
 });

@@ -150,6 +150,7 @@ const createCluster = <W extends Schema, S>(
       stalled.delete(node);
       if (running) perform(node, running.core, { state: running.memory, effects });
     },
+    listTimers: (node: string): string[] => [...deadlines[node].keys()].sort(),
     /** Fires the timer if it is set, even if it is not yet due. */
     fire: (node: string, timer: Union<W["timers"]>): void => expire(node, JSON.stringify(timer)),
     dueIn: (node: string, timer: Union<W["timers"]>): number =>

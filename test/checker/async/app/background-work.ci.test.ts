@@ -257,6 +257,23 @@ describe("a timer that a request sets", () => {
     expect(message).toContain("a view is lost");
   });
 
+  test("races with a fetch after an earlier settleMs of 0", async () => {
+    const [idle, batcher] = ["const answer = () => 1", PRELUDE + batchFor(500)].map((main) =>
+      writeApp({ "main.cjs": main }),
+    );
+    const { message } = await explore(async (world) => {
+      const items: string[] = [];
+      const add = (...added: string[]) => void items.push(...added);
+      const store = world.remote("store", { add }, { state: () => items });
+      const [a, b] = [world.app("a", idle), world.app("b", batcher, { replace: { store } })];
+      await world.together([a.request("POST /")], { settleMs: 0 });
+      await Promise.all([fetch(b.request("POST /")), fetch(b.request("POST /"))]);
+      await world.settled(2000);
+      assert(items.length === 2, "a view is lost");
+    }, EXHAUSTIVE);
+    expect(message).toContain("a view is lost");
+  });
+
   test("can end a sleep while the calls of another copy are in flight", async () => {
     const main = `${FINISH} const answer = async () => {
       if (await store.take("first")) await sleep(200); else await store.add("first");

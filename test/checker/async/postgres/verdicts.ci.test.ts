@@ -157,3 +157,12 @@ test("pg_sleep gives a warning", async () => {
   const { warnings = [] } = await check((db) => runProgram(db.url, ["select pg_sleep(0)"]));
   expect(warnings.join()).toContain("pg_sleep in a query does not move the virtual clock");
 });
+
+test("after a query of the scenario fails, the one behind it gets no answer", async () => {
+  const answers: unknown[] = [];
+  const { message } = await check((db) =>
+    Promise.all(["select 1 / 0", "select 1"].map(async (sql) => answers.push(await db.query(sql)))),
+  );
+  expect(message).toContain("division by zero");
+  expect(answers).toEqual([]);
+});

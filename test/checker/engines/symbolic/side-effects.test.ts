@@ -286,3 +286,8 @@ test("ordinary code counts as free of side effects", () => {
   const sideEffects = new SideEffectCheck();
   expect(pure.map((fn) => sideEffects.isPure(fn))).toEqual([true, true, true]);
 });
+
+test("reading a field that is named like a mutating method is no side effect", () => {
+  const isStaffed = (s: Loose) => s.shift.doctors > 0 && s.fill < 2;
+  expect(new SideEffectCheck().isPure(isStaffed)).toBe(true);
+});
