@@ -10,6 +10,7 @@ import {
 } from "../../../../impl/kit/log/reference-machine.mapping.ts";
 import { applyOnce, markChangeStarted } from "../../../../impl/kit/log/sessions.ts";
 import { retentionLimits } from "../../../../impl/kit/retention.ts";
+import { SessionLimit } from "../../../../impl/kit/supervisor/session-limit.ts";
 import { SessionOrder } from "../../../../impl/kit/supervisor/session-order.ts";
 import { systemEnvironment } from "../../../../impl/kit/system-environment.ts";
 import { addBirth } from "../../../../impl/runtime/session-birth.ts";
@@ -301,4 +302,12 @@ test("SessionOrder lists sessions as an array does that moves each used one to i
       }
     }),
   );
+});
+
+test("new sessions are refused once evictions lag by a quarter of the limit and one command", () => {
+  const limit = new SessionLimit({}, 1, { ...retentionLimits, sessions: 100_000 });
+  const findRefusal = (count: number) => limit.findRefusal({ name: "kv", count, hasEvicted: true });
+  // One command evicts up to 4,000 sessions.
+  expect(findRefusal(129_000)).toBeUndefined();
+  expect(findRefusal(129_001)).toContain("The leader has yet to evict the oldest");
 });
