@@ -178,7 +178,7 @@ export const profileBugs: Readonly<Record<string, ProfileBug>> = {
         ({ state }) => state.role === "participant",
       ),
     ),
-    knownSeed: 0,
+    knownSeed: 2,
     report: /in doubt .* could decide it\. Nodes that are down: a\./,
   },
   "a store keeps the transactions that have ended": {
