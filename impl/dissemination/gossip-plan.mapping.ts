@@ -66,7 +66,8 @@ export const createGossipPlan = (protocol = gossip): ConformancePlan => {
           nodes,
           profile,
           config: { round: [50, 100], compare: [200, 400], ...settings, rumour },
-          seconds: profile?.keys ? 1 : 2,
+          // A profile adds outages, which get the time that this saves.
+          seconds: profile ? 1 : 2,
           next: (draw, count) => drawCommand(draw, count, profile),
           to: (_, draw) => (profile?.isInBurst() ? nodes[0] : drawOneOf(draw, nodes)),
           // Longer rumours would take many rounds to end.
