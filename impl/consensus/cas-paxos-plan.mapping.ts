@@ -21,7 +21,7 @@ const KINDS = ["get", "put", "cas"] as const;
 const COMMANDS_PER_KEY = 16;
 /** The spec has one operation of each kind for each command, of which the command uses one. */
 const operations = Array.from({ length: COMMANDS_PER_KEY }, () => KINDS).flat();
-/** Of every four commands, one deletes and one writes a value that others write too. */
+/** One command in four deletes, and another writes a value that others write too. */
 const writes = operations.map(
   (_, index) => [index, 0, null, index][Math.floor(index / KINDS.length) % 4],
 );
