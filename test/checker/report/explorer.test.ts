@@ -1,4 +1,5 @@
 import { PassThrough, Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { exploreInTerminal } from "../../../checker/cli/explore/explore-in-terminal.ts";
 import { twoClerks } from "./shop.ts";
@@ -7,7 +8,7 @@ import { twoClerks } from "./shop.ts";
 const answer = async (...commands: string[]): Promise<string> => {
   const [input, output] = [Readable.from([["1", ...commands].join("\n")]), new PassThrough()];
   await exploreInTerminal(twoClerks, { from: 0, run: "" }, { input, output });
-  return String(output.read()).split("\n> ").at(-2)!;
+  return (await text(output.end())).split("\n> ").at(-2)!;
 };
 
 test("a program's disabled steps are explained in the user's terms", async () => {
