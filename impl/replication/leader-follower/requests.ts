@@ -71,13 +71,14 @@ export const serveRead = (
  * applied to a draft.
  */
 const previewUncommitted = (state: LeaderFollowerState, machine: AnyStateMachine): Replica => {
-  const writes = entriesFrom(state.log, state.committed + 1).flatMap(({ request, command }) =>
-    request === undefined || command === undefined || isReadCommand(machine, command)
-      ? []
-      : [{ request, command }],
+  const requests = entriesFrom(state.log, state.committed + 1).flatMap(({ request, command }) =>
+    request === undefined || command === undefined ? [] : [{ request, command }],
   );
-  if (writes.length === 0) return state;
+  const lastWrite = requests.findLastIndex(({ command }) => !isReadCommand(machine, command));
+  if (lastWrite === -1) return state;
   const draft = createDraft({ machine: state.machine, answered: state.answered });
-  for (const { request, command } of writes) applyOnce(draft, machine, request, command);
+  // A logged read changes the sessions, which decide whether a later write runs.
+  for (const { request, command } of requests.slice(0, lastWrite + 1))
+    applyOnce(draft, machine, request, command);
   return draft;
 };
