@@ -16,6 +16,7 @@ import type { Chooser } from "../../runtime/simulator/tape.ts";
 import { MAX_VERSION } from "../version-numbers.mapping.ts";
 import { createCasMapping } from "./cas.mapping.ts";
 import type { KeyCommand, List } from "./schema.ts";
+import type { CatchUp } from "./state.ts";
 import { store } from "./store.ts";
 
 interface Quorums {
@@ -89,6 +90,16 @@ const drawQuorums =
   (nodes: number, draw?: Chooser): Quorums =>
     draw ? { read: draw.between(1, nodes), write: draw.between(1, nodes) } : plain(nodes);
 
+/** A node goes on asking a peer that is down, so only the others count. */
+const findUnfinishedCatchUp = (
+  states: Readonly<Record<string, { readonly catchUp: readonly CatchUp[] }>>,
+): string | undefined => {
+  for (const [node, { catchUp }] of Object.entries(states))
+    for (const { node: peer } of catchUp)
+      if (peer in states) return `${node} has not caught up with ${peer}`;
+  return undefined;
+};
+
 const createSetup =
   (protocol: typeof store, options: SetupOptions) =>
   (count: number): ConformanceSetup => {
@@ -151,6 +162,7 @@ const createSetup =
           next: (draw) => addQuorums(draw, next(draw)),
           seconds: 5,
           failures: { results: ["unknown", "unavailable"] },
+          unsettled: findUnfinishedCatchUp,
           // A request with its own quorums may need every node.
           toleratedCrashes: ownQuorums ? 0 : count - Math.max(read, write),
         });
@@ -208,7 +220,7 @@ export const createQuorumStorePlan = (protocol: typeof store = store): Conforman
     "the spec's invariants in the runs whose quorums need not overlap, which are not linearizable",
     "a replica's copy in memory while its write is pending",
     "whether a request had to fail with `unknown` or `unavailable`",
-    "that read repair and catch-up take place, although what they store is compared",
+    "that read repair and catch-up begin, although what they store is compared",
     "retries at another node, and retries of a `cas`",
     "invalid requests and the limit on running operations",
     "replies that are lost on the way to the client",
