@@ -40,7 +40,7 @@ export const simulateConformance = async (
         );
       status.clear();
       process.stderr.write(
-        `${plan.name}: run ${runs} diverges at step ${failed.size.steps}. Shrinking it; to see it as it is, use --replay ${failed.replay}\n`,
+        `${plan.name}: run ${runs} diverges at step ${failed.size.steps}. Shrinking it; to see all of it, use --replay ${failed.replay}\n`,
       );
     },
   }).finally(() => {

@@ -56,7 +56,8 @@ export const createGossipPlan = (protocol = gossip): ConformancePlan => {
   const createSetup = (size: number, settings: object): ConformanceSetup => {
     const nodes = nameNodes(size);
     const updates = MAX_TIME * size;
-    // Whoever asked for it, a message carries an item in one direction, as the spec's push does.
+    // Whichever node began the exchange, a message carries an item in one direction,
+    // as the spec's push does.
     const target = instance(gossipSpec, { nodes: size + updates, updates, antiEntropy: "push" });
     return defineSetup({
       instance: target,

@@ -35,7 +35,7 @@ const pick = <T>(draw: Chooser, values: readonly T[]): T => values[draw.choose(v
 interface Load {
   readonly clients: number;
   readonly sortKeys: readonly string[];
-  /** The types of command, each as often as it is listed. */
+  /** The types of command to draw. One that is listed twice is twice as likely. */
   readonly types: readonly ("put" | "get" | "delete" | "list")[];
   /** The time before a message of a move is sent again. */
   readonly resendMs: readonly [number, number];

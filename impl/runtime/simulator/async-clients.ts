@@ -1,5 +1,5 @@
 // Lets real, asynchronous client code talk to simulated nodes. Its promises settle only in scheduled
-// tasks, and their callbacks run before time advances, so a run is as repeatable as any other.
+// tasks, and their callbacks run before time advances, so these runs are repeatable too.
 import type { Cluster } from "../cluster.ts";
 import type { NodeId, Protocol, Request } from "../core.ts";
 import { RequestFailed } from "../tcp/request-failed.ts";

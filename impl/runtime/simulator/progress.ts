@@ -116,7 +116,7 @@ export class ProgressCheck<P extends Protocol> {
 
   /**
    * Runs the clients until a message is chosen, and returns its sender or its receiver. Each type
-   * of message is about as likely as any other. So a brief role, such as the successor in a transfer
+   * of message has about the same chance. So a brief role, such as the successor in a transfer
    * of leadership, is struck as readily as the leader.
    */
   private awaitRole(): { readonly node: NodeId; readonly moment: string } {

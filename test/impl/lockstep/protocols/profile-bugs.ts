@@ -32,7 +32,7 @@ interface ProfileBug {
   readonly plan: ConformancePlan;
   /** The search starts at this run, which is known to find the bug. */
   readonly knownSeed: number;
-  /** What the report must say. */
+  /** The text that the report must contain. */
   readonly report: RegExp;
 }
 
