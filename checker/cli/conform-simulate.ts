@@ -6,7 +6,8 @@ import { formatCount } from "../report/text-layout.ts";
 import type { PlanProgress } from "../testing/protocol/plan-options.ts";
 import { buildSetup, getMaxRuns } from "../testing/protocol/plan-runner.ts";
 import { runPlanWith } from "../testing/protocol/run-plan.ts";
-import { buildChain, CHAINS } from "./conformance-chains.ts";
+import { buildChain } from "./conformance-chains.ts";
+import { loadChain } from "./conformance-plans.ts";
 import { findPlan } from "./find-plan.ts";
 import type { PlanFlags } from "./flags.ts";
 import { listenForInterrupt } from "./interrupt.ts";
@@ -49,8 +50,7 @@ export const simulateConformance = async (
   const { failed, nodes } = planResult;
   const onlySetup = failed?.setup ?? options.setup;
   const setups = onlySetup === undefined ? Object.keys(plan.setups) : [onlySetup];
-  const entry =
-    parseTarget(target, cwd).kind === "file" ? undefined : (await CHAINS[target]()).chain;
+  const entry = parseTarget(target, cwd).kind === "file" ? undefined : await loadChain(target);
   const followed = setups.map((setup) => buildSetup(plan, setup, nodes).instance);
   const result = { ...planResult, chain: await buildChain(followed, entry) };
   const colors = chooseColors(process.stdout, process.env);

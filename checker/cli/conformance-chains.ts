@@ -1,39 +1,28 @@
 // Links each shipped implementation to what its clients are promised. Its plan compares it with a
 // spec, and instances of the catalogue check that the spec refines the promise.
-import type { ChainEntry } from "../../impl/kit/chain-entry.mapping.ts";
 import { catalogue } from "../../specs/index.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { PROOFS } from "../../specs/proofs.ts";
 import type { ConformanceChain } from "../conform/plan-result.ts";
 
-/** `npm run docs` adds the line of a new plan. */
-export const CHAINS: Readonly<Record<string, () => Promise<{ chain: ChainEntry }>>> = {
-  raft: () => import("../../impl/services/key-value/raft-chain.mapping.ts"),
-  "two-phase-commit": () =>
-    import("../../impl/commit/two-phase-commit/two-phase-commit-chain.mapping.ts"),
-  "three-phase-commit": () =>
-    import("../../impl/commit/three-phase-commit/three-phase-commit-chain.mapping.ts"),
-  "paxos-commit": () => import("../../impl/commit/paxos-commit-chain.mapping.ts"),
-  "cas-paxos": () => import("../../impl/consensus/cas-paxos-chain.mapping.ts"),
-  "multi-paxos": () => import("../../impl/services/key-value/multi-paxos-chain.mapping.ts"),
-  zab: () => import("../../impl/services/key-value/zab-chain.mapping.ts"),
-  "primary-backup": () => import("../../impl/services/key-value/primary-backup-chain.mapping.ts"),
-  "quorum-store": () => import("../../impl/replication/quorum-store/quorum-store-chain.mapping.ts"),
-  "sloppy-quorum": () =>
-    import("../../impl/replication/sloppy-quorum/sloppy-quorum-chain.mapping.ts"),
-  "leader-follower": () =>
-    import("../../impl/replication/leader-follower/leader-follower-chain.mapping.ts"),
-  paxos: () => import("../../impl/consensus/paxos-chain.mapping.ts"),
-  "multi-leader": () => import("../../impl/replication/multi-leader-chain.mapping.ts"),
-  "hash-partitioning": () =>
-    import("../../impl/partitioning/hash-partitioning/hash-partitioning-chain.mapping.ts"),
-  "lamport-mutex": () => import("../../impl/clocks/lamport-mutex-chain.mapping.ts"),
-  gossip: () => import("../../impl/dissemination/gossip-chain.mapping.ts"),
-  "byzantine-broadcast": () => import("../../impl/consensus/byzantine-broadcast-chain.mapping.ts"),
-  "deadlock-detection": () => import("../../impl/transactions/deadlock-detection-chain.mapping.ts"),
-  "lock-service": () => import("../../impl/services/lock-service/lock-service-chain.mapping.ts"),
-  database: () => import("../../impl/services/database/conformance/database-chain.mapping.ts"),
-};
+/**
+ * The instances that a shipped plan rests on. The plan's file exports them as `chain`, without
+ * naming this type, because `quorate init --implementation` copies that file.
+ */
+export interface ChainEntry {
+  /** Together they cover every mode and feature that the plan's setups use. A test checks that. */
+  readonly instances: readonly string[];
+  /** The setups that the spec's proof covers, if it has one (default: all). A test checks that. */
+  readonly provedSetups?: readonly string[];
+  /** The state machine whose model the plan compares every reply and replica with. */
+  readonly model?: string;
+  /** A mode that the plan runs, but which promises less, so that the refinement does not apply. */
+  readonly weakerMode?: {
+    readonly constant: string;
+    readonly value: unknown;
+    readonly description: string;
+  };
+}
 
 /** Loads instances of the catalogue by their full names, such as `raft-disk/refined`. */
 export const loadInstances = async (targets: readonly string[]): Promise<Instance<AnySpec>[]> => {

@@ -1,69 +1,107 @@
 // The implementations that `quorate conform NAME --simulate` can check, by name.
 // `npm run docs` adds the line of a new plan.
 import type { ConformancePlan } from "../../impl/kit/conformance-plan.mapping.ts";
+import type { ChainEntry } from "./conformance-chains.ts";
 
-export const conformancePlans: Readonly<Record<string, () => Promise<ConformancePlan>>> = {
-  raft: async () =>
-    (await import("../../impl/services/key-value/raft-plan.mapping.ts")).createRaftPlan(),
-  "two-phase-commit": async () =>
-    (
-      await import("../../impl/commit/two-phase-commit/two-phase-commit-plan.mapping.ts")
-    ).createTwoPhaseCommitPlan(),
-  "three-phase-commit": async () =>
-    (
-      await import("../../impl/commit/three-phase-commit/three-phase-commit-plan.mapping.ts")
-    ).createThreePhaseCommitPlan(),
-  "paxos-commit": async () =>
-    (await import("../../impl/commit/paxos-commit-plan.mapping.ts")).createPaxosCommitPlan(),
-  "cas-paxos": async () =>
-    (await import("../../impl/consensus/cas-paxos-plan.mapping.ts")).createCasPaxosPlan(),
-  "multi-paxos": async () =>
-    (
-      await import("../../impl/services/key-value/multi-paxos-plan.mapping.ts")
-    ).createMultiPaxosPlan(),
-  zab: async () =>
-    (await import("../../impl/services/key-value/zab-plan.mapping.ts")).createZabPlan(),
-  "primary-backup": async () =>
-    (
-      await import("../../impl/services/key-value/primary-backup-plan.mapping.ts")
-    ).createPrimaryBackupPlan(),
-  "quorum-store": async () =>
-    (
-      await import("../../impl/replication/quorum-store/quorum-store-plan.mapping.ts")
-    ).createQuorumStorePlan(),
-  "sloppy-quorum": async () =>
-    (
-      await import("../../impl/replication/sloppy-quorum/sloppy-quorum-plan.mapping.ts")
-    ).createSloppyQuorumPlan(),
-  "leader-follower": async () =>
-    (
-      await import("../../impl/replication/leader-follower/leader-follower-plan.mapping.ts")
-    ).createLeaderFollowerPlan(),
-  paxos: async () => (await import("../../impl/consensus/paxos-plan.mapping.ts")).createPaxosPlan(),
-  "multi-leader": async () =>
-    (await import("../../impl/replication/multi-leader-plan.mapping.ts")).createMultiLeaderPlan(),
-  "hash-partitioning": async () =>
-    (
-      await import("../../impl/partitioning/hash-partitioning/hash-partitioning-plan.mapping.ts")
-    ).createHashPartitioningPlan(),
-  "lamport-mutex": async () =>
-    (await import("../../impl/clocks/lamport-mutex-plan.mapping.ts")).createLamportMutexPlan(),
-  gossip: async () =>
-    (await import("../../impl/dissemination/gossip-plan.mapping.ts")).createGossipPlan(),
-  "byzantine-broadcast": async () =>
-    (
-      await import("../../impl/consensus/byzantine-broadcast-plan.mapping.ts")
-    ).createByzantineBroadcastPlan(),
-  "deadlock-detection": async () =>
-    (
-      await import("../../impl/transactions/deadlock-detection-plan.mapping.ts")
-    ).createDeadlockDetectionPlan(),
-  "lock-service": async () =>
-    (
-      await import("../../impl/services/lock-service/lock-service-plan.mapping.ts")
-    ).createLockServicePlan(),
-  database: async () =>
-    (
-      await import("../../impl/services/database/conformance/database-plan.mapping.ts")
-    ).createDatabasePlan(),
+interface ShippedPlan {
+  readonly loadPlan: () => Promise<ConformancePlan>;
+  readonly loadChain: () => Promise<ChainEntry>;
+}
+
+const fromModule = <Name extends string>(
+  create: Name,
+  load: () => Promise<Record<NoInfer<Name>, () => ConformancePlan> & { chain: ChainEntry }>,
+): ShippedPlan => ({
+  loadPlan: async () => (await load())[create](),
+  loadChain: async () => (await load()).chain,
+});
+
+const PLANS: Readonly<Record<string, ShippedPlan>> = {
+  raft: fromModule(
+    "createRaftPlan",
+    () => import("../../impl/services/key-value/conformance/raft-plan.mapping.ts"),
+  ),
+  "two-phase-commit": fromModule(
+    "createTwoPhaseCommitPlan",
+    () => import("../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts"),
+  ),
+  "three-phase-commit": fromModule(
+    "createThreePhaseCommitPlan",
+    () =>
+      import("../../impl/commit/three-phase-commit/conformance/three-phase-commit-plan.mapping.ts"),
+  ),
+  "paxos-commit": fromModule(
+    "createPaxosCommitPlan",
+    () => import("../../impl/commit/paxos-commit-plan.mapping.ts"),
+  ),
+  "cas-paxos": fromModule(
+    "createCasPaxosPlan",
+    () => import("../../impl/consensus/cas-paxos-plan.mapping.ts"),
+  ),
+  "multi-paxos": fromModule(
+    "createMultiPaxosPlan",
+    () => import("../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts"),
+  ),
+  zab: fromModule(
+    "createZabPlan",
+    () => import("../../impl/services/key-value/conformance/zab-plan.mapping.ts"),
+  ),
+  "primary-backup": fromModule(
+    "createPrimaryBackupPlan",
+    () => import("../../impl/services/key-value/conformance/primary-backup-plan.mapping.ts"),
+  ),
+  "quorum-store": fromModule(
+    "createQuorumStorePlan",
+    () => import("../../impl/replication/quorum-store/conformance/quorum-store-plan.mapping.ts"),
+  ),
+  "sloppy-quorum": fromModule(
+    "createSloppyQuorumPlan",
+    () => import("../../impl/replication/sloppy-quorum/conformance/sloppy-quorum-plan.mapping.ts"),
+  ),
+  "leader-follower": fromModule(
+    "createLeaderFollowerPlan",
+    () =>
+      import("../../impl/replication/leader-follower/conformance/leader-follower-plan.mapping.ts"),
+  ),
+  paxos: fromModule("createPaxosPlan", () => import("../../impl/consensus/paxos-plan.mapping.ts")),
+  "multi-leader": fromModule(
+    "createMultiLeaderPlan",
+    () => import("../../impl/replication/multi-leader-plan.mapping.ts"),
+  ),
+  "hash-partitioning": fromModule(
+    "createHashPartitioningPlan",
+    () =>
+      import(
+        "../../impl/partitioning/hash-partitioning/conformance/hash-partitioning-plan.mapping.ts"
+      ),
+  ),
+  "lamport-mutex": fromModule(
+    "createLamportMutexPlan",
+    () => import("../../impl/clocks/lamport-mutex-plan.mapping.ts"),
+  ),
+  gossip: fromModule(
+    "createGossipPlan",
+    () => import("../../impl/dissemination/gossip-plan.mapping.ts"),
+  ),
+  "byzantine-broadcast": fromModule(
+    "createByzantineBroadcastPlan",
+    () => import("../../impl/consensus/byzantine-broadcast-plan.mapping.ts"),
+  ),
+  "deadlock-detection": fromModule(
+    "createDeadlockDetectionPlan",
+    () => import("../../impl/transactions/deadlock-detection-plan.mapping.ts"),
+  ),
+  "lock-service": fromModule(
+    "createLockServicePlan",
+    () => import("../../impl/services/lock-service/conformance/lock-service-plan.mapping.ts"),
+  ),
+  database: fromModule(
+    "createDatabasePlan",
+    () => import("../../impl/services/database/conformance/database-plan.mapping.ts"),
+  ),
 };
+
+export const conformancePlans: Readonly<Record<string, () => Promise<ConformancePlan>>> =
+  Object.fromEntries(Object.entries(PLANS).map(([name, { loadPlan }]) => [name, loadPlan]));
+
+export const loadChain = (name: string): Promise<ChainEntry> => PLANS[name].loadChain();

@@ -95,3 +95,6 @@ export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan
       "the order in which a node serves its own clients; the replies `waiting` and `released`; a node's memory while its writes are pending; lost disks",
   };
 };
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = { instances: ["lamport-mutex/3-short"] };

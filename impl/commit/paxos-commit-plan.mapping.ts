@@ -84,3 +84,8 @@ export const createPaxosCommitPlan = (protocol = paxosCommit): ConformancePlan =
     ].join("; "),
   };
 };
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  instances: ["paxos-commit/2-3-1", "paxos-commit/three-ballots"],
+};

@@ -153,3 +153,8 @@ export const createByzantineBroadcastPlan = (protocol = byzantineBroadcast): Con
   notChecked:
     "lies in a cluster of fewer than four nodes, which tolerates none; more than two values of one broadcast; the reply `nothing`; a node's memory while its writes are pending; lost disks",
 });
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  instances: ["byzantine-broadcast/4-1", "byzantine-broadcast/4-1-lyingSender"],
+};

@@ -93,3 +93,6 @@ export const createCasPaxosPlan = (protocol = casPaxos): ConformancePlan => {
     ].join("; "),
   };
 };
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = { instances: ["cas-paxos-open/deletes"] };

@@ -81,3 +81,6 @@ export const createPaxosPlan = (protocol = paxos): ConformancePlan => {
       "two proposals of the same value, as in a retry at another node; a node's memory while its writes are pending; lost disks",
   };
 };
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = { instances: ["paxos-roles/crashes"] };

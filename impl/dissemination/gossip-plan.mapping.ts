@@ -97,3 +97,6 @@ export const createGossipPlan = (protocol = gossip): ConformancePlan => {
       "when a rumour stops; which node starts an exchange; the digests, except that the nodes must agree in the end; lost disks",
   };
 };
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = { instances: ["gossip/push"] };

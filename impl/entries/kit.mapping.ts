@@ -54,4 +54,4 @@ export {
   superviseSimulation,
   TINY_SUPERVISOR_LIMITS,
   UNCHECKED_SUPERVISION,
-} from "../services/key-value/supervised-runs.mapping.ts";
+} from "../services/key-value/conformance/supervised-runs.mapping.ts";

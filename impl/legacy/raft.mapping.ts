@@ -6,7 +6,7 @@
  * A leader sends entries while it still writes them, whereas the spec stores them at once. So a
  * leader's log is taken from memory. Coarse steps have no messages in flight, so they cannot
  * describe a leader that crashes, or that is replaced while others still hear from it. The mapping
- * in consensus/raft/raft-disk.mapping.ts has no such limits.
+ * in consensus/raft/conformance/raft-disk.mapping.ts has no such limits.
  */
 import type { raft as specOf } from "../../specs/consensus/raft/raft-variants.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";

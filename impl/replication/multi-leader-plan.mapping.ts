@@ -117,3 +117,8 @@ export const createMultiLeaderPlan = (protocol = multiLeader): ConformancePlan =
       "the digests of anti-entropy, except that the nodes must converge; vectors that no reply gave; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; lost disks",
   };
 };
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  instances: ["multi-leader-async/three-replicas", "multi-leader-async/last-writer-wins-three"],
+};

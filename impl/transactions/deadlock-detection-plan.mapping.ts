@@ -136,3 +136,13 @@ export const createDeadlockDetectionPlan = (protocol = deadlockDetection): Confo
       "shared locks; that a victim is still deadlocked, since a cycle of past waits is accepted too; how long a timeout takes; a site's memory while its writes are pending; lost disks",
   };
 };
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  instances: ["deadlock-detection/probes", "deadlock-detection/central"],
+  weakerMode: {
+    constant: "aborts",
+    value: true,
+    description: "timeouts or other aborts, after which a victim may not be deadlocked",
+  },
+};

@@ -48,7 +48,7 @@ export const PROMISES: Readonly<Record<string, string>> = {
 };
 
 const STORE_MODEL =
-  "every reply and replica, with [a model of the key-value store](../../impl/services/key-value/store-model.mapping.ts)";
+  "every reply and replica, with [a model of the key-value store](../../impl/services/key-value/conformance/store-model.mapping.ts)";
 
 /** The data that a plan compares with a model of its state machine, beside the spec's variables. */
 export const MODELS: Readonly<Record<string, string>> = {
@@ -58,7 +58,7 @@ export const MODELS: Readonly<Record<string, string>> = {
   "primary-backup": STORE_MODEL,
   "leader-follower": STORE_MODEL,
   "lock-service":
-    "every reply and replica, with [a model of the locks](../../impl/services/lock-service/lock-model.mapping.ts)",
+    "every reply and replica, with [a model of the locks](../../impl/services/lock-service/conformance/lock-model.mapping.ts)",
   database:
     "every reply and replica, with [models of the shards and the directory](../../impl/services/database/conformance/database.mapping.ts); snapshot reads, locking reads and commits, with a list of all commits",
 };

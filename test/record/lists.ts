@@ -28,13 +28,14 @@ const specs = findFiles("specs", ".instances.ts").map((spec) => ({
   family: spec.path.split("/")[0],
 }));
 
-/** For example, `raft-chain.mapping.ts` lies beside `raft-plan.mapping.ts`, with `createRaftPlan`. */
-const plans = findFiles("impl", "-chain.mapping.ts").map(({ name, path }) => ({
-  name,
-  chainFile: path,
-  planFile: path.replace("-chain.mapping", "-plan.mapping"),
-  create: `create-${name}-plan`.replace(/-(.)/g, (_, letter) => letter.toUpperCase()),
-}));
+/** For example, `raft-plan.mapping.ts` exports `createRaftPlan`. The kit only defines what a plan is. */
+const plans = findFiles("impl", "-plan.mapping.ts")
+  .filter(({ path }) => !path.startsWith("kit/"))
+  .map(({ name, path }) => ({
+    name,
+    planFile: path,
+    create: `create-${name}-plan`.replace(/-(.)/g, (_, letter) => letter.toUpperCase()),
+  }));
 
 const matchTable = (heading: string): RegExp =>
   new RegExp(`\\| protocol \\| ${heading} \\|\\n(\\|.*\\n)+`);
@@ -53,13 +54,8 @@ const LISTS: Readonly<Record<string, readonly ListItem[]>> = {
   })),
   "checker/cli/conformance-plans.ts": plans.map(({ name, create, planFile }) => ({
     mark: planFile,
-    line: `  "${name}": async () => (await import("../../impl/${planFile}")).${create}(),`,
-    after: /const conformancePlans.*?\n(?=\};)/s,
-  })),
-  "checker/cli/conformance-chains.ts": plans.map(({ name, chainFile }) => ({
-    mark: chainFile,
-    line: `  "${name}": () => import("../../impl/${chainFile}"),`,
-    after: /const CHAINS.*?\n(?=\};)/s,
+    line: `  "${name}": fromModule("${create}", () => import("../../impl/${planFile}")),`,
+    after: /const PLANS.*?\n(?=\};)/s,
   })),
   "docs/protocols/index.md": topics.map(({ name, title, specs: [first] }) => ({
     mark: `](${name}.md)`,

@@ -25,16 +25,16 @@ export interface CoreProtocol {
 }
 
 const KEY_VALUE_WORKLOAD = [
-  "services/key-value/plan-scenarios.mapping.ts",
-  "services/key-value/store-model.mapping.ts",
-  "services/key-value/workload.mapping.ts",
+  "services/key-value/conformance/plan-scenarios.mapping.ts",
+  "services/key-value/conformance/store-model.mapping.ts",
+  "services/key-value/conformance/workload.mapping.ts",
 ];
 
 export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
   "two-phase-commit": {
     protocol: { file: "commit/two-phase-commit/commit.ts", name: "commit" },
     plan: {
-      file: "commit/two-phase-commit/two-phase-commit-plan.mapping.ts",
+      file: "commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts",
       name: "createTwoPhaseCommitPlan",
     },
     spec: "two-phase-commit-recovery",
@@ -50,7 +50,7 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
   "three-phase-commit": {
     protocol: { file: "commit/three-phase-commit/three-phase-commit.ts", name: "threePhaseCommit" },
     plan: {
-      file: "commit/three-phase-commit/three-phase-commit-plan.mapping.ts",
+      file: "commit/three-phase-commit/conformance/three-phase-commit-plan.mapping.ts",
       name: "createThreePhaseCommitPlan",
     },
     spec: "three-phase-commit-recovery",
@@ -67,7 +67,10 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
   "multi-paxos": {
     protocol: { file: "consensus/multi-paxos/multi-paxos.ts", name: "multiPaxos" },
     takesMachine: true,
-    plan: { file: "services/key-value/multi-paxos-plan.mapping.ts", name: "createMultiPaxosPlan" },
+    plan: {
+      file: "services/key-value/conformance/multi-paxos-plan.mapping.ts",
+      name: "createMultiPaxosPlan",
+    },
     spec: "multi-paxos-on-disk",
     own: ["consensus/multi-paxos/"],
     shared: ["consensus/ballot.ts", "consensus/translator.mapping.ts", ...KEY_VALUE_WORKLOAD],
@@ -75,7 +78,7 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
   raft: {
     protocol: { file: "consensus/raft/raft.ts", name: "raft" },
     takesMachine: true,
-    plan: { file: "services/key-value/raft-plan.mapping.ts", name: "createRaftPlan" },
+    plan: { file: "services/key-value/conformance/raft-plan.mapping.ts", name: "createRaftPlan" },
     spec: "raft-disk",
     own: ["consensus/raft/"],
     shared: [
@@ -91,7 +94,7 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
   "quorum-store": {
     protocol: { file: "replication/quorum-store/store.ts", name: "store" },
     plan: {
-      file: "replication/quorum-store/quorum-store-plan.mapping.ts",
+      file: "replication/quorum-store/conformance/quorum-store-plan.mapping.ts",
       name: "createQuorumStorePlan",
     },
     spec: "quorum-cas",
@@ -107,7 +110,7 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
     protocol: { file: "consensus/primary-backup/primary-backup.ts", name: "primaryBackup" },
     takesMachine: true,
     plan: {
-      file: "services/key-value/primary-backup-plan.mapping.ts",
+      file: "services/key-value/conformance/primary-backup-plan.mapping.ts",
       name: "createPrimaryBackupPlan",
     },
     spec: "primary-backup-on-disk",

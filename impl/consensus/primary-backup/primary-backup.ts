@@ -15,6 +15,9 @@
  *             backup that fails at once, and the primary waits for the acknowledgement instead.
  *             primary-backup-on-disk.ts specifies that, and runs are checked against it.
  * Simplified: The nodes are fixed. Reads are treated like all other operations.
+ *
+ * conformance/ maps the code to the spec. The plan of random runs lies with the store that they
+ * replicate: impl/services/key-value/conformance/primary-backup-plan.mapping.ts.
  */
 
 import { dictionary } from "../../kit/fields.ts";

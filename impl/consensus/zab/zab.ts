@@ -15,6 +15,9 @@
  * Spec:       specs/consensus/zab.ts and zab-recovery.ts, with the same names. The specs send a
  *             whole history in one message. Runs are checked against zab-on-disk.ts.
  * Simplified: The membership is fixed. Reads are transactions too.
+ *
+ * conformance/ maps the code to the spec. The plan of random runs lies with the store that they
+ * replicate: impl/services/key-value/conformance/zab-plan.mapping.ts.
  */
 
 import { dictionary } from "../../kit/fields.ts";

@@ -3,11 +3,10 @@
 import { describe, expect, test } from "vitest";
 import {
   buildChain,
-  CHAINS,
   listRefinedSpecs,
   loadInstances,
 } from "../../../checker/cli/conformance-chains.ts";
-import { conformancePlans } from "../../../checker/cli/conformance-plans.ts";
+import { conformancePlans, loadChain } from "../../../checker/cli/conformance-plans.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { PROOFS } from "../../../specs/proofs.ts";
 
@@ -56,7 +55,7 @@ const isWithinTheorem = (followed: Instance<AnySpec>, proved: Instance<AnySpec>)
 describe.for(Object.keys(conformancePlans))("the plan of %s", (name) => {
   test("follows only modes and features that a verified instance checks against the promise", async () => {
     const plan = await conformancePlans[name]();
-    const { instances, weakerMode } = (await CHAINS[name]()).chain;
+    const { instances, weakerMode } = await loadChain(name);
     const verified = await loadInstances(instances);
     const missing = [];
     for (const [setup, build] of Object.entries(plan.setups)) {
@@ -83,7 +82,7 @@ describe.for(Object.keys(conformancePlans))("the plan of %s", (name) => {
 
   test("claims a proof for exactly the setups that have the switches of a theorem", async () => {
     const { setups, minNodes = 1 } = await conformancePlans[name]();
-    const { chain } = await CHAINS[name]();
+    const chain = await loadChain(name);
     for (const [setup, build] of Object.entries(setups))
       for (const nodes of [minNodes, 4]) {
         const { instance } = build(nodes);
@@ -105,7 +104,7 @@ test("a user's plan claims no proof, even if its spec has the name of a proved o
 test("the chain of Paxos continues through each refinement to consensus", async () => {
   const { setups } = await conformancePlans.paxos();
   const followed = Object.values(setups).map((build) => build(3).instance);
-  expect(await buildChain(followed, (await CHAINS.paxos()).chain)).toMatchObject({
+  expect(await buildChain(followed, await loadChain("paxos"))).toMatchObject({
     specs: ["paxos-roles"],
     refines: ["paxos", "voting", "consensus"],
   });

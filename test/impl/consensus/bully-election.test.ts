@@ -11,8 +11,8 @@
 // A request is [node, command]. `timers` limits the timeouts in a run. Entries marked `large` run
 // only in the long suite.
 
-import { bullyMapping } from "../../../impl/consensus/leader-election/bully.mapping.ts";
 import { type BullyState, bullyElection } from "../../../impl/consensus/leader-election/bully.ts";
+import { bullyMapping } from "../../../impl/consensus/leader-election/conformance/bully.mapping.ts";
 import { asynchronousBully as spec } from "../../../specs/consensus/leader-election/asynchronous-bully.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";

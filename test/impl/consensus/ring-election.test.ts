@@ -7,7 +7,7 @@
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
 // A request is [node, command].
 
-import { ringMapping } from "../../../impl/consensus/leader-election/ring.mapping.ts";
+import { ringMapping } from "../../../impl/consensus/leader-election/conformance/ring.mapping.ts";
 import { type RingState, ringElection } from "../../../impl/consensus/leader-election/ring.ts";
 import { ringElection as spec } from "../../../specs/consensus/leader-election/ring.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";

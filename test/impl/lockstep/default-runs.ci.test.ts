@@ -8,8 +8,8 @@ import { runPlan } from "../../../checker/testing/protocol/run-plan.ts";
 import type { ConformancePlan } from "../../../impl/kit/conformance-plan.mapping.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import { runWithTinyLimits } from "../../../impl/runtime/simulator/tiny-limits.ts";
-import { createMultiPaxosPlan } from "../../../impl/services/key-value/multi-paxos-plan.mapping.ts";
-import { createRaftPlan } from "../../../impl/services/key-value/raft-plan.mapping.ts";
+import { createMultiPaxosPlan } from "../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
+import { createRaftPlan } from "../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
 import { profileBugs } from "./protocols/profile-bugs.ts";
 import { skipAudits } from "./runs.ts";
 

@@ -6,8 +6,8 @@ import {
   type SetupRun,
 } from "../../../checker/testing/protocol/plan-run.ts";
 import { decodeRun, encodeRun } from "../../../checker/testing/protocol/replay-code.ts";
+import { createTwoPhaseCommitPlan } from "../../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts";
 import { LateWorkFinder } from "../../../impl/commit/two-phase-commit/late-work.ts";
-import { createTwoPhaseCommitPlan } from "../../../impl/commit/two-phase-commit/two-phase-commit-plan.mapping.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import type {
@@ -16,9 +16,9 @@ import type {
 } from "../../../impl/kit/conformance-plan.mapping.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { ScheduleRecorder } from "../../../impl/runtime/simulator/schedule.ts";
+import { createMultiPaxosPlan } from "../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
+import { createRaftPlan } from "../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { createMultiPaxosPlan } from "../../../impl/services/key-value/multi-paxos-plan.mapping.ts";
-import { createRaftPlan } from "../../../impl/services/key-value/raft-plan.mapping.ts";
 import { expectConformingRun, skipAudits } from "./runs.ts";
 
 const MAX_RUNS = 30;

@@ -5,7 +5,7 @@
 //   actions that must occur.
 // - `mutants` are seeded bugs, which the check named by `foundBy` must detect.
 // A request is [node, command].
-import { consistencyLevelsMapping } from "../../../impl/replication/sloppy-quorum/consistency-levels.mapping.ts";
+import { consistencyLevelsMapping } from "../../../impl/replication/sloppy-quorum/conformance/consistency-levels.mapping.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import {
   type ConsistencyLevels,

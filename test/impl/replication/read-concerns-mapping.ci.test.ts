@@ -7,8 +7,8 @@
 // A request is [node, command]. `timers` limits the timeouts in a run.
 import type { FollowedRow } from "../../../checker/testing/protocol/followed.ts";
 import type { ProtocolMutation } from "../../../impl/kit/protocol.ts";
+import { readConcernsMapping } from "../../../impl/replication/leader-follower/conformance/read-concerns.mapping.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
-import { readConcernsMapping } from "../../../impl/replication/leader-follower/read-concerns.mapping.ts";
 import type { LeaderFollowerState } from "../../../impl/replication/leader-follower/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { type ReadConcerns, readConcerns } from "../../../specs/replication/read-concerns.ts";

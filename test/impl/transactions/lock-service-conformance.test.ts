@@ -4,7 +4,7 @@
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import { conformanceText } from "../../../checker/report/conformance-text.ts";
-import { lockModel } from "../../../impl/services/lock-service/lock-model.mapping.ts";
+import { lockModel } from "../../../impl/services/lock-service/conformance/lock-model.mapping.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
 import { type Mapping, unobserved } from "../../../specs/language/index.ts";
 import { three, two } from "../../../specs/transactions/lock-service.instances.ts";

@@ -20,7 +20,7 @@ import {
   superviseSimulation,
   TINY_SUPERVISOR_LIMITS,
   UNCHECKED_SUPERVISION,
-} from "../../key-value/supervised-runs.mapping.ts";
+} from "../../key-value/conformance/supervised-runs.mapping.ts";
 import { openDatabase } from "../client/open.ts";
 import { database } from "../database.ts";
 import { type ClientOptions, createClients } from "./clients.mapping.ts";
@@ -169,4 +169,10 @@ const createSetup = (
     },
     mapping: (subject) => createDatabaseMapping(subject, (after) => runs.get(after) as DatabaseRun),
   });
+};
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  model: "the shards and the directory",
+  instances: ["transaction-commit/6"],
 };

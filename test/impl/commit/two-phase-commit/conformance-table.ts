@@ -1,11 +1,11 @@
 // The conformance table of two-phase commit. Node a is the coordinator, and the others are stores.
 
-import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/abstraction.mapping.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
+import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/conformance/abstraction.mapping.ts";
 import {
   commitConstants,
   twoPhaseCommitMapping,
-} from "../../../../impl/commit/two-phase-commit/mapping.ts";
+} from "../../../../impl/commit/two-phase-commit/conformance/mapping.ts";
 import type { Command, Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { flattenState, type Site } from "../../../../impl/commit/two-phase-commit/state.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";

@@ -1,12 +1,12 @@
 // A cluster in which coordinator a and store b may lose their disks at any point of transfer t. A
 // simulated operator replaces them by following the manual.
 import type { CommitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { createCoordinatorReplacementRecord } from "../../../../impl/commit/two-phase-commit/coordinator-replacement.ts";
-import type { KitTwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import {
   isReplaced,
   viewLog,
-} from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
+} from "../../../../impl/commit/two-phase-commit/conformance/replacement.mapping.ts";
+import { createCoordinatorReplacementRecord } from "../../../../impl/commit/two-phase-commit/coordinator-replacement.ts";
+import type { KitTwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import type { Command, CommitRecord } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import type { Site } from "../../../../impl/commit/two-phase-commit/state.ts";
 import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/store-replacement.ts";

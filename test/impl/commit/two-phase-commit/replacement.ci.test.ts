@@ -6,11 +6,11 @@
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
+import { replacementMapping } from "../../../../impl/commit/two-phase-commit/conformance/replacement.mapping.ts";
 import type {
   KitTwoPhaseCommit,
   TwoPhaseCommit,
 } from "../../../../impl/commit/two-phase-commit/node.ts";
-import { replacementMapping } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
 import type { Message } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { flattenState } from "../../../../impl/commit/two-phase-commit/state.ts";
 import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/store-replacement.ts";

@@ -1,5 +1,5 @@
+import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/conformance/hash-partitioning-plan.mapping.ts";
 import { hashPartitioning } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning.ts";
-import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning-plan.mapping.ts";
 import { firingOnce, type LivenessBug } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

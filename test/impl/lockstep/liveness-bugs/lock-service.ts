@@ -1,7 +1,7 @@
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import type { ConformancePlan } from "../../../../impl/kit/conformance-plan.mapping.ts";
 import { createPureCore } from "../../../../impl/kit/create-core.ts";
-import { createLockServicePlan } from "../../../../impl/services/lock-service/lock-service-plan.mapping.ts";
+import { createLockServicePlan } from "../../../../impl/services/lock-service/conformance/lock-service-plan.mapping.ts";
 import { lockService } from "../../../../impl/transactions/lock-service.ts";
 import type { Untyped } from "../../kit/machine/clusters.ts";
 import {

@@ -1,4 +1,4 @@
-import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/quorum-store-plan.mapping.ts";
+import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/conformance/quorum-store-plan.mapping.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import { type LivenessBug, withFixedQuorum } from "../liveness-bug.ts";
 

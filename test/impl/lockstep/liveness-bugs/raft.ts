@@ -1,6 +1,6 @@
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
+import { createRaftPlan } from "../../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { createRaftPlan } from "../../../../impl/services/key-value/raft-plan.mapping.ts";
 import {
   AFTER_A_CRASH,
   ignoringHeartbeatField,

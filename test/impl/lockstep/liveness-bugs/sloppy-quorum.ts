@@ -1,7 +1,7 @@
 import { mutate } from "../../../../impl/kit/protocol.ts";
+import { createSloppyQuorumPlan } from "../../../../impl/replication/sloppy-quorum/conformance/sloppy-quorum-plan.mapping.ts";
 import { NO_COPY } from "../../../../impl/replication/sloppy-quorum/schema.ts";
 import { sloppyQuorum } from "../../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
-import { createSloppyQuorumPlan } from "../../../../impl/replication/sloppy-quorum/sloppy-quorum-plan.mapping.ts";
 import { ignoringMessages, type LivenessBug, skippingTimer } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

@@ -1,5 +1,5 @@
+import { createThreePhaseCommitPlan } from "../../../../impl/commit/three-phase-commit/conformance/three-phase-commit-plan.mapping.ts";
 import { threePhaseCommit } from "../../../../impl/commit/three-phase-commit/three-phase-commit.ts";
-import { createThreePhaseCommitPlan } from "../../../../impl/commit/three-phase-commit/three-phase-commit-plan.mapping.ts";
 import {
   AFTER_A_CRASH,
   ignoringMessages,

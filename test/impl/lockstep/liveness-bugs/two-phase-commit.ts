@@ -1,5 +1,5 @@
 import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
-import { createTwoPhaseCommitPlan } from "../../../../impl/commit/two-phase-commit/two-phase-commit-plan.mapping.ts";
+import { createTwoPhaseCommitPlan } from "../../../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts";
 import { type LivenessBug, skippingTimer } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

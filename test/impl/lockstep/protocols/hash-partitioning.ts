@@ -1,8 +1,8 @@
 // The plan of the hash-partitioned store, and the seeded bugs that it must detect. While a slot
 // moves, the old owner redirects clients, whose commands then carry the number of that move.
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/conformance/hash-partitioning-plan.mapping.ts";
 import { hashPartitioning } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning.ts";
-import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning-plan.mapping.ts";
 import {
   getRows,
   getSlotStatus,

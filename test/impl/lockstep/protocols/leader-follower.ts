@@ -1,9 +1,9 @@
 import { lastIndex } from "../../../../impl/kit/log/log.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
-import type { LeaderFollowerProtocol } from "../../../../impl/replication/leader-follower/epochs.mapping.ts";
-import type { LeaderFollowerSchema } from "../../../../impl/replication/leader-follower/epochs-actions.mapping.ts";
+import type { LeaderFollowerProtocol } from "../../../../impl/replication/leader-follower/conformance/epochs.mapping.ts";
+import type { LeaderFollowerSchema } from "../../../../impl/replication/leader-follower/conformance/epochs-actions.mapping.ts";
+import { createLeaderFollowerPlan } from "../../../../impl/replication/leader-follower/conformance/leader-follower-plan.mapping.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
-import { createLeaderFollowerPlan } from "../../../../impl/replication/leader-follower/leader-follower-plan.mapping.ts";
 import type { LeaderFollowerState } from "../../../../impl/replication/leader-follower/schema.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import type { Store } from "../../../../impl/services/key-value/store.ts";

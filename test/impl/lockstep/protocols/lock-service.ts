@@ -1,5 +1,5 @@
 // The plan of the lock service, and the seeded bugs that it must detect.
-import { createLockServicePlan } from "../../../../impl/services/lock-service/lock-service-plan.mapping.ts";
+import { createLockServicePlan } from "../../../../impl/services/lock-service/conformance/lock-service-plan.mapping.ts";
 import { lockService } from "../../../../impl/transactions/lock-service.ts";
 import type { LockstepCase } from "../runs.ts";
 import { raftCase } from "./raft.ts";

@@ -4,8 +4,8 @@ import type { ServerNode, ServerState } from "../../../../impl/consensus/primary
 import { requestKey } from "../../../../impl/kit/log/sessions.ts";
 import { mutate, type ProtocolMutation, type RequestId } from "../../../../impl/kit/protocol.ts";
 import type { Tagged } from "../../../../impl/kit/schema.ts";
+import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/conformance/primary-backup-plan.mapping.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/primary-backup-plan.mapping.ts";
 import type { LockstepCase } from "../runs.ts";
 import { keepSupervisedSetup, seedSupervisedBugs } from "./supervised-bugs.ts";
 

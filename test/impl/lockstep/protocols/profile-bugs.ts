@@ -1,7 +1,7 @@
 // Seeded bugs that the default runs must find. Some do harm only with what a run's profile draws:
 // many keys, a burst, a tiny limit, or a role that stays down.
 import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
-import { createTwoPhaseCommitPlan } from "../../../../impl/commit/two-phase-commit/two-phase-commit-plan.mapping.ts";
+import { createTwoPhaseCommitPlan } from "../../../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts";
 import { byzantineBroadcast } from "../../../../impl/consensus/byzantine-broadcast.ts";
 import { createByzantineBroadcastPlan } from "../../../../impl/consensus/byzantine-broadcast-plan.mapping.ts";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
@@ -12,20 +12,20 @@ import { createGossipPlan } from "../../../../impl/dissemination/gossip-plan.map
 import type { ConformancePlan } from "../../../../impl/kit/conformance-plan.mapping.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
 import { hashText } from "../../../../impl/partitioning/hash.ts";
+import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/conformance/hash-partitioning-plan.mapping.ts";
 import { hashPartitioning } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning.ts";
-import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning-plan.mapping.ts";
 import { getLeafPath } from "../../../../impl/replication/merkle-tree.ts";
-import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/quorum-store-plan.mapping.ts";
+import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/conformance/quorum-store-plan.mapping.ts";
 import type { RangeAnswer } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import { createDatabasePlan } from "../../../../impl/services/database/conformance/database-plan.mapping.ts";
 import { createDatabaseProtocol } from "../../../../impl/services/database/database.ts";
 import { directory } from "../../../../impl/services/database/directory.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
+import { createMultiPaxosPlan } from "../../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
+import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/conformance/primary-backup-plan.mapping.ts";
+import { createRaftPlan } from "../../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { createMultiPaxosPlan } from "../../../../impl/services/key-value/multi-paxos-plan.mapping.ts";
-import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/primary-backup-plan.mapping.ts";
-import { createRaftPlan } from "../../../../impl/services/key-value/raft-plan.mapping.ts";
 import { ignoringMessages } from "../liveness-bug.ts";
 
 interface ProfileBug {

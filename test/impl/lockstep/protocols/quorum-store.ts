@@ -1,7 +1,7 @@
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/conformance/quorum-store-plan.mapping.ts";
 import { getStored, isNewer } from "../../../../impl/replication/quorum-store/copies.ts";
 import { finishOperation } from "../../../../impl/replication/quorum-store/operations.ts";
-import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/quorum-store-plan.mapping.ts";
 import type { Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import { listBugsFoundBy } from "../../kit/seeded-rules.ts";

@@ -1,5 +1,5 @@
 import { mutate } from "../../../../impl/kit/protocol.ts";
-import { createRaftPlan } from "../../../../impl/services/key-value/raft-plan.mapping.ts";
+import { createRaftPlan } from "../../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
 import { bugs, correctRaft } from "../../consensus/raft.mutants.ts";
 import type { LockstepCase } from "../runs.ts";
 import { classicBugs } from "./raft.mutants.ts";

@@ -1,10 +1,10 @@
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import { createSloppyQuorumPlan } from "../../../../impl/replication/sloppy-quorum/conformance/sloppy-quorum-plan.mapping.ts";
 import type {
   SloppyQuorumState,
   sloppyQuorumSchema,
 } from "../../../../impl/replication/sloppy-quorum/schema.ts";
 import { sloppyQuorum } from "../../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
-import { createSloppyQuorumPlan } from "../../../../impl/replication/sloppy-quorum/sloppy-quorum-plan.mapping.ts";
 import type { LockstepCase } from "../runs.ts";
 
 const { receive, expire, checkpoint } = sloppyQuorum;

@@ -1,6 +1,6 @@
+import { createThreePhaseCommitPlan } from "../../../../impl/commit/three-phase-commit/conformance/three-phase-commit-plan.mapping.ts";
 import type { ThreePhaseCommitState } from "../../../../impl/commit/three-phase-commit/schema.ts";
 import { threePhaseCommit } from "../../../../impl/commit/three-phase-commit/three-phase-commit.ts";
-import { createThreePhaseCommitPlan } from "../../../../impl/commit/three-phase-commit/three-phase-commit-plan.mapping.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import type { LockstepCase } from "../runs.ts";
 

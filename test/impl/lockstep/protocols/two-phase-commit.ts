@@ -1,8 +1,8 @@
 import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
+import { createTwoPhaseCommitPlan } from "../../../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts";
 import { putAccount } from "../../../../impl/commit/two-phase-commit/participant.ts";
 import type { Site } from "../../../../impl/commit/two-phase-commit/state.ts";
 import { toKey } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
-import { createTwoPhaseCommitPlan } from "../../../../impl/commit/two-phase-commit/two-phase-commit-plan.mapping.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import { bucketEntries } from "../../../../impl/runtime/buckets.ts";
 import { bugs, withRules } from "../../commit/two-phase-commit/bugs.ts";

@@ -4,9 +4,9 @@ import { lastZxid, type Transaction } from "../../../../impl/consensus/zab/histo
 import type { ZabState } from "../../../../impl/consensus/zab/schema.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import { createZabPlan } from "../../../../impl/services/key-value/conformance/zab-plan.mapping.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import type { Store } from "../../../../impl/services/key-value/store.ts";
-import { createZabPlan } from "../../../../impl/services/key-value/zab-plan.mapping.ts";
 import type { LockstepCase } from "../runs.ts";
 import { seedSupervisedBugs } from "./supervised-bugs.ts";
 

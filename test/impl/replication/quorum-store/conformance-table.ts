@@ -10,7 +10,7 @@ import {
   quorumStoreMapping,
   type Register,
   registerConstants,
-} from "../../../../impl/replication/quorum-store/mapping.ts";
+} from "../../../../impl/replication/quorum-store/conformance/mapping.ts";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
 import { flattenState, type Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";

@@ -11,7 +11,7 @@ import {
   quorumStoreMapping,
   type Register,
   registerConstants,
-} from "../../../../impl/replication/quorum-store/mapping.ts";
+} from "../../../../impl/replication/quorum-store/conformance/mapping.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
 import { flattenState } from "../../../../impl/replication/quorum-store/state.ts";

@@ -7,12 +7,12 @@ import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
 import { rangeTable } from "../../../../impl/partitioning/range-table.ts";
-import { directory, type ShardRange } from "../../../../impl/services/database/directory.ts";
 import {
   type RangeStep,
   type Ranges,
   rangesMapping,
-} from "../../../../impl/services/database/ranges.mapping.ts";
+} from "../../../../impl/services/database/conformance/ranges.mapping.ts";
+import { directory, type ShardRange } from "../../../../impl/services/database/directory.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
 import type { Span } from "../../../../impl/transactions/lock-manager.ts";
 import { oneKey, twoKeys } from "../../../../specs/partitioning/range-partitioning.instances.ts";

@@ -1,0 +1,92 @@
+// The random runs in which three-phase commit is compared with its spec, one transaction at a time.
+
+import { threePhaseCommitRecovery } from "../../../../specs/commit/three-phase-commit/three-phase-commit-recovery.ts";
+import { instance } from "../../../../specs/language/index.ts";
+import {
+  type ConformancePlan,
+  type ConformanceSetup,
+  defineSetup,
+  kitSimulation,
+  nameNodes,
+} from "../../../kit/conformance-plan.mapping.ts";
+import { mapNodeSteps } from "../../../kit/node-steps.mapping.ts";
+import type { Faults } from "../../../runtime/simulator/faults.ts";
+import type { RunProfile } from "../../../runtime/simulator/profile.ts";
+import type { Chooser } from "../../../runtime/simulator/tape.ts";
+import {
+  createVotingWorkload,
+  listRequestedTransactions,
+  withRepeatedVotes,
+} from "../../voting-workload.mapping.ts";
+import type { ThreePhaseCommitState } from "../schema.ts";
+import { threePhaseCommit } from "../three-phase-commit.ts";
+import { ThreePhaseCommitTransactionMapping } from "./transaction.mapping.ts";
+
+/** The protocol assumes that silence means a crash, so nothing may hold back a heartbeat. */
+const TIMELY_NETWORK: Partial<Faults> = { loss: 0, delay: 0, partitions: 0, pauses: 0 };
+
+/** A heartbeat arrives in time even if one clock is twice as fast and the other twice as slow. */
+const config = { heartbeat: [100, 100], silence: [500, 500], patience: [500, 1_000] };
+
+/** A site that has not voted waits for nothing. It learns the outcome when its client asks. */
+const findUndecidedSite = (states: Record<string, ThreePhaseCommitState>): string | undefined => {
+  for (const [site, { transactions }] of Object.entries(states))
+    for (const [name, { state }] of Object.entries(transactions))
+      if (state === "uncertain" || state === "preCommitted")
+        return `${site} has not decided ${name}`;
+  return undefined;
+};
+
+/** Returns the plan for three-phase commit, or for a changed version of it. */
+export const createThreePhaseCommitPlan = (protocol = threePhaseCommit): ConformancePlan => {
+  const createSetup = (
+    size: number,
+    faults: Partial<Faults>,
+    retries = false,
+  ): ConformanceSetup => {
+    const nodes = nameNodes(size);
+    const target = instance(threePhaseCommitRecovery, { sites: size });
+    return defineSetup({
+      instance: target,
+      invariants: true,
+      simulation: (_?: Chooser, profile?: RunProfile) => {
+        const simulation = kitSimulation(protocol, {
+          nodes,
+          profile,
+          config,
+          faults: { ...TIMELY_NETWORK, ...faults },
+          seconds: 3,
+          unsettled: findUndecidedSite,
+          toleratedCrashes: size - 1,
+          ...createVotingWorkload(nodes),
+        });
+        return retries ? withRepeatedVotes(simulation) : simulation;
+      },
+      mapping: (transaction) =>
+        mapNodeSteps(new ThreePhaseCommitTransactionMapping(target, nodes, transaction)),
+      subjects: listRequestedTransactions,
+    });
+  };
+  return {
+    name: "three-phase-commit",
+    swarm: true,
+    setups: {
+      "some crashes": (size) => createSetup(size, {}),
+      "many crashes": (size) => createSetup(size, { crashes: 10 }),
+      "retried requests": (size) => createSetup(size, {}, true),
+    },
+    notChecked: [
+      "message loss, long delays, partitions and pauses, which the protocol does not tolerate",
+      "a site's memory while its writes are pending",
+      "the votes, states and acknowledgements that a coordinator has counted, and the cache of replies, except through what the site sends",
+      "invalid requests",
+      "replies that are lost on the way to the client",
+      "lost disks",
+    ].join("; "),
+  };
+};
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  instances: ["three-phase-commit-recovery/refined", "three-phase-commit-recovery/first-returns"],
+};

@@ -1,0 +1,185 @@
+// Compares a Raft node with its server in specs/consensus/raft-disk.ts: its memory, its disk, what
+// it believes about other nodes, and everything that it sends.
+import { termAt } from "../../../../specs/consensus/raft/log.ts";
+import type { Mismatch } from "../../../../specs/language/index.ts";
+import { latestConfiguration, listVoters } from "../../../kit/log/configuration.ts";
+import { type Entry, lastIndex } from "../../../kit/log/log.ts";
+import { compareAsJson } from "../../../kit/log/reference-machine.mapping.ts";
+import { unwrapTransfer } from "../../../kit/log/snapshot-transfer.mapping.ts";
+import { listMismatches } from "../../../kit/write-queue.mapping.ts";
+import type { NodeId } from "../../../runtime/core.ts";
+import type { Host, SendEffect, UpHost } from "../../../runtime/host.ts";
+import type { RaftState } from "../state.ts";
+import { getAnswer, type RaftClients } from "./clients.mapping.ts";
+import {
+  getCommitIndex,
+  type RaftStep,
+  type RaftTypes,
+  type RaftView,
+  type SpecServer,
+  type SpecState,
+} from "./raft-view.mapping.ts";
+
+/** `disk` is the state that the node would have if it restarted now. */
+export function* compareNode(
+  view: RaftView,
+  spec: SpecState,
+  node: NodeId,
+  host: Host<RaftTypes>,
+  disk: RaftState,
+): Iterable<Mismatch> {
+  const server = spec.server[view.toServer(node)];
+  const owner = `server[${node}]`;
+  yield* comparePersistentState(view, `${owner}.disk`, disk, server.disk);
+  if (!host.up) return;
+  const { state } = host.core;
+  yield* comparePersistentState(view, owner, state, server);
+  yield* listMismatches(owner, {
+    // The spec has no pre-vote, so a pre-candidate counts as a follower.
+    role: [state.role === "preCandidate" ? "follower" : state.role, server.role],
+    commitIndex: [getCommitIndex(host), server.commitIndex],
+  });
+  yield* compareBeliefs(view, spec, node, state);
+}
+
+function* comparePersistentState(
+  view: RaftView,
+  owner: string,
+  { currentTerm, votedFor, log }: RaftState,
+  expected: SpecServer["disk"],
+): Iterable<Mismatch> {
+  yield* listMismatches(owner, {
+    currentTerm: [currentTerm, expected.currentTerm],
+    votedFor: [votedFor, view.toNodes([expected.votedFor])[0] ?? null],
+    "log.length": [lastIndex(log), expected.log.length],
+    "snapshot.term": [log.base.term, expected.log[log.base.index - 1]?.term ?? 0],
+  });
+  yield* compareEntries(view, `${owner}.log`, log.base.index, log.entries, expected.log);
+  const voters = expected.log.at(-1)?.voters;
+  if (voters === undefined) return;
+  const actual = listVoters(latestConfiguration(log)).toSorted();
+  yield* listMismatches(owner, { voters: [actual.join(), view.toNodes(voters).toSorted().join()] });
+  const members = view.getMembers(expected.log, expected.log.length);
+  if (latestConfiguration(log).members !== members)
+    yield* compareAsJson(`${owner}.members`, latestConfiguration(log).members, members);
+}
+
+/** Reports the first entry that differs. Compaction bounds the number of entries. */
+function* compareEntries(
+  view: RaftView,
+  field: string,
+  prevLogIndex: number,
+  entries: readonly Entry[],
+  log: SpecServer["log"],
+): Iterable<Mismatch> {
+  const at = entries.findIndex((entry, k) => {
+    const expected = log[prevLogIndex + k];
+    // A log that was replayed without some of its records may have a hole.
+    return (
+      entry === undefined || expected?.term !== entry.term || expected.value !== view.toValue(entry)
+    );
+  });
+  if (at < 0) return;
+  const expected = log[prevLogIndex + at];
+  yield {
+    field: `${field}[${prevLogIndex + at + 1}]`,
+    implementation: entries[at],
+    spec: expected ? { term: expected.term, ...view.numbers.entries[expected.value] } : null,
+  };
+}
+
+/** A node may know less than has been sent, but never more. */
+function* compareBeliefs(
+  view: RaftView,
+  spec: SpecState,
+  node: NodeId,
+  { role, currentTerm, votesGranted, peers }: RaftState,
+): Iterable<Mismatch> {
+  if (role === "candidate") {
+    const { votes } = spec.sent[currentTerm].candidate[view.toServer(node)];
+    if (votesGranted.some((voter) => !votes.has(view.toServer(voter)))) {
+      const field = `server[${node}].votesGranted`;
+      yield { field, implementation: votesGranted, spec: view.toNodes([...votes]) };
+    }
+  }
+  if (role !== "leader") return;
+  for (const [peer, { matchIndex }] of Object.entries(peers)) {
+    const acknowledged = spec.sent[currentTerm].acknowledged[view.toServer(peer)];
+    yield* requireAtMost(`server[${node}].matchIndex[${peer}]`, matchIndex, acknowledged);
+  }
+}
+
+/** Checks the messages and replies that leave in this step, including ones held back earlier. */
+export function* compareOutgoing(
+  view: RaftView,
+  clients: RaftClients,
+  spec: SpecState,
+  node: NodeId,
+  before: Host<RaftTypes>,
+  after: UpHost<RaftTypes>,
+  step: RaftStep,
+): Iterable<Mismatch> {
+  const held = new Set<unknown>(after.held);
+  for (const effect of [...before.held, ...step.effects]) {
+    if (held.has(effect)) continue;
+    const answer = getAnswer(effect);
+    if (answer) yield* clients.compareAnswer(node, answer);
+    else if (effect.kind === "send") yield* compareMessage(view, spec, node, effect);
+  }
+}
+
+/** Rejections, pre-votes and other messages that promise nothing are always allowed. */
+function* compareMessage(
+  view: RaftView,
+  spec: SpecState,
+  from: NodeId,
+  { to, message: sent }: SendEffect<RaftTypes>,
+): Iterable<Mismatch> {
+  const message = unwrapTransfer(sent);
+  const i = view.toServer(from);
+  const owner = `${message.type}(${from} -> ${to})`;
+  switch (message.type) {
+    case "RequestVoteRequest": {
+      const { votes, lastLogTerm, lastLogIndex } = spec.sent[message.term].candidate[i];
+      return yield* listMismatches(owner, {
+        isCandidate: [true, votes.has(i)],
+        lastLogTerm: [message.lastLogTerm, lastLogTerm],
+        lastLogIndex: [message.lastLogIndex, lastLogIndex],
+      });
+    }
+    case "RequestVoteResponse": {
+      if (!message.granted) return;
+      const { votes } = spec.sent[message.term].candidate[view.toServer(to)];
+      return yield* listMismatches(owner, { granted: [true, votes.has(i)] });
+    }
+    case "AppendEntriesRequest": {
+      const { leaders, log, commitIndex } = spec.sent[message.term];
+      const { prevLogIndex, prevLogTerm, entries } = message;
+      yield* listMismatches(owner, {
+        isLeader: [true, leaders.has(i)],
+        prevLogTerm: [prevLogTerm, findTerm(log, prevLogIndex)],
+      });
+      yield* compareEntries(view, `${owner}.entries`, prevLogIndex, entries, log);
+      return yield* requireAtMost(`${owner}.commitIndex`, message.commitIndex, commitIndex);
+    }
+    case "InstallSnapshotRequest": {
+      const { leaders, log, commitIndex } = spec.sent[message.term];
+      yield* listMismatches(owner, {
+        isLeader: [true, leaders.has(i)],
+        lastTerm: [message.lastTerm, findTerm(log, message.index)],
+      });
+      return yield* requireAtMost(`${owner}.index`, message.index, commitIndex);
+    }
+    case "AppendEntriesResponse": {
+      if (!message.success) return;
+      const acknowledged = spec.sent[message.term].acknowledged[i];
+      return yield* requireAtMost(`${owner}.matchIndex`, message.matchIndex, acknowledged);
+    }
+  }
+}
+
+const findTerm = (log: SpecServer["log"], index: number): number | null =>
+  index <= log.length ? termAt(log, index) : null;
+
+const requireAtMost = (field: string, implementation: number, limit: number): Mismatch[] =>
+  implementation <= limit ? [] : [{ field, implementation, spec: `at most ${limit}` }];

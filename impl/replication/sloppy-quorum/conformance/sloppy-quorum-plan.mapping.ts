@@ -1,0 +1,217 @@
+// The random runs in which the sloppy quorum store is compared with its spec, key by key.
+
+import { instance } from "../../../../specs/language/index.ts";
+import { hintedHandoff } from "../../../../specs/replication/hinted-handoff.ts";
+import { resolveConfig } from "../../../kit/config.ts";
+import {
+  type ConformancePlan,
+  type ConformanceSetup,
+  defineSetup,
+  kitSimulation,
+  nameNodes,
+} from "../../../kit/conformance-plan.mapping.ts";
+import { recordOwnMessages } from "../../../kit/own-messages.mapping.ts";
+import type { RunProfile } from "../../../runtime/simulator/profile.ts";
+import { type Chooser, drawOneOf } from "../../../runtime/simulator/tape.ts";
+import { MAX_VERSION } from "../../version-numbers.mapping.ts";
+import { getPlacement } from "../placement.ts";
+import { isLater, NO_COPY, type SloppyQuorumState } from "../schema.ts";
+import { sloppyQuorum } from "../sloppy-quorum.ts";
+import { createHandoffMapping } from "./handoff.mapping.ts";
+import type { Types } from "./handoff-actions.mapping.ts";
+
+interface SetupOptions {
+  readonly sloppy: boolean;
+  readonly centres: 1 | 2;
+  /** Returns the number of replicas in each data centre, for a number of nodes. */
+  readonly copies: (nodes: number) => number;
+  /** Whether clients move on to new keys, so that later writes do not repair the old ones. */
+  readonly hasNewKeys?: boolean;
+}
+
+type States = Readonly<Record<string, SloppyQuorumState>>;
+
+const KEYS = ["k", "l"];
+const LEVELS = ["quorum", "all", "one", "local-quorum"] as const;
+
+/** The clocks are coarse and disagree, so timestamps often tie or go back. */
+const drawCommand = (draw: Chooser, count: number, profile?: RunProfile): Types["command"] => {
+  const key = drawOneOf(draw, profile?.listKeys(KEYS) ?? KEYS);
+  const level = LEVELS[draw.choose(LEVELS.length)];
+  const now = Math.floor(count / 2) + draw.choose(4);
+  const kind = draw.choose(6);
+  if (kind < 3 && !profile?.isInBurst()) return { type: "get", key, level };
+  if (kind < 5) return { type: "put", key, value: `v${count}`, level, now };
+  return { type: "delete", key, level, now };
+};
+
+const drawCommandOnNewKey = (
+  draw: Chooser,
+  count: number,
+  profile?: RunProfile,
+): Types["command"] => ({
+  ...drawCommand(draw, count, profile),
+  key: `k${Math.floor(count / 10)}`,
+});
+
+/** A hint for a replica that is down has to wait. */
+const findUndeliveredHint = (states: States): string | undefined => {
+  for (const [node, { hints }] of Object.entries(states))
+    for (const replica of Object.keys(states))
+      for (const key of Object.keys(hints[replica] ?? {}))
+        return `${node} has not handed off its hint of ${key} to ${replica}`;
+  return undefined;
+};
+
+/**
+ * Tells which writes must reach every replica: those whose coordinator has not crashed since they
+ * began, and those that were stored for every replica before it did.
+ */
+const trackWrites = (protocol: typeof sloppyQuorum) => {
+  const idsByNode = new Map<string, Set<string>>();
+  const stored = new Set<string>();
+  const tracked: typeof sloppyQuorum = {
+    ...protocol,
+    start: (node) => {
+      idsByNode.set(node.self, new Set());
+      protocol.start?.(node);
+    },
+    receive: {
+      ...protocol.receive,
+      Found: (node, message, from) => {
+        if (message.id in node.state.operations) idsByNode.get(node.self)?.add(message.id);
+        protocol.receive.Found(node, message, from);
+      },
+      Stored: (node, message, from) => {
+        const { self, state } = node;
+        const operation = state.operations[message.id];
+        // A node confirms a copy to itself before the copy is on its disk.
+        const isDurable = from !== self && operation?.asked.includes(self) === false;
+        protocol.receive.Stored(node, message, from);
+        if (isDurable && state.operations[message.id] === undefined) stored.add(message.id);
+      },
+    },
+  };
+  const mustSpread = (id: string) =>
+    stored.has(id) || [...idsByNode.values()].some((ids) => ids.has(id));
+  return { tracked, mustSpread };
+};
+
+/** A coordinator that crashes may leave its write on only some replicas, until a read finds it. */
+const findDisagreement = (
+  states: States,
+  replicasOf: (key: string) => readonly string[],
+  mustSpread: (id: string) => boolean,
+): string | undefined => {
+  const disagree = (key: string): boolean => {
+    const copies = replicasOf(key).map((replica) => states[replica].copies[key] ?? NO_COPY);
+    const latest = copies.reduce((one, other) => (isLater(other, one) ? other : one));
+    return mustSpread(latest.by) && copies.some(({ by }) => by !== latest.by);
+  };
+  const keys = Object.values(states).flatMap(({ copies }) => Object.keys(copies));
+  const key = keys.find(disagree);
+  return key && `the replicas of ${key} have different copies`;
+};
+
+const createSetup =
+  (protocol: typeof sloppyQuorum, options: SetupOptions) =>
+  (count: number): ConformanceSetup => {
+    const { sloppy, hasNewKeys = false } = options;
+    const nodes = nameNodes(count);
+    const copies = options.copies(count);
+    const centreOf = (index: number) => index % options.centres;
+    const settings = {
+      sloppy,
+      copies,
+      centres: nodes.map((node, index) => `${node}=centre${centreOf(index)}`).join(),
+      patience: [60, 120],
+      handoff: [200, 400],
+    };
+    const config = resolveConfig(protocol, { nodes, ...settings });
+    const centres = Array.from({ length: Math.min(options.centres, count) }, (_, centre) =>
+      Math.min(copies, nodes.filter((_, index) => centreOf(index) === centre).length),
+    );
+    const { replicasOf } = getPlacement(config);
+    const hasStandIn = sloppy && options.centres === 1 && count > copies;
+    const toleratedCrashes = hasStandIn && !hasNewKeys ? 1 : 0;
+    // No node stands in for a replica in a read, so a read may fail while one is down.
+    const getKind = ({ type, level }: Types["command"]) =>
+      type === "get" && toleratedCrashes > 0 ? undefined : `${type} at the level ${level}`;
+    const target = instance(hintedHandoff, {
+      centres,
+      fallbacks: count - centres.reduce((sum, size) => sum + size),
+      sloppy,
+      levels: LEVELS,
+      operations: 1_000,
+      versions: MAX_VERSION,
+    });
+    return defineSetup({
+      instance: target,
+      invariants: true,
+      simulation: (_?: Chooser, profile?: RunProfile) => {
+        const { tracked, mustSpread } = trackWrites(protocol);
+        return kitSimulation(recordOwnMessages(tracked), {
+          nodes,
+          profile,
+          config: settings,
+          next: (draw, count) =>
+            (hasNewKeys ? drawCommandOnNewKey : drawCommand)(draw, count, profile),
+          seconds: hasNewKeys ? 2 : 5,
+          unsettled: (states) =>
+            findUndeliveredHint(states) ??
+            // A node that has crashed for good takes its hints with it.
+            (nodes.every((node) => node in states)
+              ? findDisagreement(states, replicasOf, mustSpread)
+              : undefined),
+          failures: { results: ["unknown"], getKind },
+          toleratedCrashes,
+        });
+      },
+      subjects: ({ action, args }) => (action === "request" ? [args.command.key] : []),
+      mapping: (key) => createHandoffMapping(target, protocol, config, key),
+    });
+  };
+
+const half = (nodes: number): number => Math.ceil(nodes / 2);
+
+/** Returns the plan for the sloppy quorum store, with reads and writes at all levels. */
+export const createSloppyQuorumPlan = (
+  protocol: typeof sloppyQuorum = sloppyQuorum,
+): ConformancePlan => ({
+  name: "sloppy-quorum",
+  swarm: true,
+  setups: {
+    sloppy: createSetup(protocol, { sloppy: true, centres: 1, copies: half }),
+    strict: createSetup(protocol, { sloppy: false, centres: 1, copies: () => 3 }),
+    "two data centres": createSetup(protocol, {
+      sloppy: true,
+      centres: 2,
+      copies: (nodes) => half(half(nodes)),
+    }),
+    "new keys": createSetup(protocol, {
+      sloppy: true,
+      centres: 1,
+      copies: half,
+      hasNewKeys: true,
+    }),
+  },
+  notChecked: [
+    "which nodes the hash ring picks",
+    "a node's copies and hints in memory while their writes are pending",
+    "whether a request had to fail with `unknown`",
+    "retried requests, which clients never send, and the cache of replies",
+    "invalid requests",
+    "lost disks",
+    "that the replicas converge after a coordinator has crashed, which takes a read",
+  ].join("; "),
+});
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  instances: ["hinted-handoff/refined-hints"],
+  weakerMode: {
+    constant: "sloppy",
+    value: true,
+    description: "sloppy quorums, or a level below a majority",
+  },
+};

@@ -1,0 +1,116 @@
+// The random runs in which primary-backup is compared with specs/consensus/primary-backup-on-disk.ts.
+
+import { primaryBackupOnDisk } from "../../../../specs/consensus/primary-backup-on-disk.ts";
+import { instance } from "../../../../specs/language/index.ts";
+import {
+  mapActions,
+  type ProtocolSchema,
+} from "../../../consensus/primary-backup/conformance/actions.mapping.ts";
+import { createComparison } from "../../../consensus/primary-backup/conformance/compare.mapping.ts";
+import { primaryBackup } from "../../../consensus/primary-backup/primary-backup.ts";
+import type { ServerState } from "../../../consensus/primary-backup/schema.ts";
+import { Translator } from "../../../consensus/translator.mapping.ts";
+import {
+  type ConformancePlan,
+  defineSetup,
+  nameIds,
+} from "../../../kit/conformance-plan.mapping.ts";
+import type { Protocol } from "../../../kit/protocol.ts";
+import { DiskReplay } from "../../../kit/write-queue.mapping.ts";
+import type { RunProfile } from "../../../runtime/simulator/profile.ts";
+import type { Chooser } from "../../../runtime/simulator/tape.ts";
+import { keyValue } from "../key-value.ts";
+import {
+  createSetups,
+  MAX_ENTRIES,
+  MAX_ROUNDS,
+  type Scenario,
+  SHORT_TIMEOUTS,
+  STORMY,
+  SUPERVISED,
+  simulateScenario,
+  varyScenario,
+} from "./plan-scenarios.mapping.ts";
+import { storeModel } from "./store-model.mapping.ts";
+import { UNCHECKED_SUPERVISION } from "./supervised-runs.mapping.ts";
+
+const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  plain: { config: { keep: 20 }, retries: true },
+  "frequent view changes": {
+    config: { ...SHORT_TIMEOUTS, watch: [40, 40], keep: 2, batch: 3 },
+    faults: STORMY,
+    gathers: true,
+  },
+  supervised: { config: { keep: 2, batch: 3 }, ...SUPERVISED },
+};
+
+/** The next crash is tolerated only once a backup has the primary's state. */
+const findUnfinishedView = (states: Record<string, ServerState>): string | undefined => {
+  const servers = Object.values(states);
+  const [{ view }] = servers;
+  if (servers.some((server) => server.view.number !== view.number))
+    return "the servers are in different views";
+  const primary = servers.find(({ self }) => self === view.primary);
+  if (!primary?.isReady) return `view ${view.number} has no primary that serves`;
+  const backup = servers.find(({ self }) => self === view.backup);
+  return servers.length > 1 && backup?.done !== primary.done
+    ? `view ${view.number} has no backup with the primary's state`
+    : undefined;
+};
+
+/** Creates the plan for primary-backup with the key-value store, or for a changed version of it. */
+export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): ConformancePlan => ({
+  name: "primary-backup",
+  swarm: true,
+  setups: createSetups(SCENARIOS, (scenario, nodes) => {
+    const protocol = subject as unknown as Protocol<ProtocolSchema, ServerState>;
+    const target = instance(
+      primaryBackupOnDisk,
+      {
+        servers: nodes.length,
+        views: MAX_ROUNDS,
+        operations: MAX_ENTRIES,
+        values: MAX_ENTRIES,
+      },
+      { name: `${nodes.length}` },
+    );
+    return defineSetup({
+      instance: target,
+      invariants: true,
+      simulation: (draw?: Chooser, profile?: RunProfile) =>
+        simulateScenario(protocol, varyScenario({ ...scenario, profile }, draw), nodes, {
+          unsettled: findUnfinishedView,
+          // The view server needs a majority of the nodes.
+          toleratedCrashes: nodes.length >= 3 ? 1 : 0,
+        }),
+      mapping: () => {
+        const names = new Translator(nodes, target.spec.state.server.keys.values, storeModel);
+        const disks = new DiskReplay(protocol, scenario.config);
+        const compare = createComparison(names, (cluster, node) => disks.read(cluster, node));
+        return {
+          actions: mapActions(names),
+          compare,
+          bounds: ["room"],
+          names: () => nameIds("server", nodes),
+        };
+      },
+    });
+  }),
+  notChecked: [
+    "state machines other than the key-value store",
+    UNCHECKED_SUPERVISION,
+    "the Raft group inside the view server, of which only the applied state is compared",
+    "a server's view and state in memory while their writes are pending",
+    "a watch from an earlier cursor",
+    "whether a request had to time out",
+    "invalid requests",
+    "lost disks",
+    "progress after a second server has crashed for good",
+  ].join("; "),
+});
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  model: "the key-value store",
+  instances: ["primary-backup-on-disk/requests", "primary-backup-on-disk/refined-spare"],
+};

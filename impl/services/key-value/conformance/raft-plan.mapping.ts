@@ -1,0 +1,206 @@
+// The random runs in which Raft is compared with specs/consensus/raft-disk.ts.
+
+import { raftDisk } from "../../../../specs/consensus/raft-disk.ts";
+import { instance } from "../../../../specs/language/index.ts";
+import { createRaftDiskMapping } from "../../../consensus/raft/conformance/raft-disk.mapping.ts";
+import type { RaftSchema } from "../../../consensus/raft/conformance/raft-view.mapping.ts";
+import { raft } from "../../../consensus/raft/raft.ts";
+import type { RaftState } from "../../../consensus/raft/state.ts";
+import {
+  type ConformancePlan,
+  type ConformanceSetup,
+  defineSetup,
+} from "../../../kit/conformance-plan.mapping.ts";
+import { lastIndex } from "../../../kit/log/log.ts";
+import type { Protocol } from "../../../kit/protocol.ts";
+import type { Schema, Tagged } from "../../../kit/schema.ts";
+import type { NodeId } from "../../../runtime/core.ts";
+import type { RunProfile } from "../../../runtime/simulator/profile.ts";
+import { type Chooser, drawOneOf } from "../../../runtime/simulator/tape.ts";
+import { keyValue } from "../key-value.ts";
+import {
+  cacheInstances,
+  createSetups,
+  INVARIANT_INTERVAL,
+  NEVER_CHECKED,
+  roundBound,
+  type Scenario,
+  SHORT_TIMEOUTS,
+  SUPERVISED,
+  simulateScenario,
+  varyScenario,
+} from "./plan-scenarios.mapping.ts";
+import { storeModel } from "./store-model.mapping.ts";
+import { drawCommand } from "./workload.mapping.ts";
+
+interface RaftScenario extends Scenario {
+  /** Some nodes start outside the cluster, and clients add and remove members. */
+  readonly changesMembers?: boolean;
+  /** Not even swarm runs change the members, so the proof of the spec covers this setup. */
+  readonly keepsMembers?: boolean;
+}
+
+/** Virtual seconds with faults. Many short runs meet more combinations of faults than a few long ones. */
+const SECONDS = 5;
+
+/** Large enough for any such run. */
+const BOUNDS = { terms: 300, entries: 10_000, values: 10_000, lag: 10_000, reads: 2_000 };
+
+const SCENARIOS: Readonly<Record<string, RaftScenario>> = {
+  plain: { config: { keep: 20 }, retries: true },
+  "frequent elections": {
+    config: { ...SHORT_TIMEOUTS, batch: 1, keep: 20 },
+    faults: { latency: 40, duplication: 0.5, crashes: 5, partitions: 5 },
+    clients: 12,
+  },
+  "snapshots and batches": {
+    config: { keep: 0, batch: 2, piece: 4_000 },
+    faults: { latency: 40, duplication: 0.4, delay: 0.4 },
+    clients: 8,
+    gathers: true,
+    retries: true,
+  },
+  "membership changes": {
+    config: { keep: 2, batch: 3, piece: 200 },
+    changesMembers: true,
+  },
+  supervised: { config: { keep: 0, batch: 3, piece: 200 }, ...SUPERVISED },
+  "fixed members": { config: { keep: 0, batch: 2, piece: 200 }, keepsMembers: true },
+};
+
+/** Creates the plan for Raft with the key-value store, or for a changed version of it. */
+export const createRaftPlan = <W extends Schema>(
+  protocol = raft(keyValue) as unknown as Protocol<W, RaftState>,
+): ConformancePlan => ({
+  name: "raft",
+  swarm: true,
+  setups: createSetups(SCENARIOS, (scenario, nodes) =>
+    createSetup(protocol as unknown as Protocol<RaftSchema, RaftState>, scenario, nodes),
+  ),
+  notChecked: `${NEVER_CHECKED}; lost disks; the rules of pre-vote and leadership transfer; when a change of members is refused`,
+});
+
+/**
+ * Returns the instance that a run of Raft follows, and how its invariants are checked. Without
+ * `voters`, the members are fixed.
+ */
+export const followRaftDisk = (
+  servers: number,
+  voters?: number,
+): Pick<ConformanceSetup<never, ReturnType<typeof raftDisk>>, "instance" | "invariants"> => {
+  const getInstance = cacheInstances((terms, reads) =>
+    instance(
+      raftDisk,
+      { servers, ...(voters && { voters }), ...BOUNDS, terms, reads },
+      { name: `${servers}` },
+    ),
+  );
+  const target = getInstance(BOUNDS.terms, BOUNDS.reads);
+  const ids = target.spec.state.server.keys.values;
+  return {
+    instance: target,
+    invariants: {
+      every: INVARIANT_INTERVAL,
+      fit: ({ server, readsBegun }) => {
+        const terms = Math.max(...ids.map((i) => server[i].currentTerm));
+        return getInstance(roundBound(terms, BOUNDS.terms), roundBound(readsBegun, BOUNDS.reads));
+      },
+    },
+  };
+};
+
+/** Says why it is not yet true that a leader is elected, and that its members commit all its log. */
+export const findUncommittedLog = (
+  states: Readonly<Record<NodeId, RaftState>>,
+): string | undefined => {
+  const [leader] = Object.values(states)
+    .filter(({ role }) => role === "leader")
+    .sort((one, other) => other.currentTerm - one.currentTerm);
+  if (leader === undefined) return "no server is the leader";
+  if (leader.transfer !== null)
+    return `the transfer of leadership to ${leader.transfer.to} has not ended`;
+  const { configurations } = leader.log;
+  const late = configurations[configurations.length - 1].members.find(
+    ({ id }) => id in states && states[id].commitIndex < lastIndex(leader.log),
+  );
+  return late && `${late.id} has not committed all of the leader's log`;
+};
+
+const createSetup = (
+  protocol: Protocol<RaftSchema, RaftState>,
+  { changesMembers = false, keepsMembers = false, ...scenario }: RaftScenario,
+  nodes: readonly NodeId[],
+): ConformanceSetup => {
+  const servers = nodes.length;
+  const voters = changesMembers ? Math.floor(servers / 2) + 1 : servers;
+  const settings = { ...scenario.config, nodes: nodes.slice(0, voters), addresses: {} };
+  return defineSetup({
+    ...followRaftDisk(servers, keepsMembers ? undefined : voters),
+    simulation: (swarm?: Chooser, profile?: RunProfile) => {
+      const usualShare = changesMembers ? 0.3 : 0;
+      const clusterShare =
+        swarm && !keepsMembers ? drawOneOf(swarm, [usualShare, 0.1, 0.2, 0.3]) : usualShare;
+      const config = swarm ? { ...settings, piece: drawOneOf(swarm, [1_000, 100_000]) } : settings;
+      const next = (draw: Chooser, count: number) => {
+        if (draw.chance(clusterShare)) return drawClusterCommand(draw, nodes);
+        // A transfer keeps the members, so it also fits runs in which a node stays down.
+        if (profile && draw.chance(0.08))
+          return { type: "transfer-leadership", to: drawOneOf(draw, nodes) };
+        return drawStoreCommand(draw, count, profile);
+      };
+      const simulation = simulateScenario(
+        protocol,
+        varyScenario({ ...scenario, config, next, seconds: SECONDS, profile }, swarm),
+        nodes,
+        {
+          unsettled: findUncommittedLog,
+          // Clients that change the members may leave too few for any crash.
+          toleratedCrashes: clusterShare === 0 ? Math.floor((servers - 1) / 2) : 0,
+        },
+      );
+      return { ...simulation, gracefulStops: profile !== undefined };
+    },
+    mapping: () => createRaftDiskMapping(protocol, storeModel, nodes, settings),
+  });
+};
+
+const drawStoreCommand = (draw: Chooser, count: number, profile?: RunProfile): Tagged => {
+  const command = drawCommand(draw, count, profile);
+  const isRead = (keyValue.reads as readonly string[]).includes(command.type);
+  return { ...command, ...(isRead && draw.chance(0.2) && { stale: draw.chance(0.7) }) };
+};
+
+const drawClusterCommand = (draw: Chooser, nodes: readonly NodeId[]): Tagged => {
+  const [id, other] = [drawOneOf(draw, nodes), drawOneOf(draw, nodes)];
+  // Each node has two addresses, so adding a member again may move it.
+  const address = `127.0.0.1:${drawOneOf(draw, [7001, 8001]) + nodes.indexOf(id)}`;
+  const force = draw.chance(0.5);
+  const add = { type: "add-member", id, address, force };
+  return drawOneOf(draw, [
+    add,
+    add,
+    { ...add, learner: false },
+    { ...add, learner: false },
+    { ...add, learner: draw.chance(0.5) },
+    { type: "remove-member", id, force },
+    { type: "replace-member", id: other, by: id, address, force },
+    { type: "transfer-leadership" },
+    { type: "transfer-leadership", to: id },
+    { type: "members" },
+  ]);
+};
+
+/** The verified instances that the shipped plan rests on. They say nothing about a copy. */
+export const chain = {
+  model: "the key-value store",
+  provedSetups: ["fixed members"],
+  instances: [
+    "raft-disk/requests",
+    "raft-disk/refined",
+    "raft-disk/refined-elections",
+    "raft-disk/refined-change",
+    "raft-disk/stale-leader",
+    // Figure 8 of the Raft paper needs four terms, and the others have two.
+    "raft-disk/old-entry",
+  ],
+};
