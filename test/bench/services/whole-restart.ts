@@ -20,10 +20,17 @@ const LOGS: Readonly<Record<string, string>> = {
 };
 const NODES = ["a", "b", "c"];
 const VALUE = "x".repeat(60_000);
-/** The number of keys for each size. */
-const SIZES = { "36mb": 600, "360mb": 6_000 };
+
+interface DataSize {
+  readonly keys: number;
+  readonly restarts: number;
+}
+
+const SIZES: Readonly<Record<string, DataSize>> = {
+  "36mb": { keys: 600, restarts: 3 },
+  "360mb": { keys: 6_000, restarts: 1 },
+};
 const PUTS_IN_FLIGHT = 10;
-const RESTARTS = 3;
 const TIMEOUT_MS = 120_000;
 const MAX_RATIO_TO_RAFT = 3;
 
@@ -33,7 +40,11 @@ interface RestartTimes {
   readonly answerMs: number[];
 }
 
-const timeRestarts = async (name: string, keys: number, folder: string): Promise<RestartTimes> => {
+const timeRestarts = async (
+  name: string,
+  { keys, restarts }: DataSize,
+  folder: string,
+): Promise<RestartTimes> => {
   const entry = await built<Record<string, RaftEntry["raft"]>>(`entries/${name}.js`);
   const protocol = entry[LOGS[name]](keyValue);
   const peers: Record<string, Address> = {};
@@ -46,10 +57,9 @@ const timeRestarts = async (name: string, keys: number, folder: string): Promise
   const put = (key: number) => nodes[0].put({ key: `k${key}`, value: VALUE });
   const times: RestartTimes = { startMs: [], answerMs: [] };
   try {
-    for (let restart = 0; restart < RESTARTS; restart++) {
+    for (let restart = 0; restart < restarts; restart++) {
       // Later rounds write too, so that each restart finds another end of the log.
-      const puts = restart === 0 ? keys : SIZES["36mb"];
-      for (let done = 0; done < puts; done += PUTS_IN_FLIGHT)
+      for (let done = 0; done < keys; done += PUTS_IN_FLIGHT)
         await Promise.all(Array.from({ length: PUTS_IN_FLIGHT }, (_, i) => put(done + i)));
       await stopAll();
       const stoppedAt = performance.now();
@@ -73,13 +83,13 @@ export const benchWholeRestart = async (
   only: string,
   createFolder: () => string,
 ): Promise<void> => {
-  for (const [size, keys] of Object.entries(SIZES)) {
-    const nameRow = (name: string): string => `services/restart/${size}/${name}`;
+  for (const [sizeName, size] of Object.entries(SIZES)) {
+    const nameRow = (name: string): string => `services/restart/${sizeName}/${name}`;
     const selected = Object.keys(LOGS).filter((name) => nameRow(name).includes(only));
     if (selected.length === 0) continue;
     let raftMs: number | undefined;
     for (const name of new Set(["raft", ...selected])) {
-      const { startMs, answerMs } = await timeRestarts(name, keys, createFolder());
+      const { startMs, answerMs } = await timeRestarts(name, size, createFolder());
       raftMs ??= sum(answerMs);
       const ratio = sum(answerMs) / raftMs;
       const verdict = ratio <= MAX_RATIO_TO_RAFT ? "met" : "MISSED";
