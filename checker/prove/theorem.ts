@@ -57,6 +57,13 @@ const listWhens = (system: System): [property: string, condition: string][] =>
     .filter(({ kind, when = true }) => kind !== "lemma" && when !== true)
     .map(({ name, when }) => [name, formatCondition(system, when!)]);
 
+/** Whether the term is a `Math.max` with a literal that meets the bound, as in `Math.max(1, n) >= 1`. */
+const isAlwaysAtLeast = (term: T.Expr, least: number): boolean => {
+  const [test, yes, no] = T.match(term, "ite")?.args ?? [];
+  const isMaximum = test !== undefined && test === T.le(no, yes);
+  return isMaximum && [yes, no].some((value) => typeof value === "number" && value >= least);
+};
+
 /** If a constant has several lower bounds, only the greatest is shown. */
 const listConditions = (system: System): string[] => {
   const getBound = (t: T.Expr): [term: T.Expr, least: number] | undefined => {
@@ -69,7 +76,7 @@ const listConditions = (system: System): string[] => {
   for (const [term, least] of system.conditions
     .map(getBound)
     .filter((bound) => bound !== undefined))
-    bounds.set(term, Math.max(least, bounds.get(term) ?? least));
+    if (!isAlwaysAtLeast(term, least)) bounds.set(term, Math.max(least, bounds.get(term) ?? least));
   const others = system.conditions.filter((t) => getBound(t) === undefined);
   return [...[...bounds].map(([term, least]) => T.le(least, term)), ...others].map((t) =>
     formatCondition(system, t),

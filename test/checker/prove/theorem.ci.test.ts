@@ -78,6 +78,15 @@ const createCounter = (getChanges: (constants: Untyped) => object, more = {}) =>
     { limit: 3, ...more },
   );
 
+test("the theorem leaves out a condition that Math.max makes true, and keeps others", async () => {
+  const counter = createCounter(({ limit }) => ({
+    state: { n: range(0, limit), a: range(1, Math.max(1, limit)), b: range(3, Math.max(2, limit)) },
+    init: { n: 0, a: 1, b: 3 },
+  }));
+  const { theorem } = await prove(counter);
+  expect(theorem?.conditions).toEqual(["limit >= 1", "(limit <= 2 ? 2 : limit) >= 3"]);
+});
+
 test.for([
   ["invariants", 4, "error"],
   ["steps", 1000, "unproved"],
