@@ -23,16 +23,18 @@
 //    can be edited. `isEditable` finds those objects for `Store.noteIgnoredWrite`.
 //
 // If lists are ignored, `[...s.rows, job].at(-1)` is an unknown value that may be `job`. It
-// remembers that in `Opaque.sources`, and storing it counts as storing `job`.
+// remembers that in `Opaque.sources`, and storing it counts as storing `job`. After
+// `s.rows.push(job)`, any unknown value may be `job`. `noteListed` and `noteUnknownStored` track that.
 //
 // A path leaves out ids and numbers, so the rules take `s.node[a]` and `s.node[b]` for one place.
 import * as T from "../logic/terms.ts";
 import { Bag, isArray, toBag } from "../values/bags.ts";
-import { context, getOriginal, origins, storedObjects } from "../values/context.ts";
+import { context, formerContents, getOriginal, origins, storedObjects } from "../values/context.ts";
 import * as V from "../values/values.ts";
 import type { Address } from "./assign.ts";
 import type { Shape } from "./shapes.ts";
 import * as Shapes from "./shapes.ts";
+import type { Store } from "./store.ts";
 import { View } from "./view.ts";
 
 const listContents = (value: unknown): unknown[] => {
@@ -40,15 +42,26 @@ const listContents = (value: unknown): unknown[] => {
   return V.isObject(value) ? Object.values(value) : [];
 };
 
-/** Lists what the unknown parts of a value may be or contain. */
-export const listHidden = (value: unknown): Set<unknown> =>
-  new Set(
-    V.listArms(value).flatMap(([, v]) =>
-      v instanceof V.Opaque
-        ? v.sources.flatMap((source) => [source, ...listHidden(source)])
-        : listContents(v).flatMap((inner) => [...listHidden(inner)]),
-    ),
-  );
+/** Lists the values, and all that they may be or contain, now or earlier in the effect. */
+const listReachable = (values: readonly unknown[]): unknown[] => {
+  const listInner = (value: unknown): readonly unknown[] => {
+    if (value instanceof V.Opaque) return value.sources;
+    if (value instanceof Bag) return value.parts.map((part) => part.value);
+    if (V.isObject(value)) return [...Object.values(value), ...(formerContents.get(value) ?? [])];
+    return V.listArms(value).map(([, arm]) => arm);
+  };
+  const reached = new Set(values);
+  for (const value of reached) for (const inner of listInner(value)) reached.add(inner);
+  return [...reached];
+};
+
+/** Lists what the arrays inside a value may hold. An unknown array stands for its own items. */
+export const listItems = (value: unknown): unknown[] =>
+  listReachable([value]).flatMap((part) => {
+    if (Array.isArray(part)) return part;
+    if (part instanceof Bag) return part.parts.map((item) => item.value);
+    return part instanceof V.Opaque ? [part] : [];
+  });
 
 /** Whether the value may be a part of the state, or an object that the spec's code has made. */
 export const isEditable = (value: unknown): boolean =>
@@ -68,37 +81,61 @@ export const hasEditableItem = (value: unknown): boolean =>
       : !(v instanceof V.Opaque) && isEditable(v),
   );
 
+const isLocalObject = (value: unknown): value is object =>
+  (V.isObject(value) || value instanceof V.Symbolic) &&
+  !(value instanceof View || value instanceof V.Opaque || V.internedValues.has(value));
+
 /** Forbids changes to a stored object, and reads of it once the state's version has been edited. */
-export const noteStored = (value: unknown, at: Address): void => {
-  const { store, path } = at;
+const place = (object: object, { store, path }: Address, isShared: boolean): void => {
   const depth = context.bound.length;
+  const origin = origins.get(object);
+  // A scope of its own forbids all further changes.
+  if (origin) origins.set(object, { ...origin, scope: {} });
+  const own = { object: getOriginal(object), path, when: context.path, isShared, isEdited: false };
+  store.placements.push(own);
+  const all = store.placements.filter((one) => one.object === own.object);
+  for (const other of all)
+    if (other !== own && T.and(other.when, own.when) !== false)
+      own.isShared = other.isShared = true;
+  storedObjects.set(own.object, () => {
+    // A read in a loop may follow the edit of an earlier round.
+    for (const one of all) one.isShared ||= context.bound.length > depth;
+    return store.isBeingEdited() && all.some(({ isEdited }) => isEdited);
+  });
+};
+
+/** Notes that the objects in a value are now in the state. */
+export const noteStored = (value: unknown, at: Address): void => {
   for (const [, object] of V.listArms(value)) {
-    if (!(V.isObject(object) || object instanceof V.Symbolic)) continue;
-    if (object instanceof View || object instanceof V.Opaque || V.internedValues.has(object))
-      continue;
-    const origin = origins.get(object);
-    // A scope of its own forbids all further changes.
-    if (origin) origins.set(object, { ...origin, scope: {} });
+    if (!isLocalObject(object)) continue;
     // Each round of a loop stores the same object, unless the round has made it.
-    const isShared = (origin?.bound.length ?? 0) < depth;
-    const own = {
-      object: getOriginal(object),
-      path,
-      when: context.path,
-      isShared,
-      isEdited: false,
-    };
-    store.placements.push(own);
-    const all = store.placements.filter((one) => one.object === own.object);
-    for (const other of all)
-      if (other !== own && T.and(other.when, own.when) !== false)
-        own.isShared = other.isShared = true;
-    storedObjects.set(own.object, () => {
-      // A read in a loop may follow the edit of an earlier round.
-      for (const one of all) one.isShared ||= context.bound.length > depth;
-      return store.isBeingEdited() && all.some(({ isEdited }) => isEdited);
-    });
+    place(object, at, (origins.get(object)?.bound.length ?? 0) < context.bound.length);
     for (const inner of listContents(object)) noteStored(inner, at);
+  }
+};
+
+/** Notes that any object among the candidates may have been stored, in every round of a loop. */
+const placeCandidates = (candidates: readonly unknown[], at: Address): void => {
+  for (const object of listReachable(candidates).filter(isLocalObject))
+    place(object, at, context.bound.length > 0);
+};
+
+/** If a stored value has unknown parts, notes the objects that those may be. */
+export const noteUnknownStored = (value: unknown, at: Address): void => {
+  const unknowns = listReachable([value]).filter((part) => part instanceof V.Opaque);
+  if (unknowns.length === 0) return;
+  placeCandidates([...unknowns, ...at.store.listed], at);
+  if (context.bound.length > 0) at.store.unknownsInLoops.push(at.path);
+};
+
+/** Notes that the values were put in an ignored list. */
+export const noteListed = (values: readonly unknown[], store: Store): void => {
+  store.listed.push(...values);
+  if (context.bound.length === 0) return;
+  // A loop's body is translated once, but its next round may take these out again.
+  for (const path of store.unknownsInLoops) {
+    placeCandidates(values, { store, path, args: [] });
+    for (const edited of store.edited) if (edited.startsWith(path)) store.noteEdit(edited);
   }
 };
 

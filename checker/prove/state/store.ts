@@ -32,6 +32,12 @@ export class Store {
   readonly placements: Placement[] = [];
   /** The paths of the lists, maps and sets that must not be edited, because they were stored elsewhere. */
   readonly moved: string[] = [];
+  /** The paths that were changed in place. */
+  readonly edited: Set<string> = new Set();
+  /** The values that were put in ignored lists. */
+  readonly listed: unknown[] = [];
+  /** The paths at which a loop has stored what may be an item of an ignored list. */
+  readonly unknownsInLoops: string[] = [];
   /** Whether the effect has put an object into a list, and might reach it through the list. */
   #hasObjectInList = false;
   /** Whether a loop has edited an item of an ignored list. */
@@ -108,6 +114,7 @@ export class Store {
 
   /** Notes that the record, set or list at the path is changed in place. */
   noteEdit(path: string): void {
+    this.edited.add(path);
     if (this.moved.some((prefix) => path.startsWith(prefix)))
       refuse(
         "an edit of a list, map or set after it was stored elsewhere; edit it first, or store a copy",

@@ -146,6 +146,15 @@ export const noteCopy = <O extends object>(copy: O, source: object): O => {
   return copy;
 };
 
+/** What each local object or array held before it was changed. An unknown value may still hold it. */
+export const formerContents: WeakMap<object, Set<unknown>> = new WeakMap();
+
+export const rememberContents = (object: object): void => {
+  if (context.mode !== "action") return;
+  const earlier = formerContents.get(object) ?? [];
+  formerContents.set(object, new Set([...earlier, ...Object.values(object)]));
+};
+
 /** For each object that was stored, whether the state's version has been edited since. */
 export const storedObjects: WeakMap<object, () => boolean> = new WeakMap();
 
@@ -176,6 +185,7 @@ export const getChangeCondition = (origin: Origin | undefined): Expr => {
 export const requireUnconditionalChange = (object: unknown): void => {
   if (getChangeCondition(origins.get(object as object)) !== true)
     refuse("a change to a local collection that depends on the state or on a constant");
+  rememberContents(object as object);
 };
 
 const getLowerBound = (t: Expr): number => {

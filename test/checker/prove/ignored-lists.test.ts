@@ -18,7 +18,7 @@ import {
 
 type Effect = (s: Untyped, types: Untyped) => void;
 
-const INIT = { rows: [], maybe: [], of: null, active: null, out: 0 };
+const INIT = { rows: [], maybe: [], of: null, active: null, taken: null, out: 0 };
 
 afterEach(forgetTerms);
 
@@ -36,6 +36,7 @@ const compare = (effect: Effect) => {
         maybe: Maybe,
         of: mapOf(Slot, Maybe),
         active: optional(Row),
+        taken: mapOf(Slot, optional(Row)),
         out: range(0, 9),
       },
       init: INIT,
@@ -99,6 +100,18 @@ test.for(
   expect(() => compare(editInOptional)).toThrow("read after it was stored and then edited");
 });
 
+test("an edit of an object that the next round of a loop took from a list is refused", () => {
+  const effect: Effect = (s, { Slot }) => {
+    const row = { x: 0 };
+    for (const slot of Slot.values) {
+      s.taken[slot] = s.rows.pop() ?? null;
+      s.rows.push(row);
+    }
+    row.x = 1;
+  };
+  expect(() => compare(effect)).toThrow("a change to a variable or object");
+});
+
 test.for(
   Object.entries<Effect>({
     "an array": (s, { Slot }) => {
@@ -156,6 +169,12 @@ test.for(
       s.active = [...s.rows, { ...row }].at(-1);
       s.active.x = 1;
       s.out = row.x;
+    },
+    "an edit of an item that has left its queue": (s) => {
+      s.maybe = [];
+      s.rows.push({ x: 0 });
+      s.active = s.rows.shift();
+      s.active.x = 1;
     },
     "a push after a loop that edits items": (s) => {
       for (const row of s.rows) row.x = 1;
