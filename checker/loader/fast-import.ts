@@ -52,24 +52,36 @@ const prepare = async (url: string): Promise<(() => Exports | Promise<Exports>) 
 };
 
 let registration: Promise<unknown> | undefined;
+let preload = async (): Promise<unknown> => undefined;
+
+/** Sets the imports that must come before tsx is registered, in case a file needs it. */
+export const setPreload = (importModules: () => Promise<unknown>): void => {
+  preload = importModules;
+};
 
 /** Lets `require` load TypeScript. */
 export const registerCommonJsLoader = (): Promise<unknown> =>
-  (registration ??= import("tsx/cjs/api").then(({ register }) => register()));
+  (registration ??= Promise.all([import("tsx/cjs/api"), preload()]).then(([{ register }]) =>
+    register(),
+  ));
 
 /** A file may be linked synchronously, so the package must have finished loading. */
 const importEntryPoints = async ({ path, entryPoints }: PlainModule): Promise<void> => {
-  for (const name of entryPoints)
+  for (const { name } of entryPoints)
     await import(pathToFileURL(createRequire(path).resolve(name)).href);
 };
 
 const toSpecifier = (path: string): string => JSON.stringify(pathToFileURL(path).href);
 
-const compile = ({ path, source, helpers }: PlainModule): Promise<string> => {
-  // Node itself would not find `rules.ts` under the name `./rules.js`.
-  const resolved = helpers.reduceRight(
-    (text, { specifier, path }) =>
-      text.slice(0, specifier.start!) + toSpecifier(path) + text.slice(specifier.end!),
+const compile = ({ path, source, entryPoints, helpers }: PlainModule): Promise<string> => {
+  const replacements = [
+    ...entryPoints.map(({ specifier, name }) => ({ specifier, target: JSON.stringify(name) })),
+    // Node itself would not find `rules.ts` under the name `./rules.js`.
+    ...helpers.map(({ specifier, path }) => ({ specifier, target: toSpecifier(path) })),
+  ].sort((one, other) => one.specifier.start! - other.specifier.start!);
+  const resolved = replacements.reduceRight(
+    (text, { specifier, target }) =>
+      text.slice(0, specifier.start!) + target + text.slice(specifier.end!),
     source,
   );
   return compileTypeScript(resolved, path);

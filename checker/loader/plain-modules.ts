@@ -3,6 +3,7 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Node, StringLiteral } from "@babel/types";
+import * as language from "../../specs/language/index.ts";
 import { isFile } from "../platform/files.ts";
 import { findPackageName } from "./project/packages.ts";
 import { getText, listDescendants } from "./syntax/nodes.ts";
@@ -11,8 +12,8 @@ import { parseSource } from "./syntax/parse.ts";
 export interface PlainModule {
   readonly path: string;
   readonly source: string;
-  /** The imported entry points of Quorate. */
-  readonly entryPoints: readonly string[];
+  /** The imports of Quorate, each with the smallest entry point that serves it. */
+  readonly entryPoints: readonly { readonly specifier: StringLiteral; readonly name: string }[];
   /** The imports of the project's own files, in the order of the source. */
   readonly helpers: readonly { readonly specifier: StringLiteral; readonly path: string }[];
 }
@@ -43,10 +44,13 @@ const readPlainModule = (path: string): PlainModule | undefined => {
   const source = readFileSync(path, "utf8");
   const program = parseSource(source);
   if (program === undefined || !hasPlainSyntax(program)) return undefined;
-  const entryPoints: string[] = [];
+  const entryPoints: PlainModule["entryPoints"][number][] = [];
   const helpers: PlainModule["helpers"][number][] = [];
-  for (const specifier of program.body.flatMap(listSpecifiers)) {
-    if (ENTRY_POINT.test(specifier.value)) entryPoints.push(specifier.value);
+  for (const statement of program.body) {
+    const specifier = findSpecifier(statement);
+    if (specifier === undefined) continue;
+    const name = needsOnlyLanguage(statement) ? "quorate/language" : specifier.value;
+    if (ENTRY_POINT.test(name)) entryPoints.push({ specifier, name });
     else if (!HARMLESS_BUILT_IN.test(specifier.value)) {
       const helper = findHelper(specifier.value, path);
       if (helper === undefined) return undefined;
@@ -57,17 +61,28 @@ const readPlainModule = (path: string): PlainModule | undefined => {
 };
 
 /** `import type` and `export type` load nothing. */
-const listSpecifiers = (statement: Node): StringLiteral[] => {
+const findSpecifier = (statement: Node): StringLiteral | undefined => {
   switch (statement.type) {
     case "ImportDeclaration":
-      return statement.importKind === "type" ? [] : [statement.source];
+      return statement.importKind === "type" ? undefined : statement.source;
     case "ExportAllDeclaration":
     case "ExportNamedDeclaration":
-      return statement.exportKind === "type" || !statement.source ? [] : [statement.source];
+      return statement.exportKind === "type" || !statement.source ? undefined : statement.source;
     default:
-      return [];
+      return undefined;
   }
 };
+
+/** `quorate` also exports the checkers of code and of histories, which take long to load. */
+const needsOnlyLanguage = (statement: Node): boolean =>
+  statement.type === "ImportDeclaration" &&
+  statement.source.value === "quorate" &&
+  statement.specifiers.every(
+    (one) =>
+      one.type === "ImportSpecifier" &&
+      (one.importKind === "type" ||
+        (one.imported.type === "Identifier" && one.imported.name in language)),
+  );
 
 /** `./rules`, `./rules.js` and `./rules.ts` all mean `rules.ts`, unless there is a rival file. */
 const findHelper = (specifier: string, importer: string): string | undefined => {

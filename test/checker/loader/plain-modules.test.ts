@@ -1,7 +1,9 @@
 import { realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
+import * as main from "../../../checker/index.ts";
 import { listPlainModules } from "../../../checker/loader/plain-modules.ts";
+import * as language from "../../../specs/language/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { writeFiles } from "../cli/create-project.ts";
 
@@ -14,11 +16,29 @@ const HELPERS = {
   "twin.js": "",
 };
 
-const listNames = (source: string) => {
+const listModules = (source: string) => {
   const folder = realpathSync(temporaryFolder());
   writeFiles(folder, { ...HELPERS, "spec.ts": source });
-  return listPlainModules(join(folder, "spec.ts"))?.map(({ path }) => basename(path));
+  return listPlainModules(join(folder, "spec.ts"));
 };
+
+const listNames = (source: string) => listModules(source)?.map(({ path }) => basename(path));
+
+test.for([
+  ["{ spec, ids as names, type Result }", "quorate/language"],
+  ["{ spec, check }", "quorate"],
+  ["{ check as spec }", "quorate"],
+  ["{ misspelled }", "quorate"],
+  ["* as q", "quorate"],
+])("an import of %s loads %s", ([names, name]) =>
+  expect(listModules(`import ${names} from "quorate";`)).toMatchObject([
+    { entryPoints: [{ name }] },
+  ]),
+);
+
+test("the main entry point has each name of the language, with the same value", () => {
+  for (const [name, value] of Object.entries(language)) expect(Reflect.get(main, name)).toBe(value);
+});
 
 test("helpers are listed once, before the files that import them", () => {
   const names = listNames('import "./rules"; import { size } from "./sizes.ts";');
