@@ -56,6 +56,15 @@ export class LivenessRecorder {
     }
   }
 
+  /** Like `record`, for a state in which all predicates have the values of an earlier one. */
+  copy(earlier: number, index: number): void {
+    for (const { raised, met } of this.tables) {
+      raised[index] = raised[earlier];
+      met[index] = met[earlier];
+    }
+    this.recorded = index + 1;
+  }
+
   /** Evaluates all properties in one state. Call it in the order of the states' indexes. */
   record(index: number, state: unknown): void {
     let i = 0;

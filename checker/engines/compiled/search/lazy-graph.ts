@@ -8,13 +8,14 @@ export const createLazyGraph = (stepper: Stepper, actions: readonly number[]): L
   const { kernel, layout, symmetry } = stepper;
   const index = new StateIndex(kernel.arena(), layout.words, kernel.count);
   const successor = new Int32Array(layout.words);
+  const current = CURRENT.subarray(0, layout.words);
   let isWanted: (target: number) => boolean;
   let isFound = false;
   /** The actions that gave the last answers come first, since neighboring states are alike. */
   const order = [...actions];
   const onStep = (): void => {
     if (isFound) return;
-    for (let i = 0; i < successor.length; i++) successor[i] = CURRENT[i];
+    successor.set(current);
     symmetry?.canonicalize(successor);
     isFound = isWanted(index.find(successor));
   };
@@ -55,33 +56,40 @@ class StateIndex {
     this.#arena = arena;
     this.#words = words;
     this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(2 * count + 1)));
-    for (let state = 0; state < count; state++)
-      this.#slots[this.#findSlot(arena, state * words)] = state + 1;
+    for (let state = 0; state < count; state++) this.#add(state);
   }
 
   /** A successor that is not stored is outside the bounds. */
   find(state: Int32Array): number {
-    const entry = this.#slots[this.#findSlot(state, 0)];
-    return entry === 0 ? CUT : entry - 1;
+    const arena = this.#arena;
+    const words = this.#words;
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    for (let slot = this.#hash(state, 0) & mask; slots[slot] !== 0; slot = (slot + 1) & mask) {
+      const stored = (slots[slot] - 1) * words;
+      let i = 0;
+      while (i < words && arena[stored + i] === state[i]) i++;
+      if (i === words) return slots[slot] - 1;
+    }
+    return CUT;
   }
 
-  /** Returns the slot of the state that starts at `offset`, or else a free slot for it. */
-  #findSlot(source: Int32Array, offset: number): number {
-    const words = this.#words;
-    const mask = this.#slots.length - 1;
+  /** The stored states are distinct, so adding one needs no comparison. */
+  #add(state: number): void {
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    let slot = this.#hash(this.#arena, state * this.#words) & mask;
+    while (slots[slot] !== 0) slot = (slot + 1) & mask;
+    slots[slot] = state + 1;
+  }
+
+  #hash(source: Int32Array, offset: number): number {
     let hash = 0;
-    for (let i = 0; i < words; i++) {
-      hash = Math.imul(hash ^ source[offset + i], 0x9e3779b1);
+    for (let at = offset, end = offset + this.#words; at < end; at++) {
+      hash = Math.imul(hash ^ source[at], 0x9e3779b1);
       hash ^= hash >>> 15;
     }
     hash = Math.imul(hash, 0x85ebca6b);
-    hash ^= hash >>> 13;
-    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
-      if (this.#slots[slot] === 0) return slot;
-      const stored = (this.#slots[slot] - 1) * words;
-      let i = 0;
-      while (i < words && this.#arena[stored + i] === source[offset + i]) i++;
-      if (i === words) return slot;
-    }
+    return hash ^ (hash >>> 13);
   }
 }

@@ -55,46 +55,64 @@ const findPhase = (operations: readonly LeafOperation[], index: number): number 
   return own.filter((operation, i) => i > 0 && !commute(own[i - 1], operation)).length;
 };
 
+const createChange = (
+  { part: { schema }, verb, value, writes }: LeafOperation,
+  phase: number,
+  words: number,
+): CollectionChange => {
+  const bits = getBits(writes, words);
+  const label = `${verb} ${phase}`;
+  if (verb !== "clear")
+    return {
+      label,
+      schema: schema.kind === "set" ? schema.of : getMessageSchema(schema),
+      value,
+      bits,
+    };
+  const { type, ...pattern }: Untyped = value ?? {};
+  const names = Object.keys(pattern);
+  const items = schema.kind === "set" ? [] : names.map((name) => schema.shapes[type][name]);
+  return {
+    label: `${label} ${JSON.stringify([type, names])}`,
+    schema: { kind: "tuple", items },
+    value: Object.values(pattern),
+    bits,
+  };
+};
+
+/** Many leaves share an operation, so its changes are built, swapped and printed only once too. */
+const getChangesByPhase = memoizeByObject((_: LeafOperation): CollectionChange[] => []);
+
 export const listChanges = (
   { operations }: DecisionLeaf,
   words: number,
 ): readonly CollectionChange[] =>
-  operations.map(({ part: { schema }, verb, value, writes }, i) => {
-    const bits = getBits(writes, words);
-    const label = `${verb} ${findPhase(operations, i)}`;
-    if (verb !== "clear")
-      return {
-        label,
-        schema: schema.kind === "set" ? schema.of : getMessageSchema(schema),
-        value,
-        bits,
-      };
-    const { type, ...pattern }: Untyped = value ?? {};
-    const names = Object.keys(pattern);
-    const items = schema.kind === "set" ? [] : names.map((name) => schema.shapes[type][name]);
-    return {
-      label: `${label} ${JSON.stringify([type, names])}`,
-      schema: { kind: "tuple", items },
-      value: Object.values(pattern),
-      bits,
-    };
+  operations.map((operation, i) => {
+    const phase = findPhase(operations, i);
+    return (getChangesByPhase(operation)[phase] ??= createChange(operation, phase, words));
   });
 
-export const swapChange = (
-  { label, schema, value, bits }: CollectionChange,
-  swap: Swap,
-): CollectionChange => ({
-  label,
-  schema,
-  value: permuteValue(schema, value, swap.permutation),
-  bits: getBitsSwapper(swap)(bits),
-});
+const getChangeSwapper = memoizeByObject((swap: Swap) =>
+  memoizeByObject(
+    ({ label, schema, value, bits }: CollectionChange): CollectionChange => ({
+      label,
+      schema,
+      value: permuteValue(schema, value, swap.permutation),
+      bits: getBitsSwapper(swap)(bits),
+    }),
+  ),
+);
+
+export const swapChange = (change: CollectionChange, swap: Swap): CollectionChange =>
+  getChangeSwapper(swap)(change);
+
+const getChangeKey = memoizeByObject(
+  ({ label, schema, value, bits }: CollectionChange) =>
+    `${label} ${getBitsKey(bits)} ${getPermutedValueKey(schema, value, IDENTITY_PERMUTATION)}`,
+);
 
 export const changesToKey = (changes: readonly CollectionChange[]): string =>
   changes
-    .map(
-      ({ label, schema, value, bits }) =>
-        `${label} ${getBitsKey(bits)} ${getPermutedValueKey(schema, value, IDENTITY_PERMUTATION)}`,
-    )
+    .map((change) => getChangeKey(change))
     .sort()
     .join("; ");
