@@ -11,9 +11,6 @@ import type { CheckOptions, Result, SkippedCheck } from "../result.ts";
 export const addSkipped = (result: Result, check: SkippedCheck["check"], message: string): Result =>
   Object.assign(result, { skipped: [...(result.skipped ?? []), { check, message }] });
 
-/** Ends each message about a self-check that the instance is too large for. Reports join those. */
-export const SMALLER_INSTANCE_ADVICE = "; also check a smaller instance";
-
 export const PROPERTIES_SELECTED = "only some properties were selected";
 
 /** Returns why the deadlock check is off, if the instance turns it off. */
@@ -24,7 +21,7 @@ export const explainAllowedDeadlock = ({ instance }: Model): string | undefined 
 
 /**
  * Names what the options of the check and of the instance have left out of a verified result.
- * Checks that have limits of their own, such as finish-check.ts, report for themselves.
+ * self-checks.ts has the messages of the checks with limits of their own.
  */
 export const addSkippedByOptions = (
   model: Model,

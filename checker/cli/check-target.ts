@@ -2,7 +2,7 @@
 // the spec's code. For the catalogue, Quorate's own tests do that, so the command need not.
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { check, checkWithoutAudits } from "../check/check.ts";
+import { check, checkTrustingCatalogue, checkWithoutAudits } from "../check/check.ts";
 import { hasDigests, matchesDigest } from "../loader/catalogue-digests.ts";
 import { isFromCatalogue } from "../loader/catalogue-origin.ts";
 import { listInstances } from "../loader/exported-instances.ts";
@@ -32,9 +32,9 @@ export const checkTarget = async (
   countSearches?: () => number,
 ): Promise<Result> => {
   const options = withDefaultWorkers(checkOptions, countSearches);
-  if (isEditedBuiltIn(instance)) return check(instance, { secondOpinion: true, ...options });
-  if (audit || !isDefaultSearch(checkOptions) || !(await isTestedInstance(instance)))
-    return check(instance, options);
+  if (audit || !(await isRecorded(instance))) return check(instance, options);
+  if (!isDefaultSearch(checkOptions) || !isTested(instance))
+    return checkTrustingCatalogue(instance, options);
   const result = await checkWithoutAudits(instance, options);
   // Another verdict or count means that this is not the tested search. An audit may tell why.
   return isUnexpected(result) ? check(instance, options) : result;
@@ -43,16 +43,16 @@ export const checkTarget = async (
 const isDefaultSearch = ({ signal: _, onProgress: __, ...others }: CheckOptions): boolean =>
   Object.keys(others).length === 0;
 
-const isEditedBuiltIn = (instance: AnyInstance): boolean =>
-  isFromCatalogue({ instance }) &&
-  hasDigests(SPECS_FOLDER) &&
-  !matchesDigest(SPECS_FOLDER, fileURLToPath(instance.address!.module));
-
-const isTestedInstance = async (instance: AnyInstance): Promise<boolean> => {
-  const { states, generated = Number.POSITIVE_INFINITY } = instance.options.expect ?? {};
-  if (states === undefined || generated > MAX_TESTED_TRANSITIONS) return false;
+/** Whether the catalogue exports this instance, and its source is as `npm run record` checked it. */
+const isRecorded = async (instance: AnyInstance): Promise<boolean> => {
   if ("mutant" in instance || !isFromCatalogue({ instance })) return false;
   const { module } = instance.address!;
+  if (hasDigests(SPECS_FOLDER) && !matchesDigest(SPECS_FOLDER, fileURLToPath(module))) return false;
   // A variant such as `{ ...instance, spec }` has the same address, but is not exported from there.
-  return hasDigests(SPECS_FOLDER) && listInstances(await import(module)).includes(instance);
+  return listInstances(await import(module)).includes(instance);
+};
+
+const isTested = ({ options }: AnyInstance): boolean => {
+  const { states, generated = Number.POSITIVE_INFINITY } = options.expect ?? {};
+  return states !== undefined && generated <= MAX_TESTED_TRANSITIONS && hasDigests(SPECS_FOLDER);
 };

@@ -1,6 +1,6 @@
 // `quorate mutants`: checks the declared mutants of the targets.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { check } from "../check/check.ts";
+import { checkTrustingCatalogue } from "../check/check.ts";
 import { checkMutant, type MutantOptions } from "../check/mutants.ts";
 import { chooseColors } from "../report/colors.ts";
 import {
@@ -65,7 +65,7 @@ export const mutantsCommand = async (
       onProgress,
     });
     // Many mutants share a base instance, which is checked only once.
-    const base = bases.get(mutant.base) ?? (await check(mutant.base, options));
+    const base = bases.get(mutant.base) ?? (await checkTrustingCatalogue(mutant.base, options));
     bases.set(mutant.base, base);
     const result = await checkMutant(mutant, { ...options, base });
     status.clear();

@@ -6,7 +6,7 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { NO_GROWTH_OPTION } from "../check/build-profile.ts";
-import { check, checkWithoutAudits } from "../check/check.ts";
+import { checkTrustingCatalogue, checkWithoutAudits } from "../check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../check/engine.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import type { CheckOptions, Result, Verdict } from "../result.ts";
@@ -83,7 +83,7 @@ export const planMutants = async (
       (instance.options.expect?.states ?? 0) > options.states && !options.symmetry;
     const result = isKnownTooLarge
       ? undefined
-      : await check(instance, { ...options, ...QUIET, secondOpinion: false });
+      : await checkTrustingCatalogue(instance, { ...options, ...QUIET, secondOpinion: false });
     if (result === undefined || result.verdict === "incomplete") leftOut.push(instance);
     else if (result.verdict === result.expected && result.verdict !== "error")
       baselines.push({ instance, result, observations });

@@ -1,6 +1,6 @@
 // The rows of a result that say what it assumes, and which checks were left out.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { SMALLER_INSTANCE_ADVICE } from "../check/skipped-checks.ts";
+import { SMALLER_INSTANCE_ADVICE } from "../check/self-checks.ts";
 import type { Result } from "../result.ts";
 import { escapeControlCharacters, type Row } from "./text-layout.ts";
 

@@ -4,7 +4,7 @@
 // satisfy.
 
 import { expect, test } from "vitest";
-import { check } from "../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../checker/check/check.ts";
 import type { Result } from "../../checker/result.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";
 import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";

@@ -2,7 +2,7 @@
 // result as when it is checked by itself. A mutant is a base instance with a deliberate bug.
 
 import { describe, expect, test } from "vitest";
-import { check, checkWithoutAudits } from "../../checker/check/check.ts";
+import { checkTrustingCatalogue as check, checkWithoutAudits } from "../../checker/check/check.ts";
 import type { PropertyResult } from "../../checker/result.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";
 import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";

@@ -1,5 +1,5 @@
 // Computes the yes-or-no cells of the manual's tables. A "no" links to a shortest counterexample.
-import { check } from "../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../checker/check/check.ts";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import type { TableRuns } from "../table-runs.ts";
 

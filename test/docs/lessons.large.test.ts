@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { check } from "../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../checker/check/check.ts";
 import { classifyExports } from "../../checker/cli/targets/module-exports.ts";
 import { resultText } from "../../checker/report/result-text.ts";
 import { catalogue } from "../../specs/index.ts";

@@ -2,13 +2,15 @@
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
+import { MAX_REPEATED_TRANSITIONS } from "../../checker/check/self-checks.ts";
 import { MAX_TESTED_TRANSITIONS } from "../../checker/cli/check-target.ts";
+import { buildModel } from "../../checker/model/definition/build-model.ts";
 import type { Result } from "../../checker/result.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
 import { expectCoverage, expectRecordedResult } from "./expect-instance.ts";
 import { type AnyInstance, type AnyMutant, protocolOf } from "./protocol-of.ts";
 
-/** Instances up to this size are also counted by the reference engine. */
+/** Instances up to this size are also counted by the reference engine, unless `check` has done so. */
 const MAX_REFERENCE_STATES = 2_000;
 
 /** This exceeds the limit, but only it shows that Paxos Commit decides whenever an acceptor crashes. */
@@ -37,10 +39,17 @@ const isTested = (instance: AnyInstance): boolean =>
 const needsReference = ({ options }: AnyInstance): boolean =>
   (options.expect?.states ?? Number.POSITIVE_INFINITY) <= MAX_REFERENCE_STATES;
 
+/** With symmetry, the second opinion shares code with the compiled engine, so it does not count. */
+const hasSecondOpinion = (instance: AnyInstance, { verdict, skipped = [] }: Result): boolean =>
+  verdict === "verified" &&
+  buildModel(instance).symmetric.length === 0 &&
+  !skipped.some((one) => one.check === "second-opinion");
+
 export const estimateCost = ({ instance, mutants }: Group): number => {
   const transitions = countTransitions(instance);
   const searches = 1 + SEARCHES_PER_MUTANT * mutants.length;
-  const reference = needsReference(instance) ? REFERENCE_SLOWDOWN * transitions : 0;
+  const isRepeated = needsReference(instance) || transitions <= MAX_REPEATED_TRANSITIONS;
+  const reference = isRepeated ? REFERENCE_SLOWDOWN * transitions : 0;
   return searches * (COST_OF_AUDITS + transitions) + reference;
 };
 
@@ -70,7 +79,12 @@ export const testGroup = ({ instance, mutants, isExported }: Group): void => {
 
   if (needsReference(instance))
     test("has the same result on the reference engine", async () => {
-      expectRecordedResult(await checkQuickly(instance, { engine: "reference" }));
+      const result = await checkOnce();
+      expectRecordedResult(
+        hasSecondOpinion(instance, result)
+          ? result
+          : await checkQuickly(instance, { engine: "reference" }),
+      );
     });
 
   for (const mutant of mutants)

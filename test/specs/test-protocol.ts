@@ -2,7 +2,7 @@
 // recorded results on two engines, and its cheapest mutants violate the properties that they
 // declare. The long suite checks all instances and mutants in turn (see test-families.ts).
 import { expect, test } from "vitest";
-import { check } from "../../checker/check/check.ts";
+import { checkTrustingCatalogue } from "../../checker/check/check.ts";
 import { FAILING_VERDICTS } from "../../checker/check/verdict.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
@@ -83,7 +83,7 @@ const createAuditingCheck = () => {
     const actions = Object.keys(instance.spec.actions);
     if (actions.every((name) => auditedActions.has(name))) return checkQuickly(instance, options);
     for (const name of actions) auditedActions.add(name);
-    return check(instance, options);
+    return checkTrustingCatalogue(instance, options);
   };
 };
 

@@ -13,11 +13,6 @@ export const isFirstId = (schema: Schema, value: unknown): boolean =>
 export const holdsId = (schema: Schema): boolean =>
   schema.kind === "ids" || listChildSchemas(schema).some(holdsId);
 
-/** Whether the type has an id that may be absent: in an `optional`, a `union` or a list. */
-export const holdsOptionalId = (schema: Schema): boolean =>
-  ((extendsType(schema) || schema.kind === "list") && schema.of.kind === "ids") ||
-  listChildSchemas(schema).some(holdsOptionalId);
-
 /** Returns a text that two types share if their values have ids in the same places. */
 export const describeIdPlaces: (schema: Schema) => string = memoizeByObject((schema: Schema) => {
   const type = unwrapType(schema);

@@ -170,6 +170,8 @@ export interface Model {
   readonly terminal: ((state: Untyped) => boolean) | undefined;
   /** Set if the spec is known to pass the audits and cross-checks, so that a search omits them. */
   readonly skipsAudits?: true;
+  /** Set if a verified result gets neither a second opinion nor a full audit. */
+  readonly skipsConfirmation?: true;
 }
 
 /** Returns the schema of a parameter's values. */

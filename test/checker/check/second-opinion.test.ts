@@ -118,7 +118,7 @@ describe("a small instance", () => {
     expect(await checked).toMatchObject({ verdict: "incomplete", stoppedBy: "interrupted" });
   });
 
-  test("of the catalogue is searched again only on request, or as a copy", async () => {
+  test("of the catalogue is searched again like any other", async () => {
     const builtIn = listInstances(twoPhaseCommit).find(
       (one) => one.name === "2" && !("mutant" in one),
     )!;
@@ -128,9 +128,8 @@ describe("a small instance", () => {
       expect((await check(...args)).verdict).toBe("verified");
       return advance.mock.calls.length > 0;
     };
-    expect(await isSearchedAgain(builtIn)).toBe(false);
-    expect(await isSearchedAgain(builtIn, { secondOpinion: true })).toBe(true);
-    expect(await isSearchedAgain({ ...builtIn })).toBe(true);
+    expect(await isSearchedAgain(builtIn)).toBe(true);
+    expect(await isSearchedAgain(builtIn, { secondOpinion: false })).toBe(false);
   });
 });
 

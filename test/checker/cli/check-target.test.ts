@@ -64,6 +64,14 @@ test("an edited spec is audited, and searched again", async () => {
   expect(advance).toHaveBeenCalled();
 });
 
+test("an unmodified spec is searched again only with --audit", async () => {
+  const advance = vi.spyOn(ReferenceSearch.prototype, "advance");
+  await checkTarget(small, { workers: 1 });
+  expect(advance).not.toHaveBeenCalled();
+  await checkTarget(small, { audit: true });
+  expect(advance).toHaveBeenCalled();
+});
+
 test("a mutant is audited", async () => {
   await expectAudited(instances.find((one) => "mutant" in one)!, {});
 });

@@ -1,6 +1,6 @@
 // Tests the topics of the catalogue, and what `list` and `check --quick` make of them.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { check } from "../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
 import { listCommand } from "../../../checker/cli/list-command.ts";
 import { loadQuickInstances } from "../../../checker/cli/targets/quick-instances.ts";
 import { NO_COLORS } from "../../../checker/report/colors.ts";

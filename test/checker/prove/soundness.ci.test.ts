@@ -1,7 +1,7 @@
 // Broken specs are never proved. `prove` stops most of them with a check of a small size, so these
 // tests also go straight to the induction for all sizes, on which the verdict rests.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { forgetTerms } from "../../../checker/prove/logic/terms.ts";
 import { prove } from "../../../checker/prove/prove.ts";

@@ -2,7 +2,7 @@
 // coordinator (tm) and two participants (rm). It has 56 states. `buildStateGraph` takes a limit on
 // states, and returns undefined above it.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
 import { buildStateGraph, layOutGraph } from "../../../checker/report/page/state-graph.ts";

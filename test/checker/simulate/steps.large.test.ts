@@ -6,7 +6,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { Simulator } from "../../../checker/simulate/simulator.ts";
 import { catalogue } from "../../../specs/index.ts";

@@ -4,7 +4,7 @@
 // eventually `elected`, and that it `commits`. An empty `cut` means that no bound limited the
 // search.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
 import { checkMutant } from "../../../checker/check/mutants.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
 import * as numbered from "../../../specs/consensus/raft-stable/numbered-terms.ts";

@@ -1,6 +1,6 @@
 // Raft's variants are stacked on one another. These tests cover the combinations that no instance has.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
 import { lateAppend } from "../../../specs/consensus/raft/raft.instances.ts";
 import { instance } from "../../../specs/consensus/raft/raft-instance.ts";
 import { raft } from "../../../specs/consensus/raft/raft-variants.ts";

@@ -5,7 +5,10 @@
 // reference) visit them one by one. A mutant is an instance with a deliberate bug.
 
 import { expect, test } from "vitest";
-import { check, checkWithoutAudits } from "../../../../checker/check/check.ts";
+import {
+  checkTrustingCatalogue as check,
+  checkWithoutAudits,
+} from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { type AnyInstance, protocolOf } from "../../../specs/protocol-of.ts";

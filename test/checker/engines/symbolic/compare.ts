@@ -1,6 +1,9 @@
 // Compares a check by the symbolic engine with one by an explicit engine.
 import { expect } from "vitest";
-import { check, checkWithoutAudits } from "../../../../checker/check/check.ts";
+import {
+  checkTrustingCatalogue as check,
+  checkWithoutAudits,
+} from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import type { CheckOptions, Result } from "../../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";

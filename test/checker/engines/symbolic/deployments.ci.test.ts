@@ -3,7 +3,7 @@
 // properties. Each records its expected counts in `options.expect`.
 
 import { expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
 import { isLarge } from "../../../large.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { DEPLOYMENTS } from "./deployments.ts";

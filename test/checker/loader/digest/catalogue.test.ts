@@ -3,7 +3,7 @@
 // native object, their digests would be unstable or missing, and no checkpoint would resume.
 
 import { expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
 import { describeChange, digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { catalogue } from "../../../../specs/index.ts";

@@ -4,7 +4,7 @@
 // with a deliberate bug.
 
 import { describe, expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import * as twoPhase from "../../../../specs/commit/two-phase-commit.instances.ts";
 import * as paxos from "../../../../specs/consensus/paxos.instances.ts";

@@ -5,7 +5,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import { decode } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";

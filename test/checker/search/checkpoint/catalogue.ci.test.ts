@@ -3,7 +3,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { isInstance } from "../../../support/is-instance.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";

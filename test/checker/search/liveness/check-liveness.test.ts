@@ -8,7 +8,7 @@
 // (eventually everyone stays outside). A counterexample is a lasso: steps that end in a loop.
 
 import { describe, expect, test } from "vitest";
-import { check } from "../../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import { formatTrace } from "../../../../checker/report/trace-text.ts";

@@ -8,7 +8,7 @@
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { check } from "../../../../../../checker/check/check.ts";
+import { checkTrustingCatalogue as check } from "../../../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import type { PoolTuning } from "../../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import { ThreadPool } from "../../../../../../checker/engines/compiled/threads/workers/thread-pool.ts";

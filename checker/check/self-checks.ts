@@ -1,0 +1,71 @@
+// Decides which self-checks a search gets, holds their limits, and words what was left out.
+//
+//   sampled audits   model/audit/ and the engines' cross-checks, during the search
+//   finish check     finish-check.ts
+//   second opinion   second-opinion.ts
+//   full audit       complete-audit.ts
+//
+// `check` runs them all, wherever the spec comes from. cli/check-target.ts asks for fewer.
+import type { Model } from "../model/definition/model.ts";
+import type { Result } from "../result.ts";
+import { addSkipped } from "./skipped-checks.ts";
+
+/** `"sampled"` leaves out the two that repeat the search: the second opinion and the full audit. */
+export type SelfCheckLevel = "all" | "sampled" | "none";
+
+export const withSelfChecks = (model: Model, level: SelfCheckLevel): Model => {
+  if (level === "all") return model;
+  return { ...model, skipsConfirmation: true, ...(level === "none" && { skipsAudits: true }) };
+};
+
+/** Whether the search is followed by the second opinion and the full audit. */
+export const needsConfirmation = (model: Model, { verdict }: Result): boolean =>
+  verdict === "verified" && !model.skipsConfirmation;
+
+/** Ends each message about a self-check that the instance is too large for. Reports join those. */
+export const SMALLER_INSTANCE_ADVICE = "; also check a smaller instance";
+
+export const MAX_REPEATED_TRANSITIONS = 25_000;
+/** Guards that are nearly always false take time too, although they add no transitions. */
+export const MAX_REPEATED_CHOICES = 3_000_000;
+
+const SECOND_OPINION_REASONS = {
+  transitions: `there are over 25,000 transitions${SMALLER_INSTANCE_ADVICE}`,
+  choices: `there are over 3 million choices of arguments to try${SMALLER_INSTANCE_ADVICE}`,
+  states: "the state limit was reached; raise it",
+  memory: "the memory limit was reached; raise it",
+  time: "the time limit was reached; raise it",
+  option: "it was turned off; omit --no-second-opinion or secondOpinion: false",
+};
+
+export const skipSecondOpinion = (
+  result: Result,
+  reason: keyof typeof SECOND_OPINION_REASONS,
+): Result =>
+  addSkipped(
+    result,
+    "second-opinion",
+    `a second search by the reference engine, because ${SECOND_OPINION_REASONS[reason]}`,
+  );
+
+/** A full audit is slower than the reference engine, so only a small instance gets one. */
+export const MAX_AUDITED_STATES = 1_000;
+export const MAX_AUDITED_STEPS = 30_000;
+export const MAX_AUDITED_INITIAL_STATES = 1_000;
+/** Each constant takes more runs of every call. */
+export const MAX_AUDITED_CONSTANTS = 8;
+
+/** What a result assumes if its instance is too large for the full audit. */
+export const AUDIT_WAS_SAMPLED = `no id is used as a truth value, as in if (s.owner); every call is checked for that only with at most ${MAX_AUDITED_STATES} states and few choices${SMALLER_INSTANCE_ADVICE}`;
+
+export const MAX_FINISH_CHECK_STATES = 1_000_000;
+
+const FINISH_ADVICE = "check a smaller instance too, or declare the goal with alwaysReachable";
+
+export const FINISH_CHECK_REASONS = {
+  states: `there are over a million states; ${FINISH_ADVICE}`,
+  budget: `it would take too long; ${FINISH_ADVICE}`,
+};
+
+export const skipFinishCheck = (result: Result, reason: string): Result =>
+  addSkipped(result, "finish", `the check that the spec can always finish, because ${reason}`);
