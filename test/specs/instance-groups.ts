@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
-import { MAX_REPEATED_TRANSITIONS } from "../../checker/check/self-checks.ts";
+import { MAX_AUDITED_STATES, MAX_REPEATED_TRANSITIONS } from "../../checker/check/self-checks.ts";
 import { MAX_TESTED_TRANSITIONS } from "../../checker/cli/check-target.ts";
 import { buildModel } from "../../checker/model/definition/build-model.ts";
 import type { Result } from "../../checker/result.ts";
@@ -18,6 +18,8 @@ const ALSO_TESTED = ["paxos-commit/one-fault-2"];
 
 /** Costs are in transitions of a large search. Even a tiny check costs this much, for its audits. */
 const COST_OF_AUDITS = 300_000;
+/** The full audit of a small instance runs every call several times. */
+const COST_OF_AUDITED_STATE = 1_500;
 /** The reference engine takes about this many times as long for a transition. */
 const REFERENCE_SLOWDOWN = 50;
 /** A mutant is searched for the property that it breaks, and then for all the others. */
@@ -50,7 +52,9 @@ export const estimateCost = ({ instance, mutants }: Group): number => {
   const searches = 1 + SEARCHES_PER_MUTANT * mutants.length;
   const isRepeated = needsReference(instance) || transitions <= MAX_REPEATED_TRANSITIONS;
   const reference = isRepeated ? REFERENCE_SLOWDOWN * transitions : 0;
-  return searches * (COST_OF_AUDITS + transitions) + reference;
+  const { states = 0 } = instance.options.expect ?? {};
+  const fullAudit = states <= MAX_AUDITED_STATES ? COST_OF_AUDITED_STATE * states : 0;
+  return searches * (COST_OF_AUDITS + transitions) + reference + fullAudit;
 };
 
 export const listGroups = (exported: object): Group[] => {
