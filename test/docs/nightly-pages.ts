@@ -6,13 +6,13 @@ import { blocksOf, COPY_GUIDE, type PageBlock } from "./pages.ts";
 
 const PAGES_PER_NIGHT = 10;
 
-/** These commands start clusters or databases, and take more than two seconds. */
+/** These commands start clusters or databases, or make a large proof, and take more than two seconds. */
 const SLOW_COMMANDS = [
   // CI runs one script of this kind.
   /^\$ sh (?!store\.sh)/,
   // An example with real nodes first removes their folders.
   /^\$ rm -rf (?!raid-|wal-|shared-disk)/,
-  /^\$ npx quorate (query |check \.\/hotel\.scenario\.js$)/,
+  /^\$ npx quorate (query |prove paxos-roles |check \.\/hotel\.scenario\.js$)/,
   /^\$ npx tsx (accounts|redis|watch|use-distributed-query|use-fragmentation)\.mts/,
 ];
 
