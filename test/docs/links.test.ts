@@ -1,7 +1,8 @@
 // Every relative link in README.md and the manual leads to a file, and to a heading if it names one.
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, posix } from "node:path";
 import { expect, test } from "vitest";
+import { listShippedFiles } from "../package/shipped-files.ts";
 import { allPages, anchorOf, TOP, textOf } from "./pages.ts";
 
 /** Matches "](path?query#heading)" without a URL scheme, and captures the path and the heading. */
@@ -21,4 +22,21 @@ test.each(allPages)("%s has no broken link", (page) => {
     return heading !== undefined && !anchorsIn(file).includes(heading);
   });
   expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+/** The pictures and sources that these pages link to would add 3 MB, which an install cannot spare. */
+const needsClone = (page: string, target: string): boolean =>
+  /^docs\/(protocols|explanation)\//.test(page) &&
+  /^(docs\/protocols\/pictures|impl|checker|test)\//.test(target);
+
+test("the package has every page, and the files that they link to", () => {
+  const shipped = new Set(listShippedFiles());
+  const targets = allPages.flatMap((page) =>
+    [...textOf(page).matchAll(RELATIVE_LINK)]
+      .filter(([, path]) => path !== "")
+      .map(([, path]) => posix.join(posix.dirname(page), path))
+      .filter((target) => !needsClone(page, target)),
+  );
+  const missing = [...new Set([...allPages, ...targets])].filter((file) => !shipped.has(file));
+  expect(missing, "add these to `files` in package.json").toEqual([]);
 });

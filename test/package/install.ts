@@ -5,6 +5,7 @@ import { basename, join, resolve } from "node:path";
 import { SOURCES } from "../build.setup.ts";
 import { copyFolder, packageDist } from "./dist.ts";
 import { getSharedFolder } from "./shared-folder.ts";
+import { listShippedFiles } from "./shipped-files.ts";
 
 const root = resolve(import.meta.dirname, "../..");
 
@@ -43,25 +44,12 @@ const runOrThrow = (folder: string, command: string, ...args: readonly string[])
     throw new Error(`${command} ${args.join(" ")} ended with ${status}:\n${output}`);
 };
 
-/** The pages that the package ships. Those in reference/api are generated for the site. */
-export const MANUAL_PAGES: readonly string[] = [
-  "README.md",
-  "compatibility.md",
-  "protocols/errata.md",
-  ...["tutorials", "how-to", "reference"].flatMap((folder) =>
-    (readdirSync(join(root, "docs", folder), { recursive: true }) as string[])
-      .filter((file) => file.endsWith(".md") && !/^api[\\/]/.test(file))
-      .map((file) => join(folder, file)),
-  ),
-].map((page) => join("docs", page));
-
-const DOCUMENTS = ["README.md", "LICENSE", ...MANUAL_PAGES];
-const PACKED_SOURCES = [...SOURCES, ...DOCUMENTS];
+const listPackedSources = (): string[] => [...SOURCES, ...listShippedFiles()];
 
 /** Packs a copy of the package, because other tests use `dist` meanwhile. */
 const packCopy = (folder: string): void => {
   const copy = join(folder, "copy");
-  for (const name of ["package.json", "specs", ...DOCUMENTS])
+  for (const name of listShippedFiles())
     cpSync(join(root, name), join(copy, name), { recursive: true });
   copyFolder(packageDist(), join(copy, "dist"));
   // The script `prepare` would build it again.
@@ -71,7 +59,7 @@ const packCopy = (folder: string): void => {
 
 /** Puts the packed package into the folder, and returns its path. */
 export const pack = (folder: string): string => {
-  const packed = getSharedFolder("packed", PACKED_SOURCES, packCopy);
+  const packed = getSharedFolder("packed", listPackedSources(), packCopy);
   const [name] = readdirSync(packed);
   cpSync(join(packed, name), join(folder, name));
   return join(folder, name);
@@ -102,7 +90,7 @@ export interface Installation {
  * for all test files. The caller gets a copy, which it may change, and must remove its `folder`.
  */
 export const installPackage = (): Installation => {
-  const installed = getSharedFolder("installed", PACKED_SOURCES, install);
+  const installed = getSharedFolder("installed", listPackedSources(), install);
   const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
   copyFolder(installed, folder);
   const project = join(folder, "project");
