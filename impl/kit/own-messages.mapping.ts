@@ -1,8 +1,9 @@
 // Shows a mapping the messages that a node delivers to itself. They never reach the network, and in
 // a small cluster they can carry a whole phase of a protocol.
-import { current } from "immer";
+
 import type { ClusterEvent } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";
+import { undraft } from "../runtime/draft.ts";
 import type { RuntimeTypes } from "./create-core.ts";
 import type { Protocol } from "./protocol.ts";
 import type { AnyHandlers, Runner } from "./runner.ts";
@@ -25,10 +26,7 @@ export const recordOwnMessages = <W extends Schema, S>(
   const record = (node: Runner<S>, message: Tagged, from: NodeId): void => {
     if (from === node.self) {
       const earlier = messagesByStep.get(node.effects) ?? [];
-      messagesByStep.set(node.effects, [
-        ...earlier,
-        { message, state: current<unknown>(node.state) },
-      ]);
+      messagesByStep.set(node.effects, [...earlier, { message, state: undraft(node.state) }]);
     }
     receive[message.type](node, message, from);
   };

@@ -1,9 +1,10 @@
 // A hash map for user-chosen keys, stored as plain data inside a core's state.
 //
-// An immutable update (immer) copies every object on the path to the change, which is slow for one
+// An immutable update copies every object on the path to the change, which is slow for one
 // object that holds all keys. So the keys are spread over 256 buckets, in 16 rows of 16.
+
+import { peek, undraft } from "./draft.ts";
 import { fnv1a } from "./fnv1a.ts";
-import { undraft } from "./plain-data.ts";
 
 /**
  * A key as a property name. The prefix rules out `__proto__`, and integers, which would be sorted.
@@ -24,7 +25,7 @@ const bucketAt = <V>(buckets: Buckets<V>, index: number): Slots<V> | undefined =
   buckets[SLOTS[Math.floor(index / ROWS)]]?.[SLOTS[index % ROWS]];
 
 export const getValue = <V>(buckets: Buckets<V>, name: string): V | undefined => {
-  const found = bucketAt(buckets, bucketIndex(name))?.[`=${name}`];
+  const found = bucketAt(peek(buckets), bucketIndex(name))?.[`=${name}`];
   return found === undefined ? undefined : undraft(found);
 };
 
@@ -57,12 +58,13 @@ export const setValueInPlace: typeof copyWithValue = (buckets, name, value) => {
   return buckets;
 };
 
-export const bucketEntries = <V>(buckets: Buckets<V>): (readonly [name: string, value: V])[] =>
-  Object.values(undraft(buckets))
-    .flatMap((row) => Object.values(row))
-    .flatMap((bucket) =>
-      Object.entries(bucket).map(([slot, value]) => [slot.slice(1), value] as const),
-    );
+export const bucketEntries = <V>(buckets: Buckets<V>): (readonly [name: string, value: V])[] => {
+  const entries: [string, V][] = [];
+  for (const row of Object.values(undraft(buckets)))
+    for (const bucket of Object.values(row))
+      for (const slot in bucket) entries.push([slot.slice(1), bucket[slot as Slot]]);
+  return entries;
+};
 
 /**
  * Returns up to `limit` keys that follow `after`, ordered by bucket and then by key. The order is
@@ -74,9 +76,12 @@ export const namesAfter = (
   limit: number,
 ): string[] => {
   const found: string[] = [];
+  const readable = peek(buckets);
   const first = after === null ? 0 : bucketIndex(after);
   for (let bucket = first; bucket < BUCKETS && found.length < limit; bucket++) {
-    const names = sortedNames(bucketAt(buckets, bucket));
+    const slots = bucketAt(readable, bucket);
+    if (slots === undefined) continue;
+    const names = sortedNames(slots);
     found.push(
       ...(after !== null && bucket === first ? names.filter((name) => name > after) : names),
     );
@@ -84,8 +89,8 @@ export const namesAfter = (
   return found.slice(0, limit);
 };
 
-const sortedNames = (bucket: Slots<unknown> | undefined): string[] =>
-  Object.keys(bucket ?? {})
+const sortedNames = (bucket: Slots<unknown>): string[] =>
+  Object.keys(bucket)
     .map((slot) => slot.slice(1))
     .sort();
 

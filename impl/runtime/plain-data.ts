@@ -1,7 +1,7 @@
 // Plain data means primitives, arrays, and objects without a class. A core's state must be plain
 // data, so that states can be compared, frozen and printed.
 
-import { current, type Draft, isDraft } from "immer";
+export { undraft } from "./draft.ts";
 
 /**
  * Returns a text that is the same for two values exactly when they are equal, regardless of the
@@ -126,7 +126,3 @@ export const deepFreeze = <T>(value: T): T => {
   for (const part of Object.values(value)) deepFreeze(part);
   return value;
 };
-
-/** Returns the current value of an immer draft, because a draft must not outlive its step. */
-export const undraft = <T>(value: T): T =>
-  isDraft(value) ? (current(value as Draft<T>) as T) : value;

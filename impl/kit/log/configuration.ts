@@ -2,6 +2,7 @@
 // node uses the latest one in its log, whether or not it is committed.
 
 import type { NodeId } from "../../runtime/core.ts";
+import { peek } from "../../runtime/draft.ts";
 import type { Configuration, Member } from "./log.ts";
 
 export type { Configuration, Member };
@@ -37,11 +38,11 @@ export const allMembers = ({
   return [...all.values()];
 };
 
-const isVoter = ({ members }: Configuration, id: NodeId): boolean =>
-  members.some((member) => member.votes && member.id === id);
+const isVoter = (configuration: Configuration, id: NodeId): boolean =>
+  listVoters(configuration).includes(id);
 
 export const hasVote = (log: { readonly configurations: Configurations }, id: NodeId): boolean =>
-  isVoter(latestConfiguration(log), id);
+  isVoter(latestConfiguration(peek(log)), id);
 
 /**
  * A removed node may still run for leader until its removal is committed. It may be the only one
@@ -52,8 +53,12 @@ export const canCampaign = (
   id: NodeId,
 ): boolean => configurations.some((configuration) => isVoter(configuration, id));
 
-export const listVoters = ({ members }: Configuration): readonly NodeId[] =>
-  members.filter((member) => member.votes).map(({ id }) => id);
+export const listVoters = (configuration: Configuration): readonly NodeId[] => {
+  const { members } = peek(configuration);
+  const voters: NodeId[] = [];
+  for (let i = 0; i < members.length; i++) if (members[i].votes) voters.push(members[i].id);
+  return voters;
+};
 
 export const isMajority = (configuration: Configuration, nodes: readonly NodeId[]): boolean => {
   const voters = listVoters(configuration);

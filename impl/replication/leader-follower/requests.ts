@@ -11,6 +11,7 @@ import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { deepCopy } from "../../kit/values.ts";
+import { undraft } from "../../runtime/draft.ts";
 import type { LeaderFollowerNode, LeaderFollowerState } from "./schema.ts";
 
 const forwarder = createForwarder<LeaderFollowerNode, PendingRequest>({
@@ -76,7 +77,7 @@ const previewUncommitted = (state: LeaderFollowerState, machine: AnyStateMachine
   );
   const lastWrite = requests.findLastIndex(({ command }) => !isReadCommand(machine, command));
   if (lastWrite === -1) return state;
-  const draft = createDraft({ machine: state.machine, answered: state.answered });
+  const draft = createDraft({ machine: undraft(state.machine), answered: undraft(state.answered) });
   // A logged read changes the sessions, which decide whether a later write runs.
   for (const { request, command } of requests.slice(0, lastWrite + 1))
     applyOnce(draft, machine, request, command);
