@@ -176,7 +176,8 @@ export const range = (least: number, greatest: number): Domain<number> => {
       `range(${least}, ${greatest}): expected two integers, the smaller first, at most a million apart${suggestRangeFix([least, greatest])}`,
     );
   }
-  const values = Array.from({ length: greatest - least + 1 }, (_, i) => least + i);
+  const values = new Array<number>(greatest - least + 1);
+  for (let i = 0; i < values.length; i++) values[i] = least + i;
   return createDomain("range", `range(${least}, ${greatest})`, values, { least, greatest });
 };
 

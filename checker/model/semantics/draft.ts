@@ -88,8 +88,21 @@ export const copyContainer = (container: Untyped): Untyped => {
     return Object.setPrototypeOf(items, prototype);
   }
   // Adding an index is slow once an object has the strict prototype.
-  if (Object.hasOwn(container, 0)) return Object.setPrototypeOf({ ...container }, prototype);
+  if (Object.hasOwn(container, 0) || Object.hasOwn(container, 1))
+    return Object.setPrototypeOf(copyNumbered(container), prototype);
   const copy = Object.create(prototype);
   for (const name of Object.keys(container)) copy[name] = container[name];
+  return copy;
+};
+
+/** If the keys are consecutive numbers, this avoids turning each into a string, as a spread does. */
+const copyNumbered = (map: Untyped): object => {
+  const values = Object.values(map);
+  const first = Object.hasOwn(map, 0) ? 0 : 1;
+  const copy: Untyped = {};
+  for (let i = 0; i < values.length; i++) {
+    if (!Object.hasOwn(map, first + i)) return { ...map };
+    copy[first + i] = values[i];
+  }
   return copy;
 };

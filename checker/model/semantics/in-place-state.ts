@@ -50,14 +50,23 @@ const WRITING_METHODS: ReadonlySet<PropertyKey> = new Set([
   "unshift",
 ]);
 
+/** A container that an effect has reached, and which is writable from then on. */
+interface OpenPart extends Place {
+  readonly parent: OpenPart | undefined;
+  readonly location: StateLocation;
+  /** What effects get: a proxy of the container. A set or a network needs none. */
+  draft: Untyped;
+  /** The parts within it that were opened. An assignment or an undo may have replaced a list since. */
+  readonly children: Map<string | symbol, OpenPart>;
+  /** The container's latest snapshot, until it or a part of it may have changed. */
+  frozen: Untyped;
+}
+
 export class InPlaceState {
   /** Reads like a plain state, but changes with every step. */
   readonly state: PlainState;
   readonly #model: Model;
-  /** The proxy of the whole state. */
-  readonly #root: Untyped;
-  /** The draft that effects get for each writable container. */
-  readonly #drafts = new WeakMap<object, { readonly place: Place; readonly draft: Untyped }>();
+  readonly #root: OpenPart;
   /** Validates what the running effect has written. */
   #checks: [place: Place, check: () => void][] = [];
   /** The values that the latest effect has overwritten. */
@@ -66,7 +75,7 @@ export class InPlaceState {
   constructor(model: Model, start: PlainState) {
     this.#model = model;
     this.state = copyContainer(start);
-    this.#root = this.#getDraft(this.state, getRootLocation(model.variables), undefined, "");
+    this.#root = this.#open(this.state, getRootLocation(model.variables), undefined, "");
   }
 
   /** Runs the action's effect. If that throws, the state stays as it was. */
@@ -79,13 +88,14 @@ export class InPlaceState {
       const location = () => formatStep(this.#model, action, args);
       callSpec(location, "effect", () => this.#runEffect(action, args), [this.state]);
     } catch (error) {
-      this.#log.undo();
+      this.undo();
       throw error;
     }
   }
 
   /** Takes back the last `apply`. */
   undo(): void {
+    for (const place of this.#log.listPlaces()) dropSnapshots(place as OpenPart);
     this.#log.undo();
   }
 
@@ -96,7 +106,7 @@ export class InPlaceState {
 
   /** Returns the current state as a frozen plain state, which later steps do not change. */
   snapshot(): PlainState {
-    return freezeCopy(getRootLocation(this.#model.variables), this.state);
+    return this.#freeze(this.#root);
   }
 
   #runEffect({ effect, upon }: ModelAction, args: Arguments): void {
@@ -106,7 +116,8 @@ export class InPlaceState {
   readonly #engine: EffectEngine<void> = {
     attempt: (effect, upon: string | undefined, args) => {
       this.#checks = [];
-      const returned = callEffect(effect, upon === undefined ? this.#root : this.#root[upon], args);
+      const { draft } = this.#root;
+      const returned = callEffect(effect, upon === undefined ? draft : draft[upon], args);
       if (returned !== undefined) rejectEffectResult(returned);
       for (const [place, check] of this.#checks) if (!isReplaced(place)) check();
     },
@@ -132,42 +143,69 @@ export class InPlaceState {
     }
   }
 
-  /** Returns a proxy of the container. A set or a network needs none. */
-  #getDraft(
+  #open(
     container: Untyped,
     location: StateLocation,
-    parent: Place | undefined,
+    parent: OpenPart | undefined,
     name: string,
-  ): Untyped {
-    let known = this.#drafts.get(container);
-    if (known === undefined) {
-      const place = { container, path: location.path, parent, name };
-      const draft = location.isCollection ? container : this.#createProxy(location, place);
-      known = { place, draft };
-      this.#drafts.set(container, known);
-    }
-    if (location.isCollection) this.#log.remember(known.place, "contents");
-    return known.draft;
+  ): OpenPart {
+    const part: OpenPart = {
+      container,
+      path: location.path,
+      parent,
+      name,
+      location,
+      draft: container,
+      children: new Map(),
+      frozen: undefined,
+    };
+    if (!location.isCollection) part.draft = this.#createProxy(location, part);
+    parent?.children.set(name, part);
+    return part;
   }
 
-  #createProxy(location: StateLocation, place: Place): Untyped {
+  /** Nothing intercepts the writes to a set or a network, so reaching one counts as a write. */
+  #getDraft(part: OpenPart): Untyped {
+    if (part.location.isCollection) this.#remember(part, "contents");
+    return part.draft;
+  }
+
+  /** Call this before each write. */
+  #remember(part: OpenPart, name: string): void {
+    this.#log.remember(part, name);
+    dropSnapshots(part);
+  }
+
+  #freeze(part: OpenPart): Untyped {
+    if (part.frozen !== undefined) return part.frozen;
+    if (part.location.isCollection) return (part.frozen = toPlainCollection(part.container));
+    const copy = copyContainer(part.container);
+    for (const [name, child] of part.children) {
+      if (!isReplaced(child)) copy[name] = this.#freeze(child);
+      else if (!Object.isFrozen(copy[name])) copy[name] = Object.freeze(copyContainer(copy[name]));
+    }
+    return (part.frozen = Object.freeze(copy));
+  }
+
+  #createProxy(location: StateLocation, place: OpenPart): Untyped {
     const handler = location.isList
       ? this.#handleList(location, place)
       : this.#handleParts(location, place);
-    const proxy = new Proxy(place.container, { ...handler, preventExtensions: requestRerun });
+    handler.preventExtensions = requestRerun;
+    const proxy = new Proxy(place.container, handler);
     if (!location.isRecord) DRAFT_ARRAYS.add(proxy);
     return proxy;
   }
 
   /** Intercepts access to the fields of a record or the entries of a map. */
-  #handleParts(location: StateLocation, place: Place): ProxyHandler<Untyped> {
+  #handleParts(location: StateLocation, place: OpenPart): ProxyHandler<Untyped> {
     const set = (container: Untyped, key: string | symbol, value: Untyped): boolean => {
       const name = String(key);
       const part = location.at(name);
       if (part === undefined) return rejectWrite(location.createWriteError(name));
       // A working copy assigns a record, a map or a set part by part, and moves a list as a copy.
       if (!part.isValue && (!part.isList || DRAFT_ARRAYS.has(value))) requestRerun();
-      this.#log.remember(place, name);
+      this.#remember(place, name);
       if (part.isValue && typeof value !== "object" && isValueOf(part.schema, value)) {
         container[name] = value;
         return true;
@@ -183,20 +221,22 @@ export class InPlaceState {
         rerunIfImmerAsks(name);
         const value = container[name];
         if (typeof value !== "object" || value === null || typeof name !== "string") return value;
+        const known = place.children.get(name);
+        if (known?.container === value) return this.#getDraft(known as OpenPart);
         const part = location.at(name);
         if (part === undefined || part.isValue) return value;
         if (Object.isFrozen(value))
           container[name] = part.isCollection ? toTreeCollection(value) : copyContainer(value);
-        return this.#getDraft(container[name], part, place, name);
+        return this.#getDraft(this.#open(container[name], part, place, name));
       },
       set,
       deleteProperty: requestRerun,
     };
   }
 
-  #handleList(location: StateLocation, place: Place): ProxyHandler<Untyped> {
+  #handleList(location: StateLocation, place: OpenPart): ProxyHandler<Untyped> {
     const schema = location.schema as ListSchema;
-    const remember = (name: PropertyKey) => this.#log.remember(place, String(name));
+    const remember = (name: PropertyKey) => this.#remember(place, String(name));
     // A list that the effect has assigned may hold literals, which only the proxy interns.
     const holdsLiterals = place.container.some(isLiteral);
     /** The number of shifts so far. Each moves the elements that wait for their check. */
@@ -216,6 +256,7 @@ export class InPlaceState {
       if (place.container.length === 0) return undefined;
       const first = receiver[0];
       this.#log.rememberShift(place);
+      dropSnapshots(place);
       shifts++;
       place.container.shift();
       return first;
@@ -280,12 +321,6 @@ const isSameWrite = (a: Write, b: Write): boolean =>
     ? a.value.hasSameTree(b.value as TreeContents)
     : equal(a.value, b.value));
 
-const freezeCopy = (location: StateLocation, value: Untyped): Untyped => {
-  if (location.isValue) return value;
-  if (location.isCollection) return toPlainCollection(value);
-  const copy = copyContainer(value);
-  for (const name of location.names)
-    if (!Object.isFrozen(copy[name]))
-      copy[name] = freezeCopy(location.at(name) as StateLocation, copy[name]);
-  return Object.freeze(copy);
+const dropSnapshots = (changed: OpenPart): void => {
+  for (let part: OpenPart | undefined = changed; part; part = part.parent) part.frozen = undefined;
 };

@@ -29,7 +29,7 @@ interface OldValues {
 }
 
 export class WriteLog {
-  readonly #byContainer = new Map<Untyped, OldValues>();
+  #byContainer = new Map<Untyped, OldValues>();
 
   /** Call this before each write. */
   remember(place: Place, name: string): void {
@@ -55,7 +55,12 @@ export class WriteLog {
   }
 
   clear(): void {
-    this.#byContainer.clear();
+    this.#byContainer = new Map();
+  }
+
+  /** Lists the containers that were written. */
+  listPlaces(): Place[] {
+    return Array.from(this.#byContainer.values(), ({ place }) => place);
   }
 
   /** Lists the places that were written, with their current values. */

@@ -162,6 +162,7 @@ export abstract class PlainCollection implements ReadSet<Untyped> {
   protected position(value: unknown): number {
     const { of } = this.collectionType;
     const { members } = this.contents;
+    if (members.length === 0 && typeof value !== "object") return ~0;
     if (areLimitsLifted() && ![value, ...members].every((one) => isValueOf(of, one))) {
       // Values outside their domain have no order, so they are kept at the end.
       const found = members.findIndex((member) => equal(member, value));

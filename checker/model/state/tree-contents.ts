@@ -60,10 +60,9 @@ export class TreeContents {
   static from(collectionType: CollectionType, members: readonly unknown[]): TreeContents {
     const { schema, of } = collectionType;
     const discipline = schema.kind === "network" ? schema.discipline : undefined;
-    const order: Order =
-      discipline === "ordered"
-        ? (a, b) => compareQueues(schema as NetworkSchema, a, b)
-        : (a, b) => compareValues(of, a, b);
+    let order: Order = (a, b) => compareValues(of, a, b);
+    if (discipline === "ordered") order = (a, b) => compareQueues(schema as NetworkSchema, a, b);
+    else if (of.kind === "range") order = (a, b) => a - b;
     const layout = { collectionType, order, isBag: discipline === "unordered", indexes: new Map() };
     return new TreeContents(layout, createSequence(members), new Map());
   }

@@ -51,6 +51,13 @@ export const walkTogether = (model: Model, seed: number, length: number): number
     const previous = inPlace.getPrevious();
     expect(keyOf(previous), `before ${action.name}`).toBe(keyOf(state));
     expect(JSON.stringify(previous)).toBe(JSON.stringify(state));
+    if (steps % 5 === 0) {
+      // A snapshot reuses the parts of the one before, unless a step or its undoing changes them.
+      expect(keyOf(inPlace.snapshot())).toBe(keyOf(slow.value));
+      inPlace.undo();
+      snapshots.push([inPlace.snapshot(), keyOf(state)]);
+      inPlace.apply(action, args);
+    }
     state = slow.value as Untyped;
     expect(keyOf(inPlace.state), action.name).toBe(keyOf(state));
     if (steps++ % 7 === 0) snapshots.push([inPlace.snapshot(), keyOf(state)]);
