@@ -16,6 +16,7 @@ import { type Figures, generatedPerSecond, median, statesPerSecond } from "./fig
 import { benchHistories } from "./histories.ts";
 import { benchLockstep } from "./lockstep.ts";
 import { preparePeers } from "./peers.ts";
+import { benchPlanSpeed } from "./plans.ts";
 import { benchRealistic } from "./realistic.ts";
 import { type Row, rows, startUp } from "./rows.ts";
 import { benchSecondOpinion } from "./second-opinion.ts";
@@ -57,6 +58,9 @@ const runs = Math.max(1, Number(values.runs));
 if (values.only === "startup" || values.only === "")
   console.log(`${benchStartup(runs, getRelease())}\n`);
 if (values.only === "startup") process.exit();
+if (values.only === "plans" || values.only === "")
+  console.log(`${await benchPlanSpeed(getRelease())}\n`);
+if (values.only === "plans") process.exit();
 if (values.only === "second-opinion" || values.only === "")
   console.log(`${benchSecondOpinion(runs)}\n`);
 if (values.only === "second-opinion") process.exit();
