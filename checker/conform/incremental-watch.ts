@@ -169,6 +169,7 @@ const validateMapping = (
 };
 
 const toDifferences = (mismatches: Iterable<Mismatch>): readonly Difference[] => {
+  if (Array.isArray(mismatches) && mismatches.length === 0) return NONE;
   if (typeof requireSync(mismatches, "compare")?.[Symbol.iterator] !== "function")
     throw new SpecError(
       `compare returned ${formatUnknown(mismatches)}. Return a list of differences, which is empty if there are none.`,

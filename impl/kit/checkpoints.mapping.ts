@@ -15,12 +15,15 @@ export interface NumberedRecord<P extends Protocol> {
 
 export const listAppended = <P extends Protocol>({
   effects,
-}: ClusterEvent<P>): NumberedRecord<P>[] =>
-  effects.flatMap((effect) =>
-    effect.kind === "append"
-      ? effect.records.map((record, i) => ({ record, lsn: effect.lsn + i }))
-      : [],
-  );
+}: ClusterEvent<P>): NumberedRecord<P>[] => {
+  const appended: NumberedRecord<P>[] = [];
+  for (const effect of effects) {
+    if (effect.kind !== "append") continue;
+    let { lsn } = effect;
+    for (const record of effect.records) appended.push({ record, lsn: lsn++ });
+  }
+  return appended;
+};
 
 /** Returns the last record before those of a checkpoint that the step appends, or Infinity. */
 export const findCheckpointStart = <P extends Protocol>({ effects }: ClusterEvent<P>): Lsn => {

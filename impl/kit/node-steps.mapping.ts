@@ -57,7 +57,7 @@ export const mapNodeSteps = <P extends Protocol, D extends AnySpec>(
 });
 
 /** Every subject of a run gets every step, so they share one description of it. */
-const descriptions = new WeakMap<object, NodeStep<Protocol>>();
+let latestStep: NodeStep<Protocol> | undefined;
 
 const describeStep = <P extends Protocol>(
   node: NodeId,
@@ -65,29 +65,33 @@ const describeStep = <P extends Protocol>(
   { nodes, replies }: Cluster<P>,
   cluster: Cluster<P>,
 ): NodeStep<P> => {
-  const known = descriptions.get(event);
-  if (known !== undefined) return known as NodeStep<P>;
+  if (latestStep?.event === event) return latestStep as NodeStep<P>;
   const [before, after] = [nodes[node], cluster.nodes[node]];
-  const outgoing = after.up ? [...before.held, ...event.effects] : [];
+  const appended: P["record"][] = [];
+  for (const effect of event.effects)
+    if (effect.kind === "append") for (const record of effect.records) appended.push(record);
+  const sent: SendEffect<P>[] = [];
+  const allReplies: Reply<P>[] = [];
+  for (const effect of after.up ? [...before.held, ...event.effects] : []) {
+    if (effect.kind === "send" && effect.after <= after.disk.lsn) sent.push(effect);
+    if (effect.kind !== "reply" || effect.after > after.disk.lsn) continue;
+    const { session, seq, result } = effect;
+    const first = cluster.replies.findLast((one) => one.session === session && one.seq === seq);
+    if (first !== undefined) allReplies.push({ session, seq, command: first.command, result });
+  }
+  const durableCount = after.disk.lsn - before.disk.lsn;
   const step: NodeStep<P> = {
     node,
     event,
     before,
     after,
-    appended: event.effects.flatMap((effect) => (effect.kind === "append" ? effect.records : [])),
-    durable: before.disk.pending.slice(0, after.disk.lsn - before.disk.lsn),
-    sent: outgoing.filter(
-      (effect): effect is SendEffect<P> => effect.kind === "send" && effect.after <= after.disk.lsn,
-    ),
+    appended,
+    durable: durableCount === 0 ? [] : before.disk.pending.slice(0, durableCount),
+    sent,
     replies: cluster.replies.slice(replies.length),
-    allReplies: outgoing.flatMap((effect) => {
-      if (effect.kind !== "reply" || effect.after > after.disk.lsn) return [];
-      const { session, seq, result } = effect;
-      const first = cluster.replies.findLast((one) => one.session === session && one.seq === seq);
-      return first === undefined ? [] : [{ ...first, result }];
-    }),
+    allReplies,
   };
-  descriptions.set(event, step as NodeStep<Protocol>);
+  latestStep = step as NodeStep<Protocol>;
   return step;
 };
 

@@ -116,9 +116,9 @@ export const listMismatches = (
 ): Mismatch[] => {
   const mismatches: Mismatch[] = [];
   for (const name in pairs) {
-    const [implementation, spec] = pairs[name];
-    if (implementation !== spec)
-      mismatches.push({ field: `${owner}.${name}`, implementation, spec });
+    const pair = pairs[name];
+    if (pair[0] !== pair[1])
+      mismatches.push({ field: `${owner}.${name}`, implementation: pair[0], spec: pair[1] });
   }
   return mismatches;
 };

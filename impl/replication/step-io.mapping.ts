@@ -23,11 +23,14 @@ export const listOutgoing = <P extends RuntimeProtocol>({
   step,
 }: NodeStep<P>): OutgoingEffect<P>[] => {
   const { up, disk } = after.nodes[node];
-  const released = step.action === "sync" ? before.nodes[node].held : [];
-  return (up ? [...released, ...step.effects] : []).filter(
-    (effect): effect is OutgoingEffect<P> =>
-      (effect.kind === "send" || effect.kind === "reply") && effect.after <= disk.lsn,
-  );
+  const outgoing: OutgoingEffect<P>[] = [];
+  if (!up) return outgoing;
+  const effects =
+    step.action === "sync" ? [...before.nodes[node].held, ...step.effects] : step.effects;
+  for (const effect of effects)
+    if ((effect.kind === "send" || effect.kind === "reply") && effect.after <= disk.lsn)
+      outgoing.push(effect);
+  return outgoing;
 };
 
 /** Returns the records that become durable in a sync, or in a crash that keeps them. */
@@ -37,7 +40,8 @@ export const listNewlyDurable = <P extends RuntimeProtocol>({
   after,
 }: NodeStep<P>): readonly P["record"][] => {
   const { lsn, pending } = before.nodes[node].disk;
-  return pending.slice(0, after.nodes[node].disk.lsn - lsn);
+  const count = after.nodes[node].disk.lsn - lsn;
+  return count === 0 ? [] : pending.slice(0, count);
 };
 
 /**

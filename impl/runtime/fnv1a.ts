@@ -34,5 +34,11 @@ export const fingerprintText = (text: string): string =>
  */
 const mixToHex = (hash: number): string => {
   const bits = Math.imul(hash ^ (hash >>> 15), 0x735a2d97);
-  return ((bits ^ (bits >>> 15)) >>> 0).toString(16).padStart(8, "0");
+  const mixed = bits ^ (bits >>> 15);
+  return (
+    HEX[mixed >>> 24] + HEX[(mixed >>> 16) & 255] + HEX[(mixed >>> 8) & 255] + HEX[mixed & 255]
+  );
 };
+
+/** The two digits of each byte. `toString(16)` is slow for large numbers. */
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));

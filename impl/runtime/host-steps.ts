@@ -210,11 +210,12 @@ export const syncHost = <P extends Protocol>(
     disk: markDurable(disk, lsn),
     held: host.held,
     timers: host.timers,
+    choice: undefined,
   } as const;
   return performEffects(
     driver,
     node,
-    { ...synced, choice: undefined },
+    synced,
     driver.step(node, host.core, { kind: "durable", lsn }),
   );
 };

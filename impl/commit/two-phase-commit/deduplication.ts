@@ -10,6 +10,7 @@ import { bucketEntries, getValue, setValueCopyOnWrite } from "../../runtime/buck
 import type { Lsn } from "../../runtime/core.ts";
 import { fingerprintText } from "../../runtime/fnv1a.ts";
 import { defineLimit } from "../../runtime/limit.ts";
+import { undraft } from "../../runtime/plain-data.ts";
 import type { CoordinatorNode } from "./node.ts";
 import type { AccountRef, Outcome, Transfer } from "./schema.ts";
 import type { CoordinatorState, ForgottenIds, RememberedOutcome } from "./state.ts";
@@ -66,7 +67,7 @@ export const addForgottenIds = (known: ForgottenIds, ids: Iterable<string>): For
   );
 
 const addHashes = (known: ForgottenIds, more: readonly string[]): ForgottenIds => {
-  const hashes: Record<string, string> = { ...known.hashes };
+  const hashes: Record<string, string> = { ...undraft(known.hashes) };
   let { size } = known;
   for (const hash of more) {
     const [bucket, rest] = [bucketKey(hash), hash.slice(BUCKET_DIGITS)];
@@ -81,19 +82,20 @@ const addHashes = (known: ForgottenIds, more: readonly string[]): ForgottenIds =
 
 /** Encodes the ids for log records. Each string stands alone, so a crash may cut off any. */
 export const encodeForgottenIds = ({ hashes }: ForgottenIds): readonly string[] => {
-  const all = Object.entries(hashes).flatMap(([bucket, text]) =>
-    splitEvery(text, HASH_DIGITS - BUCKET_DIGITS).map((rest) => bucket.slice(1) + rest),
-  );
-  return Array.from({ length: Math.ceil(all.length / MAX_HASHES_PER_RECORD.value) }, (_, i) =>
-    all.slice(i * MAX_HASHES_PER_RECORD.value, (i + 1) * MAX_HASHES_PER_RECORD.value).join(""),
-  );
+  let all = "";
+  for (const [bucket, text] of Object.entries(undraft(hashes)))
+    for (const rest of splitEvery(text, HASH_DIGITS - BUCKET_DIGITS)) all += bucket.slice(1) + rest;
+  return splitEvery(all, MAX_HASHES_PER_RECORD.value * HASH_DIGITS);
 };
 
 export const addEncodedIds = (known: ForgottenIds, text: string): ForgottenIds =>
   addHashes(known, splitEvery(text, HASH_DIGITS));
 
-const splitEvery = (text: string, length: number): string[] =>
-  Array.from({ length: text.length / length }, (_, i) => text.slice(i * length, (i + 1) * length));
+const splitEvery = (text: string, length: number): string[] => {
+  const parts: string[] = [];
+  for (let at = 0; at < text.length; at += length) parts.push(text.slice(at, at + length));
+  return parts;
+};
 
 // Remembered outcomes.
 
@@ -155,4 +157,4 @@ const listIds = (generation: Generations["old"]): readonly string[] =>
 
 /** Lists all remembered outcomes, the old generation first. */
 export const listRemembered = ({ young, old }: Generations): readonly RememberedOutcome[] =>
-  [old, young].flatMap((generation) => bucketEntries(generation)).map(([, item]) => item);
+  [...bucketEntries(old), ...bucketEntries(young)].map(([, item]) => item);

@@ -20,6 +20,7 @@ export const findDifference = (implementation: unknown, spec: unknown): Mismatch
       ? undefined
       : { field: "", implementation, spec: spec ?? null };
   for (const key in spec) {
+    if (implementation[key] === spec[key]) continue;
     const difference = findDifference(implementation[key], spec[key]);
     if (difference) return { ...difference, field: `.${key}${difference.field}` };
   }

@@ -115,6 +115,8 @@ export class ReferenceMachine {
   #evictions: { readonly index: number; readonly birth: number }[] = [];
   /** By name, the last stable session table that matched, with the length of its log. */
   readonly #matchingTables = new Map<string, { sessions: SessionTable; length: number }>();
+  /** For a frozen state of a node, the model's state that it equals. Neither can change. */
+  readonly #matchingStates = new WeakMap<object, unknown>();
 
   constructor(model: MachineModel, numbers: EntryNumbers) {
     this.#model = model;
@@ -187,7 +189,7 @@ export class ReferenceMachine {
     isStable: boolean,
   ): Mismatch[] {
     // A session that the log does not know has an empty history, so it must have no results.
-    for (const session in sessions) this.#getHistory(session);
+    for (const session of Object.keys(sessions)) this.#getHistory(session);
     for (const history of this.#sessions.values()) {
       const mismatches = history.compare(field, sessions, length, isStable);
       if (mismatches.length > 0) return mismatches;
@@ -202,7 +204,12 @@ export class ReferenceMachine {
 
   /** Compares a state machine that claims to have executed the first `length` entries. */
   compareState(field: string, state: unknown, length: number): Mismatch[] {
-    return compareAsJson(field, state, this.#states[length]);
+    const expected = this.#states[length];
+    if (expected !== undefined && this.#matchingStates.get(state as object) === expected) return [];
+    const mismatches = compareAsJson(field, state, expected);
+    if (mismatches.length === 0 && state instanceof Object && Object.isFrozen(state))
+      this.#matchingStates.set(state, expected);
+    return mismatches;
   }
 
   /** Compares the result of a request, which must have been executed unless it is forgotten. */

@@ -126,7 +126,9 @@ export class SessionHistory {
   }
 
   #countExecutions(length: number): number {
-    return this.#executions.findLastIndex(({ index }) => index < length) + 1;
+    let count = this.#executions.length;
+    while (count > 0 && this.#executions[count - 1].index >= length) count--;
+    return count;
   }
 
   listExecutions(seq: number): readonly Execution[] {
@@ -164,8 +166,8 @@ export class SessionHistory {
     const session = this.#session;
     const results = table[session] ?? NO_RESULTS;
     const count = this.#countExecutions(length);
-    const match = this.#matches.get(field) ?? { results: [] };
-    this.#matches.set(field, match);
+    let match = this.#matches.get(field);
+    if (match === undefined) this.#matches.set(field, (match = { results: [], frozen: undefined }));
     if (!this.#hasRemovals && match.frozen?.session === results && match.frozen.count === count)
       return [];
     const report = (seq: number, expected: Tagged | undefined) =>

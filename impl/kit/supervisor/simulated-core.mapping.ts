@@ -208,22 +208,41 @@ type Container = Record<string, unknown>;
 const isContainer = (value: unknown): value is Container =>
   typeof value === "object" && value !== null;
 
-/** Returns a frozen copy of `value`. As with immer, what has not changed is shared with `earlier`. */
-const copyChanges = (value: unknown, earlier: unknown): unknown => {
-  if (!isContainer(value) || Object.isFrozen(value)) return value;
-  if (Array.isArray(value)) {
-    const old: readonly unknown[] | undefined = Array.isArray(earlier) ? earlier : undefined;
-    const copy = value.map((item, i) => copyChanges(item, old?.[i]));
-    const isSame = old?.length === copy.length && copy.every((item, i) => item === old[i]);
-    return isSame ? old : Object.freeze(copy);
+/** Returns a frozen copy of `value`. What has not changed is shared with `earlier`. */
+export const copyChanges = (value: unknown, earlier: unknown): unknown => {
+  if (value === earlier || !isContainer(value) || Object.isFrozen(value)) return value;
+  return Array.isArray(value)
+    ? copyChangedItems(value, Array.isArray(earlier) ? earlier : undefined)
+    : copyChangedFields(
+        value,
+        isContainer(earlier) && !Array.isArray(earlier) ? earlier : undefined,
+      );
+};
+
+const copyChangedItems = (items: unknown[], old: unknown[] | undefined): unknown => {
+  let copy = old?.length === items.length ? undefined : items.slice();
+  for (let i = 0; i < items.length; i++) {
+    const item = copyChanges(items[i], old?.[i]);
+    if (copy === undefined && item === old?.[i]) continue;
+    copy ??= [...(old as unknown[])];
+    copy[i] = item;
   }
-  const old = isContainer(earlier) && !Array.isArray(earlier) ? earlier : undefined;
-  const names = Object.keys(value);
-  const copy: Container = {};
-  let isSame = old !== undefined && Object.keys(old).length === names.length;
-  for (const name of names) {
-    copy[name] = copyChanges(value[name], old?.[name]);
-    isSame &&= copy[name] === old?.[name] && name in (old as Container);
+  return copy === undefined ? old : Object.freeze(copy);
+};
+
+const copyChangedFields = (fields: Container, old: Container | undefined): unknown => {
+  const names = Object.keys(fields);
+  let copy: Container | undefined =
+    old && Object.keys(old).length === names.length ? undefined : {};
+  for (let i = 0; i < names.length; i++) {
+    const before = old?.[names[i]];
+    const field = copyChanges(fields[names[i]], before);
+    if (copy === undefined) {
+      if (field === before && (before !== undefined || names[i] in (old as Container))) continue;
+      copy = {};
+      for (let k = 0; k < i; k++) copy[names[k]] = old?.[names[k]];
+    }
+    copy[names[i]] = field;
   }
-  return isSame ? old : Object.freeze(copy);
+  return copy === undefined ? old : Object.freeze(copy);
 };

@@ -3,6 +3,7 @@
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
+import { undraft } from "../../runtime/plain-data.ts";
 import { type Copy, getStored, type Version } from "./copies.ts";
 import { getRules, type StoreNode, type StoreTimer } from "./protocol.ts";
 import { onRepair } from "./replica.ts";
@@ -23,7 +24,7 @@ export class OperationIndex {
 
   constructor(all: Operations = {}) {
     this.#operations = all;
-    for (const operation of Object.values(all)) this.#add(operation);
+    for (const operation of Object.values(undraft(all))) this.#add(operation);
   }
 
   /** Returns the operation of a request. */

@@ -9,7 +9,7 @@ import { FORGOTTEN_REASON, isNoAnswer } from "../no-answer.ts";
 import { canonicalText } from "../plain-data.ts";
 import type { Faults } from "./faults.ts";
 import { Scheduler } from "./scheduler.ts";
-import { type Observer, RunFailure, type Statistics } from "./simulation.ts";
+import { type ObservedStep, type Observer, RunFailure, type Statistics } from "./simulation.ts";
 import type { Tape } from "./tape.ts";
 
 export interface InFlightMessage<P extends Protocol> {
@@ -165,7 +165,16 @@ export class World<P extends Protocol> {
     if (observer === undefined) return;
     const before = this.lastSnapshot;
     const after = (this.lastSnapshot = this.snapshot());
-    this.failIfViolated(observer.step({ ...action, effects, at: this.agenda.now, before, after }));
+    // With a spread, V8 would give each step a hidden class of its own, which slows down all readers.
+    const step = {
+      action: action.action,
+      args: action.args,
+      effects,
+      at: this.agenda.now,
+      before,
+      after,
+    };
+    this.failIfViolated(observer.step(step as ObservedStep<P>));
   }
 
   private dispatch(node: NodeId, leaving: readonly OutgoingEffect<P>[]): void {

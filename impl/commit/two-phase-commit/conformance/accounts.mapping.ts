@@ -25,6 +25,8 @@ export class AccountsComparison {
   private readonly disk: ReferenceAccounts;
   /** The store's resource manager, if it has one. */
   private readonly work: WorkTable | undefined;
+  /** The store's latest accounts. Few steps replace them. */
+  private stored: { accounts: object; byName: Map<string, StoredAccount> } | undefined;
 
   constructor(
     store: NodeId,
@@ -56,8 +58,10 @@ export class AccountsComparison {
     yield* this.compareVote(step);
     for (const [i, record] of step.appended.entries())
       this.apply(this.memory, record, lastLsn(before.disk) + 1 + i);
-    const accounts = new Map(bucketEntries(after.core.state.accounts));
-    yield* compareAccounts(`store[${node}]`, accounts, this.memory);
+    const { accounts } = after.core.state;
+    if (accounts !== this.stored?.accounts || !Object.isFrozen(accounts))
+      this.stored = { accounts, byName: new Map(bucketEntries(accounts)) };
+    yield* compareAccounts(`store[${node}]`, this.stored.byName, this.memory);
   }
 
   private apply(reference: ReferenceAccounts, record: CommitRecord, lsn: Lsn): void {
@@ -115,17 +119,23 @@ const hasFailedWork = ({ action, args }: Step["event"]): boolean =>
   args.message.operations.some((operation) => "work" in operation && operation.work === null);
 
 /** A checkpoint has no locks, because a restart derives them from the prepared transactions. */
-function* compareAccounts(
+const compareAccounts = (
   owner: string,
   stored: ReadonlyMap<string, StoredAccount>,
   { accounts }: ReferenceAccounts,
-): Iterable<Mismatch> {
-  for (const name of new Set([...stored.keys(), ...accounts.keys()])) {
-    const [actual, expected] = [stored.get(name), accounts.get(name)];
-    yield* listMismatches(`${owner}.accounts[${name}]`, {
-      opened: [actual?.opened, expected?.opened],
-      balance: [actual?.balance, expected?.balance],
-      ...(actual?.lock !== undefined && { lock: [actual.lock, expected?.lock] }),
-    });
-  }
-}
+): Mismatch[] => {
+  const mismatches: Mismatch[] = [];
+  const compare = (name: string, field: string, implementation: unknown, spec: unknown): void => {
+    if (implementation !== spec)
+      mismatches.push({ field: `${owner}.accounts[${name}].${field}`, implementation, spec });
+  };
+  const compareAccount = (actual: StoredAccount | undefined, name: string): void => {
+    const expected = accounts.get(name);
+    compare(name, "opened", actual?.opened, expected?.opened);
+    compare(name, "balance", actual?.balance, expected?.balance);
+    if (actual?.lock !== undefined) compare(name, "lock", actual.lock, expected?.lock);
+  };
+  stored.forEach(compareAccount);
+  for (const name of accounts.keys()) if (!stored.has(name)) compareAccount(undefined, name);
+  return mismatches;
+};

@@ -14,7 +14,7 @@ import {
 import type { NodeId } from "../../../runtime/core.ts";
 import type { CommitConfig } from "../config.ts";
 import type { KitTwoPhaseCommit } from "../node.ts";
-import { isBefore, type TransactionKey } from "../transaction-id.ts";
+import { isBefore, type TransactionId, type TransactionKey } from "../transaction-id.ts";
 import {
   type CommitSpec,
   createSpecNames,
@@ -104,20 +104,14 @@ export class TransactionMapping implements NodeStepMapping<KitTwoPhaseCommit, Co
     return { transferId: transfer.id, names, coordinator, sites };
   }
 
-  private isAffectedBy(
-    { before, after, appended, durable, sent }: Step,
-    { isIts }: SpecNames,
-  ): boolean {
-    const entry = after.core?.state.transactions[this.key];
-    const mentions = (item: object) => "tx" in item && isIts(item.tx as SpecNames["tx"]);
-    return (
-      before.up !== after.up ||
-      entry !== before.core?.state.transactions[this.key] ||
-      (entry !== undefined && durable.length > 0) ||
-      appended.some(mentions) ||
-      durable.some(mentions) ||
-      sent.some(({ message }) => mentions(message))
-    );
+  private isAffectedBy(step: Step, { isIts }: SpecNames): boolean {
+    const { before, after, durable } = step;
+    if (before.up !== after.up || listMentioned(step).some(isIts)) return true;
+    const oldEntries = before.core?.state.transactions;
+    const entries = after.core?.state.transactions;
+    if (entries === oldEntries && durable.length === 0) return false;
+    const entry = entries?.[this.key];
+    return entry !== oldEntries?.[this.key] || (entry !== undefined && durable.length > 0);
   }
 
   compare(spec: SpecState, step: Step): readonly Mismatch[] {
@@ -152,6 +146,18 @@ export class TransactionMapping implements NodeStepMapping<KitTwoPhaseCommit, Co
     return mismatches;
   }
 }
+
+/** Every transaction of a run asks about the same step in turn. */
+let mentioned: { readonly step: Step; readonly ids: readonly TransactionId[] } | undefined;
+
+/** Lists the transactions that a step's records and messages name. */
+const listMentioned = (step: Step): readonly TransactionId[] => {
+  if (mentioned?.step === step) return mentioned.ids;
+  const ids = step.sent.map(({ message }) => message.tx);
+  for (const record of [...step.appended, ...step.durable]) if ("tx" in record) ids.push(record.tx);
+  mentioned = { step, ids };
+  return ids;
+};
 
 /** Checks an outcome that the coordinator acts on, by replying or by trying the transfer again. */
 const compareOutcome = (

@@ -58,6 +58,8 @@ export class TransfersMapping implements NodeStepMapping<KitTwoPhaseCommit, Comm
   private readonly stores: ReadonlyMap<NodeId, AccountsComparison>;
   private readonly histories = new Map<string, TransferHistory>();
   private readonly transfersByTransaction = new Map<string, RequestedTransfer>();
+  /** What the coordinator's latest table of outcomes says about each id. Few steps replace it. */
+  private lookups: { remembered: object; byId: Map<string, string | undefined> } | undefined;
 
   constructor(config: CommitConfig, work?: ReadonlyMap<NodeId, WorkTable>) {
     this.config = config;
@@ -159,17 +161,29 @@ export class TransfersMapping implements NodeStepMapping<KitTwoPhaseCommit, Comm
   }
 
   /** The coordinator must be able to repeat every outcome that is final, or else refuse its id. */
-  private *compareRemembered({ after }: Step): Iterable<Mismatch> {
-    if (after.core?.state.role !== "coordinator") return;
+  private compareRemembered({ after }: Step): Mismatch[] {
+    if (after.core?.state.role !== "coordinator") return [];
     const { remembered } = after.core.state;
-    for (const [id, history] of this.histories) {
-      if (!history.isCommitted && !history.isReported) continue;
-      const outcome = findOutcome(remembered, id)?.outcome.type;
-      if (outcome === undefined && this.mayForget() && isForgotten(remembered.gone, id)) continue;
-      yield* listMismatches(`coordinator.remembered[${id}]`, {
-        outcome: [outcome, getOutcome(history)],
+    if (remembered !== this.lookups?.remembered || !Object.isFrozen(remembered))
+      this.lookups = { remembered, byId: new Map() };
+    const { byId } = this.lookups;
+    const mismatches: Mismatch[] = [];
+    this.histories.forEach((history, id) => {
+      if (!history.isCommitted && !history.isReported) return;
+      let found = byId.get(id);
+      if (found === undefined) {
+        found = findOutcome(remembered, id)?.outcome.type;
+        if (found === undefined && isForgotten(remembered.gone, id)) found = "forgotten";
+        byId.set(id, found);
+      }
+      if (found === getOutcome(history) || (found === "forgotten" && this.mayForget())) return;
+      mismatches.push({
+        field: `coordinator.remembered[${id}].outcome`,
+        implementation: found === "forgotten" ? undefined : found,
+        spec: getOutcome(history),
       });
-    }
+    });
+    return mismatches;
   }
 
   private mayForget(): boolean {

@@ -42,51 +42,59 @@ export function* compareNode(
   yield* compareBeliefs(view, spec, node, state);
 }
 
-function* comparePersistentState(
+const comparePersistentState = (
   view: RaftView,
   owner: string,
   { currentTerm, votedFor, log }: RaftState,
   expected: SpecServer["disk"],
-): Iterable<Mismatch> {
-  yield* listMismatches(owner, {
+): Mismatch[] => {
+  const { base } = log;
+  const mismatches = listMismatches(owner, {
     currentTerm: [currentTerm, expected.currentTerm],
-    votedFor: [votedFor, view.toNodes([expected.votedFor])[0] ?? null],
+    votedFor: [votedFor, view.toNode(expected.votedFor)],
     "log.length": [lastIndex(log), expected.log.length],
-    "snapshot.term": [log.base.term, expected.log[log.base.index - 1]?.term ?? 0],
+    "snapshot.term": [base.term, base.index > 0 ? (expected.log[base.index - 1]?.term ?? 0) : 0],
   });
-  yield* compareEntries(view, `${owner}.log`, log.base.index, log.entries, expected.log);
+  mismatches.push(...compareEntries(view, `${owner}.log`, base.index, log.entries, expected.log));
   const voters = expected.log.at(-1)?.voters;
-  if (voters === undefined) return;
-  const actual = listVoters(latestConfiguration(log)).toSorted();
-  yield* listMismatches(owner, { voters: [actual.join(), view.toNodes(voters).toSorted().join()] });
+  if (voters === undefined) return mismatches;
+  const configuration = latestConfiguration(log);
+  const actual = listVoters(configuration);
+  const nodes = view.toNodes(voters);
+  if (actual.length !== nodes.length || !nodes.every((node) => actual.includes(node)))
+    mismatches.push({
+      field: `${owner}.voters`,
+      implementation: actual.toSorted().join(),
+      spec: nodes.toSorted().join(),
+    });
   const members = view.getMembers(expected.log, expected.log.length);
-  if (latestConfiguration(log).members !== members)
-    yield* compareAsJson(`${owner}.members`, latestConfiguration(log).members, members);
-}
+  mismatches.push(...compareAsJson(`${owner}.members`, configuration.members, members));
+  return mismatches;
+};
 
 /** Reports the first entry that differs. Compaction bounds the number of entries. */
-function* compareEntries(
+const compareEntries = (
   view: RaftView,
   field: string,
   prevLogIndex: number,
   entries: readonly Entry[],
   log: SpecServer["log"],
-): Iterable<Mismatch> {
-  const at = entries.findIndex((entry, k) => {
+): Mismatch[] => {
+  for (let k = 0; k < entries.length; k++) {
+    const entry = entries[k];
     const expected = log[prevLogIndex + k];
     // A log that was replayed without some of its records may have a hole.
-    return (
-      entry === undefined || expected?.term !== entry.term || expected.value !== view.toValue(entry)
-    );
-  });
-  if (at < 0) return;
-  const expected = log[prevLogIndex + at];
-  yield {
-    field: `${field}[${prevLogIndex + at + 1}]`,
-    implementation: entries[at],
-    spec: expected ? { term: expected.term, ...view.numbers.entries[expected.value] } : null,
-  };
-}
+    if (
+      entry !== undefined &&
+      expected?.term === entry.term &&
+      expected.value === view.toValue(entry)
+    )
+      continue;
+    const spec = expected ? { term: expected.term, ...view.numbers.entries[expected.value] } : null;
+    return [{ field: `${field}[${prevLogIndex + k + 1}]`, implementation: entry, spec }];
+  }
+  return [];
+};
 
 /** A node may know less than has been sent, but never more. */
 function* compareBeliefs(
@@ -119,9 +127,9 @@ export function* compareOutgoing(
   after: UpHost<RaftTypes>,
   step: RaftStep,
 ): Iterable<Mismatch> {
-  const held = new Set<unknown>(after.held);
+  const held = after.held.length > 0 ? new Set<unknown>(after.held) : undefined;
   for (const effect of [...before.held, ...step.effects]) {
-    if (held.has(effect)) continue;
+    if (held?.has(effect)) continue;
     const answer = getAnswer(effect);
     if (answer) yield* clients.compareAnswer(node, answer);
     else if (effect.kind === "send") yield* compareMessage(view, spec, node, effect);

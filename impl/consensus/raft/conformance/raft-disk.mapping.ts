@@ -121,6 +121,7 @@ export const createRaftDiskMapping = (
     if (index > oldIndex) yield { action: "advanceCommitIndex", args: { i, index } };
     for (const read of clients.listAnsweredReads(step))
       yield { action: "answerRead", args: { i, read } };
+    if (proposals.length === 0) return;
     let previous = view.toVoters(configuration.members);
     for (const { entry, lsn, at } of proposals) {
       if (entry.members !== undefined) view.recordMembershipEntry(at);

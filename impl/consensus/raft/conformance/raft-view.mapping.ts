@@ -22,11 +22,13 @@ export type SpecServer = SpecState["server"][ServerId];
 export class RaftView {
   /** The spec's commands are numbers. Entries that differ only in their term share one. */
   readonly numbers = new EntryNumbers();
+  private readonly nodes: readonly NodeId[];
   private readonly servers: ReadonlyMap<NodeId, ServerId>;
   /** The indexes at which any leader has proposed members, the highest first. */
   private membershipIndexes: readonly number[] = [];
 
   constructor(nodes: readonly NodeId[]) {
+    this.nodes = [...nodes];
     const { values } = ids("server", nodes.length);
     this.servers = new Map(nodes.map((node, k) => [node, values[k]]));
   }
@@ -35,8 +37,12 @@ export class RaftView {
     return this.servers.get(node) as ServerId;
   }
 
+  toNode(server: ServerId | null): NodeId | null {
+    return this.nodes.find((node) => this.toServer(node) === server) ?? null;
+  }
+
   toNodes(servers: readonly (ServerId | null)[]): NodeId[] {
-    return [...this.servers.keys()].filter((node) => servers.includes(this.toServer(node)));
+    return this.nodes.filter((node) => servers.includes(this.toServer(node)));
   }
 
   toVoters(members: readonly Member[]): ServerId[] {

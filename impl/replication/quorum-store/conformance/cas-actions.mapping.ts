@@ -64,17 +64,34 @@ type Delivery = OwnMessage<Types["message"], Replica>;
 
 const listOwn = listOwnMessages<typeof store.schema, Replica>;
 
-const nameAttempt = (node: NodeId, { start, number }: OperationId) => `${node} ${start} ${number}`;
+const getInnerMap = <K, V>(maps: Map<K, Map<number, V>>, key: K): Map<number, V> => {
+  let inner = maps.get(key);
+  if (inner === undefined) maps.set(key, (inner = new Map()));
+  return inner;
+};
+
+const operationLists = new WeakMap<object, readonly Operation[]>();
+
+/** Every key reads the same table, and V8 lists its numbers by scanning from 0. */
+export const listOperations = (operations: Replica["operations"]): readonly Operation[] => {
+  const known = operationLists.get(operations);
+  if (known !== undefined) return known;
+  const list = Object.values(operations);
+  if (Object.isFrozen(operations)) operationLists.set(operations, list);
+  return list;
+};
 
 export class CasActions {
   /** The replies of the last step. */
   replies: TrackedReply[] = [];
-  readonly requests = new Map<string, TrackedRequest>();
+  readonly requests: TrackedRequest[] = [];
   private readonly key: string;
   private readonly idOf: (node: NodeId) => Id<"replica">;
   private readonly versions = new VersionNumbers<Version>((one) => one.counter, compareVersions);
   private readonly values = new Map<string | null, number>([[null, 0]]);
-  private readonly attempts = new Map<string, Attempt>();
+  /** By coordinator, its start, and the number of the operation. */
+  private readonly attempts = new Map<NodeId, Map<number, Map<number, Attempt>>>();
+  private readonly requestsBySession = new Map<string, Map<number, TrackedRequest>>();
   private readonly durableVersions = new Map<NodeId, number>();
 
   constructor(key: string, idOf: (node: NodeId) => Id<"replica">) {
@@ -109,11 +126,11 @@ export class CasActions {
 
   /** Returns undefined for a request or an attempt that concerns another key. */
   findRequest(request: RequestId): TrackedRequest | undefined {
-    return this.requests.get(requestKey(request));
+    return this.requestsBySession.get(request.session)?.get(request.seq);
   }
 
   findAttempt(coordinator: NodeId, op: OperationId): Attempt | undefined {
-    return this.attempts.get(nameAttempt(coordinator, op));
+    return this.attempts.get(coordinator)?.get(op.start)?.get(op.number);
   }
 
   *list(context: NodeStep<Types>): Iterable<Action> {
@@ -139,8 +156,13 @@ export class CasActions {
   }
 
   private *onOperations(node: NodeId, { start, operations }: Replica): Iterable<Action> {
-    for (const operation of Object.values(operations))
-      yield* this.onPhase(nameAttempt(node, { start, number: operation.number }), operation);
+    const attempts = getInnerMap(getInnerMap(this.attempts, node), start);
+    for (const operation of listOperations(operations)) {
+      const request = this.findRequest(operation);
+      // An id is used again if a crash loses the `Started` record, before any message has left.
+      if (request === undefined) attempts.delete(operation.number);
+      else yield* this.onPhase(attempts, request, operation);
+    }
   }
 
   /** A checkpoint repeats `Copy` and `Write` records, which are then no actions. */
@@ -168,7 +190,7 @@ export class CasActions {
 
   private *onRequest(node: NodeId, id: RequestId, command: KeyCommand): Iterable<Action> {
     if (command.key !== this.key || this.findRequest(id)) return;
-    const op = this.requests.size + 1;
+    const op = this.requests.length + 1;
     const request: TrackedRequest = {
       op,
       id,
@@ -179,7 +201,8 @@ export class CasActions {
       isQuerying: command.type !== "cas",
       version: 0,
     };
-    this.requests.set(requestKey(id), request);
+    this.requests.push(request);
+    getInnerMap(this.requestsBySession, id.session).set(id.seq, request);
     if (command.type === "get") yield { action: "clientGets", args: { op } };
     else {
       const value = this.numberValue(command.type === "delete" ? null : command.value);
@@ -200,16 +223,14 @@ export class CasActions {
   }
 
   /** Notes the phase that an operation is in. */
-  private *onPhase(name: string, operation: Operation): Iterable<Action> {
-    const request = this.findRequest(operation);
-    if (request === undefined) {
-      // An id is used again if a crash loses the `Started` record, before any message has left.
-      this.attempts.delete(name);
-      return;
-    }
+  private *onPhase(
+    attempts: Map<number, Attempt>,
+    request: TrackedRequest,
+    operation: Operation,
+  ): Iterable<Action> {
     const claim = operation.claim && this.numberVersion(operation.claim);
     const storing = operation.copy ? this.numberVersion(operation.copy.version) : undefined;
-    this.attempts.set(name, { request, claim, storing });
+    attempts.set(operation.number, { request, claim, storing });
     if (claim === undefined || storing === undefined || storing === request.version) return;
     request.version = storing;
     const base = this.findNewest(operation.answers.map(({ copy }) => copy));

@@ -14,16 +14,17 @@ import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
 import type { ConfigOf } from "../../../kit/protocol.ts";
 import { getActingNode, listMismatches } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
-import type { NodeId } from "../../../runtime/core.ts";
+import type { Lsn, NodeId } from "../../../runtime/core.ts";
 import { listOutgoing, replayKey } from "../../step-io.mapping.ts";
 import { type Copy, getCopyValue, getStored, type Lineage, type StoredCopy } from "../copies.ts";
 import { EMPTY_LINEAGE, getLineage } from "../lineage.ts";
-import type { Operation } from "../state.ts";
+import type { Operation, Replica } from "../state.ts";
 import type { store } from "../store.ts";
 import { findWrite, type Writes } from "../writes.ts";
 import {
   type Attempt,
   CasActions,
+  listOperations,
   type Spec,
   type TrackedReply,
   type TrackedRequest,
@@ -44,8 +45,10 @@ export const createCasMapping = (
   const replicas = spec.state.replica.keys.values;
   const idOf = (node: NodeId) => replicas[config.nodes.indexOf(node)];
   const actions = new CasActions(key, idOf);
-  const compareFields: typeof listMismatches = (owner, pairs) =>
-    listMismatches(owner, pairs).map(actions.restoreValues);
+  const compareFields: typeof listMismatches = (owner, pairs) => {
+    const mismatches = listMismatches(owner, pairs);
+    return mismatches.length === 0 ? mismatches : mismatches.map(actions.restoreValues);
+  };
   const versionOf = (copy: Copy | null | undefined) => actions.numberVersion(copy?.version);
   const valueOf = (copy: Copy | null) => actions.numberValue(getCopyValue(copy));
   /** Returns undefined if no copy of this version was sent. */
@@ -66,10 +69,16 @@ export const createCasMapping = (
   /** Returns the claims that changed the value in the lineage of `version`, newest first. */
   const listWinners = (s: SpecState, version: number, since: number): number[] => {
     const winners: number[] = [];
-    let link = findVersion(s.links, version);
-    while (link !== undefined && link.version > since) {
-      if (link.changes) winners.push(link.version);
-      link = findVersion(s.links, link.parent);
+    // A parent is older than its child, so one pass from the end finds them all.
+    const { links } = s;
+    let sought = version;
+    for (let i = links.length - 1; i >= 0 && sought > since; i--) {
+      const link = links[i];
+      const linked = link.version;
+      if (linked < sought) break;
+      if (linked > sought) continue;
+      if (link.changes) winners.push(sought);
+      sought = link.parent;
     }
     return winners;
   };
@@ -81,13 +90,20 @@ export const createCasMapping = (
     lineage: Lineage,
     { version, since }: { readonly version: number; readonly since: number },
   ) => {
-    const winners = listWinners(s, version, since);
-    const nodes = winners.map((winner) => actions.findVersion(winner)?.node);
-    const kept = lineage.winners.map((winner) => actions.numberVersion(winner)).toReversed();
+    const nodes: (NodeId | undefined)[] = [];
+    const latest: number[] = [];
+    for (const winner of listWinners(s, version, since)) {
+      const node = actions.findVersion(winner)?.node;
+      if (nodes.includes(node)) continue;
+      nodes.push(node);
+      latest.push(winner);
+    }
+    const kept: number[] = [];
+    for (const winner of lineage.winners) kept.unshift(actions.numberVersion(winner));
     return compareFields(`${owner}.lineage`, {
       version: [actions.numberVersion(lineage.version), version],
       since: [actions.numberVersion(lineage.since), since],
-      winners: [kept.join(), winners.filter((_, i) => nodes.indexOf(nodes[i]) === i).join()],
+      winners: [kept.join(), latest.join()],
     });
   };
 
@@ -257,7 +273,7 @@ export const createCasMapping = (
 
   /** A coordinator remembers the version of each write for retries, until its table is full. */
   function* compareWrites(s: SpecState, node: NodeId, writes: Writes) {
-    for (const { id, command, coordinator, version } of actions.requests.values()) {
+    for (const { id, command, coordinator, version } of actions.requests) {
       if (coordinator !== node || version === 0) continue;
       if (command.type !== "put" && command.type !== "delete") continue;
       const write = findWrite(writes, id);
@@ -270,6 +286,20 @@ export const createCasMapping = (
     }
   }
 
+  /** Each node's frozen table of copies that matches the spec, until the spec takes a step. */
+  const matchingCopies = new Map<NodeId, Replica["copies"]>();
+
+  const compareCopy = (s: SpecState, node: NodeId, copies: Replica["copies"], durable: Lsn) => {
+    const stored = getStored(copies, key);
+    if ((stored?.lsn ?? 0) > durable) return [];
+    const mismatches = [
+      ...compareStored(s, `replica[${node}]`, node, stored),
+      ...compareLineage(s, `replica[${node}]`, getLineage(stored), s.known[idOf(node)]),
+    ];
+    if (mismatches.length === 0 && Object.isFrozen(copies)) matchingCopies.set(node, copies);
+    return mismatches;
+  };
+
   const listings = new ListingComparison(key, allKeys, versionOf);
   const getStableVersion = (s: SpecState): number =>
     replicas.map((r) => s.replica[r].version).sort((a, b) => b - a)[config.write - 1];
@@ -278,7 +308,9 @@ export const createCasMapping = (
     names: () => nameIds("replica", config.nodes),
     actions: actionsByNode((node, before, after, step) => {
       const inOrder = [...actions.list({ node, before, after, step })];
-      return inOrder.length === 0 ? ("stutter" as const) : { inOrder };
+      if (inOrder.length === 0) return "stutter" as const;
+      matchingCopies.clear();
+      return { inOrder };
     }),
     *compare(s, after, step, before): Iterable<Mismatch> {
       const node = getActingNode(step);
@@ -293,20 +325,17 @@ export const createCasMapping = (
 
       const { core, disk } = after.nodes[node];
       if (core === undefined) return;
+      const earlier = before.nodes[node].core?.state;
       const { copies, operations, start, writes } = core.state;
-      const stored = getStored(copies, key);
-      if ((stored?.lsn ?? 0) <= disk.lsn) {
-        yield* compareStored(s, `replica[${node}]`, node, stored);
-        yield* compareLineage(s, `replica[${node}]`, getLineage(stored), s.known[idOf(node)]);
-      }
-      for (const operation of Object.values(operations)) {
-        const isChanged = operation !== before.nodes[node].core?.state.operations[operation.number];
-        if (!isChanged || operation.command.key !== key || operation.waits) continue;
+      if (matchingCopies.get(node) !== copies) yield* compareCopy(s, node, copies, disk.lsn);
+      for (const operation of listOperations(operations)) {
+        if (operation === earlier?.operations[operation.number]) continue;
+        if (operation.command.key !== key || operation.waits) continue;
         const attempt = actions.findAttempt(node, { start, number: operation.number });
         if (attempt) yield* compareOperation(s, node, operation, attempt);
       }
 
-      if (writes !== before.nodes[node].core?.state.writes) yield* compareWrites(s, node, writes);
+      if (writes !== earlier?.writes) yield* compareWrites(s, node, writes);
       for (const reply of actions.replies) yield* compareReply(s, reply);
       yield* listings.compare(context, () => getStableVersion(s));
       for (const effect of listOutgoing(context))
