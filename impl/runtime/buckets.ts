@@ -3,8 +3,9 @@
 // An immutable update copies every object on the path to the change, which is slow for one
 // object that holds all keys. So the keys are spread over 256 buckets, in 16 rows of 16.
 
-import { peek, undraft } from "./draft.ts";
 import { fnv1a } from "./fnv1a.ts";
+import { peek } from "./peek.ts";
+import { undraft } from "./plain-data.ts";
 
 /**
  * A key as a property name. The prefix rules out `__proto__`, and integers, which would be sorted.

@@ -4,6 +4,7 @@
 // reads through, and a core reads far more than it writes. Here only a write makes a copy. Whatever
 // goes beyond plain data is left to immer, which is also the reference in the tests.
 import { current, isDraftable, isDraft as isImmerDraft, produce } from "immer";
+import { UNCHANGED } from "./peek.ts";
 
 type Container = Record<PropertyKey, unknown>;
 
@@ -61,10 +62,6 @@ export const undraft = <T>(value: T): T => {
   return isImmerDraft(value) ? current(value) : value;
 };
 
-/** Returns a value for reading at once. That is faster if it is a draft that has not changed. */
-export const peek = <T extends object>(value: T): T =>
-  (findDraft(value as Container)?.unchanged as T | undefined) ?? value;
-
 /** One object or array of the state during an edit, and the handler of its proxy. */
 class Draft implements ProxyHandler<object> {
   declare readonly proxy: object;
@@ -89,14 +86,11 @@ class Draft implements ProxyHandler<object> {
     this.proxy = new Proxy(Array.isArray(base) ? ARRAY_TARGET : OBJECT_TARGET, this);
   }
 
-  get unchanged(): Container | undefined {
-    return this.latest === this.base ? this.base : undefined;
-  }
-
   get(_: object, key: string | symbol): unknown {
     const latest = this.read();
     if (typeof key === "symbol") {
       if (key === DRAFT) return this;
+      if (key === UNCHANGED) return latest === this.base ? latest : undefined;
       if (key === IMMER_STATE) this.requestImmer();
     }
     const known = this.children?.get(key);

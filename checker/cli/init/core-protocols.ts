@@ -45,6 +45,7 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
       "runtime/buckets.ts",
       "runtime/deadlines.ts",
       "runtime/fnv1a.ts",
+      "runtime/peek.ts",
     ],
   },
   "three-phase-commit": {
@@ -88,6 +89,7 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
       "kit/log/configuration.ts",
       "kit/log/log.ts",
       "kit/log/request-table.ts",
+      "runtime/peek.ts",
       ...KEY_VALUE_WORKLOAD,
     ],
   },
@@ -104,6 +106,7 @@ export const CORE_PROTOCOLS: Readonly<Record<string, CoreProtocol>> = {
       "replication/version-numbers.mapping.ts",
       "runtime/buckets.ts",
       "runtime/fnv1a.ts",
+      "runtime/peek.ts",
     ],
   },
   "primary-backup": {

@@ -2,7 +2,7 @@
 // node uses the latest one in its log, whether or not it is committed.
 
 import type { NodeId } from "../../runtime/core.ts";
-import { peek } from "../../runtime/draft.ts";
+import { peek } from "../../runtime/peek.ts";
 import type { Configuration, Member } from "./log.ts";
 
 export type { Configuration, Member };

@@ -8,9 +8,9 @@ import {
   type Editor,
   editWithImmer,
   isDraft,
-  peek,
   undraft,
 } from "../../../impl/runtime/draft.ts";
+import { peek } from "../../../impl/runtime/peek.ts";
 
 const createState = (): Untyped =>
   freeze(
