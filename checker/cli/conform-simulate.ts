@@ -31,7 +31,7 @@ export const simulateConformance = async (
     process.stderr.write(`${line}\n`);
   });
   const options = { ...flags, ...(time !== undefined && { seconds: time }) };
-  const maxRuns = getMaxRuns(options);
+  const maxRuns = getMaxRuns(plan, options);
   const total = Number.isFinite(maxRuns) ? ` of ${maxRuns}` : "";
   const onProgress = ({ runs, steps, failed }: PlanProgress): void => {
     if (failed === undefined)

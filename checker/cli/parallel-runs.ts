@@ -11,9 +11,9 @@ import { startWorker } from "../loader/start-worker.ts";
 import type { PlanOptions } from "../testing/protocol/plan-options.ts";
 import {
   createUnrepeatableError,
-  DEFAULT_RUNS,
   type FinishedRun,
   type PlanRunner,
+  RUNS_PER_CYCLE,
 } from "../testing/protocol/plan-runner.ts";
 import type { RunCounts } from "../testing/protocol/run-counts.ts";
 import { createResourceMeter } from "./default-workers.ts";
@@ -46,7 +46,7 @@ export const countUsefulWorkers = (
   measureResources: () => Resources | undefined,
 ): number => {
   // So few runs are mostly warm-up, which each worker would repeat.
-  if (maxRuns <= DEFAULT_RUNS || runs === 0 || remainingMs < MIN_WORK_PER_THREAD_MS) return 0;
+  if (maxRuns <= RUNS_PER_CYCLE || runs === 0 || remainingMs < MIN_WORK_PER_THREAD_MS) return 0;
   const resources = measureResources();
   if (resources === undefined) return 0;
   const workMs = ((maxRuns - runs) * elapsedMs) / runs;

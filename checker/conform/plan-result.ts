@@ -14,10 +14,12 @@ export interface PlanResult {
   readonly verdict: "conforms" | "diverges" | "inconclusive";
   /** Why the verdict is not `conforms`, unless a divergence says so. */
   readonly because?: string;
-  /** The size of the cluster. */
+  /** The size of the cluster in the failed run, or else its usual size. */
   readonly nodes: number;
   /** The number of runs that were started. */
   readonly runs: number;
+  /** Their number for each size of the cluster, if they had several. */
+  readonly runsBySize?: { readonly [nodes: number]: number };
   /** Their seeds, unless a run failed or was replayed. To go on, start at `last + 1`. */
   readonly seeds?: { readonly first: number; readonly last: number };
   /** The number of steps that were compared. */

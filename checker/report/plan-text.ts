@@ -26,6 +26,7 @@ export const formatPlanResult = (
     ["failed run", failed && formatFailedRun(failed)],
     ...(result.chain ? buildChainRows(result.chain) : []),
     ["followed", `${formatCount(steps, "step")} in ${formatCount(runs, "run")}`],
+    ["sizes", result.runsBySize && formatRunsBySize(result.runsBySize)],
     ["seeds", result.seeds && formatSeeds(result.seeds)],
     ["answered", formatCount(answered, "request")],
     ["faults", formatCounts(result.faults) || "none"],
@@ -110,6 +111,11 @@ const formatCounts = (counts: { readonly [name: string]: number }): string =>
   Object.entries(counts)
     .filter(([, count]) => count > 0)
     .map(([name, count]) => `${name} ${count.toLocaleString("en")}`)
+    .join(", ");
+
+const formatRunsBySize = (runsBySize: NonNullable<PlanResult["runsBySize"]>): string =>
+  Object.entries(runsBySize)
+    .map(([nodes, runs]) => `${nodes} nodes in ${formatCount(runs, "run")}`)
     .join(", ");
 
 const formatSeeds = ({ first, last }: NonNullable<PlanResult["seeds"]>): string =>

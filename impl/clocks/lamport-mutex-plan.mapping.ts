@@ -6,6 +6,7 @@ import {
   type ClusterOf,
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameIds,
@@ -19,6 +20,8 @@ import { LamportMutexMapping, type Spec, type Types } from "./lamport-mutex-step
 
 /** A bound that no run should reach. */
 const MAX_CLOCK = 10_000;
+
+const SHORT_TIMERS = { again: [60, 120], patience: [150, 150] };
 
 const findIdleLock = ({ nodes }: ClusterOf<typeof lamportMutex>): string | undefined => {
   const processes = Object.values(nodes).flatMap(({ core }) => core?.state.process ?? []);
@@ -56,7 +59,11 @@ const createManyOwners = (
 
 /** Returns the plan for Lamport's mutex, or for a changed version of it. */
 export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan => {
-  const createSetup = (size: number, owners: readonly string[]): ConformanceSetup => {
+  const createSetup = (
+    size: number,
+    owners: readonly string[],
+    config: object = SHORT_TIMERS,
+  ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const target = instance(mutexSpec, { processes: size, maxClock: MAX_CLOCK });
     return defineSetup({
@@ -65,7 +72,7 @@ export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan
         ...kitSimulation(protocol, {
           nodes,
           profile,
-          config: { again: [60, 120], patience: [150, 150] },
+          config,
           seconds: 4,
           next: (draw) => ({
             type: draw.chance(0.6) ? ("release" as const) : ("acquire" as const),
@@ -90,9 +97,10 @@ export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan
     setups: {
       "one owner at each node": (size) => createSetup(size, ["x"]),
       "owners that queue at a node": (size) => createSetup(size, ["x", "y"]),
+      ...defineDefaultsSetup((size) => createSetup(size, ["x", "y"], {})),
     },
     notChecked:
-      "the order in which a node serves its own clients; the replies `waiting` and `released`; a node's memory while its writes are pending; lost disks",
+      "the order in which a node serves its own clients; the replies `waiting` and `released`; a node's memory while its writes are pending; lost disks; progress while a node is down, because the lock needs an answer from every node",
   };
 };
 

@@ -5,6 +5,7 @@ import { instance } from "../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameNodes,
@@ -35,11 +36,7 @@ const findUndecidedSite = (states: Record<string, PaxosCommitState>): string | u
 
 /** Returns the plan for Paxos Commit, or for a changed version of it. */
 export const createPaxosCommitPlan = (protocol = paxosCommit): ConformancePlan => {
-  const createSetup = (
-    size: number,
-    patience: readonly [number, number],
-    retries = false,
-  ): ConformanceSetup => {
+  const createSetup = (size: number, config: object, retries = false): ConformanceSetup => {
     const nodes = nameNodes(size);
     const target = instance(spec, {
       resourceManagers: size,
@@ -54,7 +51,7 @@ export const createPaxosCommitPlan = (protocol = paxosCommit): ConformancePlan =
         const simulation = kitSimulation(size === 1 ? recordOwnMessages(protocol) : protocol, {
           nodes,
           profile,
-          config: { patience },
+          config,
           seconds: 3,
           unsettled: findUndecidedSite,
           toleratedCrashes: Math.floor((size - 1) / 2),
@@ -71,9 +68,10 @@ export const createPaxosCommitPlan = (protocol = paxosCommit): ConformancePlan =
     name: "paxos-commit",
     swarm: true,
     setups: {
-      patient: (size) => createSetup(size, [400, 800]),
-      "competing leaders": (size) => createSetup(size, [100, 400]),
-      "retried requests": (size) => createSetup(size, [200, 600], true),
+      patient: (size) => createSetup(size, { patience: [400, 800] }),
+      "competing leaders": (size) => createSetup(size, { patience: [100, 400] }),
+      "retried requests": (size) => createSetup(size, { patience: [200, 600] }, true),
+      ...defineDefaultsSetup((size) => createSetup(size, {}, true), { timeoutMs: 1_000 }),
     },
     notChecked: [
       "a site's memory while its writes are pending",

@@ -6,6 +6,7 @@ import { instance } from "../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameIds,
@@ -28,6 +29,7 @@ type Serve = Exclude<Broadcast["serve"], (...args: never) => unknown>;
 type Lie = readonly [to: NodeId, message: Extract<Types["message"], { value: string }>];
 
 const COMMANDS_PER_BROADCAST = 10;
+const SHORT_TIMERS = { again: [200, 400] };
 
 /**
  * Makes some nodes faulty. Handlers have no randomness, so the workload chooses the lies, and passes
@@ -90,7 +92,12 @@ const findMissingDelivery = (
   return undefined;
 };
 
-const createSetup = (protocol: Broadcast, size: number, senderLies: boolean): ConformanceSetup => {
+const createSetup = (
+  protocol: Broadcast,
+  size: number,
+  senderLies: boolean,
+  config: object = SHORT_TIMERS,
+): ConformanceSetup => {
   const nodes = nameNodes(size);
   const faulty = Math.floor((size - 1) / 3);
   const [correct, liars] = [nodes.slice(0, size - faulty), nodes.slice(size - faulty)];
@@ -120,7 +127,7 @@ const createSetup = (protocol: Broadcast, size: number, senderLies: boolean): Co
       return kitSimulation(withLiars, {
         nodes,
         profile,
-        config: { again: [200, 400] },
+        config,
         seconds: 2,
         next: (draw, count) => {
           const { to, command } = drawRequest(draw, count);
@@ -129,6 +136,9 @@ const createSetup = (protocol: Broadcast, size: number, senderLies: boolean): Co
         },
         to: () => receiver,
         unsettled: (states) => findMissingDelivery(states, correct),
+        ...(faulty > 0 && {
+          tolerance: { allows: (down) => down.every((node) => liars.includes(node)) },
+        }),
       });
     },
     mapping: (name) => ({
@@ -149,9 +159,10 @@ export const createByzantineBroadcastPlan = (protocol = byzantineBroadcast): Con
   setups: {
     "correct senders": (size) => createSetup(protocol, size, false),
     "lying senders": (size) => createSetup(protocol, size, true),
+    ...defineDefaultsSetup((size) => createSetup(protocol, size, false, {})),
   },
   notChecked:
-    "lies in a cluster of fewer than four nodes, which tolerates none; more than two values of one broadcast; the reply `nothing`; a node's memory while its writes are pending; lost disks",
+    "lies in a cluster of fewer than four nodes, which tolerates none; more than two values of one broadcast; the reply `nothing`; a node's memory while its writes are pending; lost disks; progress while a correct node is down, because the liars use up the tolerated faults",
 });
 
 /** The verified instances that the shipped plan rests on. They say nothing about a copy. */

@@ -5,6 +5,7 @@ import { instance } from "../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameNodes,
@@ -30,6 +31,8 @@ const writes = operations.map(
 const MAX_BALLOTS = 300_000;
 const MAX_MESSAGES = 5_000;
 
+const SHORT_TIMERS = { retry: [40, 120] };
+
 /** Returns a generator of commands that works on `keys` keys at a time. */
 const createCommands = (keys: number) => {
   const lastValues = new Map<string, string | null>();
@@ -48,7 +51,11 @@ const createCommands = (keys: number) => {
 
 /** Returns the plan for CASPaxos, or for a changed version of it. */
 export const createCasPaxosPlan = (protocol = casPaxos): ConformancePlan => {
-  const createSetup = (size: number, keys: number): ConformanceSetup => {
+  const createSetup = (
+    size: number,
+    keys: number,
+    config: object = SHORT_TIMERS,
+  ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const target = instance(casPaxosWithValues, {
       nodes: size,
@@ -64,7 +71,7 @@ export const createCasPaxosPlan = (protocol = casPaxos): ConformancePlan => {
         kitSimulation(size === 1 ? recordOwnMessages(protocol) : protocol, {
           nodes,
           profile,
-          config: { retry: [40, 120] },
+          config,
           seconds: 5,
           next: createCommands(keys),
           failures: { results: ["unknown"] },
@@ -81,6 +88,7 @@ export const createCasPaxosPlan = (protocol = casPaxos): ConformancePlan => {
     setups: {
       "one key at a time": (size) => createSetup(size, 1),
       "three keys at a time": (size) => createSetup(size, 3),
+      ...defineDefaultsSetup((size) => createSetup(size, 1, {})),
     },
     notChecked: [
       "more than 16 requests for one key",

@@ -5,6 +5,7 @@ import { instance } from "../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameIds,
@@ -21,6 +22,8 @@ const COMMANDS_PER_NAME = 8;
 const MAX_ROUNDS = 1_000;
 const MAX_MESSAGES = 10_000;
 
+const SHORT_TIMERS = { retry: [60, 200] };
+
 const findOpenBallot = (states: Record<string, PaxosState>): string | undefined => {
   for (const [node, { proposals }] of Object.entries(states))
     for (const name of Object.keys(proposals))
@@ -30,7 +33,12 @@ const findOpenBallot = (states: Record<string, PaxosState>): string | undefined 
 
 /** Returns the plan for single-decree Paxos, or for a changed version of it. */
 export const createPaxosPlan = (protocol = paxos): ConformancePlan => {
-  const createSetup = (size: number, names: number, learnRate: number): ConformanceSetup => {
+  const createSetup = (
+    size: number,
+    names: number,
+    learnRate: number,
+    config: object = SHORT_TIMERS,
+  ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const proposers = size + COMMANDS_PER_NAME;
     const target = instance(paxosRoles, {
@@ -47,7 +55,7 @@ export const createPaxosPlan = (protocol = paxos): ConformancePlan => {
         const simulation = kitSimulation(protocol, {
           nodes,
           profile,
-          config: { retry: [60, 200] },
+          config,
           seconds: 3,
           unsettled: findOpenBallot,
           toleratedCrashes: Math.floor((size - 1) / 2),
@@ -76,6 +84,7 @@ export const createPaxosPlan = (protocol = paxos): ConformancePlan => {
       "two names, with many learners": (size) => createSetup(size, 2, 0.6),
       // Only an even number of members tells a majority from a half.
       "one member fewer": (size) => createSetup(Math.max(1, size - 1), 1, 0.2),
+      ...defineDefaultsSetup((size) => createSetup(size, 1, 0.2, {})),
     },
     notChecked:
       "two proposals of the same value, as in a retry at another node; a node's memory while its writes are pending; lost disks",

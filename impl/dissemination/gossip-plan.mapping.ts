@@ -5,6 +5,7 @@ import { instance } from "../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameIds,
@@ -21,6 +22,8 @@ const COMMANDS_PER_KEY = 16;
 const MAX_NOW = 8;
 /** A write takes its client's time, or the time after that of the node's item. */
 const MAX_TIME = MAX_NOW + COMMANDS_PER_KEY;
+
+const SHORT_TIMERS = { round: [50, 100], compare: [200, 400] };
 
 const drawCommand = (draw: Chooser, count: number, profile?: RunProfile) => {
   const keys = profile?.keys ?? 2;
@@ -53,7 +56,11 @@ const findRumour = (states: Record<string, GossipState>): string | undefined => 
 
 /** Returns the plan for the gossip store, or for a changed version of it. */
 export const createGossipPlan = (protocol = gossip): ConformancePlan => {
-  const createSetup = (size: number, settings: object): ConformanceSetup => {
+  const createSetup = (
+    size: number,
+    settings: object,
+    timers: object = SHORT_TIMERS,
+  ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const updates = MAX_TIME * size;
     // Whichever node began the exchange, a message carries an item in one direction,
@@ -62,18 +69,20 @@ export const createGossipPlan = (protocol = gossip): ConformancePlan => {
     return defineSetup({
       instance: target,
       simulation: (_?: Chooser, profile?: RunProfile) => {
-        const { rumour = 2 } = { ...profile?.drawLimits({ rumour: 1 }), ...settings };
+        const config = { ...timers, ...profile?.drawLimits({ rumour: 1 }), ...settings };
         return kitSimulation(protocol, {
           nodes,
           profile,
-          config: { round: [50, 100], compare: [200, 400], ...settings, rumour },
+          config,
           // A profile adds outages, which get the time that this saves.
           seconds: profile ? 1 : 2,
           next: (draw, count) => drawCommand(draw, count, profile),
           to: (_, draw) => (profile?.isInBurst() ? nodes[0] : drawOneOf(draw, nodes)),
           // Longer rumours would take many rounds to end.
           unsettled: (states) =>
-            findDisagreement(states) ?? (rumour === 1 ? findRumour(states) : undefined),
+            findDisagreement(states) ?? (config.rumour === 1 ? findRumour(states) : undefined),
+          tolerance: { allows: (down) => down.length < size },
+          // Only replay codes from before 0.6.0 use this number.
           toleratedCrashes: profile ? Math.min(1, size - 1) : 0,
         });
       },
@@ -92,6 +101,7 @@ export const createGossipPlan = (protocol = gossip): ConformancePlan => {
       "rumours and anti-entropy": (size) => createSetup(size, {}),
       "only pushing": (size) => createSetup(size, { antiEntropy: "push", rumour: 0 }),
       "only pulling": (size) => createSetup(size, { antiEntropy: "pull", rumour: 0 }),
+      ...defineDefaultsSetup((size) => createSetup(size, {}, {})),
     },
     notChecked:
       "when a rumour stops; which node starts an exchange; the digests, except that the nodes must agree in the end; lost disks",

@@ -15,6 +15,7 @@ export {
   type ClusterOf,
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   type KitSimulationOptions,
   kitSimulation,

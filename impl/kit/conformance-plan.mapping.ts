@@ -13,7 +13,7 @@ import type { NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
 import type { Faults } from "../runtime/simulator/faults.ts";
 import type { RunProfile } from "../runtime/simulator/profile.ts";
 import type { RealClients } from "../runtime/simulator/simulate.ts";
-import type { Failures, Simulation } from "../runtime/simulator/simulation.ts";
+import type { Failures, Simulation, Tolerance } from "../runtime/simulator/simulation.ts";
 import type { Chooser } from "../runtime/simulator/tape.ts";
 import { resolveConfig } from "./config.ts";
 import { type CoreOptions, createPureCore, type RuntimeTypes } from "./create-core.ts";
@@ -55,6 +55,8 @@ export interface ConformanceSetup<
    * diverges. Such a run is not shrunk.
    */
   readonly clients?: RealClients<NoInfer<P>>;
+  /** Whether the limits from `defineLimit` keep their usual values in every run (default: false). */
+  readonly keepsLimits?: boolean;
   /** Creates the mapping for one run and one subject. Without `subjects`, the subject is "". */
   readonly mapping: (
     subject: string,
@@ -95,6 +97,30 @@ export type ClusterOf<K> =
 export const defineSetup = <P extends RuntimeProtocol, D extends AnySpec>(
   setup: ConformanceSetup<P, D>,
 ): ConformanceSetup => setup as unknown as ConformanceSetup;
+
+/** The name of the setup that `defineDefaultsSetup` creates. */
+export const DEFAULTS_SETUP = "all default settings";
+
+/**
+ * Creates a setup whose runs lower no limit and draw no setting. `build` should pass no options to
+ * the protocol. Spread the result into a plan's `setups`. Of every 23 runs, one then takes this
+ * setup, and three take sizes from 2 to 5, which all setups must accept from `minNodes` up.
+ * `timeoutMs` replaces the clients' timeout, since default timers are often slow.
+ */
+export const defineDefaultsSetup = (
+  build: (nodes: number) => ConformanceSetup,
+  { timeoutMs }: { readonly timeoutMs?: number } = {},
+): ConformancePlan["setups"] => ({
+  [DEFAULTS_SETUP]: (nodes) => {
+    const setup = build(nodes);
+    const simulation: ConformanceSetup["simulation"] = (_, profile) => {
+      const run = setup.simulation(undefined, profile && { ...profile, drawLimits: () => ({}) });
+      const patience = timeoutMs ?? run.workload.patience;
+      return { ...run, workload: { ...run.workload, patience } };
+    };
+    return { ...setup, simulation, keepsLimits: true };
+  },
+});
 
 const MAX_NODES = 26;
 
@@ -138,6 +164,11 @@ export interface KitSimulationOptions<W extends Schema, S = unknown> {
   readonly failures?: Failures<Union<W["commands"]>>;
   /** How many nodes may crash for good at the end, while the others must go on (default: 0). */
   readonly toleratedCrashes?: number;
+  /**
+   * Replaces `toleratedCrashes` where it matters which nodes are down, or when. `allows` is given
+   * the states of the other nodes. Replay codes from before 0.6.0 ignore it.
+   */
+  readonly tolerance?: Tolerance<Readonly<Record<NodeId, S>>> | undefined;
   /** Like `unsettled`, for what must finish while one node is down although no crash is tolerated. */
   readonly unsettledWhileDown?: (states: Readonly<Record<NodeId, S>>) => string | undefined;
   /** The run's profile, which may make the nodes write checkpoints early, and over many steps. */
@@ -169,6 +200,7 @@ export const kitSimulation = <W extends Schema, S>(
     profile,
     failures,
     toleratedCrashes,
+    tolerance,
   } = options;
   const config = resolveConfig(protocol, { nodes, ...options.config });
   let count = 0;
@@ -198,12 +230,21 @@ export const kitSimulation = <W extends Schema, S>(
       unsettledWhileDown: (cluster) => unsettledWhileDown(getRunningStates(cluster)),
     }),
     ...(toleratedCrashes !== undefined && { toleratedCrashes }),
+    ...(tolerance && {
+      tolerance: {
+        ...tolerance,
+        allows: (down, cluster) => tolerance.allows(down, getRunningStates(cluster, down)),
+      },
+    }),
   };
 };
 
-const getRunningStates = <W extends Schema, S>({
-  nodes,
-}: Cluster<RuntimeTypes<W, S>>): Record<NodeId, S> =>
+const getRunningStates = <W extends Schema, S>(
+  { nodes }: Cluster<RuntimeTypes<W, S>>,
+  except: readonly NodeId[] = [],
+): Record<NodeId, S> =>
   Object.fromEntries(
-    Object.entries(nodes).flatMap(([node, { core }]) => (core ? [[node, core.state]] : [])),
+    Object.entries(nodes).flatMap(([node, { core }]) =>
+      core && !except.includes(node) ? [[node, core.state]] : [],
+    ),
   );

@@ -10,6 +10,7 @@ import {
   type ClusterOf,
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameIds,
@@ -71,6 +72,7 @@ export const createMultiLeaderPlan = (protocol = multiLeader): ConformancePlan =
   const createSetup = (
     size: number,
     conflicts: MultiLeaderAsync["conflicts"],
+    config: object = { conflicts, compare: [200, 400] },
   ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const target = instance(multiLeaderAsync, {
@@ -86,7 +88,7 @@ export const createMultiLeaderPlan = (protocol = multiLeader): ConformancePlan =
         const simulation = kitSimulation(protocol, {
           nodes,
           profile,
-          config: { conflicts, compare: [200, 400] },
+          config,
           seconds: profile?.keys ? 1 : 3,
           next,
           toleratedCrashes: profile ? size - 1 : 0,
@@ -112,6 +114,7 @@ export const createMultiLeaderPlan = (protocol = multiLeader): ConformancePlan =
     setups: {
       siblings: (size) => createSetup(size, "siblings"),
       "last writer wins": (size) => createSetup(size, "last-writer-wins"),
+      ...defineDefaultsSetup((size) => createSetup(size, "siblings", {})),
     },
     notChecked:
       "the digests of anti-entropy, except that the nodes must converge; vectors that no reply gave; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; lost disks",

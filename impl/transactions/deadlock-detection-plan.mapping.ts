@@ -7,6 +7,7 @@ import {
   type ClusterOf,
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameIds,
@@ -86,6 +87,7 @@ export const createDeadlockDetectionPlan = (protocol = deadlockDetection): Confo
   const createSetup = (
     size: number,
     detection: "probes" | "central" | "timeouts",
+    config: object = { detection, period: [100, 200], patience: [200, 200] },
   ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const target = instance(detectionSpec, {
@@ -100,7 +102,7 @@ export const createDeadlockDetectionPlan = (protocol = deadlockDetection): Confo
         const simulation = kitSimulation(protocol, {
           nodes,
           profile,
-          config: { detection, period: [100, 200], patience: [200, 200] },
+          config,
           seconds: 4,
           clients: PROGRAMS.length,
           // The clients below replace this.
@@ -131,9 +133,10 @@ export const createDeadlockDetectionPlan = (protocol = deadlockDetection): Confo
       probes: (size) => createSetup(size, "probes"),
       central: (size) => createSetup(size, "central"),
       timeouts: (size) => createSetup(size, "timeouts"),
+      ...defineDefaultsSetup((size) => createSetup(size, "probes", {})),
     },
     notChecked:
-      "shared locks; that a victim is still deadlocked, since a cycle of past waits is accepted too; how long a timeout takes; a site's memory while its writes are pending; lost disks",
+      "shared locks; that a victim is still deadlocked, since a cycle of past waits is accepted too; how long a timeout takes; a site's memory while its writes are pending; lost disks; progress while a site is down, because no other has its locks",
   };
 };
 

@@ -4,9 +4,9 @@ import type { FailedRun } from "../../conform/plan-result.ts";
 
 /** The options of `runPlan`. */
 export interface PlanOptions {
-  /** The size of the cluster (default: 3). */
+  /** The size of the cluster (default: 3, and 2 to 5 in the runs that `defineDefaultsSetup` adds). */
   readonly nodes?: number;
-  /** The number of runs (default: 20, or as many as fit into `seconds`). */
+  /** The number of runs (default: 20, 23 with those runs, or as many as fit into `seconds`). */
   readonly runs?: number;
   /** Starts no further run after this time. The verdict is that of the runs so far. */
   readonly seconds?: number;

@@ -34,12 +34,13 @@ const stepFields = z.discriminatedUnion("action", [
 const swarm = natural.optional();
 const replays = z.literal(true).optional();
 const profile = natural.optional();
+const tolerance = z.literal(true).optional();
 const recordedRun = z.object({
   setup: z.string(),
   nodes: natural,
   source: z.union([
-    z.object({ swarm, replays, profile, seed: natural }),
-    z.object({ swarm, replays, profile, tape: z.array(natural) }),
+    z.object({ swarm, replays, profile, tolerance, seed: natural }),
+    z.object({ swarm, replays, profile, tolerance, tape: z.array(natural) }),
     z.object({
       swarm,
       profile,
@@ -50,12 +51,14 @@ const recordedRun = z.object({
 
 /**
  * Format 2 adds swarm runs and lists of steps. Format 3 adds the fault that replays old messages,
- * and format 4 adds profiles, with their graceful stops and lost disks.
+ * and format 4 adds profiles, with their graceful stops and lost disks. Format 5 adds the outages
+ * that a simulation's `tolerance` allows.
  */
-const FORMATS = ["1", "2", "3", "4"];
+const FORMATS = ["1", "2", "3", "4", "5"];
 
 /** Returns the oldest format that can hold the run. */
 const chooseFormat = ({ source }: RecordedRun): string => {
+  if (source.tolerance) return "5";
   if (source.profile !== undefined) return "4";
   if (source.replays) return "3";
   return "steps" in source || source.swarm !== undefined ? "2" : "1";

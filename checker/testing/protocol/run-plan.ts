@@ -5,7 +5,13 @@ import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts
 import type { FailedRun, PlanResult, RunSize } from "../../conform/plan-result.ts";
 import { PLAN_OPTIONS, type PlanOptions } from "./plan-options.ts";
 import { runSetup, type SetupRun } from "./plan-run.ts";
-import { createUnrepeatableError, type FinishedRun, PlanRunner } from "./plan-runner.ts";
+import {
+  createUnrepeatableError,
+  DEFAULT_NODES,
+  type FinishedRun,
+  PlanRunner,
+  RUNS_PER_CYCLE,
+} from "./plan-runner.ts";
 import { encodeRun, type RecordedRun } from "./replay-code.ts";
 import { addCounts, createCounts, type RunCounts } from "./run-counts.ts";
 import { shrinkRun } from "./shrink-run.ts";
@@ -40,10 +46,13 @@ export const runPlanWith = async (
   const { signal, onProgress, replay, seed = 0 } = options;
   const startMs = performance.now();
   const runner = new PlanRunner(plan, options);
-  const { nodes } = runner.describe(0);
+  let { nodes } = runner.describe(0);
+  const runsBySize: Record<number, number> = {};
   const totals = createCounts();
   let failedRun: SetupRun | undefined;
   for await (const { counts, failed } of takeRuns(runner)) {
+    nodes = runner.describe(totals.runs).nodes;
+    runsBySize[nodes] = (runsBySize[nodes] ?? 0) + 1;
     addCounts(totals, counts);
     failedRun = failed;
     if (failedRun) break;
@@ -64,13 +73,15 @@ export const runPlanWith = async (
     };
   const omissions = conclusion.verdict === "conforms" ? listOmissions(runner, totals) : [];
   const notChecked = [plan.notChecked ?? [], omissions].flat();
+  const hasSeveralSizes = Object.keys(runsBySize).length > 1;
   const hasSeeds = !failedRun && replay === undefined && runs > 0;
   return {
     schema: 1,
     target: plan.name,
     ...conclusion,
-    nodes,
+    nodes: !failedRun && DEFAULT_NODES in runsBySize ? DEFAULT_NODES : nodes,
     runs,
+    ...(hasSeveralSizes && { runsBySize }),
     ...(hasSeeds && { seeds: { first: seed, last: seed + runs - 1 } }),
     steps,
     answered,
@@ -86,9 +97,9 @@ export const runPlanWith = async (
 const listOmissions = (runner: PlanRunner, { runs, effects }: RunCounts): string[] => {
   // A node discards the start of its log once it has written a checkpoint.
   const omissions = effects.has("append") && !effects.has("discard") ? [NO_CHECKPOINT] : [];
-  const missed: string[] = [];
-  for (let index = runs; index < Math.min(runner.setupNames.length, runner.maxRuns); index++)
-    missed.push(`"${runner.describe(index).setup}"`);
+  const length = Math.min(runner.setupNames.length + RUNS_PER_CYCLE, runner.maxRuns);
+  const planned = Array.from({ length }, (_, index) => `"${runner.describe(index).setup}"`);
+  const missed = [...new Set(planned)].filter((name) => planned.indexOf(name) >= runs);
   if (missed.length > 0) omissions.push(`runs of ${missed.join(", ")}, because the time ran out`);
   return omissions;
 };

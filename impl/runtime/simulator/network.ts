@@ -66,11 +66,11 @@ export class SimulatedNetwork<P extends Protocol> {
     return this.sentByType.get(type) ?? 0;
   }
 
-  /** Loses about half of the node's messages that are in flight. */
-  loseSomeFrom(node: NodeId): void {
+  /** Loses each of the node's messages that are in flight with this probability. */
+  loseSomeFrom(node: NodeId, probability = 0.5): void {
     const { cluster, tape } = this.world;
     for (const envelope of cluster.network)
-      if (envelope.from === node && tape.chance(0.5)) this.doomed.add(envelope);
+      if (envelope.from === node && tape.chance(probability)) this.doomed.add(envelope);
   }
 
   /** Loses all messages from and to a node, whose replacement will open new connections. */

@@ -1,5 +1,5 @@
 // The end of a simulated run. The random faults are over, so the cluster must make progress: first
-// with all its nodes, then through outages of one node at a time, then after the loss of a disk, and
+// with all its nodes, then through one outage after another, then after the loss of a disk, and
 // last without the nodes that crash for good.
 import type { NodeId, Protocol } from "../core.ts";
 import type { Clients } from "./clients.ts";
@@ -16,6 +16,8 @@ const MAX_GROWTH_BY_OUTAGES = 1.4;
 const MAX_OUTAGES = 12;
 /** If no message is chosen in this time, an outage strikes any node. */
 const MAX_WAIT_FOR_ROLE_MS = 500;
+/** If the busiest node does not become dispensable in this time, an outage strikes a role. */
+const MAX_WAIT_FOR_CHANGE_MS = 1_000;
 /** A message is chosen with this probability, divided by the number of its type so far. */
 const ROLE_WEIGHT = 5;
 /** The length of an outage during which the protocol promises nothing. */
@@ -23,6 +25,15 @@ const IDLE_OUTAGE_MS = 1_000;
 /** The last messages of a node arrive within this time, and may leave the others something to do. */
 const DELIVERY_MS = 10;
 const MAX_REPLACEMENT_DELAY_MS = 400;
+
+/** The node that an outage strikes. */
+interface Victim {
+  readonly node: NodeId;
+  /** Describes when it is struck, for the report of a stall. */
+  readonly moment: string;
+  /** The probability that each of its last messages is lost. */
+  readonly loss?: number;
+}
 
 export class ProgressCheck<P extends Protocol> {
   private readonly simulation: Simulation<P>;
@@ -52,12 +63,33 @@ export class ProgressCheck<P extends Protocol> {
   /** @throws RunFailure if the cluster makes no progress. */
   run(): void {
     const { statistics } = this.world;
-    const { roleOutages, lostDisks, toleratedCrashes = 0 } = this.simulation;
+    const { roleOutages, lostDisks, tolerance, toleratedCrashes = 0 } = this.simulation;
     this.requireProgress();
+    tolerance?.onChange?.([]);
     const maxSteps = roleOutages ? statistics.events * MAX_GROWTH_BY_OUTAGES : 0;
-    for (let i = 0; i < MAX_OUTAGES && statistics.events < maxSteps; i++) this.runOutage();
+    for (let i = 0; i < MAX_OUTAGES && statistics.events < maxSteps; i++) {
+      const awaitsChange = tolerance?.isDynamic && i % 2 === 0;
+      this.runOutage(awaitsChange ? this.awaitDispensableNode() : this.awaitRole());
+    }
     if (lostDisks && this.world.tape.chance(0.5)) this.loseDisk();
-    if (toleratedCrashes >= 1) this.crashForGood(toleratedCrashes);
+    if (tolerance) this.runLargestOutage();
+    else if (toleratedCrashes >= 1) this.crashForGood(toleratedCrashes);
+  }
+
+  /** Takes down as many nodes as the simulation's `tolerance` allows, and returns them. */
+  startLargestOutage(): readonly NodeId[] {
+    const down = this.extendOutage([], 1);
+    if (down.length === 0) return down;
+    this.since = `${down.join(" and ")} crashed for good`;
+    this.takeDown(down);
+    return down;
+  }
+
+  /** Restarts the nodes of an outage. */
+  endOutage(down: readonly NodeId[]): void {
+    this.since = `${down.join(" and ")} returned from an outage`;
+    for (const node of down) this.machines[node].release();
+    this.simulation.tolerance?.onChange?.([]);
   }
 
   /** Describes the progress that the run is waiting for, if it is. */
@@ -88,30 +120,86 @@ export class ProgressCheck<P extends Protocol> {
     return Object.keys(this.machines).filter((node) => !this.machines[node].isUp);
   }
 
-  /** Keeps one node down until the others have done what they promise to do without it. */
-  private runOutage(): void {
+  /** Keeps a node down until the others have done what they promise to do without it. */
+  private runOutage({ node, moment, loss }: Victim): void {
     const { world, clients } = this;
-    const { toleratedCrashes = 0, unsettledWhileDown, faults, workload } = this.simulation;
-    const { node, moment } = this.awaitRole();
-    const machine = this.machines[node];
+    const { tolerance, unsettledWhileDown, faults, workload } = this.simulation;
+    const isTolerated = this.tolerates([node]);
+    const down = isTolerated && tolerance ? this.extendOutage([node], 0.5) : [node];
     this.since = `${node} crashed${moment}`;
-    machine.holdDown();
+    if (isTolerated) this.takeDown(down);
+    else this.machines[node].holdDown();
     // A broadcast may then reach only some nodes.
-    if (resolveFaults(faults).loss > 0) this.network.loseSomeFrom(node);
+    if (resolveFaults(faults).loss > 0) this.network.loseSomeFrom(node, loss);
     workload.onOutage?.();
     clients.heal();
-    if (toleratedCrashes >= 1) {
-      machine.isGone = true;
-      this.requireProgress();
+    if (isTolerated) {
+      this.requireProgressWithout(down);
     } else {
       this.runFor(unsettledWhileDown ? DELIVERY_MS : IDLE_OUTAGE_MS);
       this.runUntilNone(() => toList(unsettledWhileDown?.(world.cluster)));
     }
-    this.since = `${node} returned from an outage`;
-    machine.release();
+    this.endOutage(down);
     // Requests then meet a node that has not caught up.
     clients.wake();
     this.requireProgress();
+  }
+
+  private runLargestOutage(): void {
+    // With requests under way, a crash can interrupt any phase of the protocol.
+    this.clients.heal();
+    this.runSomeTasks();
+    const down = this.startLargestOutage();
+    this.clients.heal();
+    this.requireProgressWithout(down);
+  }
+
+  private tolerates(down: readonly NodeId[]): boolean {
+    const { tolerance, toleratedCrashes = 0 } = this.simulation;
+    if (tolerance === undefined) return down.length <= toleratedCrashes;
+    const { driver, cluster } = this.world;
+    return down.length < driver.nodes.length && tolerance.allows(down, cluster);
+  }
+
+  /** Adds one random node after another, each with this probability, while that is tolerated. */
+  private extendOutage(down: readonly NodeId[], probability: number): readonly NodeId[] {
+    const { tape, driver } = this.world;
+    const candidates = driver.nodes.filter(
+      (node) => !down.includes(node) && this.tolerates([...down, node]),
+    );
+    if (candidates.length === 0 || !tape.chance(probability)) return down;
+    return this.extendOutage([...down, drawOneOf(tape, candidates)], probability);
+  }
+
+  /** Crashes nodes for so long that clients do not wait for them. */
+  private takeDown(down: readonly NodeId[]): void {
+    for (const node of down) {
+      this.machines[node].holdDown();
+      this.machines[node].isGone = true;
+    }
+    const { tolerance } = this.simulation;
+    if (tolerance?.onChange === undefined) return;
+    tolerance.onChange(down);
+    // A command that has just failed may need the nodes that are now down.
+    this.clients.forgetFailures();
+  }
+
+  /**
+   * Runs the clients until the cluster stops depending on its busiest node. Some nodes have then
+   * not heard of the change, such as a learner that has just been given a vote.
+   */
+  private awaitDispensableNode(): Victim {
+    const { agenda } = this.world;
+    const endMs = agenda.now + MAX_WAIT_FOR_CHANGE_MS;
+    let needed: NodeId | undefined;
+    do {
+      if (needed !== undefined && this.tolerates([needed]))
+        return { node: needed, moment: " as soon as the others could do without it", loss: 1 };
+      if (this.clients.areDone) this.clients.heal();
+      const busiest = this.network.findBusiestNode();
+      if (!this.tolerates([busiest])) needed = busiest;
+    } while (agenda.advance(endMs));
+    return this.awaitRole();
   }
 
   /**
@@ -119,7 +207,7 @@ export class ProgressCheck<P extends Protocol> {
    * of message has about the same chance. So a brief role, such as the successor in a transfer
    * of leadership, is struck as readily as the leader.
    */
-  private awaitRole(): { readonly node: NodeId; readonly moment: string } {
+  private awaitRole(): Victim {
     const { tape, agenda, cluster, driver } = this.world;
     const endMs = agenda.now + MAX_WAIT_FOR_ROLE_MS;
     const considered = new Set(cluster.network);
@@ -167,13 +255,18 @@ export class ProgressCheck<P extends Protocol> {
     while (agenda.advance(endMs)) {}
   }
 
-  private crashForGood(maxCrashes: number): void {
+  private runSomeTasks(): void {
     const { tape, agenda } = this.world;
+    for (let tasks = tape.choose(MAX_TASKS_BEFORE_CRASH); tasks > 0; tasks--)
+      agenda.advance(Number.POSITIVE_INFINITY);
+  }
+
+  private crashForGood(maxCrashes: number): void {
+    const { tape } = this.world;
     // With requests under way, a crash can interrupt any phase of the protocol.
     this.clients.heal();
     for (let left = tape.between(1, maxCrashes); left > 0; left--) {
-      for (let tasks = tape.choose(MAX_TASKS_BEFORE_CRASH); tasks > 0; tasks--)
-        agenda.advance(Number.POSITIVE_INFINITY);
+      this.runSomeTasks();
       const survivors = Object.values(this.machines).filter(({ isGone }) => !isGone);
       drawOneOf(tape, survivors).crashForGood();
     }
@@ -185,6 +278,11 @@ export class ProgressCheck<P extends Protocol> {
   /** Runs the cluster until the clients are done and it has settled. */
   private requireProgress(): void {
     this.runUntilNone(() => this.listMissing());
+  }
+
+  /** A change of members that was under way can make the cluster depend on a node that is down. */
+  private requireProgressWithout(down: readonly NodeId[]): void {
+    this.runUntilNone(() => (this.tolerates(down) ? this.listMissing() : []));
   }
 
   private runUntilNone(listMissing: () => readonly string[]): void {

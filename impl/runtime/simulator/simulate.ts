@@ -157,7 +157,16 @@ class Run<P extends Protocol> {
   async runAsync(runClients: RealClients<P>): Promise<void> {
     const { world } = this;
     const { faulty = DEFAULT_FAULTY_MS, healing = DEFAULT_HEALING_MS } = this.simulation;
-    const { progress, heal } = this.start();
+    const { progress, heal: endFaults } = this.start();
+    let down: readonly NodeId[] | undefined;
+    // Real clients cannot run in the later outages, so they must finish during one of their own.
+    const heal = (): void => {
+      endFaults();
+      if (this.simulation.tolerance === undefined) return;
+      world.agenda.after(1, () => {
+        down ??= progress.startLargestOutage();
+      });
+    };
     const real = new AsyncClients(world, this.machines);
     world.agenda.after(faulty, heal);
     const done = runClients({
@@ -176,7 +185,9 @@ class Run<P extends Protocol> {
         ...progress.listMissing(),
       ]);
     await done.catch((error) => Promise.reject(toRunFailure(error, "the real clients")));
-    heal();
+    endFaults();
+    down ??= [];
+    if (down.length > 0) progress.endOutage(down);
     progress.run();
   }
 

@@ -5,6 +5,7 @@ import { instance } from "../../../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameNodes,
@@ -26,7 +27,7 @@ import { ThreePhaseCommitTransactionMapping } from "./transaction.mapping.ts";
 const TIMELY_NETWORK: Partial<Faults> = { loss: 0, delay: 0, partitions: 0, pauses: 0 };
 
 /** A heartbeat arrives in time even if one clock is twice as fast and the other twice as slow. */
-const config = { heartbeat: [100, 100], silence: [500, 500], patience: [500, 1_000] };
+const SHORT_TIMERS = { heartbeat: [100, 100], silence: [500, 500], patience: [500, 1_000] };
 
 /** A site that has not voted waits for nothing. It learns the outcome when its client asks. */
 const findUndecidedSite = (states: Record<string, ThreePhaseCommitState>): string | undefined => {
@@ -43,6 +44,7 @@ export const createThreePhaseCommitPlan = (protocol = threePhaseCommit): Conform
     size: number,
     faults: Partial<Faults>,
     retries = false,
+    config: object = SHORT_TIMERS,
   ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const target = instance(threePhaseCommitRecovery, { sites: size });
@@ -74,6 +76,7 @@ export const createThreePhaseCommitPlan = (protocol = threePhaseCommit): Conform
       "some crashes": (size) => createSetup(size, {}),
       "many crashes": (size) => createSetup(size, { crashes: 10 }),
       "retried requests": (size) => createSetup(size, {}, true),
+      ...defineDefaultsSetup((size) => createSetup(size, {}, true, {}), { timeoutMs: 1_000 }),
     },
     notChecked: [
       "message loss, long delays, partitions and pauses, which the protocol does not tolerate",

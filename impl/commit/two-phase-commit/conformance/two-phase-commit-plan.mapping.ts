@@ -5,6 +5,7 @@ import { instance } from "../../../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameNodes,
@@ -37,6 +38,8 @@ interface Scenario {
   readonly hasManagers?: boolean;
   /** Whether calls take effect after they have failed, and some transactions have only work. */
   readonly hasLateCalls?: boolean;
+  /** Whether the nodes get no options. The other fields then say what the defaults must be. */
+  readonly usesDefaults?: boolean;
 }
 
 const SCENARIOS: readonly Scenario[] = [
@@ -57,6 +60,8 @@ const SCENARIOS: readonly Scenario[] = [
   },
 ];
 
+const DEFAULTS = { presumed: "abort", takesOver: true, usesDefaults: true } as const;
+
 /** The longest names in the workload, such as the account "x-18", just fit. */
 const MIN_LIMITS = { log: 1, results: 1, transactions: 2, name: 4 };
 
@@ -68,18 +73,23 @@ export const createTwoPhaseCommitPlan = (protocol = commit): ConformancePlan => 
   name: "two-phase-commit",
   swarm: true,
   minNodes: 2,
-  setups: Object.fromEntries(
-    SCENARIOS.map((scenario) => [
-      `presumed ${scenario.presumed}, ${scenario.title}`,
-      (size: number) => createSetup(protocol, size, scenario),
-    ]),
-  ),
+  setups: {
+    ...Object.fromEntries(
+      SCENARIOS.map((scenario) => [
+        `presumed ${scenario.presumed}, ${scenario.title}`,
+        (size: number) => createSetup(protocol, size, scenario),
+      ]),
+    ),
+    ...defineDefaultsSetup((size) => createSetup(protocol, size, DEFAULTS)),
+  },
   notChecked: [
     "the transaction records of a store that only reads, whose votes and accounts are compared",
     "a call of a resource manager that takes effect after its store has crashed",
     "the spec's actions in a transaction once a store with a resource manager acknowledges a decision that the coordinator has not sent",
     "stores that do not ask each other (`cooperative: false`)",
     "whether an abort for a timeout or a restart was needed",
+    "new transactions while a node is down, because each needs the coordinator and all its stores",
+    "progress of stores with resource managers while a node is down, because the simulated outages cannot wait for their calls",
     "malformed requests, and the texts of refusals",
     "lost disks, and `inDoubt` and `resolve` after one, which two-phase-commit-replacement covers",
   ].join("; "),
@@ -88,18 +98,26 @@ export const createTwoPhaseCommitPlan = (protocol = commit): ConformancePlan => 
 const createSetup = (
   protocol: typeof commit,
   size: number,
-  { presumed, takesOver, hasManagers = false, hasLateCalls = false }: Scenario,
+  {
+    presumed,
+    takesOver,
+    hasManagers = false,
+    hasLateCalls = false,
+    usesDefaults,
+  }: Omit<Scenario, "title">,
 ): ConformanceSetup => {
   requireNodes(protocol.name, size, 2);
   const [coordinator, ...stores] = nameNodes(size);
   const usualConfig = commitConfig({
     coordinator,
     participants: stores,
-    presumed,
-    takesOverAfter: takesOver ? 1 : null,
-    lockedTries: 2,
-    milliseconds: { votes: [100, 200], again: [50, 100], inDoubt: [40, 120] },
-    limits: { log: 12, results: takesOver ? 1_000 : 4 },
+    ...(!usesDefaults && {
+      presumed,
+      takesOverAfter: takesOver ? 1 : null,
+      lockedTries: 2,
+      milliseconds: { votes: [100, 200], again: [50, 100], inDoubt: [40, 120] },
+      limits: { log: 12, results: takesOver ? 1_000 : 4 },
+    }),
   });
   // The settings and the resource managers of the current run, which its mappings need too.
   let config = usualConfig;

@@ -5,6 +5,7 @@ import { slotMigration } from "../../../../specs/partitioning/slot-migration.ts"
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameIds,
@@ -115,6 +116,7 @@ export const createHashPartitioningPlan = (protocol = hashPartitioning): Conform
     size: number,
     slots: readonly number[],
     load = USUAL_LOAD,
+    config: object = { again: load.resendMs },
   ): ConformanceSetup => {
     const nodes = nameNodes(size);
     const maxKeysPerSlot = MANY_KEYS / slots.length;
@@ -137,7 +139,7 @@ export const createHashPartitioningPlan = (protocol = hashPartitioning): Conform
         const simulation = kitSimulation(protocol, {
           nodes,
           profile,
-          config: { again: load.resendMs },
+          config,
           clients: load.clients,
           seconds: 3,
           next,
@@ -176,9 +178,10 @@ export const createHashPartitioningPlan = (protocol = hashPartitioning): Conform
       "one slot": (size) => createSetup(size, [0]),
       "two slots": (size) => createSetup(size, [0, SLOTS - 1]),
       "short-lived keys": (size) => createSetup(size, [0], SHORT_LIVED_KEYS),
+      ...defineDefaultsSetup((size) => createSetup(size, [0], USUAL_LOAD, {})),
     },
     notChecked:
-      "the router; invalid commands; redirections that no node gave; Noted messages; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; lost disks",
+      "the router; invalid commands; redirections that no node gave; Noted messages; that a write retried after a restart applies once, which is not promised; a node's memory while its writes are pending; lost disks; progress while a node is down, because a slot has no second copy",
   };
 };
 

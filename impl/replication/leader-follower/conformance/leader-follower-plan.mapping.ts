@@ -8,6 +8,7 @@ import {
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   nameNodes,
 } from "../../../kit/conformance-plan.mapping.ts";
@@ -56,17 +57,15 @@ const findLateReplica = (states: Record<string, LeaderFollowerState>): string | 
   return late && `${late} has not committed all of the leader's log`;
 };
 
-/**
- * A failover needs a client's `promote`. In the mode `majority`, the clients repeat their requests
- * instead, so they would wait forever for a leader that has crashed.
- */
+/** The replicas that are left must be enough for a write, and for a failover. */
 const countToleratedCrashes = (mode: Mode, replicas: number): number => {
   const { copies, reports } = getQuorums(mode, replicas);
-  return mode === "majority" ? 0 : replicas - Math.max(copies, reports);
+  return replicas - Math.max(copies, reports);
 };
 
+/** Without `keep`, the replicas get no options, and `mode` says what their default must be. */
 const createSetup =
-  (protocol: LeaderFollowerProtocol, mode: Mode, keep: number, isSupervised = false) =>
+  (protocol: LeaderFollowerProtocol, mode: Mode, keep?: number, isSupervised = false) =>
   (count: number): ConformanceSetup => {
     const nodes = nameNodes(count);
     const target = instance(leaderFollowerEpochs, {
@@ -92,11 +91,25 @@ const createSetup =
           ...SUPERVISED,
           ...(draw && { limits: drawSupervisorLimits(draw) }),
         };
+        const maxDown = countToleratedCrashes(mode, count);
         return simulateScenario(
           protocol,
-          { config, next: drawRequest, retries, seconds: 6, profile, ...supervision },
+          {
+            config: keep === undefined ? {} : config,
+            next: drawRequest,
+            retries,
+            seconds: 6,
+            profile,
+            ...supervision,
+          },
           nodes,
-          { unsettled: findLateReplica, toleratedCrashes: countToleratedCrashes(mode, count) },
+          {
+            unsettled: findLateReplica,
+            // Replay codes from before 0.6.0 ignore `tolerance`, and had no crashes in this mode.
+            ...(mode === "majority"
+              ? { tolerance: { allows: (down) => down.length <= maxDown } }
+              : { toleratedCrashes: maxDown }),
+          },
         );
       },
       mapping: () => createEpochsMapping(target, protocol, nodes, getQuorums(mode, count)),
@@ -118,6 +131,7 @@ const buildPlan = (protocol: LeaderFollowerProtocol): ConformancePlan => ({
     sync: createSetup(protocol, "sync", 20),
     "async, with snapshots": createSetup(protocol, "async", 2),
     supervised: createSetup(protocol, "majority", 0, true),
+    ...defineDefaultsSetup(createSetup(protocol, "semi-sync")),
   },
   notChecked: [
     "state machines other than the key-value store",
@@ -126,7 +140,7 @@ const buildPlan = (protocol: LeaderFollowerProtocol): ConformancePlan => ({
     "whether a request had to time out",
     "invalid requests",
     "lost disks",
-    "progress in the mode majority while a replica stays down",
+    "progress with enough replicas for a write but too few for a failover, because clients keep starting one",
     NEVER_CHECKED,
   ].join("; "),
 });

@@ -6,6 +6,7 @@ import { resolveConfig } from "../../../kit/config.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameNodes,
@@ -36,6 +37,8 @@ interface SetupOptions {
   readonly nodeQuorums?: (nodes: number, draw?: Chooser) => Quorums;
   /** Claims may be as small as a majority, because the nodes size them by their own R and W. */
   readonly smallClaims?: boolean;
+  /** Whether the nodes get no options. Their default R and W must then be majorities. */
+  readonly usesDefaults?: boolean;
 }
 
 const KEYS = ["k", "kl", "l"];
@@ -100,6 +103,21 @@ const findUnfinishedCatchUp = (
   return undefined;
 };
 
+/** Returns the number of replicas that a command may need, given the nodes' own R and W. */
+const countNeededReplicas = (
+  command: KeyCommand | List,
+  { read, write }: Quorums,
+  nodes: number,
+): number => {
+  // A listing overlaps every write quorum.
+  if (command.type === "list") return Math.max(read, nodes - write + 1);
+  const { r = read, w = write } = command;
+  // A claim overlaps all other quorums. A read makes one if a failed `cas` blocks its write-back.
+  const claim = Math.max(majorities(nodes).write, nodes - read + 1, nodes - write + 1);
+  if (command.type === "get") return command.writeBack === false ? r : Math.max(r, w, claim);
+  return Math.max(r, w, command.type === "cas" ? claim : 0);
+};
+
 const createSetup =
   (protocol: typeof store, options: SetupOptions) =>
   (count: number): ConformanceSetup => {
@@ -109,9 +127,13 @@ const createSetup =
     const { read, write } = quorums(count);
     // The keys of the current run.
     let keys: readonly string[] = KEYS;
-    const addQuorums = (draw: Chooser, command: KeyCommand | List): KeyCommand | List => {
+    const addQuorums = (
+      draw: Chooser,
+      command: KeyCommand | List,
+      max: number,
+    ): KeyCommand | List => {
       if (!ownQuorums || command.type === "list") return command;
-      const [r, w] = [read, write].map((min) => min + draw.choose(count - min + 1));
+      const [r, w] = [read, write].map((min) => min + draw.choose(max - min + 1));
       if (command.type !== "get") return { ...command, r, w };
       return {
         ...command,
@@ -129,7 +151,7 @@ const createSetup =
       limits: { log: 20, writes: retries ? 1_000 : 2, chunk: { keys: 1, units: 1 } },
     };
     // The settings of the current run, which its mappings need too.
-    let settings = { ...common, ...nodeQuorums(count) };
+    let settings: object = options.usesDefaults ? {} : { ...common, ...nodeQuorums(count) };
     const target = instance(quorumCas, {
       replicas: count,
       read,
@@ -155,16 +177,27 @@ const createSetup =
         };
         // Without catch-up, the replicas keep different sets of keys, which a listing must merge.
         const catchUp = profile?.keys === undefined || (draw?.chance(0.3) ?? false);
-        settings = { ...common, limits, catchUp, ...nodeQuorums(count, draw) };
+        const configured = nodeQuorums(count, draw);
+        if (!options.usesDefaults) settings = { ...common, limits, catchUp, ...configured };
+        const maxDown = count - Math.max(read, write);
+        // Requests with their own quorums name at most this many replicas.
+        let available = count;
+        const getKind = (command: KeyCommand | List): string | undefined =>
+          countNeededReplicas(command, configured, count) <= available ? command.type : undefined;
+        const tolerance = {
+          allows: (down: readonly string[]) => down.length <= maxDown,
+          onChange: (down: readonly string[]) => {
+            available = count - down.length;
+          },
+        };
         const simulation = kitSimulation(recordOwnMessages(protocol), {
           nodes,
           config: settings,
-          next: (draw) => addQuorums(draw, next(draw)),
+          next: (draw) => addQuorums(draw, next(draw), available),
           seconds: 5,
-          failures: { results: ["unknown", "unavailable"] },
+          failures: { results: ["unknown", "unavailable"], getKind },
           unsettled: findUnfinishedCatchUp,
-          // A request with its own quorums may need every node.
-          toleratedCrashes: ownQuorums ? 0 : count - Math.max(read, write),
+          ...(ownQuorums ? { tolerance } : { toleratedCrashes: maxDown }),
         });
         const { workload } = simulation;
         return retries
@@ -215,11 +248,13 @@ export const createQuorumStorePlan = (protocol: typeof store = store): Conforman
       smallClaims: true,
       writeBack: false,
     }),
+    ...defineDefaultsSetup(createSetup(protocol, { usesDefaults: true })),
   },
   notChecked: [
     "the spec's invariants in the runs whose quorums need not overlap, which are not linearizable",
     "a replica's copy in memory while its write is pending",
     "whether a request had to fail with `unknown` or `unavailable`",
+    "success of a read with write-back while too few nodes are up for a `cas`, because a failed `cas` can block it",
     "that read repair and catch-up begin, although what they store is compared",
     "retries at another node, and retries of a `cas`",
     "invalid requests and the limit on running operations",

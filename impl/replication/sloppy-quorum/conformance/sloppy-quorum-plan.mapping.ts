@@ -6,6 +6,7 @@ import { resolveConfig } from "../../../kit/config.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   kitSimulation,
   nameNodes,
@@ -27,6 +28,8 @@ interface SetupOptions {
   readonly copies: (nodes: number) => number;
   /** Whether clients move on to new keys, so that later writes do not repair the old ones. */
   readonly hasNewKeys?: boolean;
+  /** Whether the nodes get no options. The other fields then say what the defaults must be. */
+  readonly usesDefaults?: boolean;
 }
 
 type States = Readonly<Record<string, SloppyQuorumState>>;
@@ -113,6 +116,21 @@ const findDisagreement = (
   return key && `the replicas of ${key} have different copies`;
 };
 
+const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count);
+
+/** Takes the numbers of reachable copies and of all copies in each data centre. */
+const meetsLevel = (
+  level: Types["command"]["level"],
+  reachable: readonly number[],
+  copies: readonly number[],
+): boolean => {
+  if (level === "one") return sum(reachable) > 0;
+  if (level === "all") return sum(reachable) === sum(copies);
+  if (level === "local-quorum")
+    return reachable.every((count, centre) => 2 * count > copies[centre]);
+  return 2 * sum(reachable) > sum(copies);
+};
+
 const createSetup =
   (protocol: typeof sloppyQuorum, options: SetupOptions) =>
   (count: number): ConformanceSetup => {
@@ -120,26 +138,41 @@ const createSetup =
     const nodes = nameNodes(count);
     const copies = options.copies(count);
     const centreOf = (index: number) => index % options.centres;
-    const settings = {
-      sloppy,
-      copies,
-      centres: nodes.map((node, index) => `${node}=centre${centreOf(index)}`).join(),
-      patience: [60, 120],
-      handoff: [200, 400],
-    };
+    const settings = options.usesDefaults
+      ? {}
+      : {
+          sloppy,
+          copies,
+          centres: nodes.map((node, index) => `${node}=centre${centreOf(index)}`).join(),
+          patience: [60, 120],
+          handoff: [200, 400],
+        };
     const config = resolveConfig(protocol, { nodes, ...settings });
     const centres = Array.from({ length: Math.min(options.centres, count) }, (_, centre) =>
       Math.min(copies, nodes.filter((_, index) => centreOf(index) === centre).length),
     );
     const { replicasOf } = getPlacement(config);
     const hasStandIn = sloppy && options.centres === 1 && count > copies;
+    // Only replay codes from before 0.6.0 use this number.
     const toleratedCrashes = hasStandIn && !hasNewKeys ? 1 : 0;
-    // No node stands in for a replica in a read, so a read may fail while one is down.
-    const getKind = ({ type, level }: Types["command"]) =>
-      type === "get" && toleratedCrashes > 0 ? undefined : `${type} at the level ${level}`;
+    const nodesByCentre = centres.map((_, centre) =>
+      nodes.filter((_, index) => centreOf(index) === centre),
+    );
+    const canSucceed = (
+      { type, key, level }: Types["command"],
+      down: readonly string[],
+    ): boolean => {
+      const reachable = nodesByCentre.map((members, centre) => {
+        const up = members.filter((node) => !down.includes(node));
+        // No node stands in for a replica in a read.
+        if (sloppy && type !== "get") return Math.min(up.length, centres[centre]);
+        return up.filter((node) => replicasOf(key).includes(node)).length;
+      });
+      return meetsLevel(level, reachable, centres);
+    };
     const target = instance(hintedHandoff, {
       centres,
-      fallbacks: count - centres.reduce((sum, size) => sum + size),
+      fallbacks: count - sum(centres),
       sloppy,
       levels: LEVELS,
       operations: 1_000,
@@ -150,6 +183,14 @@ const createSetup =
       invariants: true,
       simulation: (_?: Chooser, profile?: RunProfile) => {
         const { tracked, mustSpread } = trackWrites(protocol);
+        // It is set once the outages begin, and never in the replay of a code from before 0.6.0.
+        let down: readonly string[] | undefined;
+        const getKind = (command: Types["command"]): string | undefined => {
+          const mayFail = down
+            ? !canSucceed(command, down)
+            : command.type === "get" && toleratedCrashes > 0;
+          return mayFail ? undefined : `${command.type} at the level ${command.level}`;
+        };
         return kitSimulation(recordOwnMessages(tracked), {
           nodes,
           profile,
@@ -165,6 +206,13 @@ const createSetup =
               : undefined),
           failures: { results: ["unknown"], getKind },
           toleratedCrashes,
+          tolerance: {
+            // A single node still serves some requests at the level `one`.
+            allows: ({ length }) => length < count,
+            onChange: (nodes) => {
+              down = nodes;
+            },
+          },
         });
       },
       subjects: ({ action, args }) => (action === "request" ? [args.command.key] : []),
@@ -194,6 +242,10 @@ export const createSloppyQuorumPlan = (
       copies: half,
       hasNewKeys: true,
     }),
+    ...defineDefaultsSetup(
+      createSetup(protocol, { sloppy: true, centres: 1, copies: () => 3, usesDefaults: true }),
+      { timeoutMs: 4_000 },
+    ),
   },
   notChecked: [
     "which nodes the hash ring picks",
@@ -202,6 +254,7 @@ export const createSloppyQuorumPlan = (
     "retried requests, which clients never send, and the cache of replies",
     "invalid requests",
     "lost disks",
+    "success at the level `local-quorum` while another data centre lacks a quorum, because clients ask any node",
     "that the replicas converge after a coordinator has crashed, which takes a read",
   ].join("; "),
 });

@@ -4,6 +4,7 @@ import { resolveConfig } from "../../../kit/config.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   defineSetup,
   nameNodes,
 } from "../../../kit/conformance-plan.mapping.ts";
@@ -34,6 +35,8 @@ interface Scenario extends Omit<ClientOptions, "keys"> {
   readonly isSupervised?: boolean;
   /** Whether the real client runs the transactions and moves, in place of the simulated ones. */
   readonly isRealClient?: boolean;
+  /** Whether the nodes get no options. The other fields then say what the defaults must be. */
+  readonly usesDefaults?: boolean;
 }
 
 const REAL_CLIENT = { shards: 3, moveShare: 0, isRealClient: true };
@@ -47,6 +50,8 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "real client, serializable": { isolation: "serializable", ...REAL_CLIENT },
   "real client, snapshot": { isolation: "snapshot", ...REAL_CLIENT },
 };
+
+const DEFAULTS: Scenario = { ...SCENARIOS.serializable, usesDefaults: true };
 
 /** Short logs make replicas load snapshots. */
 const RAFT_SETTINGS = { election: [200, 400], heartbeat: [75, 75], keep: 5 };
@@ -63,14 +68,16 @@ const FAULTS = { loss: 0.1, latency: 8, crashes: 1, crashesOnAppend: 0.01, syncE
 export const createDatabasePlan = (protocol = database, open = openDatabase): ConformancePlan => ({
   name: "database",
   swarm: true,
-  setups: Object.fromEntries(
-    Object.entries(SCENARIOS).map(([name, scenario]) => [
-      name,
-      (count: number) => createSetup(protocol, open, scenario, count),
-    ]),
-  ),
+  setups: {
+    ...Object.fromEntries(
+      Object.entries(SCENARIOS).map(([name, scenario]) => [
+        name,
+        (count: number) => createSetup(protocol, open, scenario, count),
+      ]),
+    ),
+    ...defineDefaultsSetup((count) => createSetup(protocol, open, DEFAULTS, count)),
+  },
   notChecked: [
-    "the real client's progress while nodes stay down",
     "the real client's changes of members, and its connections",
     "Raft's own steps and membership changes, which the plan of raft covers",
     UNCHECKED_SUPERVISION,
@@ -106,6 +113,7 @@ const createSetup = (
     ...(isSupervised && { keep: 0 }),
     ...(isRealClient && SLOW_RAFT_SETTINGS),
   };
+  const maxDown = Math.floor((count - 1) / 2);
   const drawNode = (draw: Chooser) => drawOneOf(draw, nodes);
   /** The subjects of a run share its models, which they find by the state of the cluster. */
   const runs = new WeakMap<Cluster<DatabaseTypes>, DatabaseRun>();
@@ -117,11 +125,12 @@ const createSetup = (
     simulation: (swarm?: Chooser, profile?: RunProfile) => {
       // There is only one supervised setup, so its swarm runs take either isolation level.
       const isolation = isSupervised && swarm?.chance(0.5) ? "serializable" : scenario.isolation;
-      const config = resolveConfig(protocol, {
+      const options = {
         ...settings,
         isolation,
         ...profile?.drawLimits({ keep: 0, batch: 1, piece: 500 }),
-      });
+      };
+      const config = resolveConfig(protocol, scenario.usesDefaults ? { nodes } : options);
       keys = profile?.listKeys(KEYS) ?? KEYS;
       const clients = createClients({
         ...scenario,
@@ -146,7 +155,8 @@ const createSetup = (
           onReply: clients.onReply,
         },
         faults: FAULTS,
-        toleratedCrashes: profile && !isRealClient ? Math.floor((count - 1) / 2) : 0,
+        toleratedCrashes: profile && !isRealClient ? maxDown : 0,
+        ...(isRealClient && { tolerance: { allows: (down) => down.length <= maxDown } }),
         ...(isRealClient ? REAL_CLIENT_MS : { faulty: 5_000 }),
       };
       if (!isSupervised) return simulation;

@@ -66,6 +66,16 @@ export class RealClients {
     const model = getModel();
     requireEqual("The final rows", rows, model.listRows({ from: "", until: null }));
     for (const attempt of this.#attempts) requireTrueOutcome(attempt, model);
+    const { nodes } = this.#cluster.getSnapshot();
+    if (Object.values(nodes).some(({ up }) => !up)) await this.#commitDuringOutage();
+  }
+
+  /** The random transactions may all have ended before the outage, and are allowed to fail. */
+  async #commitDuringOutage(): Promise<void> {
+    const writeKeys = async (tx: Transaction): Promise<void> => {
+      for (const key of [this.#keys[0], ...this.#keys.slice(-1)]) await tx.put(key, "outage");
+    };
+    await this.#openClient("writer").transaction(writeKeys);
   }
 
   #openClient(id: string): Database {

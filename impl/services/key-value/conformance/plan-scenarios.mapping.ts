@@ -4,6 +4,7 @@ import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
+  defineDefaultsSetup,
   type KitSimulationOptions,
   kitSimulation,
   nameNodes,
@@ -102,7 +103,7 @@ export const simulateScenario = <W extends Schema, S>(
   nodes: readonly NodeId[],
   progress: Pick<
     KitSimulationOptions<W, NoInfer<S>>,
-    "unsettled" | "failures" | "toleratedCrashes"
+    "unsettled" | "failures" | "toleratedCrashes" | "tolerance"
   > = {},
 ): ReturnType<typeof kitSimulation<W, S>> => {
   const {
@@ -161,13 +162,16 @@ export const cacheInstances = <D extends AnySpec>(
 export const roundBound = (needed: number, max: number): number =>
   Math.min(max, 2 ** Math.ceil(Math.log2(Math.max(4, needed))));
 
-/** Builds the `setups` of a plan. Pass `commands` for another machine than the store. */
+/**
+ * Builds the `setups` of a plan: one for each scenario, and one with the default settings. Pass
+ * `commands` for another machine than the store.
+ */
 export const createSetups = (
   scenarios: Readonly<Record<string, Scenario>>,
   createSetup: (scenario: Scenario, nodes: readonly NodeId[]) => ConformanceSetup,
   commands?: Variants,
-): ConformancePlan["setups"] =>
-  Object.fromEntries(
+): ConformancePlan["setups"] => ({
+  ...Object.fromEntries(
     Object.entries(scenarios).map(([name, scenario]) => [
       name,
       (count: number) => {
@@ -175,4 +179,6 @@ export const createSetups = (
         return scenario.limits === undefined ? setup : superviseSetup(setup, commands);
       },
     ]),
-  );
+  ),
+  ...defineDefaultsSetup((count) => createSetup({ config: {}, retries: true }, nameNodes(count))),
+});

@@ -58,6 +58,14 @@ const findUnfinishedView = (states: Record<string, ServerState>): string | undef
     : undefined;
 };
 
+/** The view server needs a majority, and the data needs the primary or its backup. */
+const canChangeView = (down: readonly string[], states: Record<string, ServerState>): boolean => {
+  const servers = Object.values(states);
+  const hasData = ({ view }: ServerState): boolean =>
+    [view.primary, view.backup].some((server) => server !== null && server in states);
+  return servers.length > down.length && servers.some(hasData);
+};
+
 /** Creates the plan for primary-backup with the key-value store, or for a changed version of it. */
 export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): ConformancePlan => ({
   name: "primary-backup",
@@ -82,6 +90,7 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
           unsettled: findUnfinishedView,
           // The view server needs a majority of the nodes.
           toleratedCrashes: nodes.length >= 3 ? 1 : 0,
+          ...(nodes.length >= 5 && { tolerance: { allows: canChangeView } }),
         }),
       mapping: () => {
         const names = new Translator(nodes, target.spec.state.server.keys.values, storeModel);
@@ -105,7 +114,6 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
     "whether a request had to time out",
     "invalid requests",
     "lost disks",
-    "progress after a second server has crashed for good",
   ].join("; "),
 });
 

@@ -11,7 +11,7 @@ import {
   type ConformanceSetup,
   defineSetup,
 } from "../../../kit/conformance-plan.mapping.ts";
-import { lastIndex } from "../../../kit/log/log.ts";
+import { lastIndex, termAt } from "../../../kit/log/log.ts";
 import type { Protocol } from "../../../kit/protocol.ts";
 import type { Schema, Tagged } from "../../../kit/schema.ts";
 import type { NodeId } from "../../../runtime/core.ts";
@@ -126,6 +126,26 @@ export const findUncommittedLog = (
   return late && `${late.id} has not committed all of the leader's log`;
 };
 
+/**
+ * Whether these nodes can elect a leader without any others. One of them must be able to get the
+ * votes of a majority of its latest configuration, even from nodes that have not heard of that.
+ */
+const canElectLeader = (states: Readonly<Record<NodeId, RaftState>>): boolean =>
+  Object.entries(states).some(([candidate, { log }]) => {
+    const voterSets = log.configurations.map(({ members }) =>
+      members.filter(({ votes }) => votes).map(({ id }) => id),
+    );
+    const voters = voterSets[voterSets.length - 1];
+    const votes = voters.filter((id) => id in states && compareLogs(log, states[id].log) >= 0);
+    // A removed member may campaign until its removal is committed.
+    return voterSets.flat().includes(candidate) && 2 * votes.length > voters.length;
+  });
+
+/** Returns a positive number if the first log is more up to date. */
+const compareLogs = (one: RaftState["log"], other: RaftState["log"]): number =>
+  termAt(one, lastIndex(one)) - termAt(other, lastIndex(other)) ||
+  lastIndex(one) - lastIndex(other);
+
 const createSetup = (
   protocol: Protocol<RaftSchema, RaftState>,
   { changesMembers = false, keepsMembers = false, ...scenario }: RaftScenario,
@@ -141,7 +161,10 @@ const createSetup = (
       const clusterShare =
         swarm && !keepsMembers ? drawOneOf(swarm, [usualShare, 0.1, 0.2, 0.3]) : usualShare;
       const config = swarm ? { ...settings, piece: drawOneOf(swarm, [1_000, 100_000]) } : settings;
+      let isBetweenOutages = false;
       const next = (draw: Chooser, count: number) => {
+        // An outage waits for a change of the voters, which would otherwise take many requests.
+        if (isBetweenOutages && draw.chance(0.5)) return drawVoterChange(draw, nodes);
         if (draw.chance(clusterShare)) return drawClusterCommand(draw, nodes);
         // A transfer keeps the members, so it also fits runs in which a node stays down.
         if (profile && draw.chance(0.08))
@@ -154,8 +177,16 @@ const createSetup = (
         nodes,
         {
           unsettled: findUncommittedLog,
-          // Clients that change the members may leave too few for any crash.
           toleratedCrashes: clusterShare === 0 ? Math.floor((servers - 1) / 2) : 0,
+          ...(clusterShare > 0 && {
+            tolerance: {
+              allows: (_, states) => canElectLeader(states),
+              onChange: (down) => {
+                isBetweenOutages = down.length === 0;
+              },
+              isDynamic: true,
+            },
+          }),
         },
       );
       return { ...simulation, gracefulStops: profile !== undefined };
@@ -168,6 +199,13 @@ const drawStoreCommand = (draw: Chooser, count: number, profile?: RunProfile): T
   const command = drawCommand(draw, count, profile);
   const isRead = (keyValue.reads as readonly string[]).includes(command.type);
   return { ...command, ...(isRead && draw.chance(0.2) && { stale: draw.chance(0.7) }) };
+};
+
+const drawVoterChange = (draw: Chooser, nodes: readonly NodeId[]): Tagged => {
+  const id = drawOneOf(draw, nodes);
+  const address = `127.0.0.1:${7001 + nodes.indexOf(id)}`;
+  const add = { type: "add-member", id, address, learner: false };
+  return drawOneOf(draw, [add, add, add, { type: "remove-member", id }]);
 };
 
 const drawClusterCommand = (draw: Chooser, nodes: readonly NodeId[]): Tagged => {

@@ -1,5 +1,5 @@
 // Seeded bugs that the default runs must find. Some do harm only with what a run's profile draws:
-// many keys, a burst, a tiny limit, or a role that stays down.
+// many keys, a burst, a tiny limit, or a role that stays down. Others need default settings.
 import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
 import { createTwoPhaseCommitPlan } from "../../../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts";
 import { byzantineBroadcast } from "../../../../impl/consensus/byzantine-broadcast.ts";
@@ -10,11 +10,16 @@ import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { getItem, gossip } from "../../../../impl/dissemination/gossip.ts";
 import { createGossipPlan } from "../../../../impl/dissemination/gossip-plan.mapping.ts";
 import type { ConformancePlan } from "../../../../impl/kit/conformance-plan.mapping.ts";
+import { latestConfiguration } from "../../../../impl/kit/log/configuration.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
 import { hashText } from "../../../../impl/partitioning/hash.ts";
 import { createHashPartitioningPlan } from "../../../../impl/partitioning/hash-partitioning/conformance/hash-partitioning-plan.mapping.ts";
 import { hashPartitioning } from "../../../../impl/partitioning/hash-partitioning/hash-partitioning.ts";
 import { getLeafPath } from "../../../../impl/replication/merkle-tree.ts";
+import {
+  type QuorumStoreOptions,
+  quorumStoreConfig,
+} from "../../../../impl/replication/quorum-store/config.ts";
 import { createQuorumStorePlan } from "../../../../impl/replication/quorum-store/conformance/quorum-store-plan.mapping.ts";
 import type { RangeAnswer } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
@@ -149,7 +154,33 @@ const movingOnlyOnePage: typeof shard.apply = {
   leaving: (state, command) => ({ ...shard.apply.leaving(state, command), until: command.until }),
 };
 
+/** After tikv/raft-rs 57. The node may not have heard that it has been given a vote. */
+const withSilentLearners = ignoringMessages(
+  raft(keyValue),
+  "RequestVoteRequest",
+  ({ state, self }) =>
+    latestConfiguration(state.log).members.some(({ id, votes }) => id === self && !votes),
+);
+
+const withHalfQuorums: typeof store = {
+  ...store,
+  configure: (options: QuorumStoreOptions) => {
+    const half = Math.ceil(options.nodes.length / 2);
+    return quorumStoreConfig({ read: half, write: half, ...options });
+  },
+};
+
 export const profileBugs: Readonly<Record<string, ProfileBug>> = {
+  "a learner refuses to vote": {
+    plan: createRaftPlan(withSilentLearners),
+    knownSeed: 15,
+    report: /no progress .* crashed as soon as the others could do without it/,
+  },
+  "the default R and W are half of an even number of nodes": {
+    plan: createQuorumStorePlan(withHalfQuorums),
+    knownSeed: 20,
+    report: /failed run +all default settings.*diverges quorum-store nodes=4 /s,
+  },
   "a digest leaves out the key, so that two keys with one version cancel": {
     plan: createGossipPlan(withKeylessDigests),
     knownSeed: 19,
