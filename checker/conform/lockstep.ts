@@ -64,6 +64,9 @@ export class Lockstep {
   private recent: LockstepStep[] = [];
   /** Whether the latest step ran an effect. A stutter and a repeat run none. */
   private hasApplied = false;
+  private readonly noteApplied = (): void => {
+    this.hasApplied = true;
+  };
 
   constructor(model: Model, state: PlainState, options: LockstepOptions) {
     this.model = model;
@@ -147,9 +150,7 @@ export class Lockstep {
       return { class: "pre-mismatch", attempt: { outcome: { kind: "before", differences } } };
     }
     this.hasApplied = false;
-    const failure = takeNamedActions(model, current, named, this.options.bounds, () => {
-      this.hasApplied = true;
-    });
+    const failure = takeNamedActions(model, current, named, this.options.bounds, this.noteApplied);
     if (failure) return diagnoseFailure(model, current, failure, named);
     const differences = compare ? compare(current.state) : listDifferences(after, current.state);
     const last = named.at(-1);

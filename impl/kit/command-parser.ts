@@ -14,7 +14,16 @@ import { requireSync } from "./synchronous.ts";
 /** Returns the schema's output, or the reason why the command is invalid. It never throws. */
 export type CommandParser = (command: Tagged) => Tagged | string;
 
+/** Each simulated run has its own core, and compiling a parser costs as much as many steps. */
+const parsers = new WeakMap<Variants, CommandParser>();
+
 export const createCommandParser = (commands: Variants): CommandParser => {
+  const parser = parsers.get(commands) ?? compileParser(commands);
+  parsers.set(commands, parser);
+  return parser;
+};
+
+const compileParser = (commands: Variants): CommandParser => {
   const compiled = compiledUnionOf(commands);
   const custom = new Map(
     Object.entries(commands)

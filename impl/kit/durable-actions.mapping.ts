@@ -33,12 +33,14 @@ export interface NodeStep<P extends Protocol, Action> {
 
 const listRecords = <P extends Protocol>(event: ClusterEvent<P>, disk: Disk<P>) => {
   const checkpointAfter = findCheckpointStart(event);
-  return listAppended(event).flatMap(({ record, lsn }) => {
-    if (!isWrapper(record)) return [{ record, lsn, isCheckpoint: lsn > checkpointAfter }];
-    if (!endsStreamedCheckpoint(record)) return [];
-    const replayed = listReplayed([...disk.records, ...disk.pending]);
-    return replayed.map((one) => ({ record: one, lsn, isCheckpoint: true }));
-  });
+  const records: NodeStep<P, never>["records"][number][] = [];
+  for (const { record, lsn } of listAppended(event)) {
+    if (!isWrapper(record)) records.push({ record, lsn, isCheckpoint: lsn > checkpointAfter });
+    else if (endsStreamedCheckpoint(record))
+      for (const replayed of listReplayed([...disk.records, ...disk.pending]))
+        records.push({ record: replayed, lsn, isCheckpoint: true });
+  }
+  return records;
 };
 
 /**
@@ -58,7 +60,7 @@ export const mapDurableActions = <P extends Protocol, Action>(
     const releaseDurable = () => {
       let count = 0;
       while (count < queue.length && queue[count].lsn <= host.disk.lsn) count++;
-      for (const { action } of queue.splice(0, count)) inOrder.push(action);
+      if (count > 0) for (const { action } of queue.splice(0, count)) inOrder.push(action);
     };
 
     releaseDurable();

@@ -27,7 +27,7 @@ export class WriteQueue {
     const queue = this.pending.get(node) ?? [];
     let count = 0;
     while (count < queue.length && queue[count] <= lsn) count++;
-    queue.splice(0, count);
+    if (count > 0) queue.splice(0, count);
     return count;
   }
 
@@ -60,6 +60,7 @@ export class DiskReplay<W extends Schema, S> {
     this.disks.set(node, replayed);
     const { lsn, records } = nodes[node].disk;
     const count = lsn - replayed.lsn;
+    if (count === 0) return replayed.state;
     if (count > records.length)
       throw new RangeError(
         `Node ${node} discarded records before they were read. Call read after each of its steps.`,

@@ -59,7 +59,7 @@ export const undraft = <T>(value: T): T => {
   if (!isObject(value)) return value;
   const draft = findDraft(value);
   if (draft !== undefined) return draft.snapshot() as T;
-  return isImmerDraft(value) ? current(value) : value;
+  return isImmerDraft(value) ? (current(value as object) as T) : value;
 };
 
 /** One object or array of the state during an edit, and the handler of its proxy. */
@@ -93,10 +93,12 @@ class Draft implements ProxyHandler<object> {
       if (key === UNCHANGED) return latest === this.base ? latest : undefined;
       if (key === IMMER_STATE) this.requestImmer();
     }
+    const value = latest[key];
+    if (!isObject(value)) return value;
     const known = this.children?.get(key);
     if (known !== undefined) return known.proxy;
-    const value = latest[key];
-    if (!isObject(value) || (latest !== this.base && value !== this.base[key])) return value;
+    // An object that this edit has assigned is not a part of the earlier state.
+    if (latest !== this.base && value !== this.base[key]) return value;
     if (key === "__proto__" && !Object.hasOwn(latest, key)) return value;
     if (!this.canDraft(value)) return value;
     const child = new Draft(this.scope, value, this);

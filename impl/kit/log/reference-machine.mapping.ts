@@ -173,13 +173,14 @@ export class ReferenceMachine {
 
   /** `isStable` says that the session table changes only with the log, or by being replaced. */
   #compareReplica(owner: string, replica: Replica, length: number, isStable: boolean): Mismatch[] {
-    const field = `${owner}.sessions`;
     const sessions = (replica.answered ?? {}) as SessionTable;
-    const earlier = this.#matchingTables.get(field);
+    const earlier = this.#matchingTables.get(owner);
     const isUnchanged = earlier?.sessions === sessions && earlier.length === length;
-    const mismatches = isUnchanged ? [] : this.#compareSessions(field, sessions, length, isStable);
-    if (isStable && mismatches.length === 0) this.#matchingTables.set(field, { sessions, length });
-    return [...this.compareState(`${owner}.machine`, replica.machine, length), ...mismatches];
+    const machineMismatches = this.compareState(`${owner}.machine`, replica.machine, length);
+    if (isUnchanged) return machineMismatches;
+    const mismatches = this.#compareSessions(`${owner}.sessions`, sessions, length, isStable);
+    if (isStable && mismatches.length === 0) this.#matchingTables.set(owner, { sessions, length });
+    return [...machineMismatches, ...mismatches];
   }
 
   #compareSessions(

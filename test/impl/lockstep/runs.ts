@@ -1,6 +1,7 @@
 // Helpers for the lockstep tests, which simulate a cluster and compare each step with its spec.
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "vitest";
+import { memoizeByObject } from "../../../checker/model/schema/memoize.ts";
 import { getFollowedModel } from "../../../checker/conform/followed-model.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
@@ -42,9 +43,13 @@ const listSyncSetups = ({ setups }: ConformancePlan): string[] =>
  * run of each plan in short-runs.ci.test.ts keeps it, and so do the spec's own tests.
  */
 export const skipAudits = (setup: ConformanceSetup): ConformanceSetup => {
-  Object.assign(getFollowedModel(setup.instance, setup.invariants === true), { skipsAudits: true });
-  return setup;
+  const instance = copyInstance(setup.instance);
+  Object.assign(getFollowedModel(instance, setup.invariants === true), { skipsAudits: true });
+  return { ...setup, instance };
 };
+
+/** Plans share their instances, so other tests would lose their audits too. */
+const copyInstance = memoizeByObject((instance: ConformanceSetup["instance"]) => ({ ...instance }));
 
 /** Reads a record in test/golden/. A protocol that is new has an empty one. */
 export const readRecord = (name: string) => {

@@ -64,7 +64,7 @@ export const createComparison = (
 
   function* compareAcceptor(owner: string, s: State, node: NodeId, state: MultiPaxosState) {
     const { promised, votes } = s.node[names.idOf(node)];
-    yield* listMismatches(owner, {
+    if (names.ballotOf(state.promised) !== promised) yield* listMismatches(owner, {
       promised: [names.formatBallot(state.promised), names.formatBallot(promised)],
     });
     const last = Math.max(votes.length, findLastSlot(state.votes));

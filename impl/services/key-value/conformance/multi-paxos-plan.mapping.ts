@@ -56,6 +56,23 @@ const findUnfilledLog = (states: Record<string, MultiPaxosState>): string | unde
   return late && `${late} has not executed all that the leader has`;
 };
 
+/** The setups share their instances, and so the work of building their models. */
+    const getInstance = cacheInstances((nodes, ballots, slots) =>
+      instance(
+        multiPaxosOnDisk,
+        {
+          nodes,
+          ballots,
+          slots,
+          values: MAX_ENTRIES,
+          restarts: true,
+          snapshots: true,
+        },
+        { name: `${nodes}` },
+      ),
+    );
+
+
 /** Creates the plan for Multi-Paxos with the key-value store, or for a changed version of it. */
 export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): ConformancePlan => ({
   name: "multi-paxos",
@@ -63,21 +80,7 @@ export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): Conformanc
   setups: createSetups(SCENARIOS, (scenario, nodes) => {
     const protocol = subject as unknown as Protocol<ProtocolSchema, MultiPaxosState>;
     const maxBallots = MAX_ROUNDS * nodes.length;
-    const getInstance = cacheInstances((ballots, slots) =>
-      instance(
-        multiPaxosOnDisk,
-        {
-          nodes: nodes.length,
-          ballots,
-          slots,
-          values: MAX_ENTRIES,
-          restarts: true,
-          snapshots: true,
-        },
-        { name: `${nodes.length}` },
-      ),
-    );
-    const target = getInstance(maxBallots, MAX_ENTRIES);
+    const target = getInstance(nodes.length, maxBallots, MAX_ENTRIES);
     const ids = target.spec.state.node.keys.values;
     return defineSetup({
       instance: target,
@@ -88,7 +91,7 @@ export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): Conformanc
           let slots = 0;
           for (let b = 1; b <= ballots; b++)
             slots = Math.max(slots, ballot[b].start + ballot[b].proposals.length);
-          return getInstance(roundBound(ballots, maxBallots), roundBound(slots, MAX_ENTRIES));
+          return getInstance(nodes.length, roundBound(ballots, maxBallots), roundBound(slots, MAX_ENTRIES));
         },
       },
       simulation: (draw?: Chooser, profile?: RunProfile) => ({

@@ -80,6 +80,15 @@ export const createRaftPlan = <W extends Schema>(
   notChecked: `${NEVER_CHECKED}; lost disks; the rules of pre-vote and leadership transfer; when a change of members is refused`,
 });
 
+/** The setups share their instances, and so the work of building their models. */
+const getSharedInstance = cacheInstances((servers, voters, terms, reads) =>
+  instance(
+    raftDisk,
+    { servers, ...(voters > 0 && { voters }), ...BOUNDS, terms, reads },
+    { name: `${servers}` },
+  ),
+);
+
 /**
  * Returns the instance that a run of Raft follows, and how its invariants are checked. Without
  * `voters`, the members are fixed.
@@ -88,13 +97,8 @@ export const followRaftDisk = (
   servers: number,
   voters?: number,
 ): Pick<ConformanceSetup<never, ReturnType<typeof raftDisk>>, "instance" | "invariants"> => {
-  const getInstance = cacheInstances((terms, reads) =>
-    instance(
-      raftDisk,
-      { servers, ...(voters && { voters }), ...BOUNDS, terms, reads },
-      { name: `${servers}` },
-    ),
-  );
+  const getInstance = (terms: number, reads: number) =>
+    getSharedInstance(servers, voters ?? 0, terms, reads);
   const target = getInstance(BOUNDS.terms, BOUNDS.reads);
   const ids = target.spec.state.server.keys.values;
   return {
