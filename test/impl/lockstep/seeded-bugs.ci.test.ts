@@ -6,6 +6,7 @@
 // protocol's plan lists its setups, which are the kinds of run to simulate.
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { runSetup, type SetupRunOptions } from "../../../checker/testing/protocol/plan-run.ts";
 import { buildSetup } from "../../../checker/testing/protocol/plan-runner.ts";
 import type {
@@ -78,6 +79,27 @@ const replay = (
   options?: SetupRunOptions,
 ) => runSetup(skipAudits(reuseInstance(buildSetup(plan, setupName, nodes))), source, options);
 
+/** The mappings of these plans remember what they have read from frozen parts of a node's state. */
+const CACHING_PLANS = ["two-phase-commit", "quorum-store"];
+
+/** Turns those caches off, by letting no state look frozen during a comparison. */
+const withoutCaches = (setup: ConformanceSetup): ConformanceSetup => ({
+  ...setup,
+  mapping: (subject) => {
+    const mapping: Untyped = setup.mapping(subject);
+    const compare = (...args: unknown[]) => {
+      const { isFrozen } = Object;
+      Object.isFrozen = () => false;
+      try {
+        return [...mapping.compare(...args)];
+      } finally {
+        Object.isFrozen = isFrozen;
+      }
+    };
+    return { ...mapping, compare };
+  },
+});
+
 /** Chooses the bugs whose runs are repeated with the correct implementation. */
 const selectControls = (runs: Record<string, RecordedRun>): string[] => {
   const bugs = Object.keys(runs).sort((one, other) => runs[one].seed - runs[other].seed);
@@ -115,6 +137,19 @@ describe.each(lockstepCases)("%s in lockstep", (name, { plan, bugs }) => {
     expect(outcome.verdict, UPDATE_HINT).toBe("diverges");
     expect(outcome, UPDATE_HINT).toHaveProperty("divergence.class", recordedRuns[bug].divergence);
   });
+
+  if (CACHING_PLANS.includes(name))
+    test("diverges in the same way without the caches of its mapping", () => {
+      const compared = Object.keys(bugs).filter(
+        (bug) => recordedRuns[bug].divergence === "post-mismatch",
+      );
+      for (const bug of isLarge ? compared : sampleEvenly(compared, 3)) {
+        const { setupName, nodes, ...source } = recordedRuns[bug];
+        const setup = skipAudits(reuseInstance(buildSetup(bugs[bug], setupName, nodes)));
+        const { outcome } = runSetup(setup, source);
+        expect(outcome, bug).toEqual(runSetup(withoutCaches(setup), source).outcome);
+      }
+    });
 
   test("conforms for as many steps of the same runs without a bug", () => {
     for (const bug of selectControls(recordedRuns)) {

@@ -20,8 +20,8 @@ test.each(lockstepCases)(
       ? listMixedRuns(plan, seeds.length, seeds[0])
       : listMixedRuns(plan, runs);
     for (const [index, { setup, source, label }] of [...mixedRuns].entries()) {
-      if (index > 0) skipAudits(setup);
-      const run = runSetup(setup, source, { maxSteps: shortRunSteps });
+      const followed = index > 0 ? skipAudits(setup) : setup;
+      const run = runSetup(followed, source, { maxSteps: shortRunSteps });
       expectConformingRun(run, label);
       // Quorums that need not overlap are not linearizable, so their invariants do not hold.
       if (!label.includes("quorums of any size")) expect(setup.invariants).toBeTruthy();
