@@ -7,6 +7,12 @@ on:
 permissions:
   contents: read
 
+# A push to a pull request cancels its outdated run. Each run on main checks the specs that its own
+# push changed, so those are left to finish.
+concurrency:
+  group: ci-${{ github.event.pull_request.number || github.sha }}
+  cancel-in-progress: true
+
 jobs:
   run:
     runs-on: ubuntu-latest
@@ -25,7 +31,47 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       # .ci/run gets the newest Node with it.
-      - uses: mamba-org/setup-micromamba@v3
+      - if: matrix.node == 20
+        uses: mamba-org/setup-micromamba@v3
       - run: .ci/run
         env:
           BASE_COMMIT: ${{ github.event.pull_request.base.sha || github.event.before }}
+          # Lint, types and the newest Node give the same result in both jobs.
+          ONLY_TESTS: ${{ matrix.node != 20 }}
+
+  pack:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci --ignore-scripts --no-audit --no-fund && npm pack
+      - uses: actions/upload-artifact@v4
+        with:
+          name: tarball
+          path: quorate-*.tgz
+          retention-days: 1
+
+  install:
+    needs: pack
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 10
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          sparse-checkout: .ci
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "lts/*"
+      - uses: actions/download-artifact@v4
+        with:
+          name: tarball
+      - run: node .ci/try-tarball.js quorate-*.tgz
+        shell: bash
