@@ -1,5 +1,6 @@
 // Tests single runs among those that `quorate conform NAME --simulate` takes by default.
 import { expect, test } from "vitest";
+import { conformancePlans } from "../../../checker/cli/conformance-plans.ts";
 import { planText } from "../../../checker/report/plan-text.ts";
 import { createSimulation, createSwarmSource } from "../../../checker/testing/protocol/plan-run.ts";
 import { PlanRunner } from "../../../checker/testing/protocol/plan-runner.ts";
@@ -42,6 +43,20 @@ test.each(Object.entries(profileBugs))(
     expect.fail("All default runs conform.");
   },
 );
+
+// These setups now have a `tolerance`. The numbers of steps are those of release 0.5.0.
+test.each([
+  ["raft", "membership changes", 1101],
+  ["quorum-store", "independent quorums", 1934],
+  ["sloppy-quorum", "sloppy", 657],
+  ["gossip", "rumours and anti-entropy", 793],
+  ["leader-follower", "supervised", 2096],
+  ["database", "real client, snapshot", 3816],
+])('a replay code of format 4 keeps its run of %s, "%s"', async (name, setup, steps) => {
+  const replay = encodeRun({ setup, nodes: 3, source: { seed: 3, profile: 3 } });
+  const plan = withShortWait(await conformancePlans[name](), setup);
+  expect(await runPlan(plan, { replay })).toMatchObject({ verdict: "conforms", steps });
+});
 
 test("the clients of Raft leave a removed member that turns their requests away", () => {
   const source = createSwarmSource(19);

@@ -12,6 +12,11 @@ import {
 
 const correctLeaderFollower: Untyped = leaderFollower(keyValue);
 
+const alwaysSynchronous = mutate(correctLeaderFollower, {
+  initial: (config: Untyped, self: string) =>
+    correctLeaderFollower.initial({ ...config, mode: "sync" }, self),
+});
+
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {
   "a replica takes no commit index from a heartbeat": {
     plan: createLeaderFollowerPlan(
@@ -20,12 +25,7 @@ export const livenessBugs: Readonly<Record<string, LivenessBug>> = {
     report: /has not committed all of the leader's log/,
   },
   "a semi-synchronous leader waits for every follower": {
-    plan: createLeaderFollowerPlan(
-      mutate(correctLeaderFollower, {
-        initial: (config: Untyped, self: string) =>
-          correctLeaderFollower.initial({ ...config, mode: "sync" }, self),
-      }),
-    ),
+    plan: createLeaderFollowerPlan(alwaysSynchronous),
     report: AFTER_A_CRASH,
   },
   "a failover waits for every replica": {
@@ -36,6 +36,11 @@ export const livenessBugs: Readonly<Record<string, LivenessBug>> = {
         ({ state }) => state.claim?.appointed === null,
       ),
     ),
+    report: AFTER_A_CRASH,
+  },
+  "a leader waits for every follower instead of a majority": {
+    plan: createLeaderFollowerPlan(alwaysSynchronous),
+    setup: "majority, with retries and snapshots",
     report: AFTER_A_CRASH,
   },
 };
