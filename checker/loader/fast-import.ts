@@ -47,8 +47,18 @@ const prepare = async (url: string): Promise<(() => Exports | Promise<Exports>) 
     if (module.helpers.some(({ path }) => !compiled.includes(toSpecifier(path)))) return undefined;
     code.set(module.path, compiled);
   }
+  for (const { path, helpers } of modules)
+    for (const helper of helpers) importListener?.(path, helper.path);
   process.setSourceMapsEnabled(true);
   return () => (registerSyncHooks ? importWithHooks(entry, code) : evaluateInOrder(entry, code));
+};
+
+type ImportListener = (importer: string, imported: string) => void;
+let importListener: ImportListener | undefined;
+
+/** Reports the imports of the ES modules that are loaded here, which a loader's thread never sees. */
+export const setFastImportListener = (listener: ImportListener): void => {
+  importListener = listener;
 };
 
 let registration: Promise<unknown> | undefined;

@@ -134,8 +134,9 @@ test.runIf(FIRST_NODE !== undefined).for([
   },
 );
 
-test("--watch follows `import` and `require` through aliases, and prints no warning", async () => {
-  const args = [command, "check", "module/one.ts", "commonjs/one.ts", "--watch"];
+/** Returns a function that waits for a pattern, and gives all output so far. */
+const startWatching = (...targets: string[]) => {
+  const args = [command, "check", ...targets, "--watch"];
   const child = spawn(process.execPath, args, { cwd: installation.project });
   const closed = once(child, "close");
   onTestFinished(async () => {
@@ -147,13 +148,36 @@ test("--watch follows `import` and `require` through aliases, and prints no warn
     stream.on("data", (chunk) => {
       output += chunk;
     });
-  const waitFor = (pattern: RegExp) =>
-    vi.waitFor(() => expect(output).toMatch(pattern), { timeout: 300_000 });
-  await waitFor(/^watching \d+ files?;/m);
-  expect(output).toMatch(/(^verified gate.*){2}^watching 4 files/ms);
-  const broken = GATE.replace("LIMIT = 1", "LIMIT = 0");
-  writeFileSync(join(installation.project, "commonjs/lib/gate.ts"), broken);
-  await waitFor(/saved.*^watching/ms);
+  return async (pattern: RegExp) => {
+    await vi.waitFor(() => expect(output).toMatch(pattern), { timeout: 300_000 });
+    return output;
+  };
+};
+
+const WATCHING = /^watching \d+ files?;/m;
+const BROKEN_GATE = GATE.replace("LIMIT = 1", "LIMIT = 0");
+
+test("--watch follows `import` and `require` through aliases, and prints no warning", async () => {
+  const waitFor = startWatching("module/one.ts", "commonjs/one.ts");
+  expect(await waitFor(WATCHING)).toMatch(/(^verified gate.*){2}^watching 4 files/ms);
+  writeFileSync(join(installation.project, "commonjs/lib/gate.ts"), BROKEN_GATE);
+  const output = await waitFor(/saved.*^watching/ms);
   expect(output).toMatch(/^violated gate/m);
   expect(output).not.toMatch(NODE_WARNING);
 });
+
+test.for(["module", "commonjs"])(
+  "--watch follows the relative imports of a spec and its helpers in a %s project",
+  async (type) => {
+    const folder = join(installation.project, type, "watched");
+    writeFiles(folder, {
+      "one.ts": createUser("./index.ts"),
+      "index.ts": 'import { gate } from "./gate.ts"; export { gate };',
+      "gate.ts": GATE,
+    });
+    const waitFor = startWatching(join(folder, "one.ts"));
+    expect(await waitFor(WATCHING)).toMatch(/^verified gate.*^watching 3 files/ms);
+    writeFileSync(join(folder, "gate.ts"), BROKEN_GATE);
+    expect(await waitFor(/saved.*^watching/ms)).toMatch(/^violated gate/m);
+  },
+);
