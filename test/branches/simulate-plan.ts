@@ -5,11 +5,11 @@ import { conformancePlans } from "../../checker/cli/conformance-plans.ts";
 import { createSimulation } from "../../checker/testing/protocol/plan-run.ts";
 import { simulate } from "../../impl/runtime/simulator/simulate.ts";
 import { runWithTinyLimits } from "../../impl/runtime/simulator/tiny-limits.ts";
-import { listMixedRuns } from "../impl/lockstep/runs.ts";
+import { listMixedRuns, withoutDefaultsSetup } from "../impl/lockstep/runs.ts";
 import { COVERAGE_RUNS } from "./branches.ts";
 
 test("the runs of the plan end without a failure", async () => {
-  const plan = await conformancePlans[process.env.PLAN as string]();
+  const plan = withoutDefaultsSetup(await conformancePlans[process.env.PLAN as string]());
   for (const { setup, source, label } of listMixedRuns(plan, COVERAGE_RUNS)) {
     const run = () => simulate(createSimulation(setup, source), source);
     expect(runWithTinyLimits(source.profile, run).failure, label).toBeUndefined();

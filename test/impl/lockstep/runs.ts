@@ -7,9 +7,10 @@ import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
 import { createSwarmSource, type SetupRun } from "../../../checker/testing/protocol/plan-run.ts";
 import { buildSetup } from "../../../checker/testing/protocol/plan-runner.ts";
-import type {
-  ConformancePlan,
-  ConformanceSetup,
+import {
+  type ConformancePlan,
+  type ConformanceSetup,
+  DEFAULTS_SETUP,
 } from "../../../impl/kit/conformance-plan.mapping.ts";
 
 export interface LockstepCase {
@@ -33,6 +34,12 @@ const CLUSTER_SIZES = [3, 5];
 
 export const listAllSizes = ({ minNodes = 1 }: ConformancePlan): number[] =>
   [1, 2, 3, 4, 5].filter((nodes) => nodes >= minNodes);
+
+/** Runs with default settings reach few rare cases, so searches leave them out. */
+export const withoutDefaultsSetup = (plan: ConformancePlan): ConformancePlan => {
+  const { [DEFAULTS_SETUP]: _, ...setups } = plan.setups;
+  return { ...plan, setups };
+};
 
 /** `runSetup` cannot wait for asynchronous code. Other tests take those runs with `runPlan`. */
 const listSyncSetups = ({ setups }: ConformancePlan): string[] =>
@@ -63,7 +70,7 @@ export const readRecord = (name: string) => {
  */
 export function* listRuns(plan: ConformancePlan) {
   const round = CLUSTER_SIZES.flatMap((nodes) =>
-    listSyncSetups(plan).map((setupName) => ({ setupName, nodes })),
+    listSyncSetups(withoutDefaultsSetup(plan)).map((setupName) => ({ setupName, nodes })),
   );
   const setups: ConformanceSetup[] = [];
   for (let seed = 0; ; seed++) {
