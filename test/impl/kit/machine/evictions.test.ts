@@ -311,3 +311,24 @@ test("new sessions are refused once evictions lag by a quarter of the limit and 
   expect(findRefusal(129_000)).toBeUndefined();
   expect(findRefusal(129_001)).toContain("The leader has yet to evict the oldest");
 });
+
+test("Raft does not add a removed member again after evicting the request that waits for it", () => {
+  const { start, crash, request, submit, putNewKeys, stateOf, run } = createStore("raft", {
+    maxSessions: 3,
+  });
+  start(...IDS);
+  putNewKeys(5);
+  run(1_000);
+  request("a", { type: "remove-member", id: "c" });
+  crash("c");
+  // This session has no birth, so nothing shows later that it was evicted.
+  submit("a", { type: "add-member", id: "c", address: "127.0.0.1:3" } as never, 1, "~operator");
+  run(100);
+  expect(stateOf("a").answered).toHaveProperty(["~operator"]);
+  putNewKeys(5);
+  run(1_000);
+  expect(stateOf("a").answered).not.toHaveProperty(["~operator"]);
+  request("a", { type: "remove-member", id: "c" });
+  run(100);
+  expect(request("a", { type: "members" }).members).toMatchObject([{ id: "a" }, { id: "b" }]);
+});
