@@ -6,7 +6,7 @@ import { buildModel } from "../model/definition/build-model.ts";
 import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { CheckOptions, Result, Trace, Verdict } from "../result.ts";
-import { check } from "./check.ts";
+import { check, checkTrustingCatalogue } from "./check.ts";
 import { FAILING_VERDICTS } from "./verdict.ts";
 
 /** The properties that a mutant breaks besides the one in `breaks`. */
@@ -140,7 +140,7 @@ export const checkMutant = async (
   options: MutantOptions = {},
 ): Promise<MutantResult> => {
   const { base: knownBase, ...limits } = options;
-  const base = knownBase ?? (await check(mutant.base, limits));
+  const base = knownBase ?? (await checkTrustingCatalogue(mutant.base, limits));
   const primary = await check(mutant, { ...limits, properties: [mutant.breaks] });
   const isBroken = FAILING_VERDICTS.includes(primary.verdict);
   const also = isBroken
