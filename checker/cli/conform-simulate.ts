@@ -1,5 +1,5 @@
 // `quorate conform --simulate`: compares an implementation with its spec in random runs.
-import { tuneForSearch } from "../../impl/cli/v8-flags.ts";
+import { tuneForPlans } from "../../impl/cli/v8-flags.ts";
 import { chooseColors } from "../report/colors.ts";
 import { createReportContext, EMPTY_CONFORMANCE_CONTEXT } from "../report/context.ts";
 import { formatFailedRun, formatPlanResult } from "../report/plan-text.ts";
@@ -24,7 +24,8 @@ export const simulateConformance = async (
   { json, html }: { readonly json: boolean; readonly html: string | undefined },
 ): Promise<number> => {
   const cwd = process.cwd();
-  const plan = tuneForSearch(await findPlan(target, cwd));
+  const plan = await findPlan(target, cwd);
+  tuneForPlans();
   const status = createStatusLine(process.stderr);
   const { signal, release } = listenForInterrupt((line) => {
     status.clear();

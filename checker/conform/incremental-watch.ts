@@ -17,7 +17,7 @@ import { type Coverage, MatchTally } from "./coverage.ts";
 import type { Difference, Divergence } from "./divergence.ts";
 import { getFollowedModel, getInitialStates, validateConditionNames } from "./followed-model.ts";
 import { createUnknownActionError } from "./hints.ts";
-import { Lockstep } from "./lockstep.ts";
+import { Lockstep, type LockstepStep } from "./lockstep.ts";
 import { mapStep } from "./mapping-adapter.ts";
 import { hasAllArguments, type NamedAction } from "./named-steps.ts";
 import { NOTHING_OBSERVED } from "./observation.ts";
@@ -50,7 +50,8 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
   private outcome = CONFORMS;
   private steps = 0;
   private specStates = 1;
-  private last: { readonly state: State } | undefined;
+  /** The latest step, and the states around it. A run may have hundreds of watches, so it is reused. */
+  private last: { step: T | undefined; before: State; after: State } | undefined;
 
   constructor(
     instance: Instance<AnySpec>,
@@ -81,27 +82,30 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
   readonly start = (state: State): Outcome => {
     if (this.last)
       throw new SpecError("the run has already started. Create a new watch for each run.");
-    this.last = { state };
+    this.last = { step: undefined, before: state, after: state };
     return CONFORMS;
   };
 
   readonly step = (step: T, after: State): Outcome => {
     if (this.outcome !== CONFORMS) return this.outcome;
     if (!this.last) throw new SpecError("the run has not started. Call start first.");
-    const before = this.last.state;
-    this.last = { state: after };
+    const before = this.last.after;
+    this.last.step = step;
+    this.last.before = before;
+    this.last.after = after;
     this.steps++;
     const hint = mapStep(this.model.target, this.mapping, step, before, after);
     const named = this.parseHint(hint, step.action);
-    const { action, args } = step;
-    const divergence = this.lockstep.follow(
-      { action, args, named, before: NOTHING_OBSERVED, after: NOTHING_OBSERVED },
-      (spec: PlainState) => toDifferences(this.mapping.compare(spec as never, after, step, before)),
-    );
+    const divergence = this.lockstep.follow(toLockstepStep(step, named), this.compare);
     if (divergence) return this.end(divergence);
     this.tally.addCertain(named);
     if (named.length > 0) this.specStates++;
     return CONFORMS;
+  };
+
+  private readonly compare = (spec: PlainState): readonly Difference[] => {
+    const { step, before, after } = this.last!;
+    return toDifferences(this.mapping.compare(spec as never, after, step as T, before));
   };
 
   /** It is not known which fields `compare` looks at, so no field is reported. */
@@ -158,6 +162,15 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
     );
   }
 }
+
+let latestStep: LockstepStep | undefined;
+
+/** A step is a stutter for most subjects of a run. Their windows then share one object for it. */
+const toLockstepStep = ({ action, args }: ImplementationStep, named: readonly NamedAction[]): LockstepStep => {
+  if (latestStep?.named !== named || latestStep.args !== args || latestStep.action !== action)
+    latestStep = { action, args, named, before: NOTHING_OBSERVED, after: NOTHING_OBSERVED };
+  return latestStep;
+};
 
 const validateMapping = (
   { target, spec }: Model,

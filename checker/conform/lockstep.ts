@@ -150,15 +150,16 @@ export class Lockstep {
       return { class: "pre-mismatch", attempt: { outcome: { kind: "before", differences } } };
     }
     this.hasApplied = false;
-    const failure = takeNamedActions(model, current, named, this.options.bounds, this.noteApplied);
+    const failure = named.length > 0 && takeNamedActions(model, current, named, this.options.bounds, this.noteApplied);
     if (failure) return diagnoseFailure(model, current, failure, named);
     const differences = compare ? compare(current.state) : listDifferences(after, current.state);
+    if (named.length === 0 && differences.length === 0) return undefined;
     const last = named.at(-1);
     if (differences.length > 0 && (compare || !last || !this.takeFollowUp(last, after))) {
       const args = last ? argumentsToJson(last.action, last.args) : {};
       return { class: "post-mismatch", attempt: { outcome: { kind: "after", args, differences } } };
     }
-    if (named.length === 0 || model.invariants.length === 0) return undefined;
+    if (model.invariants.length === 0) return undefined;
     // An incremental mapping is for states that are too large to audit as a whole.
     if (!compare) getAudit(model).checkState(() => current.snapshot());
     return diagnoseInvariants(model, current.state);

@@ -26,7 +26,7 @@ const load = (path: string) => import(pathToFileURL(resolve(task.build, "dist", 
 const { conformancePlans } = await load("checker/cli/conformance-plans.js");
 const { createSwarmSource, runSetupAsync } = await load("checker/testing/protocol/plan-run.js");
 const plan = await conformancePlans[task.plan]();
-if (task.tunesV8) (await load("impl/cli/v8-flags.js")).tuneForSearch(plan);
+if (task.tunesV8) (await load("impl/cli/v8-flags.js")).tuneForPlans();
 
 const start = process.cpuUsage();
 const names = task.setups ?? Object.keys(plan.setups);

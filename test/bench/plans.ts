@@ -11,7 +11,7 @@ const PLANS = ["raft", "multi-paxos", "two-phase-commit", "quorum-store"];
 
 const measure = async (task: Omit<PlanTask, "tunesV8">): Promise<PlanCost> => {
   const command = readFileSync(join(task.build, "checker/cli/conform-simulate.ts"), "utf8");
-  const json = JSON.stringify({ ...task, tunesV8: command.includes("tuneForSearch") });
+  const json = JSON.stringify({ ...task, tunesV8: command.includes("tuneForPlans") });
   const args = ["--import", "tsx", join(import.meta.dirname, "plan-runs.ts"), json];
   return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout);
 };

@@ -87,6 +87,18 @@ export const countLeading = <T>(sequence: Sequence<T>, isBefore: (item: T) => bo
   return count;
 };
 
+/** Returns the first item of a sorted sequence that compares as equal to `value`, if there is one. */
+export const findFirstEqual = <T>(sequence: Sequence<T>, order: (a: T, b: T) => number, value: T): T | undefined => {
+  let found: T | undefined;
+  let node = sequence;
+  while (node) {
+    const result = order(node.item, value);
+    if (result === 0) found = node.item;
+    node = result < 0 ? node.right : node.left;
+  }
+  return found;
+};
+
 export const insertItem = <T>(sequence: Sequence<T>, index: number, added: T): Sequence<T> => {
   if (!sequence) return createNode(undefined, added, undefined);
   const { left, item, right } = sequence;

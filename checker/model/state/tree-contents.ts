@@ -8,6 +8,7 @@ import {
   areSameTrees,
   countLeading,
   createSequence,
+  findFirstEqual,
   getItem,
   getLength,
   insertItem,
@@ -97,8 +98,7 @@ export class TreeContents {
   /** Returns the first of the members that `count` counts, or undefined if there is none. */
   findFirst(member: Untyped): Untyped {
     const { order } = this.#layout;
-    const first = getItem(this.#all, findStart(this.#all, order, member));
-    return first !== undefined && order(first, member) === 0 ? first : undefined;
+    return findFirstEqual(this.#all, order, member);
   }
 
   /** Lists the messages of `query.type` that have the query's values in these fields. */

@@ -51,10 +51,12 @@ export const createRaftDiskMapping = (
     return action;
   };
 
-  function* mapSyncs(node: NodeId, lsn: Lsn): Iterable<Action> {
+  const mapSyncs = (node: NodeId, lsn: Lsn): Action[] => {
+    const syncs: Action[] = [];
     for (let count = writes.takeDurable(node, lsn); count > 0; count--)
-      yield { action: "sync", args: { i: view.toServer(node) } };
-  }
+      syncs.push({ action: "sync", args: { i: view.toServer(node) } });
+    return syncs;
+  };
 
   function* mapVotes(node: NodeId, before: Host, step: RaftStep): Iterable<Action> {
     const i = view.toServer(node);
@@ -140,7 +142,7 @@ export const createRaftDiskMapping = (
 
   function* mapHandler(node: NodeId, before: Host, after: Host, step: RaftStep): Iterable<Action> {
     if (step.action === "request" && clients.recordRequest(step.args)) yield "beginRead";
-    yield* mapVotes(node, before, step);
+    if (step.effects.some(isAppend)) yield* mapVotes(node, before, step);
     const message = getLeaderMessage(step);
     if (message === undefined) yield* mapLeadership(node, before, after, step);
     if (hasSteppedDown(before, after))
@@ -235,6 +237,8 @@ const getLeaderMessage = (step: RaftStep): LeaderMessage | undefined => {
     ? message
     : undefined;
 };
+
+const isAppend = ({ kind }: RaftStep["effects"][number]): boolean => kind === "append";
 
 /** A response that confirms neither a round nor an entry is only a sign of life. */
 const isAcknowledgement = (effect: RaftStep["effects"][number]): boolean =>

@@ -133,35 +133,37 @@ export class CasActions {
     return this.attempts.get(coordinator)?.get(op.start)?.get(op.number);
   }
 
-  *list(context: NodeStep<Types>): Iterable<Action> {
+  list(context: NodeStep<Types>): Action[] {
+ const actions: Action[] = [];
     const { node, after, step } = context;
     this.replies = [];
-    for (const record of listNewlyDurable(context)) yield* this.onDurable(node, record);
+    for (const record of listNewlyDurable(context)) actions.push(...this.onDurable(node, record));
     if (step.action === "restart")
-      yield { action: "replicaRestarts", args: { r: this.idOf(node) } };
+      actions.push({ action: "replicaRestarts", args: { r: this.idOf(node) } });
     if (step.action === "request" && step.args.command.type !== "list")
-      yield* this.onRequest(node, step.args, step.args.command as KeyCommand);
+      actions.push(...this.onRequest(node, step.args, step.args.command as KeyCommand));
     if (step.action === "deliver") {
       const { from, message } = step.args;
       const attempt =
         message.type === "Ask" && !message.claim && this.findAttempt(from, message.op);
-      if (attempt) yield* this.answer(node, attempt.request);
+      if (attempt) actions.push(...this.answer(node, attempt.request));
     }
     // A phase that needs no other node can begin and end within one step.
-    for (const { state } of listOwn(step)) yield* this.onOperations(node, state);
+    for (const { state } of listOwn(step)) this.addPhases(actions, node, state);
     const { core } = after.nodes[node];
-    if (core !== undefined) yield* this.onOperations(node, core.state);
+    if (core !== undefined) this.addPhases(actions, node, core.state);
     for (const effect of step.effects)
-      if (effect.kind === "reply") yield* this.onReply(context, effect);
+      if (effect.kind === "reply") actions.push(...this.onReply(context, effect));
+ return actions;
   }
 
-  private *onOperations(node: NodeId, { start, operations }: Replica): Iterable<Action> {
+  private addPhases(actions: Action[], node: NodeId, { start, operations }: Replica): void {
     const attempts = getInnerMap(getInnerMap(this.attempts, node), start);
     for (const operation of listOperations(operations)) {
       const request = this.findRequest(operation);
       // An id is used again if a crash loses the `Started` record, before any message has left.
       if (request === undefined) attempts.delete(operation.number);
-      else yield* this.onPhase(attempts, request, operation);
+      else actions.push(...this.onPhase(attempts, request, operation));
     }
   }
 

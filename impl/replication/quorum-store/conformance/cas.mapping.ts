@@ -292,7 +292,9 @@ export const createCasMapping = (
   const compareCopy = (s: SpecState, node: NodeId, copies: Replica["copies"], durable: Lsn) => {
     const stored = getStored(copies, key);
     if ((stored?.lsn ?? 0) > durable) return [];
-    const mismatches = [
+    const matching = matchingCopies.get(node);
+    // Usually it is another key that has changed.
+    const mismatches = matching && getStored(matching, key) === stored ? [] : [
       ...compareStored(s, `replica[${node}]`, node, stored),
       ...compareLineage(s, `replica[${node}]`, getLineage(stored), s.known[idOf(node)]),
     ];
@@ -307,44 +309,48 @@ export const createCasMapping = (
   return {
     names: () => nameIds("replica", config.nodes),
     actions: actionsByNode((node, before, after, step) => {
-      const inOrder = [...actions.list({ node, before, after, step })];
+      const inOrder = actions.list({ node, before, after, step });
       if (inOrder.length === 0) return "stutter" as const;
       matchingCopies.clear();
       return { inOrder };
     }),
-    *compare(s, after, step, before): Iterable<Mismatch> {
+    // This runs for every key in every step, which is too often for a generator.
+ compare(s, after, step, before) {
+ const mismatches: Mismatch[] = [];
       const node = getActingNode(step);
-      if (node === undefined) return;
+      if (node === undefined) return mismatches;
       const context = { node, before, after, step };
       const request = step.action === "request" ? actions.findRequest(step.args) : undefined;
       if (request)
         request.followsClaim ??=
           replicas.filter((r) => s.replica[r].promises.length > 0).length >= minClaim;
       const onDisk = replayKey(protocol, config, key, context);
-      if (onDisk) yield* compareStored(s, `disk[${node}]`, node, getStored(onDisk.copies, key));
+      if (onDisk) mismatches.push(...compareStored(s, `disk[${node}]`, node, getStored(onDisk.copies, key)));
 
       const { core, disk } = after.nodes[node];
-      if (core === undefined) return;
+      if (core === undefined) return mismatches;
       const earlier = before.nodes[node].core?.state;
       const { copies, operations, start, writes } = core.state;
-      if (matchingCopies.get(node) !== copies) yield* compareCopy(s, node, copies, disk.lsn);
-      for (const operation of listOperations(operations)) {
+      if (matchingCopies.get(node) !== copies)
+mismatches.push(...compareCopy(s, node, copies, disk.lsn));
+      for (const operation of operations === earlier?.operations ? [] : listOperations(operations)) {
         if (operation === earlier?.operations[operation.number]) continue;
         if (operation.command.key !== key || operation.waits) continue;
         const attempt = actions.findAttempt(node, { start, number: operation.number });
-        if (attempt) yield* compareOperation(s, node, operation, attempt);
+        if (attempt) mismatches.push(...compareOperation(s, node, operation, attempt));
       }
 
-      if (writes !== earlier?.writes) yield* compareWrites(s, node, writes);
-      for (const reply of actions.replies) yield* compareReply(s, reply);
-      yield* listings.compare(context, () => getStableVersion(s));
+      if (writes !== earlier?.writes) mismatches.push(...compareWrites(s, node, writes));
+      for (const reply of actions.replies) mismatches.push(...compareReply(s, reply));
+      if (listings.isAffectedBy(step)) mismatches.push(...listings.compare(context, () => getStableVersion(s)));
       for (const effect of listOutgoing(context))
         if (effect.kind === "send" && !isSent(s, node, effect.to, effect.message))
-          yield {
+          mismatches.push({
             field: `message ${node} -> ${effect.to}`,
             implementation: effect.message,
             spec: "not sent",
-          };
+          });
+ return mismatches;
     },
   };
 };

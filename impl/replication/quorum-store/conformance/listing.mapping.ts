@@ -44,6 +44,11 @@ export class ListingComparison {
     this.versionOf = versionOf;
   }
 
+  /** If this is false, `compare` has nothing to do. */
+  isAffectedBy(step: NodeStep<Types>["step"]): boolean {
+    return this.listings.size > 0 || step.action === "request";
+  }
+
   /** `getStableVersion` returns the newest version that a write quorum has reached in the spec. */
   *compare(context: NodeStep<Types>, getStableVersion: () => number): Iterable<Mismatch> {
     const { step } = context;

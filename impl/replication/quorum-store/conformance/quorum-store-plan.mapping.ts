@@ -1,6 +1,6 @@
 // The random runs in which the quorum store is compared with its spec, key by key.
 
-import { instance } from "../../../../specs/language/index.ts";
+import { type Instance, instance } from "../../../../specs/language/index.ts";
 import { quorumCas } from "../../../../specs/replication/quorum-cas.ts";
 import { resolveConfig } from "../../../kit/config.ts";
 import {
@@ -152,7 +152,7 @@ const createSetup =
     };
     // The settings of the current run, which its mappings need too.
     let settings: object = options.usesDefaults ? {} : { ...common, ...nodeQuorums(count) };
-    const target = instance(quorumCas, {
+    const target = getInstance({
       replicas: count,
       read,
       write,
@@ -215,6 +215,16 @@ const createSetup =
         ),
     });
   };
+
+const instances = new Map<string, Instance<ReturnType<typeof quorumCas>>>();
+
+/** Setups with equal constants share an instance, and so the work of building its model. */
+const getInstance = (constants: Parameters<typeof quorumCas>[0]) => {
+  const key = JSON.stringify(constants);
+  const target = instances.get(key) ?? instance(quorumCas, constants);
+  instances.set(key, target);
+  return target;
+};
 
 /** Returns the plan for the quorum store, or for a changed version of it. */
 export const createQuorumStorePlan = (protocol: typeof store = store): ConformancePlan => ({
