@@ -166,7 +166,10 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
 let latestStep: LockstepStep | undefined;
 
 /** A step is a stutter for most subjects of a run. Their windows then share one object for it. */
-const toLockstepStep = ({ action, args }: ImplementationStep, named: readonly NamedAction[]): LockstepStep => {
+const toLockstepStep = (
+  { action, args }: ImplementationStep,
+  named: readonly NamedAction[],
+): LockstepStep => {
   if (latestStep?.named !== named || latestStep.args !== args || latestStep.action !== action)
     latestStep = { action, args, named, before: NOTHING_OBSERVED, after: NOTHING_OBSERVED };
   return latestStep;

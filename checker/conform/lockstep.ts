@@ -150,7 +150,9 @@ export class Lockstep {
       return { class: "pre-mismatch", attempt: { outcome: { kind: "before", differences } } };
     }
     this.hasApplied = false;
-    const failure = named.length > 0 && takeNamedActions(model, current, named, this.options.bounds, this.noteApplied);
+    const failure =
+      named.length > 0 &&
+      takeNamedActions(model, current, named, this.options.bounds, this.noteApplied);
     if (failure) return diagnoseFailure(model, current, failure, named);
     const differences = compare ? compare(current.state) : listDifferences(after, current.state);
     if (named.length === 0 && differences.length === 0) return undefined;

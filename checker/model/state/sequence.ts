@@ -88,7 +88,11 @@ export const countLeading = <T>(sequence: Sequence<T>, isBefore: (item: T) => bo
 };
 
 /** Returns the first item of a sorted sequence that compares as equal to `value`, if there is one. */
-export const findFirstEqual = <T>(sequence: Sequence<T>, order: (a: T, b: T) => number, value: T): T | undefined => {
+export const findFirstEqual = <T>(
+  sequence: Sequence<T>,
+  order: (a: T, b: T) => number,
+  value: T,
+): T | undefined => {
   let found: T | undefined;
   let node = sequence;
   while (node) {

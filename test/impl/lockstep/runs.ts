@@ -1,8 +1,8 @@
 // Helpers for the lockstep tests, which simulate a cluster and compare each step with its spec.
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "vitest";
-import { memoizeByObject } from "../../../checker/model/schema/memoize.ts";
 import { getFollowedModel } from "../../../checker/conform/followed-model.ts";
+import { memoizeByObject } from "../../../checker/model/schema/memoize.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
 import { createSwarmSource, type SetupRun } from "../../../checker/testing/protocol/plan-run.ts";

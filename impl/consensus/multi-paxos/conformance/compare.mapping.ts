@@ -64,9 +64,10 @@ export const createComparison = (
 
   function* compareAcceptor(owner: string, s: State, node: NodeId, state: MultiPaxosState) {
     const { promised, votes } = s.node[names.idOf(node)];
-    if (names.ballotOf(state.promised) !== promised) yield* listMismatches(owner, {
-      promised: [names.formatBallot(state.promised), names.formatBallot(promised)],
-    });
+    if (names.ballotOf(state.promised) !== promised)
+      yield* listMismatches(owner, {
+        promised: [names.formatBallot(state.promised), names.formatBallot(promised)],
+      });
     const last = Math.max(votes.length, findLastSlot(state.votes));
     for (let slot = state.base + 1; slot <= last; slot++) {
       const own = slot in state.votes ? translateVote(state.votes[slot]) : NO_VOTE;

@@ -134,7 +134,7 @@ export class CasActions {
   }
 
   list(context: NodeStep<Types>): Action[] {
- const actions: Action[] = [];
+    const actions: Action[] = [];
     const { node, after, step } = context;
     this.replies = [];
     for (const record of listNewlyDurable(context)) actions.push(...this.onDurable(node, record));
@@ -154,7 +154,7 @@ export class CasActions {
     if (core !== undefined) this.addPhases(actions, node, core.state);
     for (const effect of step.effects)
       if (effect.kind === "reply") actions.push(...this.onReply(context, effect));
- return actions;
+    return actions;
   }
 
   private addPhases(actions: Action[], node: NodeId, { start, operations }: Replica): void {

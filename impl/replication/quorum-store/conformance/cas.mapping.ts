@@ -294,10 +294,13 @@ export const createCasMapping = (
     if ((stored?.lsn ?? 0) > durable) return [];
     const matching = matchingCopies.get(node);
     // Usually it is another key that has changed.
-    const mismatches = matching && getStored(matching, key) === stored ? [] : [
-      ...compareStored(s, `replica[${node}]`, node, stored),
-      ...compareLineage(s, `replica[${node}]`, getLineage(stored), s.known[idOf(node)]),
-    ];
+    const mismatches =
+      matching && getStored(matching, key) === stored
+        ? []
+        : [
+            ...compareStored(s, `replica[${node}]`, node, stored),
+            ...compareLineage(s, `replica[${node}]`, getLineage(stored), s.known[idOf(node)]),
+          ];
     if (mismatches.length === 0 && Object.isFrozen(copies)) matchingCopies.set(node, copies);
     return mismatches;
   };
@@ -315,8 +318,8 @@ export const createCasMapping = (
       return { inOrder };
     }),
     // This runs for every key in every step, which is too often for a generator.
- compare(s, after, step, before) {
- const mismatches: Mismatch[] = [];
+    compare(s, after, step, before) {
+      const mismatches: Mismatch[] = [];
       const node = getActingNode(step);
       if (node === undefined) return mismatches;
       const context = { node, before, after, step };
@@ -325,15 +328,18 @@ export const createCasMapping = (
         request.followsClaim ??=
           replicas.filter((r) => s.replica[r].promises.length > 0).length >= minClaim;
       const onDisk = replayKey(protocol, config, key, context);
-      if (onDisk) mismatches.push(...compareStored(s, `disk[${node}]`, node, getStored(onDisk.copies, key)));
+      if (onDisk)
+        mismatches.push(...compareStored(s, `disk[${node}]`, node, getStored(onDisk.copies, key)));
 
       const { core, disk } = after.nodes[node];
       if (core === undefined) return mismatches;
       const earlier = before.nodes[node].core?.state;
       const { copies, operations, start, writes } = core.state;
       if (matchingCopies.get(node) !== copies)
-mismatches.push(...compareCopy(s, node, copies, disk.lsn));
-      for (const operation of operations === earlier?.operations ? [] : listOperations(operations)) {
+        mismatches.push(...compareCopy(s, node, copies, disk.lsn));
+      for (const operation of operations === earlier?.operations
+        ? []
+        : listOperations(operations)) {
         if (operation === earlier?.operations[operation.number]) continue;
         if (operation.command.key !== key || operation.waits) continue;
         const attempt = actions.findAttempt(node, { start, number: operation.number });
@@ -342,7 +348,8 @@ mismatches.push(...compareCopy(s, node, copies, disk.lsn));
 
       if (writes !== earlier?.writes) mismatches.push(...compareWrites(s, node, writes));
       for (const reply of actions.replies) mismatches.push(...compareReply(s, reply));
-      if (listings.isAffectedBy(step)) mismatches.push(...listings.compare(context, () => getStableVersion(s)));
+      if (listings.isAffectedBy(step))
+        mismatches.push(...listings.compare(context, () => getStableVersion(s)));
       for (const effect of listOutgoing(context))
         if (effect.kind === "send" && !isSent(s, node, effect.to, effect.message))
           mismatches.push({
@@ -350,7 +357,7 @@ mismatches.push(...compareCopy(s, node, copies, disk.lsn));
             implementation: effect.message,
             spec: "not sent",
           });
- return mismatches;
+      return mismatches;
     },
   };
 };

@@ -57,21 +57,20 @@ const findUnfilledLog = (states: Record<string, MultiPaxosState>): string | unde
 };
 
 /** The setups share their instances, and so the work of building their models. */
-    const getInstance = cacheInstances((nodes, ballots, slots) =>
-      instance(
-        multiPaxosOnDisk,
-        {
-          nodes,
-          ballots,
-          slots,
-          values: MAX_ENTRIES,
-          restarts: true,
-          snapshots: true,
-        },
-        { name: `${nodes}` },
-      ),
-    );
-
+const getInstance = cacheInstances((nodes, ballots, slots) =>
+  instance(
+    multiPaxosOnDisk,
+    {
+      nodes,
+      ballots,
+      slots,
+      values: MAX_ENTRIES,
+      restarts: true,
+      snapshots: true,
+    },
+    { name: `${nodes}` },
+  ),
+);
 
 /** Creates the plan for Multi-Paxos with the key-value store, or for a changed version of it. */
 export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): ConformancePlan => ({
@@ -91,7 +90,11 @@ export const createMultiPaxosPlan = (subject = multiPaxos(keyValue)): Conformanc
           let slots = 0;
           for (let b = 1; b <= ballots; b++)
             slots = Math.max(slots, ballot[b].start + ballot[b].proposals.length);
-          return getInstance(nodes.length, roundBound(ballots, maxBallots), roundBound(slots, MAX_ENTRIES));
+          return getInstance(
+            nodes.length,
+            roundBound(ballots, maxBallots),
+            roundBound(slots, MAX_ENTRIES),
+          );
         },
       },
       simulation: (draw?: Chooser, profile?: RunProfile) => ({
