@@ -1,6 +1,8 @@
 import { readdirSync } from "node:fs";
+import { totalmem } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { countCores } from "../checker/cli/machine.ts";
 import { boundImports } from "./bound-imports.ts";
 import { isLarge } from "./large.ts";
 
@@ -124,11 +126,25 @@ const selectTests = (pattern: string): string[] => {
   return speed === "slow" && !pattern.endsWith(".ci.test.ts") ? [] : [pattern];
 };
 
-/** The tests that only compute come last, with a worker for each of CI's two cores. */
-const COMPUTING = { maxWorkers: 2, sequence: { groupOrder: speed === "slow" ? 1 : 0 } };
+/** This covers a worker's heap, and the processes that its tests start. */
+const BYTES_PER_WORKER = 2 * 2 ** 30;
+/** Each worker loads and warms up the checker anew. Large tests start threads of their own. */
+const MAX_WORKERS = isLarge ? 2 : 8;
+
+// Each project reads this file again, and all must get the same number, so free memory will not do.
+const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+
+const limitWorkers = (wanted: number): number =>
+  Math.max(1, Math.min(wanted, MAX_WORKERS, Math.floor(memoryBytes / BYTES_PER_WORKER)));
+
+/** The tests that only compute come last, with a worker for each core. */
+const COMPUTING = {
+  maxWorkers: limitWorkers(countCores()),
+  sequence: { groupOrder: speed === "slow" ? 1 : 0 },
+};
 
 /** The other slow tests often wait for timers, servers and processes, which would leave a core idle. */
-const WAITING = { maxWorkers: speed === "slow" ? 3 : 2 };
+const WAITING = { maxWorkers: limitWorkers(countCores() + (speed === "slow" ? 1 : 0)) };
 
 export default defineConfig({
   plugins: [boundImports],
