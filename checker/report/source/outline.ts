@@ -22,13 +22,27 @@ export interface SectionEntry {
 }
 
 export interface Outline {
-  readonly calls: SpecCall[];
-  readonly entries: SectionEntry[];
+  readonly calls: readonly SpecCall[];
+  readonly entries: readonly SectionEntry[];
 }
+
+/** A report asks for the same outline once for each action and property that it quotes. */
+const outlinesByTree = new WeakMap<Node, Map<string, Outline>>();
 
 /** A section is a property or a variable that has one of the given names. */
 export const buildOutline = (text: string, sections: readonly string[]): Outline => {
-  const outline: Outline = { calls: [], entries: [] };
+  const tree = parseSource(text);
+  if (tree === undefined) return { calls: [], entries: [] };
+  const outlines = outlinesByTree.get(tree) ?? new Map<string, Outline>();
+  outlinesByTree.set(tree, outlines);
+  const key = sections.join();
+  if (!outlines.has(key)) outlines.set(key, readOutline(tree, sections));
+  return outlines.get(key)!;
+};
+
+const readOutline = (tree: Node, sections: readonly string[]): Outline => {
+  const calls: SpecCall[] = [];
+  const entries: SectionEntry[] = [];
   const visit = (
     node: Node,
     outerCall: SpecCall | undefined,
@@ -36,19 +50,18 @@ export const buildOutline = (text: string, sections: readonly string[]): Outline
     owner?: string,
   ): void => {
     const ownCall = node.type === "CallExpression" ? toSpecCall(node) : undefined;
-    if (ownCall) outline.calls.push(ownCall);
+    if (ownCall) calls.push(ownCall);
     const call = ownCall ?? outerCall;
     // A mutant has an `actions` section too, whose deliberate bugs must not be quoted as the spec.
     if (!isInMutant && sections.includes(getDeclaredName(node) ?? ""))
       for (const member of listMembers(node))
-        outline.entries.push({ name: getDeclaredName(member), node: member, call, owner });
+        entries.push({ name: getDeclaredName(member), node: member, call, owner });
     const isMutant = node.type === "CallExpression" && getCalleeName(node) === "mutant";
     for (const child of listChildren(node))
       visit(child, call, isMutant || (isInMutant && !ownCall), getDeclaredName(node) ?? owner);
   };
-  const tree = parseSource(text);
-  if (tree) visit(tree, undefined, false);
-  return outline;
+  visit(tree, undefined, false);
+  return { calls, entries };
 };
 
 const toSpecCall = (node: CallExpression): SpecCall | undefined => {

@@ -7,30 +7,20 @@ import { listOrderWarnings } from "../../../../checker/report/warnings/iteration
 import { listSpecWarnings } from "../../../../checker/report/warnings/spec-warnings.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { blocks } from "../../../docs/pages.ts";
-import { isLarge } from "../../../large.ts";
 import { isInstance } from "../../../support/is-instance.ts";
 import { examineSource } from "./list-warnings.ts";
 
 test("no instance of the catalogue gets a warning", async () => {
   const warnings = new Set<string>();
-  const shapes = new Set<string>();
-  for (const { load } of catalogue)
-    for (const instance of Object.values(await load()).filter(isInstance)) {
-      // Instances with the same variables and actions run the same code, so CI takes one of them.
-      const { name, state, actions } = instance.spec;
-      const shape = JSON.stringify([name, Object.keys(state), Object.keys(actions)]);
-      if (instance.mutant !== undefined || (shapes.has(shape) && !isLarge)) continue;
-      // As in the command, the search for equal rows uses the engine that a check has loaded.
-      if (shapes.size === 0) await check(instance, { states: 1 });
-      shapes.add(shape);
-      for (const line of listSpecWarnings(
-        findInstanceModule(instance),
-        instance.spec,
-        ".",
-        instance,
-      ))
-        warnings.add(line);
-    }
+  const modules = await Promise.all(catalogue.map(({ load }) => load()));
+  const instances = modules
+    .flatMap((exported) => Object.values(exported).filter(isInstance))
+    .filter(({ mutant }) => mutant === undefined);
+  // As in the command, the search for equal rows uses the engine that a check has loaded.
+  await check(instances[0], { states: 1 });
+  for (const one of instances)
+    for (const line of listSpecWarnings(findInstanceModule(one), one.spec, ".", one))
+      warnings.add(line);
   expect([...warnings]).toEqual([]);
 });
 
