@@ -119,7 +119,17 @@ const readAtom = (token: string): Json => {
   return token;
 };
 
-const decodeEscapes = (text: string): string =>
+/** Most strings are also valid JSON, which has the same escapes and decodes many times faster. */
+const decodeEscapes = (text: string): string => {
+  if (!text.includes("\\")) return text;
+  try {
+    return JSON.parse(`"${text}"`);
+  } catch {
+    return replaceEscapes(text);
+  }
+};
+
+const replaceEscapes = (text: string): string =>
   text.replace(/\\(u[\da-fA-F]{4}|[\s\S])/g, (_, code: string) =>
     code.length > 1
       ? String.fromCharCode(Number.parseInt(code.slice(1), 16))

@@ -227,6 +227,12 @@ test.each([
     "violated",
     toEdn(["0", "write", ":value 1", ":value nil"], read("nil")),
   ],
+  // JSON allows no line break in a string, so these two are decoded in different ways.
+  [
+    "escapes beside a line break",
+    "holds",
+    toEdn(write('"\\t\\r\\b\\f\\/\\\\\\u0041\\n"'), read('"\\t\\r\\b\\f\\/\\\\\\u0041\n"')),
+  ],
   ["brackets in strings", "holds", toEdn(write('"}\\";]"'), read('"\\u007d\\";]"'))],
   [
     "transactions named read and write",
