@@ -32,9 +32,29 @@ const OFFLINE_FLAGS = [
   "--disable-sync",
 ];
 
+const DISABLED_FEATURES = [
+  // Each window would load the pop-ups of its address bar, which cost far more than a test's page.
+  "WebUIOmniboxPopup",
+  "WebUIOmniboxAimPopup",
+  "WebUIOmniboxFullPopup",
+  // This list replaces Playwright's, so it repeats the features that contact other hosts.
+  "AimEnabled",
+  "LensOverlay",
+  "MediaRouter",
+  "NetworkTimeServiceQuerying",
+  "OptimizationHints",
+  "PreconnectToSearch",
+  // It also repeats those that disturb navigation, input or the closing of a page.
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "HttpsUpgrades",
+  "PaintHolding",
+];
+
 export const openBrowser = (): Promise<Browser> => {
   if (browserPath === undefined) throw new Error("Install chromium, or set CHROMIUM to its path.");
-  return chromium.launch({ executablePath: browserPath, args: OFFLINE_FLAGS });
+  const args = [...OFFLINE_FLAGS, `--disable-features=${DISABLED_FEATURES.join(",")}`];
+  return chromium.launch({ executablePath: browserPath, args });
 };
 
 export interface OpenPage {
