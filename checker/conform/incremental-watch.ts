@@ -50,8 +50,7 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
   private outcome = CONFORMS;
   private steps = 0;
   private specStates = 1;
-  /** The latest step, and the states around it. A run may have hundreds of watches, so it is reused. */
-  private last: { step: T | undefined; before: State; after: State } | undefined;
+  private last: WatchedStep<State, T> | undefined;
 
   constructor(
     instance: Instance<AnySpec>,
@@ -90,16 +89,15 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
     if (this.outcome !== CONFORMS) return this.outcome;
     if (!this.last) throw new SpecError("the run has not started. Call start first.");
     const before = this.last.after;
-    this.last.step = step;
-    this.last.before = before;
-    this.last.after = after;
+    this.last = shareStep(step, before, after);
     this.steps++;
     const hint = mapStep(this.model.target, this.mapping, step, before, after);
     const named = this.parseHint(hint, step.action);
     const divergence = this.lockstep.follow(toLockstepStep(step, named), this.compare);
     if (divergence) return this.end(divergence);
+    if (named.length === 0) return CONFORMS;
     this.tally.addCertain(named);
-    if (named.length > 0) this.specStates++;
+    this.specStates++;
     return CONFORMS;
   };
 
@@ -162,6 +160,22 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
     );
   }
 }
+
+/** A step, and the states around it. */
+interface WatchedStep<State, T> {
+  readonly step: T | undefined;
+  readonly before: State;
+  readonly after: State;
+}
+
+let sharedStep: WatchedStep<unknown, unknown> | undefined;
+
+/** A run may have hundreds of watches, which all get the same step. */
+const shareStep = <State, T>(step: T, before: State, after: State): WatchedStep<State, T> => {
+  if (sharedStep?.step !== step || sharedStep?.before !== before || sharedStep?.after !== after)
+    sharedStep = { step, before, after };
+  return sharedStep as WatchedStep<State, T>;
+};
 
 let latestStep: LockstepStep | undefined;
 

@@ -163,9 +163,11 @@ export class Lockstep {
     }
     if (model.invariants.length === 0) return undefined;
     // An incremental mapping is for states that are too large to audit as a whole.
-    if (!compare) getAudit(model).checkState(() => current.snapshot());
+    if (!compare) getAudit(model).checkState(this.takeSnapshot);
     return diagnoseInvariants(model, current.state);
   }
+
+  private readonly takeSnapshot = (): PlainState => this.current.snapshot();
 
   /** Whether a follow-up leads to the observed state. If not, the state stays as it is. */
   private takeFollowUp(last: NamedAction, after: ObservedValues): boolean {

@@ -139,6 +139,7 @@ export interface CryptoModule {
 
 let cryptoModule: CryptoModule | undefined;
 let isCryptoReplaced = false;
+let auditedWork: Promise<unknown> | undefined;
 
 export const setCryptoModule = (module: CryptoModule | undefined): void => {
   cryptoModule = module;
@@ -155,10 +156,19 @@ const replaceCryptoModule = (): void => {
   );
   isCryptoReplaced = true;
   updateImports();
-  void Promise.resolve().then(() => {
+  const restoreCrypto = (): void => {
     restore(replacements);
     isCryptoReplaced = false;
     updateImports();
+  };
+  void (auditedWork ?? Promise.resolve()).then(restoreCrypto, restoreCrypto);
+};
+
+/** For work that pauses after every step: lets the proxies of `crypto` stay until it has ended. */
+export const keepProxiesDuring = <T>(work: Promise<T>): Promise<T> => {
+  auditedWork = work;
+  return work.finally(() => {
+    auditedWork = undefined;
   });
 };
 

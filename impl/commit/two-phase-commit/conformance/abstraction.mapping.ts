@@ -80,8 +80,12 @@ export const createSpecNames = (
         ({ command }) => command.type === "transfer" && command.id === transfer.id,
       ),
     /** Translates the tracked transaction's log records, and skips all others. */
-    words: (records: readonly CommitRecord[]) =>
-      records.flatMap((record) => toSpecRecords(record, isIts)),
+    words: (records: readonly CommitRecord[]) => {
+      // This runs at most steps, and `flatMap` is several times as slow.
+      const words: SpecRecord[] = [];
+      for (const record of records) words.push(...toSpecRecords(record, isIts));
+      return words;
+    },
   };
 };
 

@@ -124,7 +124,7 @@ const listIndexes = (first: number, last: number): number[] =>
 const listOwnAnswers = (step: RaftStep): Answer[] =>
   step.action === "deliver" && step.args.message.type === "Answer"
     ? []
-    : step.effects.flatMap((effect) => getAnswer(effect) ?? []);
+    : step.effects.map(getAnswer).filter((answer) => answer !== undefined);
 
 /** Returns the answer in a message or a reply. Giving up on a request promises nothing. */
 export const getAnswer = (effect: Effect<RaftTypes>): Answer | undefined => {

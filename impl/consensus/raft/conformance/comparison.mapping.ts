@@ -21,26 +21,26 @@ import {
 } from "./raft-view.mapping.ts";
 
 /** `disk` is the state that the node would have if it restarted now. */
-export function* compareNode(
+export const compareNode = (
   view: RaftView,
   spec: SpecState,
   node: NodeId,
   host: Host<RaftTypes>,
   disk: RaftState,
-): Iterable<Mismatch> {
+): Mismatch[] => {
   const server = spec.server[view.toServer(node)];
   const owner = `server[${node}]`;
-  yield* comparePersistentState(view, `${owner}.disk`, disk, server.disk);
-  if (!host.up) return;
+  const onDisk = comparePersistentState(view, `${owner}.disk`, disk, server.disk);
+  if (!host.up) return onDisk;
   const { state } = host.core;
-  yield* comparePersistentState(view, owner, state, server);
-  yield* listMismatches(owner, {
+  const inMemory = comparePersistentState(view, owner, state, server);
+  const volatile = listMismatches(owner, {
     // The spec has no pre-vote, so a pre-candidate counts as a follower.
     role: [state.role === "preCandidate" ? "follower" : state.role, server.role],
     commitIndex: [getCommitIndex(host), server.commitIndex],
   });
-  yield* compareBeliefs(view, spec, node, state);
-}
+  return [...onDisk, ...inMemory, ...volatile, ...compareBeliefs(view, spec, node, state)];
+};
 
 const comparePersistentState = (
   view: RaftView,
@@ -59,6 +59,9 @@ const comparePersistentState = (
   const voters = expected.log.at(-1)?.voters;
   if (voters === undefined) return mismatches;
   const configuration = latestConfiguration(log);
+  const members = view.getMembers(expected.log, expected.log.length);
+  const match = view.matchingMembers.get(configuration.members);
+  if (match?.voters === voters && match.members === members) return mismatches;
   const actual = listVoters(configuration);
   const nodes = view.toNodes(voters);
   if (actual.length !== nodes.length || !nodes.every((node) => actual.includes(node)))
@@ -67,10 +70,14 @@ const comparePersistentState = (
       implementation: actual.toSorted().join(),
       spec: nodes.toSorted().join(),
     });
-  const members = view.getMembers(expected.log, expected.log.length);
   mismatches.push(...compareAsJson(`${owner}.members`, configuration.members, members));
+  if (mismatches.length === 0 && isUnchangeable(configuration.members) && Object.isFrozen(voters))
+    view.matchingMembers.set(configuration.members, { voters, members });
   return mismatches;
 };
+
+const isUnchangeable = (members: readonly object[]): boolean =>
+  Object.isFrozen(members) && members.every(Object.isFrozen);
 
 /** Reports the first entry that differs. Compaction bounds the number of entries. */
 const compareEntries = (

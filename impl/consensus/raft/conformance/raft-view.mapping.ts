@@ -26,6 +26,9 @@ export class RaftView {
   private readonly servers: ReadonlyMap<NodeId, ServerId>;
   /** The indexes at which any leader has proposed members, the highest first. */
   private membershipIndexes: readonly number[] = [];
+  private firstConfiguration: SpecConfiguration | undefined;
+  /** For a frozen list of a node's members, the configuration that it was found to equal. */
+  readonly matchingMembers: WeakMap<object, SpecConfiguration> = new WeakMap();
 
   constructor(nodes: readonly NodeId[]) {
     this.nodes = [...nodes];
@@ -67,8 +70,18 @@ export class RaftView {
       const { members } = this.numbers.entries[log[at - 1].value];
       if (members !== undefined) return members;
     }
-    return this.toNodes(log[0].voters).map((id) => ({ id, address: null, votes: true }));
+    const { voters } = log[0];
+    if (this.firstConfiguration?.voters !== voters) {
+      const members = this.toNodes(voters).map((id) => ({ id, address: null, votes: true }));
+      this.firstConfiguration = { voters, members };
+    }
+    return this.firstConfiguration.members;
   }
+}
+
+interface SpecConfiguration {
+  readonly voters: readonly (ServerId | null)[];
+  readonly members: readonly Member[];
 }
 
 /** A follower may put off applying committed entries. Until then, a timer holds the index. */
