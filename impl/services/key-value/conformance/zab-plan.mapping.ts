@@ -68,6 +68,15 @@ const findLateServer = (states: Record<string, ZabState>): string | undefined =>
   return undefined;
 };
 
+/** The setups share their instances, and so the work of building their models. */
+const getSharedInstance = cacheInstances((servers, epochs) =>
+  instance(
+    zabOnDisk,
+    { servers, epochs, transactions: MAX_ENTRIES, values: MAX_ENTRIES, restarts: true },
+    { name: `${servers}` },
+  ),
+);
+
 /** Creates the plan for Zab with the key-value store, or for a changed version of it. */
 export const createZabPlan = (subject = zab(keyValue)): ConformancePlan => ({
   name: "zab",
@@ -75,19 +84,7 @@ export const createZabPlan = (subject = zab(keyValue)): ConformancePlan => ({
   setups: createSetups(SCENARIOS, (scenario, nodes) => {
     const protocol = subject as unknown as Protocol<ProtocolSchema, ZabState>;
     const maxEpochs = MAX_ROUNDS * nodes.length;
-    const getInstance = cacheInstances((epochs) =>
-      instance(
-        zabOnDisk,
-        {
-          servers: nodes.length,
-          epochs,
-          transactions: MAX_ENTRIES,
-          values: MAX_ENTRIES,
-          restarts: true,
-        },
-        { name: `${nodes.length}` },
-      ),
-    );
+    const getInstance = (epochs: number) => getSharedInstance(nodes.length, epochs);
     const target = getInstance(maxEpochs);
     const servers = target.spec.state.server.keys.values;
     return defineSetup({
