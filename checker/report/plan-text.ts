@@ -24,7 +24,7 @@ export const formatPlanResult = (
   const rows: Row[] = [
     ["reason", because && escapeControlCharacters(because)],
     ["failed run", failed && formatFailedRun(failed)],
-    ...(result.chain ? buildChainRows(result.chain) : []),
+    ...(result.chain ? buildChainRows(result.chain, failed !== undefined) : []),
     ["followed", `${formatCount(steps, "step")} in ${formatCount(runs, "run")}`],
     ["sizes", result.runsBySize && formatRunsBySize(result.runsBySize)],
     ["seeds", result.seeds && formatSeeds(result.seeds)],
@@ -58,8 +58,11 @@ const buildProofRows = ({ proof, verified }: ConformanceChain): Row[] => {
   ];
 };
 
-const buildChainRows = (chain: ConformanceChain): Row[] => {
+const buildChainRows = (chain: ConformanceChain, hasFailed: boolean): Row[] => {
   const { specs, refines, model, except, verified } = chain;
+  const specRow: Row = ["spec", escapeControlCharacters(specs.join(", "))];
+  // What holds of the spec says nothing about code that fails to follow it.
+  if (hasFailed) return [specRow];
   const sizes = verified.map(({ constants, states, isRestricted }) => {
     const size = Object.entries(constants)
       .filter(([name]) => name !== "refines")
@@ -71,7 +74,7 @@ const buildChainRows = (chain: ConformanceChain): Row[] => {
   const targets = verified.map(({ target }) => `catalogue/${target}`).join(" ");
   const promise = refines.join(", ") || (targets && "nothing; its own properties are the promise");
   return [
-    ["spec", escapeControlCharacters(specs.join(", "))],
+    specRow,
     ["refines", escapeControlCharacters(except ? `${promise}, except with ${except}` : promise)],
     ["verified at", sizes.join("\n")],
     ["to check", targets && `quorate check ${targets}`],
