@@ -48,8 +48,8 @@ test("a worker that exits during a run is an error", async () => {
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 test.each([
-  ["the default runs", 0, { maxRuns: 20 }],
-  ["runs that need 20 more seconds", 3, { maxRuns: 22 }],
+  ["the default runs", 0, { maxRuns: 23 }],
+  ["runs that need 22 more seconds", 3, { maxRuns: 24 }],
   ["a minute", 7, { remainingMs: 60_000 }],
   ["the last seconds", 0, { remainingMs: 3_000 }],
   ["a machine without free memory", 0, { freeBytes: 2 ** 27 }],
