@@ -61,7 +61,7 @@ const buildProofRows = ({ proof, verified }: ConformanceChain): Row[] => {
 const buildChainRows = (chain: ConformanceChain, hasFailed: boolean): Row[] => {
   const { specs, refines, model, except, verified } = chain;
   const specRow: Row = ["spec", escapeControlCharacters(specs.join(", "))];
-  // What holds of the spec says nothing about code that fails to follow it.
+  // The spec's checks and proofs do not help to explain a failed run.
   if (hasFailed) return [specRow];
   const sizes = verified.map(({ constants, states, isRestricted }) => {
     const size = Object.entries(constants)

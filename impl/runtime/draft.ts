@@ -13,7 +13,7 @@ const DRAFT = Symbol.for("quorate.core-draft");
 /** Immer reads this before it does anything else with an object. */
 const IMMER_STATE = Symbol.for("immer-state");
 
-/** What the drafts of one edit share. */
+/** The status of one edit, shared by all of its drafts. */
 interface Scope {
   isOver: boolean;
   needsImmer: boolean;
