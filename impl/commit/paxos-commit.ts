@@ -86,6 +86,8 @@ export const paxosCommit = protocol(
           node.expireIn({ type: "patience", transaction }, node.config.patience);
     },
 
+    isRedundant: () => true,
+
     apply: {
       Voted: (state, { transaction, vote }) => {
         ensureTransaction(state, transaction).vote = vote;

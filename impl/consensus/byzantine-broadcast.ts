@@ -77,6 +77,8 @@ export const byzantineBroadcast = protocol(
         node.expireIn({ type: "again", sender, name }, node.config.again);
     },
 
+    isRedundant: () => true,
+
     apply: {
       Echoed: (state, { sender, name, value }) => {
         ensureBroadcast(state, sender, name).echoed = value;

@@ -163,6 +163,8 @@ export const casPaxos = protocol(
     longestCommand: ({ maxValue }) => 2 * maxValue,
     ...rejoin.handlers,
 
+    isRedundant: () => true,
+
     apply: {
       Round: (state, { round }) => {
         state.reserved = Math.max(state.reserved, round);

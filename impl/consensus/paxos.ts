@@ -80,6 +80,8 @@ export const paxos = protocol(
       chosen: dictionary(),
     }),
 
+    isRedundant: () => true,
+
     apply: {
       Promised: (state, { name, ballot }) => {
         state.acceptors[name] = { ...getAcceptor(state, name), promised: ballot };

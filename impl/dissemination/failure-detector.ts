@@ -54,6 +54,8 @@ export const failureDetector = protocol(
       sendHeartbeats(node);
     },
 
+    isRedundant: () => true,
+
     apply: {},
     checkpoint: () => [],
 

@@ -121,6 +121,8 @@ export const gossipMembership = protocol(
     },
     members: ({ list }) => list,
 
+    isRedundant: () => true,
+
     apply: {
       Learned: (state, { type: _, ...update }) => {
         const { id, address, status } = update;

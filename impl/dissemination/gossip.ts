@@ -199,7 +199,6 @@ export const gossip = protocol(
         node.expireIn({ type: "compare" }, config.compare);
       },
     },
-    isRedundant: () => false,
     status: ({ items, interest }) => {
       const keys = Object.values(items).reduce(
         (sum, leafItems) => sum + Object.keys(leafItems).length,

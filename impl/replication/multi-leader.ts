@@ -177,7 +177,6 @@ export const multiLeader = protocol(
         node.expireIn({ type: "compare" }, config.compare);
       },
     },
-    isRedundant: () => false,
     status: ({ keys }) => ({
       role: "leader",
       also: { keys: Object.values(keys).reduce((sum, some) => sum + Object.keys(some).length, 0) },

@@ -167,7 +167,8 @@ export interface Core<P extends Protocol> {
   replacing?(start: number): P["record"];
   /**
    * Returns false if this configuration keeps acknowledged data on only one node. A node then never
-   * sets its log aside automatically.
+   * sets its log aside automatically. If it returns true, a starting node waits only one more
+   * second for silent peers once a majority has checked its folder.
    */
   isRedundant?(config: P["config"]): boolean;
   /** Advice for an operator who lost a disk, for protocols without `replacing`. */

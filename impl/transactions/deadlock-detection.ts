@@ -186,7 +186,6 @@ export const deadlockDetection = protocol(
           "waiting",
         ),
     },
-    isRedundant: () => false,
     status: (state) => ({
       role: "site",
       also: {

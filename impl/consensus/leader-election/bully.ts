@@ -78,6 +78,8 @@ export const bullyElection = protocol(
     /** The first timeout is short, so that a restarted node soon takes over from a lower one. */
     start: (node) => node.expireIn({ type: "silence" }, node.config.patience),
 
+    isRedundant: () => true,
+
     apply: {
       Followed: (state, { term, node }) => {
         Object.assign(state, {

@@ -44,6 +44,8 @@ export const ringElection = protocol(
   {
     initial: (): RingState => ({ leader: null, passedOn: null, waiting: [] }),
 
+    isRedundant: () => true,
+
     apply: {
       Elected: (state, { leader }) => {
         state.leader = leader;

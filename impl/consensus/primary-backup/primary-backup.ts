@@ -127,6 +127,8 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
         },
       ],
 
+      isRedundant: () => true,
+
       apply: {
         views: ({ views }, { record }) => viewGroup.apply[record.type](views, record as never),
         View: (state, { view }) => {

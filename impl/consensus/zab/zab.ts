@@ -96,6 +96,8 @@ const createZab = (machine: AnyStateMachine) =>
         },
       ],
 
+      isRedundant: () => true,
+
       apply: {
         AcceptedEpoch: (state, { epoch }) => {
           state.acceptedEpoch = epoch;

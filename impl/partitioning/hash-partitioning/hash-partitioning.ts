@@ -112,7 +112,6 @@ export const hashPartitioning = protocol(
         node.expireIn({ type: "again" }, node.config.again);
       },
     },
-    isRedundant: () => false,
     status: ({ keys, places }) => ({
       role: "owner",
       also: {

@@ -111,7 +111,6 @@ export const sloppyQuorum = protocol(
         node.expireIn({ type: "handoff" }, node.config.handoff);
       },
     },
-    isRedundant: () => false,
     status: ({ copies, hints }) => {
       const hintCount = Object.values(hints).reduce(
         (sum, byKey) => sum + Object.keys(byKey).length,

@@ -124,7 +124,9 @@ class StoreProcess {
       recover: () => this.recover(table),
     };
     const manager = createStoreManager(resource, () => {}, CALL_TIMEOUT_MS, this.startTimer);
-    this.adapter = attachManager(core, manager, config.coordinator, config.milliseconds.votes[1]);
+    const voteMs = config.milliseconds.votes[1];
+    // A call may outlive a crash here, and no later one need fail.
+    this.adapter = attachManager(core, manager, config.coordinator, voteMs, { sweep: true });
     this.booted = booted;
   }
 

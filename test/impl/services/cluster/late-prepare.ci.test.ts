@@ -9,7 +9,7 @@ import { sleep } from "./virtual-clock.ts";
 const WAIT_MS = 10_000;
 const peers = Object.fromEntries(["till", "shop", "bank"].map((id) => [id, addressOf(id)]));
 
-const startShop = async (cluster: Cluster) => {
+const startShop = async (cluster: Cluster, options: { sweep?: boolean }) => {
   const prepared = new Set<string>();
   const resource = {
     prepare: vi.fn(async (name: string) => void prepared.add(name)),
@@ -28,7 +28,7 @@ const startShop = async (cluster: Cluster) => {
       config: { milliseconds: { votes: [60_000, 60_000] } },
       timeoutMs: 100_000,
       log: (line) => cluster.note(line),
-      ...(id === "shop" && { resource }),
+      ...(id === "shop" && { resource, ...options }),
     });
   };
   await Promise.all(Object.keys(peers).map((id) => start(id)));
@@ -38,8 +38,10 @@ const startShop = async (cluster: Cluster) => {
   return { cluster, prepared, resource, start, order, listAlarms };
 };
 
-const withShop = (body: (shop: Awaited<ReturnType<typeof startShop>>) => Promise<void>) =>
-  withCluster("raft", async (cluster) => body(await startShop(cluster)));
+const withShop = (
+  body: (shop: Awaited<ReturnType<typeof startShop>>) => Promise<void>,
+  options: { sweep?: boolean } = { sweep: true },
+) => withCluster("raft", async (cluster) => body(await startShop(cluster, options)));
 
 test.each([0, 2])("a failed prepare that lands %i orders later is aborted alone", (orders) =>
   withShop(async ({ prepared, resource, order }) => {
@@ -51,7 +53,20 @@ test.each([0, 2])("a failed prepare that lands %i orders later is aborted alone"
     for (const name of ["1.1", ...strangers]) prepared.add(name);
     await sleep(WAIT_MS);
     expect([...prepared]).toEqual(strangers);
-  }),
+  }, {}),
+);
+
+test.each([
+  ["by default while no prepare has failed", {}, "committed"],
+  ["with sweep: false, although a prepare has failed", { sweep: false }, "aborted"],
+])("a running store does not call recover %s", (_, options, type) =>
+  withShop(async ({ resource, order }) => {
+    resource.recover.mockClear();
+    if (type === "aborted") resource.prepare.mockRejectedValueOnce(new Error("sold out"));
+    expect(await order("lamp")).toMatchObject({ type });
+    await sleep(WAIT_MS);
+    expect(resource.recover).not.toHaveBeenCalled();
+  }, options),
 );
 
 test("work that lands after a restart is aborted, although the store has no record of it", () =>

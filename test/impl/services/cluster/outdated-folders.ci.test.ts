@@ -42,16 +42,21 @@ test.each([
   }),
 );
 
-test.each(["raft", "multi-paxos", "zab", "quorum-store"])(
-  "%s waits one second for a silent peer once a majority has answered",
-  (name) =>
-    withService(name, "abc", async ({ start, stop }) => {
-      await stop("a");
-      linkFaults.set("c", "cut");
-      const stoppedAt = performance.now();
-      await start("a");
-      expect(Math.round((performance.now() - stoppedAt) / 1_000)).toBe(1);
-    }),
+test.each([
+  ["raft", 1],
+  ["multi-paxos", 1],
+  ["zab", 1],
+  ["quorum-store", 1],
+  // Like a user's protocol, this one does not declare `isRedundant`. It waits out the handshake.
+  ["multi-leader", 6],
+])("%s waits %i s for a silent peer once a majority has answered", (name, seconds) =>
+  withService(name, "abc", async ({ start, stop }) => {
+    await stop("a");
+    linkFaults.set("c", "cut");
+    const stoppedAt = performance.now();
+    await start("a");
+    expect(Math.round((performance.now() - stoppedAt) / 1_000)).toBe(seconds);
+  }),
 );
 
 test.each([
