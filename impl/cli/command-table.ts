@@ -1,7 +1,7 @@
 // Declares commands and their options as tables. The checker's command line uses these types too.
 //
-// This folder holds the commands that run and query services. `checker/cli/program.ts` installs
-// them. Declarations are kept apart from the code that runs, so that `--help` loads little:
+// This folder holds the commands that run and query services. `checker/cli/service-commands.ts`
+// installs them. Declarations are kept apart from the code that runs, so `--help` loads little:
 // - `node-commands.ts`, `kv-commands.ts` and `query-command.ts` declare commands, and the
 // `*-options.ts` files declare their flags.
 // - `kit-protocols.ts` lists the protocols for `quorate run` and `quorate ask`, and
