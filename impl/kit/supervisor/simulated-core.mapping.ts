@@ -232,8 +232,9 @@ const copyChangedItems = (items: unknown[], old: unknown[] | undefined): unknown
 
 const copyChangedFields = (fields: Container, old: Container | undefined): unknown => {
   const names = Object.keys(fields);
+  // Listing the keys of `old` would turn each number among them into a string.
   let copy: Container | undefined =
-    old && Object.keys(old).length === names.length ? undefined : {};
+    old && Object.values(old).length === names.length ? undefined : {};
   for (let i = 0; i < names.length; i++) {
     const before = old?.[names[i]];
     const field = copyChanges(fields[names[i]], before);

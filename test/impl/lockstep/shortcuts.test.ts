@@ -1,8 +1,11 @@
 // Compares helpers that are tuned for simulated runs with their plain definitions.
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
+import { freeze } from "immer";
 import { expect, test } from "vitest";
 import { copyContainer } from "../../../checker/model/semantics/draft.ts";
+import { compareNode } from "../../../impl/consensus/raft/conformance/comparison.mapping.ts";
+import { RaftView } from "../../../impl/consensus/raft/conformance/raft-view.mapping.ts";
 import {
   compareAsJson,
   EntryNumbers,
@@ -74,4 +77,42 @@ test("a state machine that matched before is judged like a new one after it or t
     }
   });
   fc.assert(property);
+});
+
+test("Raft's members that matched before are judged like new ones after they or the spec change", () => {
+  const nodes = ["a", "b"];
+  const listMembers = (votes: boolean, address: string | null = null) => [
+    { id: "a", address, votes: true },
+    { id: "b", address, votes },
+  ];
+  const proposed = [listMembers(true), listMembers(false), listMembers(true, "moved")];
+  const editable = listMembers(true);
+  const held = [...freeze(structuredClone(proposed), true), Object.freeze(editable)];
+  const voterSets = freeze([[0, 1], [0]], true);
+  const createView = () => {
+    const view = new RaftView(nodes);
+    for (const members of proposed) view.numbers.numberOf({ members });
+    view.recordMembershipEntry(1);
+    return view;
+  };
+  const verdicts = new Set<boolean>();
+  const anyStep = fc.tuple(fc.nat(3), fc.nat(2), fc.nat(1), fc.boolean());
+  const property = fc.property(fc.array(anyStep, { minLength: 20 }), (steps) => {
+    const view = createView();
+    for (const [own, value, voters, votes] of steps) {
+      editable[1].votes = votes;
+      const common = { currentTerm: 1, votedFor: null };
+      const configurations = [{ index: 1, members: held[own] }];
+      const disk = { ...common, log: { base: { index: 1, term: 1 }, entries: [], configurations } };
+      const log = [{ term: 1, value, voters: voterSets[voters] }];
+      const spec = { server: [{ disk: { ...common, log } }] };
+      const compare = (one: RaftView) =>
+        compareNode(one, spec as never, "a", { up: false } as never, disk as never);
+      const expected = compare(createView());
+      expect(compare(view)).toEqual(expected);
+      verdicts.add(expected.length === 0);
+    }
+  });
+  fc.assert(property, { numRuns: 30 });
+  expect(verdicts.size).toBe(2);
 });

@@ -158,9 +158,14 @@ export const cacheInstances = <D extends AnySpec>(
   };
 };
 
-/** Rounds a bound up to a power of two, so that the runs of a setup need only a few instances. */
-export const roundBound = (needed: number, max: number): number =>
-  Math.min(max, 2 ** Math.ceil(Math.log2(Math.max(4, needed))));
+/**
+ * Rounds a bound up, so that the runs of a setup need only a few instances. A large one grows by at
+ * most a quarter, because invariants take time in proportion to their bounds.
+ */
+export const roundBound = (needed: number, max: number): number => {
+  const step = Math.max(4, 2 ** Math.ceil(Math.log2(needed)) / 8);
+  return Math.min(max, Math.max(1, Math.ceil(needed / step)) * step);
+};
 
 /**
  * Builds the `setups` of a plan: one for each scenario, and one with the default settings. Pass
