@@ -5,6 +5,7 @@
 // is probably the sandbox, and the result is `error` instead of `violated`.
 
 import { dirname, relative, sep } from "node:path";
+import { fileURLToPath } from "node:url";
 import { findPackageName } from "../../loader/project/packages.ts";
 import type { Failure } from "../result.ts";
 import type { Actor } from "../run/actor.ts";
@@ -149,9 +150,12 @@ export class Refusals {
   }
 }
 
+/** A project may install Quorate under another name, as with `"checker": "npm:quorate@latest"`. */
+const OWN_PACKAGE = findPackageName(fileURLToPath(import.meta.url)) ?? "quorate";
+
 /** Returns the application's files on the stack, innermost first. */
 const listApplicationFrames = (): string[] =>
   listCallerFiles().filter(
     (file) =>
-      file.endsWith(OWN_SCRIPT_SUFFIX) || (findPackageName(file) ?? "quorate") !== "quorate",
+      file.endsWith(OWN_SCRIPT_SUFFIX) || (findPackageName(file) ?? OWN_PACKAGE) !== OWN_PACKAGE,
   );
