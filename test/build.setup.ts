@@ -1,9 +1,10 @@
-// Compiles what tests start as processes, unless that is done: it starts in a third of the time that its sources take. Types are not
-// checked here; `npm run typecheck` does that.
+// Compiles the source, unless that is done. Tests import the result, and start it as processes.
+// Types are not checked here; `npm run typecheck` does that.
 
 import { spawnSync } from "node:child_process";
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -11,13 +12,16 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import { join, relative, resolve } from "node:path";
-import { writePageAssets } from "../checker/report/page/assets.ts";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type * as Sources from "../checker/cli/init/implementation-sources.ts";
+import type * as Assets from "../checker/report/page/assets.ts";
+import { BUILD_FOLDER, built, top } from "./built-paths.ts";
 
-export const top: string = resolve(import.meta.dirname, "..");
-const folder = join(top, "node_modules/.cache/quorate");
+export { built, top };
+
 /** Its time is that at which the last build began. */
-const stamp = join(folder, "built");
+const stamp = join(BUILD_FOLDER, "built");
 export const SOURCES: readonly string[] = [
   ".build",
   "package.json",
@@ -28,10 +32,6 @@ export const SOURCES: readonly string[] = [
   "checker",
   "impl",
 ];
-
-/** The program that a source becomes. Those below `test/` are listed in `test/tsconfig.built.json`. */
-export const built = (source: string): string =>
-  join(folder, "dist", relative(top, resolve(top, source)).replace(/\.ts$/, ".js"));
 
 export const builtCommand: string = built("checker/cli/main.ts");
 
@@ -48,7 +48,7 @@ export const changed = (path: string): number => {
 
 /** The programs of tests, and what they import. */
 const programs = (): string[] =>
-  readdirSync(join(folder, "dist/test"), { recursive: true, encoding: "utf8" })
+  readdirSync(join(BUILD_FOLDER, "dist/test"), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".js"))
     .map((name) => join("test", name.replace(/\.js$/, ".ts")));
 
@@ -58,11 +58,24 @@ const isBuilt = (): boolean => {
   return SOURCES.every(isOld) && programs().every(isOld);
 };
 
-export const setup = (): void => {
+/** Imports the built form of a source file, such as `checker/cli/program.ts`. */
+export const importBuilt = <Module>(source: string): Promise<Module> =>
+  import(pathToFileURL(built(source)).href);
+
+/** Adds the files that the package has beside its code. */
+const writeAssets = async (): Promise<void> => {
+  const pages = await importBuilt<typeof Assets>("checker/report/page/assets.ts");
+  pages.writePageAssets(top, built("."));
+  const copies = await importBuilt<typeof Sources>("checker/cli/init/implementation-sources.ts");
+  copies.writeImplementationSources(top, built("sources"));
+  cpSync(join(top, "specs"), join(BUILD_FOLDER, "specs"), { recursive: true });
+};
+
+export const setup = async (): Promise<void> => {
   if (isBuilt()) return;
   const began = new Date();
-  mkdirSync(folder, { recursive: true });
-  copyFileSync(join(top, "package.json"), join(folder, "package.json"));
+  mkdirSync(BUILD_FOLDER, { recursive: true });
+  copyFileSync(join(top, "package.json"), join(BUILD_FOLDER, "package.json"));
   const args = [
     join(top, "node_modules/typescript/bin/tsc"),
     "--project",
@@ -70,7 +83,7 @@ export const setup = (): void => {
   ];
   const { status, stdout } = spawnSync(process.execPath, args, { cwd: top, encoding: "utf8" });
   if (status !== 0) throw new Error(`the package does not build:\n${stdout}`);
-  writePageAssets(top, join(folder, "dist"));
+  await writeAssets();
   writeFileSync(stamp, "");
   utimesSync(stamp, began, began);
 };

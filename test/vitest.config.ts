@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { countCores } from "../checker/cli/machine.ts";
 import { boundImports } from "./bound-imports.ts";
+import { builtImports } from "./built-imports.ts";
 import { isLarge } from "./large.ts";
 
 /** A file's name gives its tier. See "Write tests" in docs/explanation/contributing.md. */
@@ -14,6 +15,20 @@ const LARGE_TESTS = "test/**/*.large.test.ts";
 const speed = process.env.TEST_SPEED;
 const testFiles = speed === "slow" ? "*.ci.test.ts" : "*.test.ts";
 const otherTiers = [...(speed === "fast" ? [CI_TESTS] : []), ...(isLarge ? [] : [LARGE_TESTS])];
+
+/**
+ * Tests import the compiled source, which is cheaper. The long suite lets Vitest compile it, because
+ * `--changed` has to follow its imports. `TEST_SOURCE=1` does that too.
+ */
+const imports = isLarge || process.env.TEST_SOURCE ? boundImports : builtImports;
+
+/** These replace what the source imports, which works only in modules that Vitest loads itself. */
+const SOURCE_TESTS = [
+  "test/checker/engines/compiled/threads/workers/load-instance.test.ts",
+  "test/impl/runtime/simulator-server-agreement.ci.test.ts",
+  "test/impl/runtime/wal/large-records.test.ts",
+  "test/impl/runtime/wal/lock.test.ts",
+];
 
 const TIMEOUT_MS = isLarge ? 3_600_000 : 900_000;
 
@@ -147,7 +162,6 @@ const COMPUTING = {
 const WAITING = { maxWorkers: limitWorkers(countCores() + (speed === "slow" ? 1 : 0)) };
 
 export default defineConfig({
-  plugins: [boundImports],
   test: {
     environment: "node",
     pool: "forks",
@@ -155,6 +169,13 @@ export default defineConfig({
     env,
     // Without this cache, each project of each tier would compile the same sources again.
     experimental: { fsModuleCache: true, fsModuleCachePath: "node_modules/.cache/vitest" },
+    server: {
+      deps: {
+        external: [/\.cache\/quorate\/dist\//],
+        // Its test replaces one of its imports.
+        inline: [/cli\/check-target\.js$/],
+      },
+    },
     globalSetup: "test/build.setup.ts",
     setupFiles: ["test/seed.setup.ts", ...(process.env.TEST_COSTS ? ["test/cost.setup.ts"] : [])],
     // The timeout only ends a hang. No test should fail because the machine is busy.
@@ -164,6 +185,7 @@ export default defineConfig({
       {
         // Many files share a process, and with it the modules as V8 has compiled them.
         extends: true,
+        plugins: [imports],
         test: {
           name: "shared",
           include: selectTests("test/**"),
@@ -180,6 +202,7 @@ export default defineConfig({
       },
       ...GROUPS.map(({ name, patterns, setupFiles }) => ({
         extends: true as const,
+        plugins: [imports],
         test: {
           name,
           include: patterns.flatMap(selectTests),
@@ -192,15 +215,27 @@ export default defineConfig({
       })),
       {
         extends: true,
+        plugins: [imports],
         test: {
           name: "isolated",
           include: isolated.flatMap(selectTests),
-          exclude: [...runtimeTests, ...otherTiers],
+          exclude: [...runtimeTests, ...SOURCE_TESTS, ...otherTiers],
           ...WAITING,
         },
       },
       {
         extends: true,
+        plugins: [boundImports],
+        test: {
+          name: "source",
+          include: SOURCE_TESTS.flatMap(selectTests),
+          exclude: otherTiers,
+          ...WAITING,
+        },
+      },
+      {
+        extends: true,
+        plugins: [imports],
         test: {
           name: "runtime",
           include: runtimeTests,
@@ -212,6 +247,7 @@ export default defineConfig({
       },
       {
         extends: true,
+        plugins: [boundImports],
         test: {
           name: "virtual",
           include: selectTests(`${VIRTUAL_FOLDER}/**`),
@@ -223,6 +259,7 @@ export default defineConfig({
       },
       {
         extends: true,
+        plugins: [boundImports],
         test: {
           name: "virtual-isolated",
           include: ISOLATED_VIRTUAL_TESTS,

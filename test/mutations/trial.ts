@@ -83,7 +83,7 @@ const findFailure = async (
   vitest = spawn(
     process.execPath,
     ["node_modules/vitest/vitest.mjs", "run", ...options, `--outputFile=${report}`, ...tests],
-    { cwd: copy, env, stdio: "ignore", detached: true },
+    { cwd: copy, env: { ...env, TEST_SOURCE: "1" }, stdio: "ignore", detached: true },
   );
   const timer = setTimeout(stopVitest, Math.min(MAX_BATCH_MS, tests.length * MAX_FILE_MS));
   const [status] = await once(vitest, "exit");

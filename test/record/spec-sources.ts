@@ -1,6 +1,5 @@
 // Finds the source files of a spec of the catalogue.
-import { relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { resolve } from "node:path";
 import { transformSync } from "esbuild";
 import { classifyExports } from "../../checker/cli/targets/module-exports.ts";
 import { hashTexts, readSources } from "../../checker/loader/catalogue-digests.ts";
@@ -9,7 +8,7 @@ export const SPECS_FOLDER: string = resolve(import.meta.dirname, "../../specs");
 
 /** Returns the path below `specs/` of the `.instances.ts` file that has these exports. */
 export const findEntry = (exported: Record<string, unknown>): string =>
-  relative(SPECS_FOLDER, fileURLToPath(classifyExports(exported).module!));
+  classifyExports(exported).module!.replace(/^.*\/specs\/(.+)\.[jt]s$/, "$1.ts");
 
 /** Hashes a spec without its comments, types and layout, which cannot change its kill rate. */
 export const hashCode = (entry: string): string =>

@@ -2,7 +2,7 @@
 // trivially: a witness is a state that a search must reach, and a mutant is a deliberate bug that a
 // property must detect. Only declarations are read here. Each protocol's own test runs the checker.
 import { readdirSync } from "node:fs";
-import { basename, resolve, sep } from "node:path";
+import { basename, parse, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { catalogue } from "../../specs/index.ts";
@@ -43,7 +43,7 @@ describe.each(catalogue)("$protocol", async ({ protocol, load }) => {
     expect(new Set(mutants.map(({ mutant }) => mutant)).size).toBe(mutants.length);
     for (const { target, address } of [...instances, ...mutants]) {
       expect(target.startsWith(`${protocol}/`)).toBe(true);
-      expect(basename(fileURLToPath(address?.module ?? ""))).toBe(`${protocol}.instances.ts`);
+      expect(parse(fileURLToPath(address?.module ?? "")).name).toBe(`${protocol}.instances`);
     }
   });
 

@@ -17,7 +17,8 @@ import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { createProject } from "./create-project.ts";
 import { ENDLESS_SPEC, LIGHT_SPEC, transcript } from "./fixtures.ts";
-import { importBuilt, ONE_AT_A_TIME, runCli } from "./run-cli.ts";
+import { importBuilt } from "../../build.setup.ts";
+import { ONE_AT_A_TIME, runCli } from "./run-cli.ts";
 import { counters, ROOT, spawnCli } from "./spawn-cli.ts";
 
 const cwd = temporaryFolder("suite");

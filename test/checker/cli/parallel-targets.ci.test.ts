@@ -11,7 +11,7 @@ import type { Result } from "../../../checker/result.ts";
 import type * as TwoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import type * as Language from "../../../specs/language/index.ts";
 import { createProject } from "./create-project.ts";
-import { importBuilt } from "./run-cli.ts";
+import { importBuilt } from "../../build.setup.ts";
 
 // A worker of the sources would first have to compile them.
 const { check } = await importBuilt<typeof Check>("checker/check/check.ts");

@@ -1,8 +1,7 @@
 // Runs the built command inside the test process, which saves its startup time. Loaded modules stay
 // cached, so a test that edits a spec between two calls must use spawn-cli.ts.
-import { pathToFileURL } from "node:url";
 import type * as Program from "../../../checker/cli/program.ts";
-import { built } from "../../build.setup.ts";
+import { importBuilt } from "../../build.setup.ts";
 import { type CliResult, ENVIRONMENT, type Environment } from "./spawn-cli.ts";
 
 /** With this flag, no thread starts for the other targets, which would have to load them again. */
@@ -30,10 +29,6 @@ const capture = (stream: NodeJS.WriteStream) => {
     return text;
   };
 };
-
-/** Imports the built form of a source file, such as `checker/cli/program.ts`. */
-export const importBuilt = <Module>(source: string): Promise<Module> =>
-  import(pathToFileURL(built(source)).href);
 
 /** Changes the process's directory and environment while it runs, so calls must not overlap. */
 export const runCliWithEnv = async (

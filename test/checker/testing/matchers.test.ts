@@ -63,7 +63,7 @@ test("the stack of a failed assertion has the test's frames, and none of Quorate
 test("a failure points at the property if the language's frames are outside the package", async () => {
   const original: Error = Reflect.get(nine.spec, DECLARED);
   const stack = original.stack?.replaceAll(/[^\s(]+(?=\/specs\/language\/)/g, "/linked/quorate");
-  expect(stack).toContain("(/linked/quorate/specs/language/spec.ts:");
+  expect(stack).toContain("(/linked/quorate/specs/language/spec.");
   const linked = { ...nine, spec: { ...nine.spec, [DECLARED]: { stack } } };
   expect(await getFailureStack(assertHolds(linked))).toMatch(/at low \(.*lamp\.ts:12:5\)/);
 });
