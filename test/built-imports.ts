@@ -5,6 +5,14 @@ import { dirname, join, resolve } from "node:path";
 import type { Plugin } from "vitest/config";
 import { built, top } from "./built-paths.ts";
 
+/** These tests mock or share what the source imports, so Vitest has to load the source for them. */
+export const SOURCE_TESTS: readonly string[] = [
+  "test/checker/engines/compiled/threads/workers/load-instance.test.ts",
+  "test/impl/runtime/simulator-server-agreement.ci.test.ts",
+  "test/impl/runtime/wal/large-records.test.ts",
+  "test/impl/runtime/wal/lock.test.ts",
+];
+
 const SOURCE_FOLDERS = ["specs/", "checker/", "impl/"].map((folder) => join(top, folder));
 /** The build only bundles these. */
 const BROWSER_FOLDER = join(top, "checker/report/page/browser/");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { countCores } from "../checker/cli/machine.ts";
 import { boundImports } from "./bound-imports.ts";
-import { builtImports } from "./built-imports.ts";
+import { builtImports, SOURCE_TESTS } from "./built-imports.ts";
 import { isLarge } from "./large.ts";
 
 /** A file's name gives its tier. See "Write tests" in docs/explanation/contributing.md. */
@@ -21,14 +21,6 @@ const otherTiers = [...(speed === "fast" ? [CI_TESTS] : []), ...(isLarge ? [] : 
  * `--changed` has to follow its imports. `TEST_SOURCE=1` does that too.
  */
 const imports = isLarge || process.env.TEST_SOURCE ? boundImports : builtImports;
-
-/** These replace what the source imports, which works only in modules that Vitest loads itself. */
-const SOURCE_TESTS = [
-  "test/checker/engines/compiled/threads/workers/load-instance.test.ts",
-  "test/impl/runtime/simulator-server-agreement.ci.test.ts",
-  "test/impl/runtime/wal/large-records.test.ts",
-  "test/impl/runtime/wal/lock.test.ts",
-];
 
 const TIMEOUT_MS = isLarge ? 3_600_000 : 900_000;
 

@@ -4,10 +4,12 @@ import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { InstrumentingLoader } from "../../checker/mutation/instrumenting-loader.ts";
 import { planMutants, runMutant } from "../../checker/mutation/run-mutants.ts";
+import { PACKAGE_ROOT } from "../../checker/platform/files.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
 test("automatic mutants edit a spec's own steps, and not the library parts that it uses", async () => {
-  const folder = resolve(import.meta.dirname, "../../specs/patterns");
+  // The loader knows the library by its place in the package, which has its specs beside `dist`.
+  const folder = resolve(PACKAGE_ROOT.replace(/dist.$/, ""), "specs/patterns");
   const loader = new InstrumentingLoader();
   const { fixed } = await loader.load(`${folder}/cache-aside.instances.ts`);
   const plan = await planMutants([fixed as Instance<AnySpec>], loader, { states: 1000 });

@@ -104,11 +104,18 @@ test.for(Object.keys(LAYOUTS))("with %s, the job of init finds a violation", (na
 
 /**
  * Yarn needs seconds for each thousand files, both to store a package and to unpack it. So it gets
- * the package without the implementations' declarations, the old import paths and the sources.
+ * the package without the implementations' declarations, the old paths, the sources and the manual.
  */
 const packSmaller = (): string => {
   const tarball = join(installation.folder, "smaller.tgz");
-  const omitted = ["dist/impl/*.d.ts", "dist/paths", "dist/sources", "specs", "node_modules"];
+  const omitted = [
+    "dist/impl/*.d.ts",
+    "dist/paths",
+    "dist/sources",
+    "docs",
+    "specs",
+    "node_modules",
+  ];
   const flags = omitted.map((path) => `--exclude=quorate/${path}`);
   expectSuccess(run(dirname(installation.package), "tar", "-czf", tarball, ...flags, "quorate"));
   return tarball;

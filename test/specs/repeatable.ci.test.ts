@@ -2,6 +2,7 @@
 // time. This test logs random runs of each such spec, with every repeatable step doubled.
 import { expect, test } from "vitest";
 import { followLog } from "../../checker/conform/logs/follow-log.ts";
+import type { Untyped } from "../../checker/model/schema/schema.ts";
 import { catalogue } from "../../specs/index.ts";
 import { inBatches, randomRun, toLogEntries } from "../checker/conform/logs/logs.ts";
 import { isLarge, listSeeds, seedCount } from "../large.ts";
@@ -38,8 +39,15 @@ test.each([
     const random = seededRandom(seed);
     const unbounded = { ...instances[random(instances.length)], options: {} };
     const events = randomRun(unbounded, 25, random);
+    // A real log numbers its requests. Where a run reuses a number, the same event again may be the
+    // step of the next request.
+    const isAmbiguous = ({ args }: Untyped): boolean =>
+      events.filter((other: Untyped) => other.does === "forward" && other.args.op === args?.op)
+        .length > 1;
     const doubled = events.flatMap((event) =>
-      unbounded.spec.repeatable?.[event.does as string] ? [event, event] : [event],
+      unbounded.spec.repeatable?.[event.does as string] && !isAmbiguous(event)
+        ? [event, event]
+        : [event],
     );
     repeats += doubled.length - events.length;
     const { verdict, at } = await followLog(unbounded, inBatches(toLogEntries(doubled)), {});

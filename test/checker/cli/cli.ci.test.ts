@@ -11,13 +11,12 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type * as CheckCommand from "../../../checker/cli/check-command.ts";
 import { countCores } from "../../../checker/cli/machine.ts";
 import { catalogue } from "../../../specs/index.ts";
-import { builtCommand } from "../../build.setup.ts";
+import { builtCommand, importBuilt } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { createProject } from "./create-project.ts";
 import { ENDLESS_SPEC, LIGHT_SPEC, transcript } from "./fixtures.ts";
-import { importBuilt } from "../../build.setup.ts";
 import { ONE_AT_A_TIME, runCli } from "./run-cli.ts";
 import { counters, ROOT, spawnCli } from "./spawn-cli.ts";
 

@@ -10,8 +10,8 @@ import type * as ResultText from "../../../checker/report/result-text.ts";
 import type { Result } from "../../../checker/result.ts";
 import type * as TwoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import type * as Language from "../../../specs/language/index.ts";
-import { createProject } from "./create-project.ts";
 import { importBuilt } from "../../build.setup.ts";
+import { createProject } from "./create-project.ts";
 
 // A worker of the sources would first have to compile them.
 const { check } = await importBuilt<typeof Check>("checker/check/check.ts");

@@ -63,10 +63,19 @@ const generate = (seed: number): Call[] => {
   });
 };
 
-const listOrders = (calls: readonly Call[]): Call[][] =>
-  calls.length === 0
+const listPermutations = (items: readonly number[]): number[][] =>
+  items.length === 0
     ? [[]]
-    : calls.flatMap((call, i) => listOrders(calls.toSpliced(i, 1)).map((rest) => [call, ...rest]));
+    : items.flatMap((item, i) =>
+        listPermutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]),
+      );
+
+const permutationsByLength: number[][][] = [];
+
+const listOrders = (calls: readonly Call[]): Call[][] =>
+  (permutationsByLength[calls.length] ??= listPermutations([...calls.keys()])).map((order) =>
+    order.map((i) => calls[i]),
+  );
 
 /**
  * Lists the orders of all writes that explain the history. A read returns the last write of its key

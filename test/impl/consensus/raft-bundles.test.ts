@@ -113,7 +113,13 @@ const anyRequest = fc.record({
   // "constructor" would collide with an inherited property of a plain object.
   session: fc.constantFrom("x", "constructor"),
   seq: fc.integer({ min: 1, max: 12 }),
-  word: fc.string({ unit: "binary", maxLength: 3 }),
+  // With `unit: "binary"`, fast-check would build a table of all million code points.
+  word: fc.string({
+    unit: fc
+      .oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
+      .map((code) => String.fromCodePoint(code)),
+    maxLength: 3,
+  }),
 });
 const toRequest = ({ session, seq, word }: { session: string; seq: number; word: string }) => ({
   kind: "request",
