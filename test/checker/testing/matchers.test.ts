@@ -25,8 +25,9 @@ test("toHold and toBreak pass on the expected verdict, and otherwise fail with t
 });
 
 test("an incomplete check or an unknown property fails a matcher, even with .not", async () => {
-  for (const stopped of [expect(two).toHold({ states: 3 }), expect(two).not.toHold({ states: 3 })])
-    await expect(stopped).rejects.toThrow(/^incomplete two-phase-commit\/2 /m);
+  const incomplete = /^incomplete two-phase-commit\/2 /m;
+  await expect(expect(two).toHold({ states: 3 })).rejects.toThrow(incomplete);
+  await expect(expect(two).not.toHold({ states: 3 })).rejects.toThrow(incomplete);
   // @ts-expect-error: the spec has no such property.
   await expect(expect(two).not.toBreak("consistend")).rejects.toThrow(
     'unknown property "consistend"',
