@@ -1,7 +1,7 @@
 // Translated guards and properties must mean what their source means. The first test compares the
 // diagrams with the functions in arbitrary states, and the others compare whole searches with the
 // reference engine's.
-import { beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { listInstances } from "../../../../checker/engines/compiled/memo/action-instances.ts";
 import {
@@ -21,7 +21,7 @@ import { listPermutations } from "../../../../checker/model/symmetry/permutation
 import { permuteArguments, permuteState } from "../../../../checker/model/symmetry/permute.ts";
 import type { Search } from "../../../../checker/search/search.ts";
 import { createRandom, type Random } from "../../../../checker/simulate/random.ts";
-import { isLarge, listSeeds, seedCount } from "../../../large.ts";
+import { isLarge, listSeeds, listSeedsUntil, seedCount } from "../../../large.ts";
 import {
   runReference,
   runToEnd,
@@ -38,6 +38,9 @@ const STATES_PER_SPEC = 20;
 const MIN_STATES = 25;
 /** The reference engine takes most of the time of these tests. */
 const MAX_STATES = isLarge ? 200 : 100;
+/** The same before symmetry has reduced them, which it does by a factor of up to six. */
+const MIN_UNREDUCED_STATES = 5 * MIN_STATES;
+const MAX_UNREDUCED_STATES = 2 * MAX_STATES;
 
 /** Returns any state that the types allow. */
 const pickState = (random: Random) => {
@@ -140,14 +143,28 @@ const toComparable = (model: Model, summary: ReturnType<typeof summarizeSearch>)
 /** Copies of the states reuse known paths, and give a second worker enough to share. */
 const COPIES_FOR_WASM = 3;
 
+/** Searches without symmetry, which is far cheaper than the reference engine's checks of it. */
+const hasSuitableSize = (seed: number, properties: string[] | undefined): boolean => {
+  const model = buildModel(createRandomSpec(seed, 2, false, 1).instance, properties, false);
+  const summary = runReference(withoutAudits(model), {
+    ...UNLIMITED,
+    states: MAX_UNREDUCED_STATES,
+  });
+  return (
+    "states" in summary && summary.states >= MIN_UNREDUCED_STATES && summary.status !== "states"
+  );
+};
+
 /** Tries seeds until the guards allow enough steps, but not too many. */
 const createCase = (n: number, symmetry: boolean) => {
   for (let attempt = 0; ; attempt++) {
     const seed = 1_000 * n + 2 * attempt + Number(symmetry);
+    // A violation ends the search early, so every second spec has only its witness.
+    const properties = n % 2 === 0 ? ["witness"] : undefined;
+    if (symmetry && !hasSuitableSize(seed, properties)) continue;
     const build = (copies: number) => {
       const { instance, source } = createRandomSpec(seed, 2, false, copies);
-      // A violation ends the search early, so every second spec has only its witness.
-      const model = buildModel(instance, n % 2 === 0 ? ["witness"] : undefined, symmetry);
+      const model = buildModel(instance, properties, symmetry);
       const limits = { ...UNLIMITED, states: copies * MAX_STATES };
       const summary = runReference(copies === 1 ? model : withoutAudits(model), limits);
       return { model, source, summary };
@@ -162,25 +179,28 @@ const createCase = (n: number, symmetry: boolean) => {
 describe.for([false, true])(
   "with symmetry: %s, a translated search gives the reference engine's result",
   (symmetry) => {
-    let cases: ReturnType<typeof createCase>[];
-    beforeAll(() => {
-      cases = listSeeds(isLarge ? seedCount(2) : 2).map((n) => createCase(n, symmetry));
-    });
+    const cases = new Map<number, ReturnType<typeof createCase>>();
+    /** Adds seeds until the searches have translated enough, and one has taken the path to test. */
     const expectSameResults = (
       createSearch: (model: Model) => Search,
       form: "single" | "repeated" = "single",
-    ): Search[] => {
-      const searches = cases.map(({ [form]: { model, source, summary: expected } }) => {
+      tookPath: (search: Search) => boolean = () => true,
+    ): void => {
+      const untranslated = new Set(["promote", "greet", "random: short"]);
+      let isPathTaken = false;
+      const isEnough = () => isPathTaken && untranslated.size === 0;
+      for (const n of listSeedsUntil(isLarge ? seedCount(2) : 2, isEnough)) {
+        if (!cases.has(n)) cases.set(n, createCase(n, symmetry));
+        const { model, source, summary: expected } = cases.get(n)![form];
         const search = createSearch(model);
         const summary = summarizeSearch(model, search, runToEnd(search, UNLIMITED, 0));
         expect(toComparable(model, summary), source).toEqual(toComparable(model, expected));
         expect(search.sampled).toEqual([]);
-        return search;
-      });
-      expect(searches.flatMap(listTranslated)).toEqual(
-        expect.arrayContaining(["promote", "greet", "random: short"]),
-      );
-      return searches;
+        for (const name of listTranslated(search)) untranslated.delete(name);
+        isPathTaken ||= tookPath(search);
+      }
+      expect([...untranslated]).toEqual([]);
+      expect(isPathTaken).toBe(true);
     };
 
     test("in JavaScript", () => {
@@ -188,20 +208,23 @@ describe.for([false, true])(
     });
 
     test("in WebAssembly", () => {
-      const searches = expectSameResults(
+      expectSameResults(
         (model) => createCompiledSearch(withoutAudits(model), TRANSLATED_IN_WASM),
         "repeated",
+        (search) => search.batched!() > search.states / 2,
       );
-      expect(searches.some((search) => search.batched!() > search.states / 2)).toBe(true);
     });
 
     test("with two workers", () => {
-      const searches = expectSameResults((audited) => {
-        const model = withoutAudits(audited);
-        const pool = new InProcessPool(model, 2, EAGER_POOL, TRANSLATED_IN_WASM);
-        return createCompiledSearch(model, TRANSLATED_IN_WASM, pool);
-      }, "repeated");
-      expect(searches.some((search) => search.threads?.threads === 2)).toBe(true);
+      expectSameResults(
+        (audited) => {
+          const model = withoutAudits(audited);
+          const pool = new InProcessPool(model, 2, EAGER_POOL, TRANSLATED_IN_WASM);
+          return createCompiledSearch(model, TRANSLATED_IN_WASM, pool);
+        },
+        "repeated",
+        (search) => search.threads?.threads === 2,
+      );
     });
 
     test("from a checkpoint", () => {
