@@ -4,6 +4,22 @@ import { node } from "./fields.ts";
 import type { ConfigOf, Protocol } from "./protocol.ts";
 import { type FieldTypes, formatIssues, type Schema, type Shape } from "./schema.ts";
 
+/** Each simulated run resolves a configuration, and building its type costs as much as many steps. */
+const configTypes = new WeakMap<FieldTypes, z.ZodType>();
+
+const getConfigType = (fields: FieldTypes): z.ZodType => {
+  const type =
+    configTypes.get(fields) ??
+    z.strictObject({
+      nodes: z.array(node).min(1),
+      addresses: z.record(node, z.string()).optional(),
+      ...fields,
+    });
+  // A schema in JavaScript may have left out its settings.
+  if (fields) configTypes.set(fields, type);
+  return type;
+};
+
 /**
  * Returns the configuration that a protocol's handlers see for these options, with the defaults
  * filled in. Throws a RangeError that names the invalid fields.
@@ -13,12 +29,7 @@ export const resolveConfig = <W extends Schema, S>(
   input: object,
 ): ConfigOf<W> => {
   if (protocol.configure) return protocol.configure(input as never) as ConfigOf<W>;
-  const type = z.strictObject({
-    nodes: z.array(node).min(1),
-    addresses: z.record(node, z.string()).optional(),
-    ...protocol.schema.config,
-  });
-  const { success, data, error } = type.safeParse(input);
+  const { success, data, error } = getConfigType(protocol.schema.config).safeParse(input);
   if (!success) throw new RangeError(`${protocol.name}: ${formatIssues(error, input)}`);
   return data as unknown as ConfigOf<W>;
 };

@@ -83,9 +83,15 @@ export const unionOf = (
   ) as unknown as z.ZodType<Tagged>;
 };
 
+/** All clients and nodes of a protocol share one, because compiling it takes milliseconds. */
+const compiledUnions = new WeakMap<Variants, z.ZodType<Tagged>>();
+
 /** Like `unionOf`, but compiled to code, for checks on a hot path. */
-export const compiledUnionOf = (variants: Variants): z.ZodType<Tagged> =>
-  z.compile(unionOf(variants));
+export const compiledUnionOf = (variants: Variants): z.ZodType<Tagged> => {
+  const union = compiledUnions.get(variants) ?? z.compile(unionOf(variants));
+  compiledUnions.set(variants, union);
+  return union;
+};
 
 /** The number of issues that an error message lists. */
 const MAX_ISSUES = 10;
