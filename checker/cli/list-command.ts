@@ -67,7 +67,14 @@ const resolveNames = async (
     } catch (error) {
       const names = findTopics(target).flatMap(({ specs }) => specs.map(({ name }) => name));
       if (!(error instanceof UnknownProtocolError) || names.length === 0) throw error;
-      const catalogue = await resolveTargets(["catalogue"], sources);
+      // Loading the other specs would take most of the command's time.
+      const entries = (await sources.catalogue()).filter(({ protocol }) =>
+        names.includes(protocol),
+      );
+      const catalogue = await resolveTargets(["catalogue"], {
+        ...sources,
+        catalogue: async () => entries,
+      });
       found.push(...names.flatMap((name) => catalogue.filter(({ text }) => text === name)));
       hasCommonName = true;
     }
