@@ -102,13 +102,13 @@ export class Inspector {
 
   /** A session on the same thread answers before `post` returns. */
   #post<T>(method: string, params: object): T {
-    let failure: Error | null = new Error(`the inspector did not answer ${method}`);
+    let failure: Error | null | undefined;
     let answer: unknown;
     this.#session.post(method, params, (error, result) => {
       failure = error;
       answer = result;
     });
-    if (failure !== null) throw failure;
+    if (failure !== null) throw failure ?? new Error(`the inspector did not answer ${method}`);
     return answer as T;
   }
 }

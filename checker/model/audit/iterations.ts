@@ -166,9 +166,9 @@ const createLiveArray = (iterated: Iterated, show: (key: unknown) => unknown): u
     !isSorted && areSameItems(array, items) && areSameItems(iterated.listKeys(), keys)
       ? mapLazily(followChanges(iterated, keys), (key) => items[keys.indexOf(key)] ?? show(key))
       : array.values();
-  return Object.defineProperties(array, {
-    [Symbol.iterator]: { value: iterate },
-    sort: { value: sort },
+  // Once any array has an iterator of its own, V8 iterates over all arrays more slowly.
+  return new Proxy(Object.defineProperty(array, "sort", { value: sort }), {
+    get: (_, name) => (name === Symbol.iterator ? iterate : Reflect.get(array, name)),
   });
 };
 

@@ -112,6 +112,8 @@ export const listOptions = (value: Value): readonly Value[] =>
   value.kind === "either" ? value.options : [value];
 
 export const joinValues = (values: readonly Value[]): Value => {
+  // Every call passes its result through here, and a result can have thousands of options.
+  if (values.length === 1) return values[0].kind === "either" ? { ...values[0] } : values[0];
   const options = [...new Set(values.flatMap(listOptions))];
   return options.length > 1 ? { kind: "either", options } : (options[0] ?? createUnknown());
 };

@@ -256,11 +256,12 @@ export class Successors<P extends Protocol> {
   }
 
   private transition(
-    action: ClusterAction<P>,
+    { action, args }: ClusterAction<P>,
     state: SystemState<P>,
     hostStep?: HostStep<P>,
   ): SystemTransition<P> {
-    return { ...action, effects: hostStep?.effects ?? NO_EFFECTS, state: Object.freeze(state) };
+    const effects = hostStep?.effects ?? NO_EFFECTS;
+    return { action, args, effects, state: Object.freeze(state) } as SystemTransition<P>;
   }
 }
 
