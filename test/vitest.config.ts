@@ -97,7 +97,18 @@ const ISOLATED_VIRTUAL_TESTS = ["ageing", "heap"].map(
 );
 
 /** Most code here, including PGlite's, has finished before optimising it would pay off. */
-const LATE_OPTIMISATION = ["--interrupt-budget=1000000", "--wasm-tiering-budget=100000000"];
+const LATE_OPTIMISATION = [
+  "--interrupt-budget=400000",
+  "--max-bytecode-size-for-early-opt=0",
+  "--wasm-tiering-budget=100000000",
+];
+
+/** Thousands of functions get warm, and few of them have long loops. */
+const CHEAP_OPTIMISATION = [
+  "--max-inlined-bytecode-size-cumulative=150",
+  "--no-turbo-loop-peeling",
+  "--no-turbo-escape",
+];
 
 /**
  * The workers keep both cores busy, so helper threads only add to the collector's work. A worker
@@ -115,7 +126,7 @@ const execArgv = [
   "--max-semi-space-size=64",
   // Later versions of V8 lack some of these flags.
   ...(!isLarge && process.versions.node.startsWith("20.")
-    ? [...LATE_OPTIMISATION, ...LESS_COLLECTION]
+    ? [...LATE_OPTIMISATION, ...CHEAP_OPTIMISATION, ...LESS_COLLECTION]
     : []),
 ];
 
@@ -187,6 +198,7 @@ export default defineConfig({
             `${VIRTUAL_FOLDER}/**`,
             ...otherTiers,
           ],
+          setupFiles: ["test/small-memos.setup.ts"],
           isolate: false,
           restoreMocks: true,
           ...COMPUTING,

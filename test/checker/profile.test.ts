@@ -47,7 +47,7 @@ test("a profile gives the size of each variable", async () => {
 
 test("a profile lists the costliest action first, and counts the memoized paths of each", async () => {
   expect((await check(mixing, { states: 10 })).profile).toBeUndefined();
-  const result = await check(mixing, { profile: true });
+  const result = await check(mixing, { profile: true, secondOpinion: false });
   const [costliest] = result.profile!;
   // `of` is the action, `remembered` says that it is memoized, and `ways` counts its paths.
   expect(costliest).toMatchObject({ of: "mix", remembered: true });
@@ -58,7 +58,7 @@ test("a profile lists the costliest action first, and counts the memoized paths 
 
 test("a profile divides all the time among kinds of work, including proofs of symmetry", async () => {
   const subject = instance(twoPhaseCommit, { resourceManagers: 3 });
-  const result = await check(subject, { profile: true, symmetry: true });
+  const result = await check(subject, { profile: true, symmetry: true, secondOpinion: false });
   const time = result.time!;
   for (const work of ["learning", "crossChecks", "symmetryProofs"] as const)
     expect(time[work], work).toBeGreaterThan(0);

@@ -93,7 +93,10 @@ export const rewriteNumbers = (
   sources: ReadonlyMap<string, string>,
   renewals: readonly Renewal[],
 ): Map<string, string> => {
-  const objects = [...sources].flatMap(([file, text]) => listObjects(file, text));
+  const declarations = renewals.map(({ name }) => `const ${name}`);
+  const objects = [...sources]
+    .filter(([, text]) => declarations.some((one) => text.includes(one)))
+    .flatMap(([file, text]) => listObjects(file, text));
   const edits = renewals.flatMap((renewal) => {
     const { file, numbers } = findObject(objects, renewal);
     return Object.entries(renewal.found).map(([key, value]) => ({

@@ -23,6 +23,7 @@ import { replicated } from "../../../impl/kit/state-machine.ts";
 import type { Effect, Protocol } from "../../../impl/runtime/core.ts";
 import { decodePayload, encodePayload } from "../../../impl/runtime/tcp/payload.ts";
 import { isLarge, seedCount } from "../../large.ts";
+import { anyCharacter } from "../../support/any-character.ts";
 
 /** This machine mutates its commands and returns part of its state, which exposes aliasing. */
 const protocol = raft(
@@ -113,13 +114,7 @@ const anyRequest = fc.record({
   // "constructor" would collide with an inherited property of a plain object.
   session: fc.constantFrom("x", "constructor"),
   seq: fc.integer({ min: 1, max: 12 }),
-  // With `unit: "binary"`, fast-check would build a table of all million code points.
-  word: fc.string({
-    unit: fc
-      .oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
-      .map((code) => String.fromCodePoint(code)),
-    maxLength: 3,
-  }),
+  word: fc.string({ unit: anyCharacter, maxLength: 3 }),
 });
 const toRequest = ({ session, seq, word }: { session: string; seq: number; word: string }) => ({
   kind: "request",
@@ -228,7 +223,12 @@ test("unpackBundle gives the leader the same values as followers parse, without 
     new Array(2),
     Object.create(null),
   );
-  const value = fc.oneof(fc.jsonValue(), nonJsonValue, fc.array(nonJsonValue), fc.anything());
+  const value = fc.oneof(
+    fc.jsonValue({ stringUnit: anyCharacter }),
+    nonJsonValue,
+    fc.array(nonJsonValue),
+    fc.anything(),
+  );
   const objectsIn = (whole: unknown): unknown[] =>
     whole === Object(whole) ? [whole, ...Object.values(whole as object).flatMap(objectsIn)] : [];
   const property = fc.property(

@@ -4,6 +4,7 @@ import { decode, encode } from "@msgpack/msgpack";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DecodeError, EncodeError, pack, unpack } from "../../../impl/runtime/msgpack.ts";
+import { anyCharacter } from "../../support/any-character.ts";
 
 const MAX_DEPTH = 8;
 /** Space that `pack` leaves free before the value. */
@@ -29,7 +30,7 @@ const edges = [
 
 test("pack matches @msgpack/msgpack, does not overwrite earlier output, and round-trips", () => {
   const anyValue = fc.oneof(
-    fc.jsonValue({ maxDepth: 4, stringUnit: "binary" }),
+    fc.jsonValue({ maxDepth: 4, stringUnit: anyCharacter }),
     fc.maxSafeInteger(),
   );
   const values = [...edges, ...fc.sample(anyValue, 500)].filter(

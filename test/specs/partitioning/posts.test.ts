@@ -27,8 +27,10 @@ test("the rows that a query reads include all rows that match it", () => {
   for (const query of Object.values(queries)) {
     const matching = posts.filter((row) => matches(query, row));
     expect(matching).not.toEqual([]);
-    for (const key of names)
-      expect(rowsRead(keys[key], query, posts)).toEqual(expect.arrayContaining(matching));
+    for (const key of names) {
+      const read = new Set(rowsRead(keys[key], query, posts));
+      expect(matching.filter((row) => !read.has(row))).toEqual([]);
+    }
   }
 });
 

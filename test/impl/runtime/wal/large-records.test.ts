@@ -38,6 +38,7 @@ import { estimateSize, freezeDeeply } from "../../../../impl/kit/values.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { anyCharacter } from "../../../support/any-character.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 // Force every snapshot into the fragmented format, which is meant for states too large for one
@@ -47,7 +48,7 @@ vi.mock("../../../../impl/kit/long-json.ts", async (original) => {
   return { ...real, stringifyLong: (value: unknown) => real.stringifyInFragments(value, 100) };
 });
 
-const anyJson = fc.jsonValue({ stringUnit: "binary" });
+const anyJson = fc.jsonValue({ stringUnit: anyCharacter });
 const maxSize = fc.integer({ min: 1, max: 80 });
 
 describe("fragments", () => {
