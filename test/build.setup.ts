@@ -38,12 +38,15 @@ export const builtCommand: string = built("checker/cli/main.ts");
 /** Never called: `vitest --changed` follows imports, and finds by this one the tests that start what is built. */
 export const source = (): Promise<unknown> => import("../checker/cli/main.ts");
 
-/** The time of the last change, of a folder with all that it holds. A file that was moved or removed changes its folder. */
-export const changed = (path: string): number => {
+/** For a folder, this covers all of its files. Moving or removing a file changes its folder. */
+export const findLastChangeMs = (path: string): number => {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return 0;
   if (!stat.isDirectory()) return stat.ctimeMs;
-  return Math.max(stat.ctimeMs, ...readdirSync(path).map((name) => changed(join(path, name))));
+  return Math.max(
+    stat.ctimeMs,
+    ...readdirSync(path).map((name) => findLastChangeMs(join(path, name))),
+  );
 };
 
 /** The programs of tests, and what they import. */
@@ -54,7 +57,7 @@ const programs = (): string[] =>
 
 const isBuilt = (): boolean => {
   if (!existsSync(stamp)) return false;
-  const isOld = (source: string) => changed(join(top, source)) < statSync(stamp).mtimeMs;
+  const isOld = (source: string) => findLastChangeMs(join(top, source)) < statSync(stamp).mtimeMs;
   return SOURCES.every(isOld) && programs().every(isOld);
 };
 

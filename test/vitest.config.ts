@@ -5,6 +5,7 @@ import { defineConfig } from "vitest/config";
 import { countCores } from "../checker/cli/machine.ts";
 import { boundImports } from "./bound-imports.ts";
 import { builtImports, SOURCE_TESTS } from "./built-imports.ts";
+import { COMMAND_FOLDERS, FolderSequencer } from "./file-order.ts";
 import { isLarge } from "./large.ts";
 
 /** A file's name gives its tier. See "Write tests" in docs/explanation/contributing.md. */
@@ -36,12 +37,16 @@ const GROUPS = [
     patterns: ["test/applications/**", "test/checker/async/**", "test/checker/follow/**"],
     setupFiles: ["test/checker/async/shared-process.setup.ts"],
   },
-  {
-    // The command registers a loader for TypeScript.
-    name: "command",
-    patterns: ["test/checker/cli/**", "test/docs/**"],
-    setupFiles: [],
-  },
+  // In the fast tier, these run last in the shared processes instead.
+  ...(speed === "fast"
+    ? []
+    : [
+        {
+          name: "command",
+          patterns: COMMAND_FOLDERS.map((folder) => `${folder}**`),
+          setupFiles: ["test/small-memos.setup.ts"],
+        },
+      ]),
 ];
 
 /** These tests need a fresh process, or leave it unfit for others, so each file gets its own. */
@@ -56,6 +61,7 @@ const isolated = [
   "test/checker/async/real-node.ci.test.ts",
   "test/checker/async/sandbox.test.ts",
   "test/checker/cli/**/*.ci.test.ts",
+  "test/checker/cli/check-target.test.ts",
   "test/checker/engines/compiled/threads/workers/**",
   "test/checker/search/checkpoint/released.ci.test.ts",
   "test/docs/**/*.ci.test.ts",
@@ -170,6 +176,7 @@ export default defineConfig({
     pool: "forks",
     execArgv,
     env,
+    sequence: speed === "fast" ? { sequencer: FolderSequencer } : {},
     // Without this cache, each project of each tier would compile the same sources again.
     experimental: { fsModuleCache: true, fsModuleCachePath: "node_modules/.cache/vitest" },
     server: {
@@ -198,7 +205,7 @@ export default defineConfig({
             `${VIRTUAL_FOLDER}/**`,
             ...otherTiers,
           ],
-          setupFiles: ["test/small-memos.setup.ts"],
+          setupFiles: ["test/small-memos.setup.ts", "test/restore.setup.ts"],
           isolate: false,
           restoreMocks: true,
           ...COMPUTING,

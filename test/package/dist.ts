@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { changed, SOURCES, top } from "../build.setup.ts";
+import { findLastChangeMs, SOURCES, top } from "../build.setup.ts";
 import { getSharedFolder } from "./shared-folder.ts";
 
 /** A build recreates `dist` first, so the folder's creation time is when the build started. */
@@ -10,7 +10,7 @@ const isCurrent = (dist: string): boolean => {
   // `npm ci` leaves out most declarations.
   if (!existsSync(join(dist, "specs/index.d.ts"))) return false;
   const builtAtMs = statSync(dist, { throwIfNoEntry: false })?.birthtimeMs ?? 0;
-  return SOURCES.every((source) => changed(join(top, source)) < builtAtMs);
+  return SOURCES.every((source) => findLastChangeMs(join(top, source)) < builtAtMs);
 };
 
 /** Copies what a folder contains. For thousands of files, `cpSync` takes several times as long. */

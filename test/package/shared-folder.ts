@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { changed, top } from "../build.setup.ts";
+import { findLastChangeMs, top } from "../build.setup.ts";
 
 const CACHE = join(top, "node_modules/.cache/quorate");
 const LOCK_POLL_MS = 200;
@@ -52,7 +52,7 @@ export const getSharedFolder = (
   // Below the repository, the compiler and npm would find its `node_modules` and `package.json`.
   const folder = mkdtempSync(join(tmpdir(), `quorate-${name}-`));
   try {
-    const changedAtMs = Math.max(...sources.map((source) => changed(join(top, source))));
+    const changedAtMs = Math.max(...sources.map((source) => findLastChangeMs(join(top, source))));
     if (readNumber(stamp) === changedAtMs && existsSync(shared)) return shared;
     fill(folder);
     for (const path of [stamp, shared]) rmSync(path, { recursive: true, force: true });
