@@ -220,7 +220,7 @@ class Draft implements ProxyHandler<object> {
     return Object.freeze(value);
   }
 
-  /** An instance of a class is shared as it is, unless immer has a way to draft it. */
+  /** Class instances are not copied, unless immer can draft them. */
   private canDraft(value: Container): boolean {
     if (Array.isArray(value)) return true;
     const prototype: unknown = Object.getPrototypeOf(value);
