@@ -1,6 +1,4 @@
-import { readdirSync } from "node:fs";
 import { totalmem } from "node:os";
-import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { countCores } from "../checker/cli/machine.ts";
 import { boundImports } from "./bound-imports.ts";
@@ -25,6 +23,21 @@ const imports = isLarge || process.env.TEST_SOURCE ? boundImports : builtImports
 
 const TIMEOUT_MS = isLarge ? 3_600_000 : 900_000;
 
+/** In the fast tier, these run in the shared processes instead. */
+const SLOW_GROUPS = [
+  {
+    name: "command",
+    patterns: COMMAND_FOLDERS.map((folder) => `${folder}**`),
+    setupFiles: ["test/small-memos.setup.ts"],
+  },
+  {
+    // Their slow tests mostly wait for real servers and processes.
+    name: "runtime",
+    patterns: ["test/impl/{cli,processes}/**", "test/impl/runtime/{server,tcp,wal}/**"],
+    setupFiles: [],
+  },
+];
+
 /**
  * Loading the checker and warming it up takes a process about three seconds, so files share
  * processes where they can. Each of these groups changes its process for good, in a way that
@@ -37,16 +50,7 @@ const GROUPS = [
     patterns: ["test/applications/**", "test/checker/async/**", "test/checker/follow/**"],
     setupFiles: ["test/checker/async/shared-process.setup.ts"],
   },
-  // In the fast tier, these run last in the shared processes instead.
-  ...(speed === "fast"
-    ? []
-    : [
-        {
-          name: "command",
-          patterns: COMMAND_FOLDERS.map((folder) => `${folder}**`),
-          setupFiles: ["test/small-memos.setup.ts"],
-        },
-      ]),
+  ...(speed === "fast" ? [] : SLOW_GROUPS),
 ];
 
 /** These tests need a fresh process, or leave it unfit for others, so each file gets its own. */
@@ -61,39 +65,14 @@ const isolated = [
   "test/checker/async/real-node.ci.test.ts",
   "test/checker/async/sandbox.test.ts",
   "test/checker/cli/**/*.ci.test.ts",
-  "test/checker/cli/check-target.test.ts",
   "test/checker/engines/compiled/threads/workers/**",
   "test/checker/search/checkpoint/released.ci.test.ts",
   "test/docs/**/*.ci.test.ts",
-  "test/impl/cli/**",
-  "test/impl/processes/**",
   "test/impl/runtime/simulator-server-agreement.ci.test.ts",
-  "test/impl/runtime/server/**",
-  "test/impl/runtime/tcp/**",
-  "test/impl/runtime/wal/**",
-  "test/package/**",
+  "test/impl/runtime/wal/large-records.test.ts",
+  "test/impl/runtime/wal/lock.test.ts",
+  "test/package/*.ci.test.ts",
 ];
-
-/**
- * Most tests in these folders take less time than starting a process, and do not disturb each other.
- * So they share one, except for those that replace modules or the platform.
- */
-const RUNTIME_FOLDERS = [
-  "impl/cli",
-  "impl/processes",
-  "impl/runtime/server",
-  "impl/runtime/tcp",
-  "impl/runtime/wal",
-];
-const RUNTIME_EXCEPTIONS = ["large-records.test.ts", "lock.test.ts", "platforms.test.ts"];
-
-const listRuntimeTests = (folder: string): string[] =>
-  readdirSync(join(import.meta.dirname, folder))
-    .filter((name) => (speed === "slow" ? /\.ci\.test\.ts$/ : /\.test\.ts$/).test(name))
-    .filter((name) => !RUNTIME_EXCEPTIONS.includes(name))
-    .map((name) => `test/${folder}/${name}`);
-
-const runtimeTests = isLarge ? [] : RUNTIME_FOLDERS.flatMap(listRuntimeTests);
 
 /** These tests run nodes on a virtual clock, network and disk. */
 const VIRTUAL_FOLDER = "test/impl/services/cluster";
@@ -221,6 +200,7 @@ export default defineConfig({
           setupFiles: [...setupFiles, "test/restore.setup.ts"],
           // Large tests take much longer than starting a process, and may fill its memory.
           isolate: isLarge,
+          restoreMocks: name === "runtime",
           ...WAITING,
         },
       })),
@@ -230,7 +210,7 @@ export default defineConfig({
         test: {
           name: "isolated",
           include: isolated.flatMap(selectTests),
-          exclude: [...runtimeTests, ...SOURCE_TESTS, ...otherTiers],
+          exclude: [...SOURCE_TESTS, ...otherTiers],
           ...WAITING,
         },
       },
@@ -241,18 +221,6 @@ export default defineConfig({
           name: "source",
           include: SOURCE_TESTS.flatMap(selectTests),
           exclude: otherTiers,
-          ...WAITING,
-        },
-      },
-      {
-        extends: true,
-        plugins: [imports],
-        test: {
-          name: "runtime",
-          include: runtimeTests,
-          exclude: otherTiers,
-          isolate: false,
-          restoreMocks: true,
           ...WAITING,
         },
       },
