@@ -20,6 +20,28 @@ const MAX_MUTANTS = 3;
 const MAX_INSTANCES = 3;
 /** Instances up to this size are also counted by the reference engine. */
 const MAX_REFERENCE_STATES = 300;
+/** With symmetry, that engine also expands permutations of each state. */
+const MAX_SYMMETRIC_REFERENCE_STATES = 50;
+
+/**
+ * These would fit the budget, but a smaller instance has the same properties, and by V8's block
+ * coverage runs all the same code of the spec.
+ */
+const COVERED_BY_SMALLER_INSTANCE = [
+  "crdt-register/two-replicas",
+  "hash-partitioning/3-2-2",
+  "linear-hashing/eight-buckets",
+  "linearizable-register/two-values",
+  "lock-service/3",
+  "operational-transform/long-text",
+  "replicated-log/two",
+  "saga/fixed-larger",
+  "transaction-commit/6",
+];
+
+const isSmallForReference = ({ options }: AnyInstance): boolean =>
+  (options.expect?.states ?? 0) <=
+  (options.symmetry ? MAX_SYMMETRIC_REFERENCE_STATES : MAX_REFERENCE_STATES);
 
 const costOf = ({ options }: AnyInstance): number => options.expect?.generated ?? 0;
 
@@ -45,10 +67,9 @@ const holds = ({ options }: AnyInstance): boolean =>
 /** The smallest instances are often those that end at a violation, so one that holds comes first. */
 const selectInstances = (instances: readonly AnyInstance[]): readonly AnyInstance[] => {
   const holding = selectWithinBudget(instances.filter(holds), (one) => one).slice(0, 1);
-  return [...new Set([...holding, ...selectWithinBudget(instances, (one) => one)])].slice(
-    0,
-    MAX_INSTANCES,
-  );
+  return [...new Set([...holding, ...selectWithinBudget(instances, (one) => one)])]
+    .slice(0, MAX_INSTANCES)
+    .filter(({ target }) => !COVERED_BY_SMALLER_INSTANCE.includes(target));
 };
 
 /** Selects the cheapest mutant for each property. */
@@ -105,11 +126,12 @@ export const testProtocol = (exported: object): void => {
     },
   );
 
-  test.each(
-    instances.filter(({ options }) => (options.expect?.states ?? 0) <= MAX_REFERENCE_STATES),
-  )("$target has the same result on the reference engine", async (instance) => {
-    expectRecordedResult(await checkInstance(instance, { engine: "reference" }));
-  });
+  test.each(instances.filter(isSmallForReference))(
+    "$target has the same result on the reference engine",
+    async (instance) => {
+      expectRecordedResult(await checkInstance(instance, { engine: "reference" }));
+    },
+  );
 
   test.each(selectMutants(mutants))("$target is broken by: $mutant", expectKilled);
 };
