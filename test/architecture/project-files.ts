@@ -23,8 +23,11 @@ export const readProjectFile = (file: string): string => readFileSync(join(ROOT,
 
 /** The lines of these files that match, as `file:line: text`. */
 export const findMatchingLines = (pattern: RegExp, paths: readonly string[]): string[] =>
-  paths.flatMap((file) =>
-    readProjectFile(file)
+  paths.flatMap((file) => {
+    const text = readProjectFile(file);
+    // Few files have a match, so the others are not split into lines.
+    if (!new RegExp(pattern, `${pattern.flags}m`).test(text)) return [];
+    return text
       .split("\n")
-      .flatMap((line, i) => (pattern.test(line) ? [`${file}:${i + 1}: ${line.trim()}`] : [])),
-  );
+      .flatMap((line, i) => (pattern.test(line) ? [`${file}:${i + 1}: ${line.trim()}`] : []));
+  });

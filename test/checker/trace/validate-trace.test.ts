@@ -1,4 +1,5 @@
 // A trace file may be truncated or edited. It must then either replay or give a clear error.
+import assert from "node:assert/strict";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
@@ -116,7 +117,8 @@ describe("an edited trace", () => {
           const result = replay(changed, target);
 
           // These are the phrases of JavaScript's own TypeErrors.
-          expect(result.message).not.toMatch(
+          assert.doesNotMatch(
+            result.message,
             /Cannot|not a function|not iterable|is not an(?! initial state)/,
           );
 
@@ -126,7 +128,7 @@ describe("an edited trace", () => {
             ...context,
             spec: target.spec,
           } as Untyped);
-          expect(report.length).toBeGreaterThan(2);
+          assert(report.length > 2, "the report is too short");
         },
       ),
       { numRuns: 3_000 },

@@ -10,9 +10,8 @@ const key = "k";
 
 /** Checks that no term has two leaders, and that nodes agree on committed entries. */
 const findViolation = (states: readonly RaftState[]): string | undefined => {
-  for (const one of states) {
-    for (const other of states) {
-      if (one === other) continue;
+  for (const [position, one] of states.entries()) {
+    for (const other of states.slice(position + 1)) {
       if (one.role === "leader" && other.role === "leader" && one.currentTerm === other.currentTerm)
         return "two leaders in a term";
       for (
@@ -21,7 +20,7 @@ const findViolation = (states: readonly RaftState[]): string | undefined => {
         index++
       ) {
         const [a, b] = [one, other].map(({ log }) => log.entries[index - log.base.index - 1]);
-        if (a && b && JSON.stringify(a) !== JSON.stringify(b))
+        if (a && b && a !== b && JSON.stringify(a) !== JSON.stringify(b))
           return `entry ${index} is committed twice`;
       }
     }

@@ -87,7 +87,7 @@ export class FakeDisks implements Disks {
           this.#call(
             path,
             () => {
-              file.onDisk = Buffer.from(file.cached);
+              file.cached.copy(file.onDisk);
               file.unsynced = [];
             },
             true,

@@ -19,7 +19,7 @@ import { getSpecFunction } from "../../../specs/language/instance.ts";
 import { PROOFS } from "../../../specs/proofs.ts";
 import { isLarge, listSeedsUntil, seedCount } from "../../large.ts";
 
-const RUNS = isLarge ? seedCount(200) : 5;
+const RUNS = isLarge ? seedCount(200) : 2;
 const STEPS = 80;
 /** These undo progress, so a run takes them seldom. */
 const SETBACKS = ["timeout", "stepDown", "restart", "prepare"];

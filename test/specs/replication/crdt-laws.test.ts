@@ -3,6 +3,7 @@
 //
 // That is, merging is commutative, associative and idempotent, and merging an updated state with
 // its predecessor gives the updated state.
+import assert from "node:assert/strict";
 import { describe, expect, test } from "vitest";
 import { counterType, joined } from "../../../specs/replication/crdts/crdt-counter.ts";
 import { registerType } from "../../../specs/replication/crdts/crdt-register.ts";
@@ -120,7 +121,7 @@ describe("a sequence", () => {
         for (const other of states) {
           const common = (text: Text, of: Text) =>
             text.map(nameOf).filter((name) => of.map(nameOf).includes(name));
-          expect(common(one, other)).toEqual(common(other, one));
+          assert.deepEqual(common(one, other), common(other, one));
         }
       }
     }

@@ -1,4 +1,5 @@
 // What faults and patterns of networks mean, in each engine.
+
 import { describe, expect, test } from "vitest";
 import { check, resultText } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -18,6 +19,7 @@ import {
   spec,
   unordered,
 } from "../../../../specs/language/index.ts";
+import { checkQuickly } from "../../../support/check-quickly.ts";
 
 const Bit = range(0, 1);
 const Count = range(0, 3);
@@ -74,7 +76,7 @@ describe("duplicates on an ordered network", () => {
 
   test("the symbolic engine finds the same states in place", async () => {
     const subject = instance(alternatingBit, { inPlace: true });
-    const { states } = await check(subject, { engine: "reference" });
+    const { states } = await checkQuickly(subject, { engine: "reference" });
     expect(await check(subject, { engine: "symbolic", secondOpinion: false })).toMatchObject({
       verdict: "verified",
       states,

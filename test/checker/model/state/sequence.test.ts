@@ -1,5 +1,6 @@
 // A `Sequence` is an immutable list, stored as a balanced (AVL) tree.
 
+import assert from "node:assert/strict";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
@@ -37,11 +38,11 @@ test("a sequence behaves like an array, stays balanced, and keeps its old versio
 
       // Compare only now, so that an edit which damaged an older version is noticed.
       for (const { sequence, items, index } of versions) {
-        expect(isBalanced(sequence)).toBe(true);
-        expect(getItem(sequence, index)).toBe(items[index]);
-        expect(listItems(sequence, 0, Infinity).join()).toBe(items.join());
+        assert.equal(isBalanced(sequence), true);
+        assert.equal(getItem(sequence, index), items[index]);
+        assert.equal(listItems(sequence, 0, Infinity).join(), items.join());
         const end = index + 5;
-        expect(listItems(sequence, index, end).join()).toBe(items.slice(index, end).join());
+        assert.equal(listItems(sequence, index, end).join(), items.slice(index, end).join());
       }
     }),
     { numRuns: 15 },

@@ -4,6 +4,7 @@
 //
 // A `Tape` is a seeded random generator: `tape.choose(n)` returns an integer from 0 to n - 1.
 
+import assert from "node:assert/strict";
 import { expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { createPlainSet } from "../../../../checker/model/state/collections.ts";
@@ -141,7 +142,10 @@ test.each(Object.entries(KINDS))(
         const write = pickWrite(tape, pick(tape), plain);
         for (const operation of [write, ...listReads(tape, pick(tape), plain)]) {
           const expected = describeResult(() => operation(plain));
-          expect(describeResult(() => operation(tree))).toBe(expected);
+          assert.equal(
+            describeResult(() => operation(tree)),
+            expected,
+          );
           if (expected?.includes("is full")) errors.add("full");
         }
         largest = Math.max(largest, [...tree].length);

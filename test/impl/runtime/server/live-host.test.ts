@@ -1,6 +1,7 @@
 // A host holds back a node's messages, replies and log discards until the record that they name in
 // `after` is on disk. This test gives the same random effects to the server's LiveHost and to the
 // pure host that the simulator uses. `leaving` is what a step releases.
+import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Effect, Step } from "../../../../impl/runtime/core.ts";
@@ -95,8 +96,8 @@ test("LiveHost releases the same effects at the same steps as the pure host", as
         // Both hosts must agree on what is released, pending and discarded.
         host = expected.host;
         expect(leaving).toEqual(expected.leaving);
-        expect(live.pending).toBe(host.disk.pending.length);
-        expect(Math.max(...discarded)).toBe(host.disk.discarded);
+        assert.equal(live.pending, host.disk.pending.length);
+        assert.equal(Math.max(...discarded), host.disk.discarded);
       }
     }),
     { numRuns: 300 },

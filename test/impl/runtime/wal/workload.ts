@@ -1,6 +1,6 @@
 // Runs operations on a log, records what the log acknowledged, and verifies it after each
 // reopening.
-import { expect } from "vitest";
+import assert from "node:assert/strict";
 import type { Lsn, Protocol } from "../../../../impl/runtime/core.ts";
 import type { LogError } from "../../../../impl/runtime/wal/log-error.ts";
 import { type LogOptions, type OpenedLog, openLog } from "../../../../impl/runtime/wal/open-log.ts";
@@ -89,14 +89,14 @@ const expectConsistent = (
   { incarnation, appended, acknowledgedLsn, peers, discards }: History,
   { log, durable }: OpenedLog<Lines>,
 ): void => {
-  if (incarnation !== undefined) expect(log.identity.incarnation).toBe(incarnation);
-  expect(durable.lsn).toBeGreaterThanOrEqual(acknowledgedLsn);
-  expect(durable.lsn).toBeLessThanOrEqual(appended.length);
+  if (incarnation !== undefined) assert.equal(log.identity.incarnation, incarnation);
+  assert(durable.lsn >= acknowledgedLsn, `acknowledged record ${acknowledgedLsn} is lost`);
+  assert(durable.lsn <= appended.length, `record ${durable.lsn} was never appended`);
   const first = durable.lsn - durable.records.length + 1;
-  expect(durable.records).toEqual(appended.slice(first - 1, durable.lsn));
+  assert.deepEqual(durable.records, appended.slice(first - 1, durable.lsn));
   const allowed = discards.filter(({ after }) => after <= durable.lsn).map(({ upTo }) => upTo);
-  expect(first).toBeLessThanOrEqual(Math.max(0, ...allowed) + 1);
-  for (const [peer, known] of peers) expect(log.peers.get(peer)).toBe(known);
+  assert(first <= Math.max(0, ...allowed) + 1, `record ${first - 1} was discarded too early`);
+  for (const [peer, known] of peers) assert.equal(log.peers.get(peer), known);
 };
 
 /** Runs the operations until they finish, the process dies, or the log fails. */
@@ -129,13 +129,14 @@ const perform = async (
 ): Promise<OpenLog> => {
   switch (operation.kind) {
     case "append":
-      expect(log.append(operation.sizes.map((size) => history.line(size)))).toBe(
+      assert.equal(
+        log.append(operation.sizes.map((size) => history.line(size))),
         history.appended.length,
       );
       return log;
     case "sync":
       history.acknowledgedLsn = await log.sync();
-      expect(history.acknowledgedLsn).toBe(history.appended.length);
+      assert.equal(history.acknowledgedLsn, history.appended.length);
       return log;
     case "discard": {
       const discard = { upTo: Math.max(0, log.lsn - operation.keep), after: log.lsn };

@@ -1,4 +1,5 @@
 // Stops a store at every call that changes the disk, and again at every call of its recovery.
+import assert from "node:assert/strict";
 import { expect, test } from "vitest";
 import { createStoreOn, openStoreOn } from "../../../../impl/storage/cell-store/cell-store.ts";
 import { isLarge } from "../../../large.ts";
@@ -66,8 +67,8 @@ const recoverAndCheck = async (
 ): Promise<void> => {
   const store = await openWithTornWrites(disk, cacheCells);
   const values = await store.transaction(({ read }) => Promise.all([read(0), read(1)]));
-  expect(values[1]).toBe(values[0]);
-  expect(allowed).toContain(values[0]);
+  assert.equal(values[1], values[0]);
+  assert(allowed.includes(values[0]), `a cell holds "${values[0]}", which is not in [${allowed}]`);
   // A value that somebody has read must stay.
   allowed.splice(0, allowed.length, values[0]);
   await store.close();
@@ -89,23 +90,32 @@ test.each<[string, number, Fault, boolean]>([
     await runWorkload(complete, [""], cacheCells);
     expect(complete.calls.map(({ kind }) => kind)).toContain("remove");
 
-    for (const first of complete.calls.keys())
+    const crashAt = async (call: number, choose = seededRandom(call)) => {
+      const allowed = [""];
+      const disk = empty.powerFailed(choose, faultAt(call, fault));
+      const ending = await Promise.race([
+        runWorkload(disk, allowed, cacheCells).catch(({ code }) => code),
+        disk.died,
+      ]);
+      expect(ending).toBe(fault === "die" ? "died" : "input-output");
+      return { disk, allowed };
+    };
+
+    for (const first of complete.calls.keys()) {
+      // A power failure copies the disk, so one crash serves all of its recoveries.
+      const sharedCrash = losesPower ? await crashAt(first) : undefined;
       for (let second = 0, isRecovered = false; !isRecovered; second++) {
         const choose = seededRandom(first * 100 + second);
-        const allowed = [""];
-        const disk = empty.powerFailed(choose, faultAt(first, fault));
-        const ending = await Promise.race([
-          runWorkload(disk, allowed, cacheCells).catch(({ code }) => code),
-          disk.died,
-        ]);
-        expect(ending).toBe(fault === "die" ? "died" : "input-output");
+        const crash = sharedCrash ?? (await crashAt(first, choose));
+        const allowed = [...crash.allowed];
         // To save time, CI interrupts only the recovery from a power failure.
         const dies = losesPower || isLarge ? faultAt(second, "die") : undefined;
-        const next = losesPower ? disk.powerFailed(choose, dies) : disk.restarted(dies);
+        const next = losesPower ? crash.disk.powerFailed(choose, dies) : crash.disk.restarted(dies);
         isRecovered =
           (await Promise.race([recoverAndCheck(next, allowed, cacheCells), next.died])) !== "died";
         await recoverAndCheck(next.powerFailed(choose), allowed, cacheCells);
       }
+    }
   },
 );
 

@@ -5,6 +5,7 @@
 // `lookUp` prints one item for each action: the number of its leaf (10 for the first action, 11 for
 // the second, ...), "-" if it is disabled, or "-1" if its tree must be walked.
 
+import assert from "node:assert/strict";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { ActionInstance } from "../../../../../checker/engines/compiled/memo/action-instances.ts";
 import { InternedStep } from "../../../../../checker/engines/compiled/memo/action-instances.ts";
@@ -134,7 +135,7 @@ test("a cluster table grows to hold an entry for every key", () => {
   const values = Array.from({ length: 2 ** 11 }, (_, value) => value);
   for (const value of [...values, ...values]) {
     setState(...actions.map((_, i) => (value >>> i) & 1));
-    expect(lookUp()).toEqual({ leaves: expectedLeaves(value), isCached: true });
+    assert.deepEqual(lookUp(), { leaves: expectedLeaves(value), isCached: true });
   }
 });
 

@@ -1,7 +1,8 @@
 // By the zero-one principle, a network that sorts all sequences of zeros and ones sorts any
 // sequence.
 
-import { expect, test } from "vitest";
+import assert from "node:assert/strict";
+import { test } from "vitest";
 import { buildSortingNetwork } from "../../../../../checker/engines/compiled/symmetry/sorting-canonicalizer.ts";
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])(
@@ -12,7 +13,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])(
       const values = Array.from({ length: items }, (_, i) => (bits >>> i) & 1);
       for (const [low, high] of network)
         if (values[low] > values[high]) [values[low], values[high]] = [values[high], values[low]];
-      expect(values).toEqual(values.toSorted());
+      assert.deepEqual(values, values.toSorted());
     }
   },
 );

@@ -2,8 +2,9 @@
 // `CandidateRing`. `hold` reserves a range for a chunk, which waits there until it is stored.
 // `findFreeRange(n)` releases the first n chunks, and returns a contiguous free range.
 
+import assert from "node:assert/strict";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import { CandidateRing } from "../../../../../checker/engines/compiled/threads/phase-runner.ts";
 
 const [START, SIZE] = [40, 40];
@@ -23,13 +24,19 @@ test("findFreeRange stays inside the ring, avoids waiting chunks, and covers at 
         stored = Math.min(chunk, stored + next.stored);
         const waiting = held.slice(stored).filter(([from, to]) => to > from);
         const [begin, end] = ring.findFreeRange(stored);
-        expect([begin >= START, end <= START + SIZE]).toEqual([true, true]);
-        expect(waiting.filter(([from, to]) => from < end && begin < to)).toEqual([]);
+        assert.deepEqual([begin >= START, end <= START + SIZE], [true, true]);
+        assert.deepEqual(
+          waiting.filter(([from, to]) => from < end && begin < to),
+          [],
+        );
         // If the waiting chunks wrap around, the free space is the one gap between the newest and
         // the oldest, of size -span. Otherwise it is split between the two ends of the ring.
         const hasWrapped = waiting.length > 0 && waiting.at(-1)![1] <= waiting[0][0];
         const span = waiting.length === 0 ? 0 : waiting.at(-1)![1] - waiting[0][0];
-        expect(end - begin).toBeGreaterThanOrEqual(hasWrapped ? -span : (SIZE - span) / 2);
+        assert(
+          end - begin >= (hasWrapped ? -span : (SIZE - span) / 2),
+          "too little room is offered",
+        );
         held.push([begin, Math.min(end, begin + next.length)]);
         ring.hold(chunk, ...held[chunk]);
       }
