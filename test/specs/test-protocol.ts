@@ -3,6 +3,7 @@
 // declare. The long suite checks all instances and mutants in turn (see test-families.ts).
 import { expect, test } from "vitest";
 import { checkTrustingCatalogue } from "../../checker/check/check.ts";
+import { type EngineOptions, TUNING_OPTION } from "../../checker/check/engine.ts";
 import { FAILING_VERDICTS } from "../../checker/check/verdict.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
@@ -95,6 +96,12 @@ const expectKilled = async (mutant: AnyMutant): Promise<void> => {
 };
 
 /**
+ * A search begins by repeating every step on the reference engine, even if it only looks up a memo.
+ * Here the recorded counts check those lookups. Each new path is still compared and audited.
+ */
+const SHORT_WARM_UP: EngineOptions = { [TUNING_OPTION]: { comparedSteps: 1_000 } };
+
+/**
  * Returns a `check` for the instances of one protocol. They share their code, and an audit takes
  * longer than a small search. So it audits the first, and then only those that add an action.
  */
@@ -104,7 +111,7 @@ const createAuditingCheck = () => {
     const actions = Object.keys(instance.spec.actions);
     if (actions.every((name) => auditedActions.has(name))) return checkQuickly(instance, options);
     for (const name of actions) auditedActions.add(name);
-    return checkTrustingCatalogue(instance, options);
+    return checkTrustingCatalogue(instance, { ...options, ...SHORT_WARM_UP });
   };
 };
 
