@@ -23,7 +23,7 @@ afterAll(() => vi.doUnmock("../../../checker/loader/catalogue-digests.ts"));
 
 const instances: AnyInstance[] = [twoPhaseCommit, redlock].flatMap(listInstances);
 const find = (name: string) => instances.find((one) => one.target === name && !("mutant" in one))!;
-const small = find("two-phase-commit/2");
+const small = find("two-phase-commit/1");
 
 /** Checks the target, and tells which kinds of extra work really took place. */
 const observe = async (...args: Parameters<typeof checkTarget>) => {

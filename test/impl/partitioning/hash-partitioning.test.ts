@@ -48,19 +48,22 @@ const register: Model<string | null> = {
   isClusterCommand: ({ type }) => type === "move",
 };
 
+const MOVE_REQUESTS = [
+  [0, put(x, "1")],
+  [0, move("b")],
+  [1, get(x)],
+] as const;
+
 testTable(
   {
     protocol: hashPartitioning,
     model: register,
     explored: {
+      "a move": { nodes: 2, requests: MOVE_REQUESTS, states: 559 },
       "a move, one crash": {
         nodes: 2,
         crashes: 1,
-        requests: [
-          [0, put(x, "1")],
-          [0, move("b")],
-          [1, get(x)],
-        ],
+        requests: MOVE_REQUESTS,
         states: 36_828,
         large: true,
       },
@@ -77,7 +80,7 @@ testTable(
               ),
           },
         },
-        foundBy: "a move, one crash",
+        foundBy: "a move",
       },
     },
   },

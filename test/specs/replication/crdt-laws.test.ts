@@ -17,7 +17,7 @@ const STEPS = 3;
 interface Run<E> {
   /** The state of each replica, and how many updates it has made. */
   readonly replicas: readonly { readonly state: readonly E[]; readonly count: number }[];
-  /** All states of the run. Only states of the same run can be merged. */
+  /** The distinct states of the run. Only states of the same run can be merged. */
   readonly states: readonly (readonly E[])[];
 }
 
@@ -32,7 +32,9 @@ const runsOf = <E, U extends string>(type: StateBased<E, U>): Run<E>[] => {
       const merged = { state: type.merge(state, replicas[1 - i].state), count };
       return [...updated, merged].map((replica) => ({
         replicas: replicas.with(i, replica),
-        states: [...states, replica.state],
+        states: states.some((known) => JSON.stringify(known) === JSON.stringify(replica.state))
+          ? states
+          : [...states, replica.state],
       }));
     });
   const none = { state: [], count: 0 };
@@ -54,9 +56,9 @@ const findBrokenLaws = <E, U extends string>(
     for (const a of states) {
       checkLaw("idempotent", merge(a, a), a);
       for (const b of states) {
-        checkLaw("commutative", merge(a, b), merge(b, a));
-        for (const c of states)
-          checkLaw("associative", merge(merge(a, b), c), merge(a, merge(b, c)));
+        const merged = merge(a, b);
+        checkLaw("commutative", merged, merge(b, a));
+        for (const c of states) checkLaw("associative", merge(merged, c), merge(a, merge(b, c)));
       }
     }
   }

@@ -20,6 +20,7 @@ import {
   unordered,
 } from "../../../../specs/language/index.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
+import { QUICK_SYMBOLIC } from "../../quick-symbolic.ts";
 
 const Bit = range(0, 1);
 const Count = range(0, 3);
@@ -77,7 +78,7 @@ describe("duplicates on an ordered network", () => {
   test("the symbolic engine finds the same states in place", async () => {
     const subject = instance(alternatingBit, { inPlace: true });
     const { states } = await checkQuickly(subject, { engine: "reference" });
-    expect(await check(subject, { engine: "symbolic", secondOpinion: false })).toMatchObject({
+    expect(await check(subject, { ...QUICK_SYMBOLIC, secondOpinion: false })).toMatchObject({
       verdict: "verified",
       states,
     });

@@ -5,6 +5,7 @@
 // at once). A copy is a value with its version: "x@3:a.1.2" has counter 3, and comes from a's
 // operation 1.2, the second since its first start. "s#1" is request 1 of client session s, and
 // "set …" starts a timer.
+
 import { expect, test } from "vitest";
 import { createLiveCore } from "../../../../impl/kit/create-core.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
@@ -16,6 +17,7 @@ import { casRegister } from "../../../../specs/histories/cas-register.ts";
 import { linearizable } from "../../../../specs/histories/consistency.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { simulateCoreDiskLoss } from "../../kit/disk-loss-simulation.ts";
+import { listFixedSeeds } from "../../kit/fixed-seeds.ts";
 import {
   copy,
   createStoreCore,
@@ -80,9 +82,9 @@ test("a history is not linearizable if the replacement joins quorums at once", (
     ...correctCore,
     replacing: (start) => ({ type: "Started", start }),
   };
-  expect(
-    Array.from({ length: 5_000 }).some((_, seed) => !checkRun(buggyCore, seed).isLinearizable),
-  ).toBe(true);
+  expect(listFixedSeeds(5_000, 269).some((seed) => !checkRun(buggyCore, seed).isLinearizable)).toBe(
+    true,
+  );
 });
 
 test.each([

@@ -1,5 +1,6 @@
 // Injects a crash or an I/O error at every call that changes the disk. The log must then reopen
 // with every record that it reported as durable, even if the recovery crashes too.
+import assert from "node:assert/strict";
 import { describe, expect, test } from "vitest";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import { forEachChoiceSequence } from "./choices.ts";
@@ -57,7 +58,7 @@ export const expectRecovery = async (
   disk: FakeDisk,
   choose: Choose,
 ): Promise<void> => {
-  expect(await runOperations(history, disk, laterOperations)).toBe("done");
+  assert.equal(await runOperations(history, disk, laterOperations), "done");
   await openAndVerify(history, disk.powerFailed(choose));
 };
 
@@ -76,7 +77,7 @@ export const testCrashPoints = (names: readonly string[], maxOutcomes: number): 
           await forEachChoiceSequence(maxOutcomes, async (choose) => {
             const history = new History();
             const disk = new FakeDisk(faultAt(call, "die"));
-            expect(await runOperations(history, disk, operations)).toBe("died");
+            assert.equal(await runOperations(history, disk, operations), "died");
             await expectRecovery(history, disk.powerFailed(choose), choose);
           });
       });
@@ -91,7 +92,7 @@ export const testCrashPoints = (names: readonly string[], maxOutcomes: number): 
             const choose = seededRandom(call * 100 + second);
             const history = new History();
             const disk = new FakeDisk(faultAt(call, "die"));
-            expect(await runOperations(history, disk, operations)).toBe("died");
+            assert.equal(await runOperations(history, disk, operations), "died");
             const recovering = disk.powerFailed(choose, faultAt(second, "die"));
             state = String(await runOperations(history, recovering, laterOperations));
             expect(state).toBe(state === "died" ? "died" : "done");
@@ -108,7 +109,7 @@ export const testCrashPoints = (names: readonly string[], maxOutcomes: number): 
           await forEachChoiceSequence(Math.min(20, maxOutcomes), async (choose) => {
             const history = new History();
             const disk = new FakeDisk(faultAt(call, "die"));
-            expect(await runOperations(history, disk, operations)).toBe("died");
+            assert.equal(await runOperations(history, disk, operations), "died");
             const next = disk.restarted();
             await openAndVerify(history, next);
             await expectRecovery(history, next.powerFailed(choose), choose);
