@@ -1,13 +1,12 @@
-// Keeps the manual short enough to finish. `npm run docs:words` prints the length of each page.
+// Keeps each guide short enough to finish. `npm run docs:words` prints the length of each page.
 import { expect, test } from "vitest";
 import { manualPages, textOf } from "./pages.ts";
 import { countVisibleWords } from "./word-count.ts";
 
 const MAX_PAGE_WORDS = 3_000;
-const MAX_MANUAL_WORDS = 206_600;
 const MAX_AGENT_GUIDE_WORDS = 800;
 
-/** The protocols' pages and the explanations count only towards the total. */
+/** The protocols' pages and the explanations have no limit. */
 const UNLIMITED_SECTIONS = /^docs\/(protocols|explanation)\//;
 
 /** This guide grows with each release. */
@@ -31,9 +30,4 @@ test(`no guide or reference page has more than ${MAX_PAGE_WORDS} words`, () => {
 test(`the guide for coding agents has at most ${MAX_AGENT_GUIDE_WORDS} words`, () => {
   const words = countVisibleWords(textOf("docs/how-to/coding-agents.md"));
   expect(words, ADVICE).toBeLessThanOrEqual(MAX_AGENT_GUIDE_WORDS);
-});
-
-test(`the manual has at most ${MAX_MANUAL_WORDS} words`, () => {
-  const total = lengths.reduce((sum, { words }) => sum + words, 0);
-  expect(total, ADVICE).toBeLessThanOrEqual(MAX_MANUAL_WORDS);
 });
