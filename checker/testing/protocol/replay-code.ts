@@ -35,15 +35,17 @@ const swarm = natural.optional();
 const replays = z.literal(true).optional();
 const profile = natural.optional();
 const tolerance = z.literal(true).optional();
+const version = z.literal(6).optional();
 const recordedRun = z.object({
   setup: z.string(),
   nodes: natural,
   source: z.union([
-    z.object({ swarm, replays, profile, tolerance, seed: natural }),
-    z.object({ swarm, replays, profile, tolerance, tape: z.array(natural) }),
+    z.object({ swarm, replays, profile, tolerance, version, seed: natural }),
+    z.object({ swarm, replays, profile, tolerance, version, tape: z.array(natural) }),
     z.object({
       swarm,
       profile,
+      version,
       steps: z.array(z.object({ id: natural, node: z.string() }).and(stepFields)),
     }),
   ]),
@@ -52,12 +54,13 @@ const recordedRun = z.object({
 /**
  * Format 2 adds swarm runs and lists of steps. Format 3 adds the fault that replays old messages,
  * and format 4 adds profiles, with their graceful stops and lost disks. Format 5 adds the outages
- * that a simulation's `tolerance` allows.
+ * that a simulation's `tolerance` allows. From format 6 on, the source holds its own version.
  */
-const FORMATS = ["1", "2", "3", "4", "5"];
+const FORMATS = ["1", "2", "3", "4", "5", "6"];
 
 /** Returns the oldest format that can hold the run. */
 const chooseFormat = ({ source }: RecordedRun): string => {
+  if (source.version !== undefined) return `${source.version}`;
   if (source.tolerance) return "5";
   if (source.profile !== undefined) return "4";
   if (source.replays) return "3";

@@ -32,7 +32,7 @@ const isAsynchronous = (setup: ConformanceSetup, source: RunSource): boolean => 
 /** A decision of 0 is the simplest one, so this removes faults, requests and delays. */
 const shrinkDecisions = (
   setup: ConformanceSetup,
-  { swarm, replays, profile, tolerance }: RunSource,
+  { swarm, replays, profile, tolerance, version }: RunSource,
   failed: SetupRun,
   budget: number,
 ): RunSource => {
@@ -42,7 +42,7 @@ const shrinkDecisions = (
     if (stepsLeft <= 0) return false;
     const run = runSetup(
       setup,
-      { tape: candidate, swarm, replays, profile, tolerance },
+      { tape: candidate, swarm, replays, profile, tolerance, version },
       { maxSteps, window: 1 },
     );
     stepsLeft -= run.statistics.events;
@@ -51,17 +51,17 @@ const shrinkDecisions = (
     maxSteps = run.statistics.events;
     return true;
   });
-  return { tape, swarm, replays, profile, tolerance };
+  return { tape, swarm, replays, profile, tolerance, version };
 };
 
 const shrinkSteps = (setup: ConformanceSetup, source: RunSource, budget: number): RunSource => {
-  const { swarm, profile } = source;
+  const { swarm, profile, version } = source;
   const original = recordRun(setup, source);
   let stepsLeft = budget;
   const steps = shrinkSchedule(original.steps, (candidate) => {
     if (stepsLeft <= 0) return undefined;
     try {
-      const run = recordRun(setup, { steps: candidate, swarm, profile });
+      const run = recordRun(setup, { steps: candidate, swarm, profile, version });
       stepsLeft -= run.steps.length;
       return run.symptom === original.symptom ? run.steps : undefined;
     } catch {
@@ -70,7 +70,7 @@ const shrinkSteps = (setup: ConformanceSetup, source: RunSource, budget: number)
       return undefined;
     }
   });
-  return steps === original.steps ? source : { steps, swarm, profile };
+  return steps === original.steps ? source : { steps, swarm, profile, version };
 };
 
 const recordRun = (setup: ConformanceSetup, source: RunSource) => {

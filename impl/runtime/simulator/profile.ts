@@ -19,7 +19,16 @@ export interface RunProfile {
    * This is for options. Declare a constant with `defineLimit`, and it varies without the plan.
    */
   drawLimits<Name extends string>(minima: Record<Name, number>): Partial<Record<Name, number>>;
+  /** The version of the run's replay code. It is absent in the replay of a code from before 0.7.0. */
+  readonly version?: number | undefined;
 }
+
+/**
+ * Whether a run's replay code has at least this version. A built-in plan asks before it draws
+ * anything that an earlier release did not, so that released codes keep their runs.
+ */
+export const isSinceVersion = (profile: RunProfile | undefined, version: number): boolean =>
+  (profile?.version ?? 0) >= version;
 
 /** The number of keys in a run that has dozens. */
 export const MANY_KEYS = 24;
@@ -29,6 +38,7 @@ const REQUESTS_PER_BURST = 16;
 export const applyProfile = <P extends Protocol>(
   build: (profile: RunProfile) => Simulation<P>,
   draw: Chooser,
+  version?: number,
 ): Simulation<P> => {
   const keys = drawOneOf(draw, [undefined, undefined, MANY_KEYS]);
   const burstInterval = drawOneOf(draw, [Number.POSITIVE_INFINITY, 50, 80]);
@@ -45,6 +55,7 @@ export const applyProfile = <P extends Protocol>(
     listKeys: (few) => (keys === undefined ? few : extendKeys(few, keys)),
     isInBurst,
     drawLimits: (minima) => drawLimits(draw, minima),
+    version,
   });
   const { workload, faulty = DEFAULT_FAULTY_MS } = simulation;
   // Bursts and outages add requests. A setup that limits those may have sized its spec for them.
