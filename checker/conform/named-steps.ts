@@ -218,7 +218,7 @@ const offersValue = (
     for (const offered of values) if (indexInDomain(source.of, offered) === index) return true;
     return false;
   }
-  if (source.tag !== undefined && value.type !== source.tag) return false;
+  if (source.tags !== undefined && !source.tags.includes(value.type)) return false;
   return state[source.variable].canReceive(value);
 };
 

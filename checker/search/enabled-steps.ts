@@ -145,5 +145,5 @@ const explainNoArguments = (model: Model, action: ModelAction, state: PlainState
 
 const describeEmptyParameter = ({ name, source }: Parameter): string =>
   source.kind === "drawn"
-    ? `${source.variable} holds no ${source.tag ?? "message"} to receive`
+    ? `${source.variable} holds no ${source.tags?.join(" or ") ?? "message"} to receive`
     : `no value is available for ${name}`;

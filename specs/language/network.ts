@@ -60,6 +60,8 @@ export interface MessageParameter<V> {
   readonly network: Network<any, any>;
   /** The message type, if the parameter is limited to one. */
   readonly tag: string | undefined;
+  /** The message types, if the parameter is limited to several. */
+  readonly tags?: readonly string[];
   /** Only carries the type of the messages. It is never set. */
   readonly value?: V;
   /** Distinguishes this form from `{ of, from }`. It is never set. */
@@ -74,10 +76,14 @@ export interface Network<M, W> extends Type<Messages<M>, W, Iterable<M>> {
   readonly kind: "network";
   /** How messages are delivered; see `sentMessages`, `unordered` and `ordered`. */
   readonly discipline: "sent" | "unordered" | "ordered";
-  /** An action parameter for each message that can be received now: `params: { m: network.any("Ask") }`. */
+  /** An action parameter for each message that can be received now: `params: { m: network.any("Ask") }`, or `any("Yes", "No")`. */
   any(): MessageParameter<M>;
-  any<T extends Tag<M>>(type: T): MessageParameter<OfType<M, T>>;
+  any<T extends Tag<M>>(type: T, ...otherTypes: T[]): MessageParameter<OfType<M, T>>;
 }
+
+/** Lists the types that a message parameter takes, or returns undefined if it takes all. */
+export const listMessageTypes = ({ tag, tags }: MessageParameter<unknown>): readonly string[] | undefined =>
+  tag === undefined ? tags : [tag];
 
 type Envelope<P, F> = F extends { readonly from: unknown } ? unknown : { from: Domain<P>; to: Domain<P> };
 type Enveloped<P, V extends Shapes> = VariantOf<{ [T in keyof V]: Envelope<P, V[T]> & V[T] }>;
@@ -89,11 +95,13 @@ const createNetwork = (discipline: string, shapes: Shapes, limits: object): Netw
     title: `${discipline} network`,
     shapes,
     ...limits,
-    any: (tag?: string) => {
-      if (tag !== undefined && !(tag in shapes)) {
-        throw new SpecError(`any("${tag}"): unknown message type; the types are ${Object.keys(shapes).join(", ")}`);
+    any: (...tags: string[]) => {
+      const takesAll = tags.length <= 1 && tags[0] === undefined;
+      for (const tag of takesAll ? [] : tags) {
+        if (!(tag in shapes))
+          throw new SpecError(`any("${tag}"): unknown message type; the types are ${Object.keys(shapes).join(", ")}`);
       }
-      return { kind: "drawn", network: self, tag };
+      return { kind: "drawn", network: self, ...(tags.length > 1 ? { tag: undefined, tags } : { tag: tags[0] }) };
     },
   } as unknown as Network<any, any>;
   return self;

@@ -1,5 +1,6 @@
 // Compiles the steps that parts take by themselves, and tells them what the processes are waiting for.
 import { listAllValues } from "./domain.ts";
+import { listMessageTypes } from "./network.ts";
 import type { ListRequests, PartAction, PartRequest, Parts } from "./part.ts";
 import { createContext, getFrame, listClients, type ProcessScope, type Untyped } from "./process-context.ts";
 import { AT, describeGuard, getProcessAction, IMPLICIT_ACTION, markPartEffect, SELF } from "./process-metadata.ts";
@@ -125,7 +126,9 @@ const listChoices = (
     const messages: Untyped[] = [...state[network]];
     const isReceivable = (message: Untyped, i: number): boolean =>
       param.network.discipline !== "ordered" || messages.findIndex((other) => isSameQueue(param.network, other, message)) === i;
-    return messages.filter((message, i) => isReceivable(message, i) && (param.tag ?? message.type) === message.type);
+    return messages.filter(
+      (message, i) => isReceivable(message, i) && (listMessageTypes(param)?.includes(message.type) ?? true),
+    );
   };
   let choices = [actor];
   for (const [name, param] of Object.entries(params)) {

@@ -1,5 +1,6 @@
 // Translates the initial states and the actions of a spec. An action gives one step for each form
 // of its arguments, such as each type of message. `buildStep`, at the end, says what a step means.
+import { listMessageTypes } from "../../../specs/language/network.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import type { Expr, Variable } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
@@ -156,8 +157,9 @@ export class StepTranslator {
     if (param.kind === "map") return Bags.toBag([chooseMap(param)]);
     if (param.kind === "drawn") {
       const name = this.#findVariable(param.network);
+      const tags = listMessageTypes(param);
       const hasType = (m: unknown) =>
-        param.tag === undefined || getField(m, "type") === requireFixed(param.tag);
+        tags === undefined || tags.some((tag) => getField(m, "type") === requireFixed(tag));
       return Bags.filter(Bags.toBag(this.view().get(name)), hasType);
     }
     if (param.from === undefined) return listValues(toShape(param, "value"));

@@ -110,13 +110,13 @@ const isOffered = (
 
 /** A message is identified by its bit if it has one, and otherwise by its slot or its queue. */
 const listMessages = (
-  { variable, tag }: ParameterSource & { kind: "drawn" },
+  { variable, tags }: ParameterSource & { kind: "drawn" },
   state: SymbolicState,
 ): Candidate[] => {
   const { root } = state.layout.packed;
   const part = root.fields[root.names.indexOf(variable)];
   const ifTagged = (message: Untyped) =>
-    tag === undefined || message.type === tag ? message : ABSENT;
+    tags === undefined || tags.includes(message.type) ? message : ABSENT;
   const collection = state.layout.collections.get(part);
   if (collection)
     return collection.members.flatMap((message, rank) => {
