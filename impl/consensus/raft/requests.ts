@@ -21,6 +21,7 @@ import {
   type ClientRequest,
   early,
   type ForwardedRequest,
+  isHandingOver,
   majorityValue,
   type RaftNode,
   type ReadIndex,
@@ -84,8 +85,8 @@ export const acceptWrite = (node: RaftNode, { request, command, via }: AcceptedR
   const { state } = node;
   const previousResult = findResult(state.answered, request);
   if (previousResult !== undefined) return sendResult(node, via, request, previousResult);
-  // During a transfer, drop the write. It is forwarded again once the new leader is known.
-  if (state.transfer !== null) return;
+  // A dropped write is forwarded again once the new leader is known.
+  if (isHandingOver(node)) return;
   if (putRequest(state.underWay, request, via))
     ensureBatch(node).push({ term: state.currentTerm, request, command });
 };
