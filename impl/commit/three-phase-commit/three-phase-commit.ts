@@ -180,11 +180,13 @@ const castVote = (
     return node.reply(request, { type: txn.state });
   txn.waiting.push(request);
   if (txn.state !== "working" || txn.isBack) return;
+  const coordinator = findCoordinator(node, txn);
+  // Sites that have already voted would otherwise wait until they ask again.
+  if (!yes && coordinator === node.self) return decide(node, transaction, "aborted");
   if (yes) {
     node.append({ type: "Became", transaction, state: "uncertain" });
     node.expireIn({ type: "askAgain", transaction }, node.config.patience);
   } else recordDecision(node, transaction, "aborted");
-  const coordinator = findCoordinator(node, txn);
   if (coordinator !== undefined) node.send(coordinator, { type: "Vote", transaction, yes });
 };
 
