@@ -9,7 +9,8 @@ export interface PlanResult {
   readonly target: string;
   /**
    * `diverges` also if the implementation threw. `inconclusive` if a run reached a bound, made no
-   * progress, or was not taken because of an interrupt, or if no action of the spec was taken.
+   * progress, broke a promise of `calm`, or was not taken because of an interrupt, or if no action
+   * of the spec was taken.
    */
   readonly verdict: "conforms" | "diverges" | "inconclusive";
   /** Why the verdict is not `conforms`, unless a divergence says so. */
@@ -26,6 +27,8 @@ export interface PlanResult {
   readonly steps: number;
   /** The number of requests that were answered. */
   readonly answered: number;
+  /** What was checked for the plan's `calm`. The other counts leave it out. */
+  readonly calm?: CalmCounts;
   /** The number of injected faults of each kind. */
   readonly faults: { readonly [kind: string]: number };
   /** For each action of the spec, the number of steps that took it. */
@@ -40,6 +43,16 @@ export interface PlanResult {
   readonly failed?: FailedRun;
   /** The time that the check took. */
   readonly seconds: number;
+}
+
+/** The requests that had to be answered at their first try, and were. */
+export interface CalmCounts {
+  /** The number of runs without faults. */
+  readonly runs: number;
+  /** The number of concurrent requests in those runs. */
+  readonly requests: number;
+  /** The number of requests that a settled cluster got one at a time. */
+  readonly loneRequests: number;
 }
 
 /** The links from an implementation to what its clients are promised. */
@@ -90,6 +103,12 @@ export interface FailedRun {
   readonly subject?: string;
   /** Absent if the spec could follow every step. */
   readonly divergence?: Divergence;
+  /** If a promise of `calm` was broken: the steps since the request arrived, or the timer was set. */
+  readonly trace?: readonly {
+    readonly step: number;
+    readonly atMs: number;
+    readonly text: string;
+  }[];
 }
 
 /** How much happened in a run. */

@@ -1,6 +1,12 @@
 // Formats the result of comparing an implementation with its spec in simulated runs.
 import type { Divergence } from "../conform/divergence.ts";
-import type { ConformanceChain, FailedRun, PlanResult, RunSize } from "../conform/plan-result.ts";
+import type {
+  CalmCounts,
+  ConformanceChain,
+  FailedRun,
+  PlanResult,
+  RunSize,
+} from "../conform/plan-result.ts";
 import { colorVerdict } from "./conformance-text.ts";
 import { type ConformanceContext, EMPTY_CONFORMANCE_CONTEXT } from "./context.ts";
 import { explainDivergence, formatDivergence } from "./divergence-text.ts";
@@ -29,6 +35,7 @@ export const formatPlanResult = (
     ["sizes", result.runsBySize && formatRunsBySize(result.runsBySize)],
     ["seeds", result.seeds && formatSeeds(result.seeds)],
     ["answered", formatCount(answered, "request")],
+    ["first try", result.calm && formatCalmCounts(result.calm)],
     ["faults", formatCounts(result.faults) || "none"],
     ["actions", formatCounts(result.actions)],
     ["never taken", result.neverTaken.join(", ") || "none"],
@@ -39,6 +46,7 @@ export const formatPlanResult = (
   return [
     target,
     ...(divergence ? formatShortDivergence(divergence, context) : []),
+    ...formatTrace(failed?.trace ?? []),
     ...formatRows(rows, context.colors),
     ...(replay === undefined ? [] : [`  replay: ${replay}`]),
     `${colorVerdict(verdict, context.colors)} ${target} ${counts} seconds=${seconds.toFixed(1)}${kind}`,
@@ -97,6 +105,21 @@ const formatShortDivergence = (divergence: Divergence, context: ConformanceConte
   const explanationStart = lines.length - explainDivergence(divergence, context).length;
   return lines.map((line, i) => (i < explanationStart ? shorten(line) : line));
 };
+
+/** The first steps show where a request got stuck, and the last ones how it failed. */
+const formatTrace = (trace: NonNullable<FailedRun["trace"]>): string[] => {
+  const width = String(trace.at(-1)?.step).length;
+  const lines = trace.map(({ step, atMs, text }) =>
+    shorten(`  ${String(step).padStart(width)}  ${atMs} ms  ${escapeControlCharacters(text)}`),
+  );
+  const omitted = lines.length - MAX_STEPS_SHOWN;
+  if (omitted <= 0) return lines;
+  const gap = `  (${formatCount(omitted, "more step")}, which --json shows)`;
+  return lines.toSpliced(MAX_STEPS_SHOWN / 2, omitted, gap);
+};
+
+const formatCalmCounts = ({ runs, requests, loneRequests }: CalmCounts): string =>
+  `${formatCount(requests, "request")} in ${formatCount(runs, "run")} without faults, and ${formatCount(loneRequests, "lone request")}`;
 
 const keepLastSteps = (divergence: Divergence): Divergence => {
   const { run, omitted } = divergence;

@@ -2,6 +2,7 @@
 
 import { lamportMutex as mutexSpec } from "../../specs/clocks/lamport-mutex.ts";
 import { instance } from "../../specs/language/index.ts";
+import { type CalmOf, PROMPT_REPLIES } from "../kit/calm.mapping.ts";
 import {
   type ClusterOf,
   type ConformancePlan,
@@ -57,6 +58,23 @@ const createManyOwners = (
   };
 };
 
+type MutexCalm = Required<CalmOf<typeof lamportMutex>>;
+
+/** An `acquire` waits while another owner has the lock. */
+const isHeldByAnother: MutexCalm["mayWait"] = ({ node, command }, states) =>
+  command.type === "acquire" &&
+  Object.entries(states).some(
+    ([holder, { process }]) =>
+      process.critical && (holder !== node || process.line[0] !== command.owner),
+  );
+
+const CALM: CalmOf<typeof lamportMutex> = {
+  ...PROMPT_REPLIES,
+  failures: ["waiting", "refused"],
+  mayWait: isHeldByAnother,
+  mayFail: ({ result, hasWaited }) => result.type === "waiting" && hasWaited,
+};
+
 /** Returns the plan for Lamport's mutex, or for a changed version of it. */
 export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan => {
   const createSetup = (
@@ -73,6 +91,7 @@ export const createLamportMutexPlan = (protocol = lamportMutex): ConformancePlan
           nodes,
           profile,
           config,
+          calm: CALM,
           seconds: 4,
           next: (draw) => ({
             type: draw.chance(0.6) ? ("release" as const) : ("acquire" as const),

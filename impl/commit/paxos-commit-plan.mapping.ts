@@ -17,6 +17,7 @@ import type { Chooser } from "../runtime/simulator/tape.ts";
 import { type PaxosCommitState, paxosCommit } from "./paxos-commit.ts";
 import { PaxosCommitTransactionMapping } from "./paxos-commit-transaction.mapping.ts";
 import {
+  createVotingCalm,
   createVotingWorkload,
   listRequestedTransactions,
   withRepeatedVotes,
@@ -52,6 +53,7 @@ export const createPaxosCommitPlan = (protocol = paxosCommit): ConformancePlan =
           nodes,
           profile,
           config,
+          calm: createVotingCalm(nodes),
           seconds: 3,
           unsettled: findUndecidedSite,
           toleratedCrashes: Math.floor((size - 1) / 2),

@@ -1,7 +1,9 @@
 // The clients of Paxos Commit and three-phase commit in random runs, which vote at every site.
 
+import { PROMPT_REPLIES } from "../kit/calm.mapping.ts";
 import type { ClusterEvent } from "../runtime/cluster.ts";
 import type { NodeId, Protocol } from "../runtime/core.ts";
+import type { Call } from "../runtime/simulator/calm.ts";
 import type { Simulation } from "../runtime/simulator/simulation.ts";
 import type { Chooser } from "../runtime/simulator/tape.ts";
 
@@ -24,6 +26,42 @@ export const createVotingWorkload = (nodes: readonly NodeId[]) => {
       transaction: `t${Math.floor(count / votesPerTransaction)}`,
     }),
     to: (): NodeId => nodes[turn++ % nodes.length],
+  };
+};
+
+/** The shortest time for which a site of any setup waits, less the time for a commit. */
+const MAX_VOTE_SPREAD_MS = 50;
+/** A site gives up on a missing vote within 5 s by default, and may then compete with others. */
+const MAX_TERMINATION_MS = 20_000;
+
+type Vote = Call<VoteCommand>;
+
+/** Returns the option `calm`. A transaction commits promptly if all sites soon vote for it. */
+export const createVotingCalm = (nodes: readonly NodeId[]) => {
+  const listFirstVotes = ({ command }: Vote, history: readonly Vote[]): Vote[] =>
+    nodes.flatMap(
+      (site) =>
+        history.find(
+          (vote) => vote.node === site && vote.command.transaction === command.transaction,
+        ) ?? [],
+    );
+  const lacksTimelyVote = (call: Vote, states: object, history: readonly Vote[]): boolean => {
+    const times = listFirstVotes(call, history)
+      .filter(({ isCalm }) => isCalm)
+      .map(({ sentMs }) => sentMs);
+    if (times.length < nodes.length || nodes.some((site) => !(site in states))) return true;
+    return Math.max(...times) - Math.min(...times) > MAX_VOTE_SPREAD_MS;
+  };
+  return {
+    ...PROMPT_REPLIES,
+    failures: ["aborted", "refused"],
+    mayWait: (call: Vote, _: object, history: readonly Vote[]): boolean =>
+      listFirstVotes(call, history).length < nodes.length,
+    extraTimeMs: (call: Vote, states: object, history: readonly Vote[]): number =>
+      lacksTimelyVote(call, states, history) ? MAX_TERMINATION_MS : 0,
+    mayFail: (call: Vote, states: object, history: readonly Vote[]): boolean =>
+      lacksTimelyVote(call, states, history) ||
+      listFirstVotes(call, history).some(({ command }) => command.type === "abort"),
   };
 };
 

@@ -3,6 +3,7 @@
 
 import { byzantineBroadcast as broadcastSpec } from "../../specs/consensus/byzantine-broadcast.ts";
 import { instance } from "../../specs/language/index.ts";
+import { PROMPT_REPLIES } from "../kit/calm.mapping.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
@@ -128,6 +129,7 @@ const createSetup = (
         nodes,
         profile,
         config,
+        calm: { ...PROMPT_REPLIES, failures: ["refused"] },
         seconds: 2,
         next: (draw, count) => {
           const { to, command } = drawRequest(draw, count);

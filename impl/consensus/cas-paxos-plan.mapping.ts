@@ -2,6 +2,7 @@
 
 import { casPaxosWithValues } from "../../specs/consensus/cas-paxos-open.ts";
 import { instance } from "../../specs/language/index.ts";
+import { type CalmOf, PROMPT_REPLIES } from "../kit/calm.mapping.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
@@ -13,9 +14,10 @@ import {
 import { mapNodeSteps } from "../kit/node-steps.mapping.ts";
 import { recordOwnMessages } from "../kit/own-messages.mapping.ts";
 import type { Union } from "../kit/schema.ts";
+import type { Call } from "../runtime/simulator/calm.ts";
 import type { RunProfile } from "../runtime/simulator/profile.ts";
 import type { Chooser } from "../runtime/simulator/tape.ts";
-import { casPaxos } from "./cas-paxos.ts";
+import { casPaxos, isBefore } from "./cas-paxos.ts";
 import { CasPaxosRegisterMapping } from "./cas-paxos-register.mapping.ts";
 
 const KINDS = ["get", "put", "cas"] as const;
@@ -49,6 +51,31 @@ const createCommands = (keys: number) => {
   };
 };
 
+const FIRST_BACKOFF_MS = 300;
+/** Eight retries with the default timers take less than this. */
+const MAX_BACKOFF_MS = 30_000;
+
+const isContended = ({ command, overlapping }: Call<{ readonly key: string }>): boolean =>
+  overlapping.some((other) => other.command.key === command.key);
+
+const CALM: CalmOf<typeof casPaxos> = {
+  ...PROMPT_REPLIES,
+  failures: ["unknown", "refused"],
+  mayFail: (call) => call.result.type === "unknown" && isContended(call),
+  extraTimeMs: (call, states) => {
+    if (isContended(call)) return MAX_BACKOFF_MS;
+    // A proposer cannot tell an old promise from a live rival's, so it backs off once.
+    const isOutbid = Object.values(states[call.node].proposals).some(
+      ({ key, ballot }) =>
+        key === call.command.key &&
+        Object.values(states).some(
+          ({ registers }) => key in registers && isBefore(ballot, registers[key].promised),
+        ),
+    );
+    return isOutbid ? FIRST_BACKOFF_MS : 0;
+  },
+};
+
 /** Returns the plan for CASPaxos, or for a changed version of it. */
 export const createCasPaxosPlan = (protocol = casPaxos): ConformancePlan => {
   const createSetup = (
@@ -72,6 +99,7 @@ export const createCasPaxosPlan = (protocol = casPaxos): ConformancePlan => {
           nodes,
           profile,
           config,
+          calm: CALM,
           seconds: 5,
           next: createCommands(keys),
           failures: { results: ["unknown"] },

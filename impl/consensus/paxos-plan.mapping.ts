@@ -2,6 +2,7 @@
 
 import { paxosRoles } from "../../specs/consensus/paxos-roles.ts";
 import { instance } from "../../specs/language/index.ts";
+import { type CalmOf, PROMPT_REPLIES } from "../kit/calm.mapping.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
@@ -31,6 +32,22 @@ const findOpenBallot = (states: Record<string, PaxosState>): string | undefined 
   return undefined;
 };
 
+const FIRST_BACKOFF_MS = 450;
+/** Proposers that outbid each other retry at random, so this is only a generous bound. */
+const MAX_BACKOFF_MS = 5_000;
+
+const CALM: CalmOf<typeof paxos> = {
+  ...PROMPT_REPLIES,
+  failures: ["undecided", "refused"],
+  mayFail: ({ command, result }) => command.type === "learn" && result.type === "undecided",
+  extraTimeMs: ({ node, command, overlapping }, states) => {
+    if (overlapping.some((other) => other.node !== node && other.command.name === command.name))
+      return MAX_BACKOFF_MS;
+    // A proposer cannot tell a promise that it has missed from a live rival's, so it backs off once.
+    return states[node].proposals[command.name]?.heard > 0 ? FIRST_BACKOFF_MS : 0;
+  },
+};
+
 /** Returns the plan for single-decree Paxos, or for a changed version of it. */
 export const createPaxosPlan = (protocol = paxos): ConformancePlan => {
   const createSetup = (
@@ -56,6 +73,7 @@ export const createPaxosPlan = (protocol = paxos): ConformancePlan => {
           nodes,
           profile,
           config,
+          calm: CALM,
           seconds: 3,
           unsettled: findOpenBallot,
           toleratedCrashes: Math.floor((size - 1) / 2),

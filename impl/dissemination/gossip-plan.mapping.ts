@@ -2,6 +2,7 @@
 
 import { gossip as gossipSpec } from "../../specs/dissemination/gossip.ts";
 import { instance } from "../../specs/language/index.ts";
+import { PROMPT_REPLIES } from "../kit/calm.mapping.ts";
 import {
   type ConformancePlan,
   type ConformanceSetup,
@@ -74,6 +75,7 @@ export const createGossipPlan = (protocol = gossip): ConformancePlan => {
           nodes,
           profile,
           config,
+          calm: { ...PROMPT_REPLIES, failures: ["refused"] },
           // A profile adds outages, which get the time that this saves.
           seconds: profile ? 1 : 2,
           next: (draw, count) => drawCommand(draw, count, profile),

@@ -10,11 +10,13 @@ import type {
 } from "../../specs/language/index.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import type { NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
+import type { Calm } from "../runtime/simulator/calm.ts";
 import type { Faults } from "../runtime/simulator/faults.ts";
 import type { RunProfile } from "../runtime/simulator/profile.ts";
 import type { RealClients } from "../runtime/simulator/simulate.ts";
 import type { Failures, Simulation, Tolerance } from "../runtime/simulator/simulation.ts";
 import type { Chooser } from "../runtime/simulator/tape.ts";
+import { adaptCalm } from "./calm.mapping.ts";
 import { resolveConfig } from "./config.ts";
 import { type CoreOptions, createPureCore, type RuntimeTypes } from "./create-core.ts";
 import type { Protocol } from "./protocol.ts";
@@ -171,6 +173,11 @@ export interface KitSimulationOptions<W extends Schema, S = unknown> {
   readonly tolerance?: Tolerance<Readonly<Record<NodeId, S>>> | undefined;
   /** Like `unsettled`, for what must finish while one node is down although no crash is tolerated. */
   readonly unsettledWhileDown?: (states: Readonly<Record<NodeId, S>>) => string | undefined;
+  /**
+   * Demands that requests succeed at their first try where no fault can be blamed: in further runs
+   * without faults, and one at a time in a settled cluster. An object declares the exceptions.
+   */
+  readonly calm?: boolean | Calm<RuntimeTypes<W, S>, S>;
   /** The run's profile, which may make the nodes write checkpoints early, and over many steps. */
   readonly profile?: RunProfile | undefined;
 }
@@ -201,6 +208,7 @@ export const kitSimulation = <W extends Schema, S>(
     failures,
     toleratedCrashes,
     tolerance,
+    calm,
   } = options;
   const config = resolveConfig(protocol, { nodes, ...options.config });
   let count = 0;
@@ -230,6 +238,7 @@ export const kitSimulation = <W extends Schema, S>(
       unsettledWhileDown: (cluster) => unsettledWhileDown(getRunningStates(cluster)),
     }),
     ...(toleratedCrashes !== undefined && { toleratedCrashes }),
+    ...(calm && { calm: adaptCalm(protocol, calm === true ? {} : calm) }),
     ...(tolerance && {
       tolerance: {
         ...tolerance,

@@ -6,6 +6,7 @@ import {
   type MultiLeaderAsync,
   multiLeaderAsync,
 } from "../../specs/replication/multi-leader-async.ts";
+import { PROMPT_REPLIES } from "../kit/calm.mapping.ts";
 import {
   type ClusterOf,
   type ConformancePlan,
@@ -89,6 +90,7 @@ export const createMultiLeaderPlan = (protocol = multiLeader): ConformancePlan =
           nodes,
           profile,
           config,
+          calm: { ...PROMPT_REPLIES, failures: ["refused"] },
           seconds: profile?.keys ? 1 : 3,
           next,
           toleratedCrashes: profile ? size - 1 : 0,

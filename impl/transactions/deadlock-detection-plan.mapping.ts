@@ -3,6 +3,7 @@
 
 import { instance } from "../../specs/language/index.ts";
 import { deadlockDetection as detectionSpec } from "../../specs/transactions/deadlock-detection.ts";
+import { type CalmOf, PROMPT_REPLIES } from "../kit/calm.mapping.ts";
 import {
   type ClusterOf,
   type ConformancePlan,
@@ -82,6 +83,22 @@ const findDeadlock = ({ nodes }: ClusterOf<typeof deadlockDetection>): string | 
   return stuck && `${stuck.from} is deadlocked`;
 };
 
+const CALM: CalmOf<typeof deadlockDetection> = {
+  ...PROMPT_REPLIES,
+  failures: ["waiting", "victim", "refused"],
+  mayWait: ({ node, command }, states) =>
+    command.type === "lock" &&
+    lockManager.waits(states[node].locks).some(({ from }) => from === command.transaction),
+  // A transaction can become a victim between two requests for its lock.
+  mayFail: ({ command, result, hasWaited }, _, history) =>
+    hasWaited ||
+    (result.type === "victim" &&
+      history.some(
+        (other) =>
+          other.command.transaction === command.transaction && other.result?.type === "waiting",
+      )),
+};
+
 /** Returns the plan for deadlock detection, or for a changed version of it. */
 export const createDeadlockDetectionPlan = (protocol = deadlockDetection): ConformancePlan => {
   const createSetup = (
@@ -103,6 +120,7 @@ export const createDeadlockDetectionPlan = (protocol = deadlockDetection): Confo
           nodes,
           profile,
           config,
+          calm: CALM,
           seconds: 4,
           clients: PROGRAMS.length,
           // The clients below replace this.

@@ -36,12 +36,13 @@ const replays = z.literal(true).optional();
 const profile = natural.optional();
 const tolerance = z.literal(true).optional();
 const version = z.literal(6).optional();
+const isCalm = z.literal(true).optional();
 const recordedRun = z.object({
   setup: z.string(),
   nodes: natural,
   source: z.union([
-    z.object({ swarm, replays, profile, tolerance, version, seed: natural }),
-    z.object({ swarm, replays, profile, tolerance, version, tape: z.array(natural) }),
+    z.object({ swarm, replays, profile, tolerance, version, isCalm, seed: natural }),
+    z.object({ swarm, replays, profile, tolerance, version, isCalm, tape: z.array(natural) }),
     z.object({
       swarm,
       profile,
@@ -54,7 +55,8 @@ const recordedRun = z.object({
 /**
  * Format 2 adds swarm runs and lists of steps. Format 3 adds the fault that replays old messages,
  * and format 4 adds profiles, with their graceful stops and lost disks. Format 5 adds the outages
- * that a simulation's `tolerance` allows. From format 6 on, the source holds its own version.
+ * that a simulation's `tolerance` allows. Format 6 adds lone requests and runs without faults,
+ * and its source holds the version.
  */
 const FORMATS = ["1", "2", "3", "4", "5", "6"];
 

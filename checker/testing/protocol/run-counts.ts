@@ -1,5 +1,6 @@
 // Counts what happened in the runs of a plan. The counts are plain data, so a worker can send them.
-import type { SetupRun } from "./plan-run.ts";
+import type { CalmCounts } from "../../conform/plan-result.ts";
+import type { RunSource, SetupRun } from "./plan-run.ts";
 
 export interface RunCounts {
   runs: number;
@@ -9,6 +10,8 @@ export interface RunCounts {
   readonly actions: Record<string, number>;
   /** The kinds of effect that the nodes had, such as `append`. */
   readonly effects: Set<string>;
+  /** Absent unless a simulation has `calm`. */
+  calm?: CalmCounts;
 }
 
 export const createCounts = (): RunCounts => ({
@@ -20,13 +23,23 @@ export const createCounts = (): RunCounts => ({
   effects: new Set(),
 });
 
-export const countRun = ({ statistics, reports }: SetupRun, effects: Set<string>): RunCounts => {
+export const countRun = (
+  { statistics, observed, firstTries, reports }: SetupRun,
+  effects: Set<string>,
+  { isCalm }: RunSource,
+): RunCounts => {
   const actions: Record<string, number> = {};
   for (const report of reports)
     for (const [name, { matched }] of Object.entries(report.actions))
       actions[name] = (actions[name] ?? 0) + matched;
-  const { events: steps, answered, faults } = statistics;
-  return { runs: 1, steps, answered, faults, actions, effects };
+  const { events, answered, faults } = observed ?? statistics;
+  const steps = isCalm && reports.length === 0 ? 0 : events;
+  const calm = firstTries && {
+    runs: isCalm ? 1 : 0,
+    requests: firstTries.concurrent,
+    loneRequests: firstTries.lone,
+  };
+  return { runs: 1, steps, answered, faults, actions, effects, ...(calm && { calm }) };
 };
 
 export const addCounts = (totals: RunCounts, added: RunCounts): void => {
@@ -37,4 +50,15 @@ export const addCounts = (totals: RunCounts, added: RunCounts): void => {
     for (const [name, count] of Object.entries(added[table]))
       totals[table][name] = (totals[table][name] ?? 0) + count;
   for (const kind of added.effects) totals.effects.add(kind);
+  addCalmCounts(totals, added);
+};
+
+export const addCalmCounts = (totals: RunCounts, { calm }: RunCounts): void => {
+  if (calm === undefined) return;
+  const { runs = 0, requests = 0, loneRequests = 0 } = totals.calm ?? {};
+  totals.calm = {
+    runs: runs + calm.runs,
+    requests: requests + calm.requests,
+    loneRequests: loneRequests + calm.loneRequests,
+  };
 };

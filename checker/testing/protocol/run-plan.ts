@@ -49,7 +49,7 @@ export const runPlanWith = async (
   let { nodes } = runner.describe(0);
   const runsBySize: Record<number, number> = {};
   const totals = createCounts();
-  let failedRun: SetupRun | undefined;
+  let failedRun: FinishedRun["failed"];
   for await (const { counts, failed } of takeRuns(runner)) {
     nodes = runner.describe(totals.runs).nodes;
     runsBySize[nodes] = (runsBySize[nodes] ?? 0) + 1;
@@ -61,12 +61,14 @@ export const runPlanWith = async (
     await setImmediate();
   }
 
-  const { runs, steps, answered, faults, actions } = totals;
+  const { runs, steps, answered, faults, actions, calm } = totals;
+  // The replay of a run without faults checks its requests, and not its actions.
+  const isCalmReplay = replay !== undefined && calm?.runs === 1;
   let conclusion: Conclusion = { verdict: "conforms" };
   if (failedRun) conclusion = await reportFailure(runner, failedRun, totals, options);
   else if (signal?.aborted && runs < runner.maxRuns)
     conclusion = { verdict: "inconclusive", because: "The check was interrupted." };
-  else if (Object.values(actions).every((count) => count === 0))
+  else if (!isCalmReplay && Object.values(actions).every((count) => count === 0))
     conclusion = {
       verdict: "inconclusive",
       because: "No step took an action of the spec, so nothing was checked.",
@@ -85,6 +87,7 @@ export const runPlanWith = async (
     ...(hasSeeds && { seeds: { first: seed, last: seed + runs - 1 } }),
     steps,
     answered,
+    ...(calm && { calm }),
     faults,
     actions,
     neverTaken: Object.keys(actions).filter((name) => actions[name] === 0),
@@ -107,11 +110,10 @@ const listOmissions = (runner: PlanRunner, { runs, effects }: RunCounts): string
 /** Announces that the last run has failed, and shrinks it if possible. */
 const reportFailure = async (
   runner: PlanRunner,
-  run: SetupRun,
+  { run, recorded }: NonNullable<FinishedRun["failed"]>,
   { runs, steps }: RunCounts,
   { replay, onProgress }: PlanOptions,
 ): Promise<Conclusion> => {
-  const recorded = runner.describe(runs - 1);
   const setup = runner.getSetup(recorded);
   const found = describeFailure(run, recorded);
   const isShrinking = isViolation(run) && replay === undefined && !setup.clients;
@@ -148,6 +150,7 @@ const describeFailure = (
     ...(shrunkFrom && { shrunkFrom }),
     ...(subject !== undefined && { subject }),
     ...(outcome.verdict !== "conforms" && { divergence: outcome.divergence }),
+    ...(failure?.trace && { trace: failure.trace }),
   };
   const verdict = isViolation(run) ? "diverges" : "inconclusive";
   const isAtBound = failed.divergence?.class === "bound-reached" || failure?.kind === "endless";

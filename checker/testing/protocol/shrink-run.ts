@@ -32,7 +32,7 @@ const isAsynchronous = (setup: ConformanceSetup, source: RunSource): boolean => 
 /** A decision of 0 is the simplest one, so this removes faults, requests and delays. */
 const shrinkDecisions = (
   setup: ConformanceSetup,
-  { swarm, replays, profile, tolerance, version }: RunSource,
+  { swarm, replays, profile, tolerance, version, isCalm }: RunSource,
   failed: SetupRun,
   budget: number,
 ): RunSource => {
@@ -42,7 +42,7 @@ const shrinkDecisions = (
     if (stepsLeft <= 0) return false;
     const run = runSetup(
       setup,
-      { tape: candidate, swarm, replays, profile, tolerance, version },
+      { tape: candidate, swarm, replays, profile, tolerance, version, isCalm },
       { maxSteps, window: 1 },
     );
     stepsLeft -= run.statistics.events;
@@ -51,7 +51,7 @@ const shrinkDecisions = (
     maxSteps = run.statistics.events;
     return true;
   });
-  return { tape, swarm, replays, profile, tolerance, version };
+  return { tape, swarm, replays, profile, tolerance, version, isCalm };
 };
 
 const shrinkSteps = (setup: ConformanceSetup, source: RunSource, budget: number): RunSource => {

@@ -22,6 +22,8 @@ export class SimulatedNetwork<P extends Protocol> {
   private readonly doomed = new Set<Envelope<P>>();
   /** Messages from or to a node that has since been replaced. No copy of them arrives. */
   private readonly obsolete = new Set<Envelope<P>>();
+  /** If links keep their order: when the latest message of each will arrive. */
+  private lastArrivalsMs: Map<string, number> | undefined;
 
   constructor(
     world: World<P>,
@@ -38,6 +40,11 @@ export class SimulatedNetwork<P extends Protocol> {
     this.replays.probability = replayProbability;
     world.onSend = (flight) => this.send(flight);
     world.onRestart = (node) => this.replays.handleRestart(node);
+  }
+
+  /** Makes each link deliver its messages in order, as a connection does that never breaks. */
+  keepOrder(): void {
+    this.lastArrivalsMs = new Map();
   }
 
   block(from: NodeId, to: NodeId): void {
@@ -84,7 +91,17 @@ export class SimulatedNetwork<P extends Protocol> {
     const { type } = flight.envelope.message;
     this.sentByType.set(type, this.countSent(type) + 1);
     this.recentSenders[flight.order % RECENT_MESSAGES] = flight.envelope.from;
-    world.agenda.after(1 + world.tape.choose(world.rates.latency), () => this.arrive(flight));
+    world.agenda.after(this.drawLatencyMs(flight.envelope), () => this.arrive(flight));
+  }
+
+  private drawLatencyMs({ from, to }: Envelope<P>): number {
+    const { tape, rates, agenda } = this.world;
+    const latencyMs = 1 + tape.choose(rates.latency);
+    if (this.lastArrivalsMs === undefined) return latencyMs;
+    const link = `${from} ${to}`;
+    const arrivalMs = Math.max(agenda.now + latencyMs, this.lastArrivalsMs.get(link) ?? 0);
+    this.lastArrivalsMs.set(link, arrivalMs);
+    return arrivalMs - agenda.now;
   }
 
   private arrive(flight: InFlightMessage<P>): void {

@@ -21,6 +21,8 @@ export interface RunProfile {
   drawLimits<Name extends string>(minima: Record<Name, number>): Partial<Record<Name, number>>;
   /** The version of the run's replay code. It is absent in the replay of a code from before 0.7.0. */
   readonly version?: number | undefined;
+  /** Whether this is a run without faults, which a simulation with `calm` gets after each other. */
+  readonly isCalm?: boolean | undefined;
 }
 
 /**
@@ -38,7 +40,7 @@ const REQUESTS_PER_BURST = 16;
 export const applyProfile = <P extends Protocol>(
   build: (profile: RunProfile) => Simulation<P>,
   draw: Chooser,
-  version?: number,
+  { version, isCalm }: Pick<RunProfile, "version" | "isCalm"> = {},
 ): Simulation<P> => {
   const keys = drawOneOf(draw, [undefined, undefined, MANY_KEYS]);
   const burstInterval = drawOneOf(draw, [Number.POSITIVE_INFINITY, 50, 80]);
@@ -56,6 +58,7 @@ export const applyProfile = <P extends Protocol>(
     isInBurst,
     drawLimits: (minima) => drawLimits(draw, minima),
     version,
+    isCalm,
   });
   const { workload, faulty = DEFAULT_FAULTY_MS } = simulation;
   // Bursts and outages add requests. A setup that limits those may have sized its spec for them.

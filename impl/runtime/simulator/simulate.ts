@@ -4,12 +4,13 @@
 // (simulated-node.ts), the network (network.ts), the clients (clients.ts), and the nemesis, which
 // injects faults (nemesis.ts). Every random decision goes through a `Tape`, so a run can be
 // replayed and shrunk (shrink.ts). simulation.ts has the options and results, progress.ts ends a
-// run, and async-clients.ts connects real client code.
+// run, calm.ts says what it must do without faults, and async-clients.ts connects real client code.
 import { ContractError } from "../contract.ts";
 import type { NodeId, Protocol } from "../core.ts";
 import { createCheckedDriver, createDirectDriver, type Driver } from "../driver.ts";
 import { canonicalText } from "../plain-data.ts";
 import { AsyncClients, type SimulatedCluster } from "./async-clients.ts";
+import { CalmPhase } from "./calm-phase.ts";
 import { Clients } from "./clients.ts";
 import { drawRates, noFaults, resolveFaults } from "./faults.ts";
 import { Nemesis } from "./nemesis.ts";
@@ -112,8 +113,8 @@ const toSimulationFailure = <P extends Protocol>(
   const at = { event: world.statistics.events, at: world.agenda.now };
   if (error instanceof ContractError) return { kind: "contract", what: error.message, ...at };
   if (!(error instanceof RunFailure)) throw error;
-  const { kind, message: what, stuck } = error;
-  return stuck === undefined ? { kind, what, ...at } : { kind, what, ...at, stuck };
+  const { kind, message: what, stuck, trace } = error;
+  return { kind, what, ...at, ...(stuck && { stuck }), ...(trace && { trace }) };
 };
 
 class Run<P extends Protocol> {
@@ -122,13 +123,16 @@ class Run<P extends Protocol> {
   private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
   private readonly network: SimulatedNetwork<P>;
   private progress: ProgressCheck<P> | undefined;
+  private calm: CalmPhase<P> | undefined;
+  private observed: Statistics | undefined;
 
   constructor(simulation: Simulation<P>, tape: Tape, statistics: Statistics) {
     const { core, nodes, checked, events = 1_000_000, observe } = simulation;
     const driver = stopOnThrow((checked ? createCheckedDriver : createDirectDriver)(core, nodes));
     if (driver.nodes.length === 0)
       throw new RangeError("A simulation needs at least one node: `nodes` is empty.");
-    const rates = drawRates(tape, resolveFaults(simulation.faults));
+    const { withoutFaults, replayProbability } = simulation;
+    const rates = withoutFaults ? noFaults : drawRates(tape, resolveFaults(simulation.faults));
     const world = new World(driver, tape, rates, statistics, events, observe?.());
     world.maxOutageMs = simulation.maxOutageMs ?? world.maxOutageMs;
     this.simulation = simulation;
@@ -136,33 +140,64 @@ class Run<P extends Protocol> {
     this.machines = Object.fromEntries(
       driver.nodes.map((node) => [node, new SimulatedNode(world, node)]),
     );
-    this.network = new SimulatedNetwork(world, this.machines, simulation.replayProbability);
+    this.network = new SimulatedNetwork(
+      world,
+      this.machines,
+      withoutFaults ? 0 : replayProbability,
+    );
   }
 
   buildResult(failure: SimulationFailure | undefined): SimulationResult {
     const { tape, statistics, agenda } = this.world;
     statistics.milliseconds = agenda.now;
     const stall = this.progress?.describeStall();
-    return { failure, tape: tape.entries, statistics, ...(stall !== undefined && { stall }) };
+    return {
+      failure,
+      tape: tape.entries,
+      statistics,
+      ...(stall !== undefined && { stall }),
+      ...(this.calm && { firstTries: this.calm.counts }),
+      ...(this.observed && { observed: this.observed }),
+    };
   }
 
   run(): void {
     const { faulty = DEFAULT_FAULTY_MS } = this.simulation;
     const { clients, progress, heal } = this.start();
-    while (!clients.areDone && this.world.agenda.advance(faulty)) {}
-    heal();
-    progress.run();
+    if (this.simulation.withoutFaults) {
+      this.finishCalmPhase();
+    } else {
+      while (!clients.areDone && this.world.agenda.advance(faulty)) {}
+      heal();
+      progress.run();
+    }
+    this.startLoneRequests();
+    this.finishCalmPhase();
+  }
+
+  private finishCalmPhase(): void {
+    while (this.calm?.isRunning) this.world.agenda.advance(Number.POSITIVE_INFINITY);
+  }
+
+  /** The observer does not see them, because its spec may be sized for the requests so far. */
+  private startLoneRequests(): void {
+    if (this.calm === undefined) return;
+    this.observed = structuredClone(this.world.statistics);
+    this.world.stopObserving();
+    this.calm.startLoneRequests();
   }
 
   async runAsync(runClients: RealClients<P>): Promise<void> {
     const { world } = this;
     const { faulty = DEFAULT_FAULTY_MS, healing = DEFAULT_HEALING_MS } = this.simulation;
     const { progress, heal: endFaults } = this.start();
+    const isCalm = this.simulation.withoutFaults === true;
+    const isInCalmPhase = (): boolean => this.calm?.isRunning === true;
     let down: readonly NodeId[] | undefined;
     // Real clients cannot run in the later outages, so they must finish during one of their own.
     const heal = (): void => {
       endFaults();
-      if (this.simulation.tolerance === undefined) return;
+      if (isCalm || this.simulation.tolerance === undefined) return;
       world.agenda.after(1, () => {
         down ??= progress.startLargestOutage();
       });
@@ -172,11 +207,12 @@ class Run<P extends Protocol> {
     const done = runClients({
       draw: world.tape,
       time: real.time,
+      isCalm,
       connect: (session) => real.connect(session),
       intercept: (node, between) => real.intercept(node, between),
       crash: (node) => real.crash(node),
       heal,
-      isSettled: () => progress.listMissing().length === 0,
+      isSettled: () => !isInCalmPhase() && progress.listMissing().length === 0,
       getSnapshot: () => world.lastSnapshot,
     });
     if (!(await real.runUntil(done, faulty + healing)))
@@ -188,7 +224,10 @@ class Run<P extends Protocol> {
     endFaults();
     down ??= [];
     if (down.length > 0) progress.endOutage(down);
-    progress.run();
+    if (isCalm) await real.runWhile(isInCalmPhase);
+    else progress.run();
+    this.startLoneRequests();
+    await real.runWhile(isInCalmPhase);
   }
 
   /** Boots the nodes, and starts the workload and the faults. `heal` ends the faults. */
@@ -203,6 +242,21 @@ class Run<P extends Protocol> {
     world.begin();
     for (const proceed of continuations) proceed();
     const clients = new Clients(world, workload, this.machines);
+    const progress = new ProgressCheck(
+      this.simulation,
+      world,
+      this.network,
+      this.machines,
+      clients,
+    );
+    const { calm, withoutFaults } = this.simulation;
+    this.progress = progress;
+    this.calm = calm && new CalmPhase(this.simulation, calm, world, clients, progress);
+    if (withoutFaults) {
+      this.network.keepOrder();
+      this.calm?.startLoad();
+      return { clients, progress, heal: () => {} };
+    }
     const nemesis = new Nemesis(world, this.network, Object.values(this.machines));
     if (targetedFaults) nemesis.targetBusiestNode(targetedFaults, (node) => clients.rushTo(node));
     if (longOutageFromMs !== undefined) nemesis.scheduleLongOutage(longOutageFromMs);
@@ -215,7 +269,6 @@ class Run<P extends Protocol> {
       nemesis.heal();
       clients.heal();
     };
-    this.progress = new ProgressCheck(this.simulation, world, this.network, this.machines, clients);
-    return { clients, progress: this.progress, heal };
+    return { clients, progress, heal };
   }
 }

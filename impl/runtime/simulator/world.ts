@@ -78,6 +78,12 @@ export class RequestHistory<P extends Protocol> {
   }
 }
 
+/** Unlike an observer, a monitor needs no snapshots, and learns when a reply leaves its node. */
+export interface Monitor<P extends Protocol> {
+  onReply(reply: ReplyEffect<P>): void;
+  onStep(action: ClusterAction<P>, effects: readonly Effect<P>[]): void;
+}
+
 const NO_EFFECTS: readonly [] = Object.freeze([]);
 
 /** The state that all actors of a run share. */
@@ -109,7 +115,8 @@ export class World<P extends Protocol> {
   maxOutageMs = Number.POSITIVE_INFINITY;
   /** The cluster as the observer saw it last. */
   lastSnapshot: Cluster<P> = this.cluster;
-  private readonly observer: Observer<P> | undefined;
+  monitor: Monitor<P> | undefined;
+  private observer: Observer<P> | undefined;
   private readonly maxEvents: number;
 
   constructor(
@@ -145,6 +152,11 @@ export class World<P extends Protocol> {
     this.failIfViolated(this.observer.begin?.(this.lastSnapshot));
   }
 
+  stopObserving(): void {
+    this.observer = undefined;
+    this.lastSnapshot = this.cluster;
+  }
+
   /** Applies a step of a node. The caller has already removed its input from the network. */
   moved(action: ClusterAction<P>, node: NodeId, { host, leaving, effects }: HostStep<P>): void {
     this.nodes[node] = host;
@@ -162,6 +174,7 @@ export class World<P extends Protocol> {
         "endless",
         `The run exceeded its limit of ${this.maxEvents} steps after ${this.agenda.now} virtual milliseconds.`,
       );
+    this.monitor?.onStep(action, effects);
     if (observer === undefined) return;
     const before = this.lastSnapshot;
     const after = (this.lastSnapshot = this.snapshot());
@@ -179,6 +192,7 @@ export class World<P extends Protocol> {
 
   private dispatch(node: NodeId, leaving: readonly OutgoingEffect<P>[]): void {
     for (const effect of leaving) {
+      if (effect.kind === "reply") this.monitor?.onReply(effect);
       if (effect.kind === "send")
         this.onSend(this.flights.add({ from: node, to: effect.to, message: effect.message }));
       else if (isNoAnswer(effect.result)) {

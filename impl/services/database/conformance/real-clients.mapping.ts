@@ -180,8 +180,8 @@ class FaultyClient {
   }
 
   async #send<T>(command: ShardRequest, send: () => Promise<T>): Promise<T> {
-    const { draw, time } = this.#cluster;
-    if (!["prepare", "decide", "finish"].includes(command.type)) return send();
+    const { draw, time, isCalm } = this.#cluster;
+    if (isCalm || !["prepare", "decide", "finish"].includes(command.type)) return send();
     if (draw.chance(CLIENT_FAULT_PROBABILITY))
       await (draw.chance(0.6) ? this.#stall() : this.#die());
     const commits = command.type === "decide" || (command.type === "prepare" && command.commits);

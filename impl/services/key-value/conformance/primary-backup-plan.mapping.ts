@@ -9,6 +9,7 @@ import {
 import { createComparison } from "../../../consensus/primary-backup/conformance/compare.mapping.ts";
 import { primaryBackup } from "../../../consensus/primary-backup/primary-backup.ts";
 import type { ServerState } from "../../../consensus/primary-backup/schema.ts";
+import { getViewServerState } from "../../../consensus/primary-backup/schema.ts";
 import { Translator } from "../../../consensus/translator.mapping.ts";
 import {
   type ConformancePlan,
@@ -26,6 +27,7 @@ import {
   MAX_ROUNDS,
   type Scenario,
   SHORT_TIMEOUTS,
+  STABLE_LEADER,
   STORMY,
   SUPERVISED,
   simulateScenario,
@@ -58,6 +60,15 @@ const findUnfinishedView = (states: Record<string, ServerState>): string | undef
     : undefined;
 };
 
+const findLostViewServer = (states: Record<string, ServerState>): string | undefined => {
+  const lost = Object.values(states).find(
+    (server) =>
+      states[server.views.leader ?? ""]?.views.role !== "leader" ||
+      !getViewServerState(server).isAcknowledged,
+  );
+  return lost && `${lost.self} has no acknowledged view from a view server that is up`;
+};
+
 /** The view server needs a majority, and the data needs the primary or its backup. */
 const canChangeView = (down: readonly string[], states: Record<string, ServerState>): boolean => {
   const servers = Object.values(states);
@@ -87,6 +98,7 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
       invariants: true,
       simulation: (draw?: Chooser, profile?: RunProfile) =>
         simulateScenario(protocol, varyScenario({ ...scenario, profile }, draw), nodes, {
+          calm: { ...STABLE_LEADER, faultTimers: ["views.election"], unready: findLostViewServer },
           unsettled: findUnfinishedView,
           // The view server needs a majority of the nodes.
           toleratedCrashes: nodes.length >= 3 ? 1 : 0,

@@ -30,6 +30,7 @@ import {
   roundBound,
   type Scenario,
   SHORT_TIMEOUTS,
+  STABLE_LEADER,
   STORMY,
   SUPERVISED,
   simulateScenario,
@@ -98,6 +99,8 @@ export const createZabPlan = (subject = zab(keyValue)): ConformancePlan => ({
       },
       simulation: (draw?: Chooser, profile?: RunProfile) =>
         simulateScenario(protocol, varyScenario({ ...scenario, profile }, draw), nodes, {
+          // The leader uses its election timer to check that it still has a quorum.
+          calm: { ...STABLE_LEADER, mayFire: (node, states) => states[node].phase === "broadcast" },
           unsettled: findLateServer,
           toleratedCrashes: Math.floor((nodes.length - 1) / 2),
         }),

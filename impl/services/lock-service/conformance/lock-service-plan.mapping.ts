@@ -21,6 +21,7 @@ import {
   INVARIANT_INTERVAL,
   type Scenario,
   SHORT_TIMEOUTS,
+  STABLE_LEADER,
   STORMY,
   SUPERVISED,
   simulateScenario,
@@ -79,6 +80,7 @@ const createSetup = (
       // Getting a lock takes many random requests, and outages require it again and again.
       const awaited = profile ? NAMES.slice(0, 1) : NAMES;
       const simulation = simulateScenario(protocol, varied, nodes, {
+        calm: STABLE_LEADER,
         unsettled: findUncommittedLog,
         // A client that finds a lock held must get that lock in the end. Its holder may never
         // release it, because the workload forgets old tokens.
