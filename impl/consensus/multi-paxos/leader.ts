@@ -31,8 +31,9 @@ const resetElectionTimer = (node: MultiPaxosNode): void => {
 };
 
 /**
- * Stretches the timeouts until the next slot is executed, if a promise is large. Otherwise each
- * ballot could expire while its promises are on their way, and the next would send them again.
+ * Stretches the timeouts if a promise is large, until this node executes a slot or is level with
+ * the leader. Otherwise each ballot could expire while its promises are on their way, and the next
+ * would send them again.
  */
 export const allowTimeForVotes = (node: MultiPaxosNode, votes: readonly Vote[]): void => {
   const { state } = node;

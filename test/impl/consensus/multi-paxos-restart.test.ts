@@ -75,3 +75,21 @@ test("large commands that were executed need not be proposed again after a resta
   runCluster(disks, 5_000);
   for (const { executed } of runCluster(disks, 0)) expect(executed).toBeGreaterThan(SLOTS - 5);
 });
+
+test("nodes that have nothing left to execute get their usual timeouts back", () => {
+  // Whichever node wins the election, it is the one that lags in one of these clusters.
+  for (const lagging of NODES) {
+    const disks = createDisks();
+    for (const id of NODES) disks[id].push({ type: "Learned", upTo: SLOTS } as Types["record"]);
+    disks[lagging] = [];
+    for (const { executed, slowdown } of runCluster(disks, 5_000))
+      expect([executed, slowdown]).toEqual([SLOTS, undefined]);
+  }
+});
+
+test("a node whose large votes the leader never proposes gets its usual timeouts back", () => {
+  for (const voter of NODES) {
+    const disks = { a: [], b: [], c: [], [voter]: createDisks()[voter] };
+    for (const { slowdown } of runCluster(disks, 5_000)) expect(slowdown).toBeUndefined();
+  }
+});
