@@ -7,6 +7,7 @@ import { sleep } from "./virtual-clock.ts";
 
 /** Long enough for several sweeps. */
 const WAIT_MS = 10_000;
+const VOTE_MS = 60_000;
 const peers = Object.fromEntries(["till", "shop", "bank"].map((id) => [id, addressOf(id)]));
 
 const startShop = async (cluster: Cluster, options: { sweep?: boolean }) => {
@@ -25,7 +26,7 @@ const startShop = async (cluster: Cluster, options: { sweep?: boolean }) => {
       replace,
       coordinator: "till",
       data: join(cluster.folder, replace ? "empty" : id),
-      config: { milliseconds: { votes: [60_000, 60_000] } },
+      config: { milliseconds: { votes: [VOTE_MS, VOTE_MS] } },
       timeoutMs: 100_000,
       log: (line) => cluster.note(line),
       ...(id === "shop" && { resource, ...options }),
@@ -98,6 +99,40 @@ test("slow calls and outdated lists make the sweep abort nothing", () =>
     }
     expect(resource.abort).not.toHaveBeenCalled();
   }));
+
+test.each([0, 2])("a commit that the database loses %i orders later is repeated", (orders) =>
+  withShop(async ({ prepared, resource, order, listAlarms }) => {
+    await sleep(VOTE_MS);
+    for (let i = 0; i <= orders; i++) {
+      await order(`lamp ${i}`);
+      await sleep(1_000);
+    }
+    resource.commit.mockClear();
+    prepared.add("1.1");
+    await sleep(WAIT_MS);
+    expect(resource.commit.mock.calls).toEqual([["1.1"]]);
+    expect(resource.abort).not.toHaveBeenCalled();
+    expect(await listAlarms()).toEqual([]);
+  }),
+);
+
+test.each(["before", "after"])(
+  "work that was committed just %s a restart and is prepared again raises an alarm",
+  (when) =>
+    withShop(async ({ prepared, start, order, listAlarms }) => {
+      if (when === "after") await start("shop");
+      await order("lamp");
+      await sleep(1_000);
+      if (when === "before") await start("shop");
+      await order("sofa");
+      prepared.add("1.1");
+      await sleep(WAIT_MS);
+      expect(await listAlarms()).toEqual([expect.stringContaining("1.1 was committed")]);
+      expect(prepared.delete("1.1")).toBe(true);
+      await sleep(WAIT_MS);
+      expect(await listAlarms()).toEqual([]);
+    }),
+);
 
 test("work in doubt stays prepared, also after a restart", () =>
   withShop(async ({ cluster, prepared, start, order }) => {
