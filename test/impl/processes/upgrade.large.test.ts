@@ -24,6 +24,8 @@ import {
 
 /** 0.2.0, the last release that refuses new keys at its limit, and does not evict old ones. */
 const RELEASE_WITHOUT_EVICTION = "11b5da1a";
+/** 0.5.0, whose coordinator refuses a transaction that has only work. */
+const RELEASE_WITHOUT_WORK_ALONE = "b25b1219";
 const NODES = ["a", "b", "c"];
 
 /** A busy machine must not cause elections. */
@@ -202,65 +204,72 @@ test("Multi-Paxos keeps large writes during a rolling upgrade, and a restart of 
     expect(await nodes[NODES[i % 3]].get({ key: `k${i}` })).toMatchObject({ value: valueAt(i) });
 });
 
-test("two-phase commit stays atomic during a rolling upgrade, with work alone at old stores", async () => {
-  const released = await importRelease<typeof commitEntry>(PREVIOUS_RELEASE, "two-phase-commit");
-  const createManager = () => {
-    const [prepared, done] = [new Map<string, string>(), [] as string[]];
-    return {
-      done,
-      prepare: (name: string, work: string) => void prepared.set(name, work),
-      commit: (name: string) => {
-        if (isCommitBroken) throw new Error("the database is down");
-        if (prepared.has(name)) done.push(prepared.get(name) as string);
-        prepared.delete(name);
-      },
-      abort: (name: string) => void prepared.delete(name),
-      recover: () => [...prepared.keys()],
+test.each([PREVIOUS_RELEASE, RELEASE_WITHOUT_WORK_ALONE])(
+  "two-phase commit stays atomic during a rolling upgrade from %s",
+  async (release) => {
+    const released = await importRelease<typeof commitEntry>(release, "two-phase-commit");
+    const createManager = () => {
+      const [prepared, done] = [new Map<string, string>(), [] as string[]];
+      return {
+        done,
+        prepare: (name: string, work: string) => void prepared.set(name, work),
+        commit: (name: string) => {
+          if (isCommitBroken) throw new Error("the database is down");
+          if (prepared.has(name)) done.push(prepared.get(name) as string);
+          prepared.delete(name);
+        },
+        abort: (name: string) => void prepared.delete(name),
+        recover: () => [...prepared.keys()],
+      };
     };
-  };
-  let isCommitBroken = false;
-  const managers = new Map(["b", "c"].map((store) => [store, createManager()]));
-  const startWith =
-    ({ startCommitNode }: typeof commitEntry) =>
-    ({ id = "", peers = {}, ...placement }: Placement) => {
-      const resource = managers.get(id);
-      const config = { milliseconds: { votes: [5_000, 6_000] } } as const;
-      const common = { ...placement, id, peers, config, coordinator: "a" };
-      return startCommitNode({ ...common, ...(resource && { resource }) });
+    let isCommitBroken = false;
+    const managers = new Map(["b", "c"].map((store) => [store, createManager()]));
+    const startWith =
+      ({ startCommitNode }: typeof commitEntry) =>
+      ({ id = "", peers = {}, ...placement }: Placement) => {
+        const resource = managers.get(id);
+        const config = { milliseconds: { votes: [5_000, 6_000] } } as const;
+        const common = { ...placement, id, peers, config, coordinator: "a" };
+        return startCommitNode({
+          ...common,
+          ...(resource && { resource, ...(release === PREVIOUS_RELEASE && { sweep: true }) }),
+        });
+      };
+    const { peers, nodes, restart } = await startMixedCluster(startWith(released));
+    const [oldClient, newClient] = [released, commitEntry].map(({ connectCommit }) => {
+      const client = connectCommit({ at: [peers.a], timeoutMs: 60_000 });
+      onTestFinished(client.close);
+      return client;
+    });
+    const [from, to] = ["b", "c"].map((store) => ({ store, account: "x" }));
+    await nodes.b.open({ account: "x", amount: 1_000_000 });
+    await nodes.c.open({ account: "x", amount: 0 });
+    const order = (id: string) => ({ id, work: ["b", "c"].map((store) => ({ store, work: id })) });
+    const paid: string[] = [];
+    let orders = 0;
+    const pay = async () => {
+      const id = `order ${orders++}`;
+      const { type } = await oldClient.transaction({ ...order(id), from, to, amount: 1 });
+      if (type === "committed") paid.push(id);
     };
-  const { peers, nodes, restart } = await startMixedCluster(startWith(released));
-  const [oldClient, newClient] = [released, commitEntry].map(({ connectCommit }) => {
-    const client = connectCommit({ at: [peers.a], timeoutMs: 60_000 });
-    onTestFinished(client.close);
-    return client;
-  });
-  const [from, to] = ["b", "c"].map((store) => ({ store, account: "x" }));
-  await nodes.b.open({ account: "x", amount: 1_000_000 });
-  await nodes.c.open({ account: "x", amount: 0 });
-  const order = (id: string) => ({ id, work: ["b", "c"].map((store) => ({ store, work: id })) });
-  const paid: string[] = [];
-  let orders = 0;
-  const pay = async () => {
-    const id = `order ${orders++}`;
-    const { type } = await oldClient.transaction({ ...order(id), from, to, amount: 1 });
-    if (type === "committed") paid.push(id);
-  };
 
-  await expect(newClient.transaction(order("early"))).rejects.toThrow();
-  await runUnderLoad([pay], () => restart("a", startWith(commitEntry)), 10);
-  // The old coordinator must finish a transaction of work alone that the new one has decided.
-  isCommitBroken = true;
-  expect(await nodes.a.transaction(order("alone"))).toEqual({ type: "committed" });
-  await restart("a", startWith(released));
-  isCommitBroken = false;
-  for (const id of ["b", "a", "c"])
-    await runUnderLoad([pay], () => restart(id, startWith(commitEntry)), 10);
-  expect(await nodes.a.transaction(order("alone"))).toEqual({ type: "committed" });
+    if (release === RELEASE_WITHOUT_WORK_ALONE)
+      await expect(newClient.transaction(order("early"))).rejects.toThrow();
+    await runUnderLoad([pay], () => restart("a", startWith(commitEntry)), 10);
+    // The old coordinator must finish a transaction of work alone that the new one has decided.
+    isCommitBroken = true;
+    expect(await nodes.a.transaction(order("alone"))).toEqual({ type: "committed" });
+    await restart("a", startWith(released));
+    isCommitBroken = false;
+    for (const id of ["b", "a", "c"])
+      await runUnderLoad([pay], () => restart(id, startWith(commitEntry)), 10);
+    expect(await nodes.a.transaction(order("alone"))).toEqual({ type: "committed" });
 
-  for (const { recover, done } of managers.values()) {
-    await until("the work is finished", () => recover().length === 0, 60_000);
-    expect(done.toSorted()).toEqual([...paid, "alone"].sort());
-  }
-  expect(paid.length).toBeGreaterThan(20);
-  expect(await nodes.c.balance({ account: "x" })).toMatchObject({ amount: paid.length });
-});
+    for (const { recover, done } of managers.values()) {
+      await until("the work is finished", () => recover().length === 0, 60_000);
+      expect(done.toSorted()).toEqual([...paid, "alone"].sort());
+    }
+    expect(paid.length).toBeGreaterThan(20);
+    expect(await nodes.c.balance({ account: "x" })).toMatchObject({ amount: paid.length });
+  },
+);
