@@ -1,10 +1,11 @@
 // Tests the runs in which a node is shut down, loses its disk, or has a resource manager.
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import {
   runSetup,
   runSetupAsync,
   type SetupRun,
 } from "../../../checker/testing/protocol/plan-run.ts";
+import { PlanRunner } from "../../../checker/testing/protocol/plan-runner.ts";
 import { decodeRun, encodeRun } from "../../../checker/testing/protocol/replay-code.ts";
 import { createTwoPhaseCommitPlan } from "../../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts";
 import { LateWorkFinder } from "../../../impl/commit/two-phase-commit/late-work.ts";
@@ -51,6 +52,17 @@ const expectReplayableDivergence = (setup: ConformanceSetup, field: string): voi
   expect(describeDivergence(runSetup(setup, source))).toContain(field);
 };
 
+/** Takes the runs of a default check, beginning with one that is known to fail. */
+const findDefaultDivergence = async (plan: ConformancePlan, knownIndex: number) => {
+  const runner = new PlanRunner(plan, {});
+  for (let i = 0; i < runner.maxRuns; i++) {
+    const recorded = runner.describe((knownIndex + i) % runner.maxRuns);
+    const run = await runSetupAsync(skipAudits(runner.getSetup(recorded)), recorded.source);
+    if (run.failure) return describeDivergence(run);
+  }
+  return expect.fail("All default runs conform.");
+};
+
 test("Raft diverges if a leader that is shut down does not hand over", () => {
   const plan = createRaftPlan(mutate(raft(keyValue), { receive: { Resign: () => {} } }));
   expectReplayableDivergence(buildShortSetup(plan, 5_000), "transfer.to");
@@ -62,6 +74,20 @@ describe("Multi-Paxos after a lost disk", () => {
   test("diverges if the replacement takes part at once", () => {
     const plan = createMultiPaxosPlan(mutate(correct, { apply: { Joining: () => {} } }));
     expectReplayableDivergence(buildShortSetup(plan, 100), "promisesBeforeRejoining");
+  });
+
+  test("diverges in a default check if the replacement rejoins before it stores the votes", async () => {
+    const onPromise: typeof correct.receive.Promise = (node, message, from) => {
+      const append = node.append.bind(node);
+      const hasty = vi.spyOn(node, "append").mockImplementation((record) => {
+        if (node.state.joining !== null) append({ type: "Joined" });
+        return append(record);
+      });
+      correct.receive.Promise(node, message, from);
+      hasty.mockRestore();
+    };
+    const plan = createMultiPaxosPlan(mutate(correct, { receive: { Promise: onPromise } }));
+    expect(await findDefaultDivergence(plan, 2)).toMatch(/disk\[\w\]\.votes/);
   });
 
   test("makes no progress if the replacement ignores its welcome", () => {
@@ -99,6 +125,25 @@ describe("two-phase commit with resource managers", () => {
     const find = vi.spyOn(LateWorkFinder.prototype, "find").mockReturnValue([]);
     const { failure } = await runSetupAsync(late, source).finally(() => find.mockRestore());
     expect(JSON.stringify(failure)).toMatch(/resource manager of \w has not finished/);
+  });
+
+  test("diverges in a default check if the sweep aborts work that is being prepared", async () => {
+    const { prototype } = LateWorkFinder;
+    const { find } = prototype;
+    onTestFinished(() => void vi.restoreAllMocks());
+    // This sweep knows only of the transactions that the store has logged.
+    vi.spyOn(prototype, "notePrepare").mockReturnValue();
+    vi.spyOn(prototype, "find").mockImplementation(function (
+      this: LateWorkFinder,
+      store,
+      listed,
+      active,
+    ) {
+      const logged = [...active].filter((key) => key in store.transactions);
+      return find.call(this, store, listed, new Set(logged));
+    });
+    const divergence = await findDefaultDivergence(createTwoPhaseCommitPlan(), 6);
+    expect(divergence).toMatch(/resourceManager\[\w\]\[[\d.]+\]\.status/);
   });
 
   test("diverges if a store votes without asking its resource manager", async () => {

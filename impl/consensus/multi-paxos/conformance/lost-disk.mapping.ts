@@ -4,14 +4,15 @@
 import type { IncrementalMapping, Mismatch } from "../../../../specs/language/index.ts";
 import { listOutgoing } from "../../../kit/durable-actions.mapping.ts";
 import type { ReferenceMachine } from "../../../kit/log/reference-machine.mapping.ts";
-import { getActingNode } from "../../../kit/write-queue.mapping.ts";
+import { type DiskReplay, getActingNode } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import { isSame } from "../../ballot.ts";
 import type { Translator } from "../../translator.mapping.ts";
 import type { Entry, MultiPaxosState } from "../schema.ts";
-import type { Spec, Types } from "./actions.mapping.ts";
+import type { ProtocolSchema, Spec, Types } from "./actions.mapping.ts";
 
+type Replay = DiskReplay<ProtocolSchema, MultiPaxosState>;
 type Event = ClusterEvent<Types>;
 type Mapping = IncrementalMapping<Spec, Cluster<Types>, Event>;
 
@@ -20,6 +21,7 @@ const QUORUM_MESSAGES: readonly string[] = ["Promise", "Accepted", "AcceptedAll"
 
 export class LostDiskComparison {
   private readonly names: Translator<unknown>;
+  private readonly createReplay: () => Replay;
   private readonly reference: ReferenceMachine;
   /** The number of the entry that was first chosen in each slot. */
   private readonly log: number[] = [];
@@ -28,7 +30,8 @@ export class LostDiskComparison {
   private replacement: NodeId | undefined;
   private hasRejoined = false;
 
-  constructor(names: Translator<unknown>) {
+  constructor(names: Translator<unknown>, createReplay: () => Replay) {
+    this.createReplay = createReplay;
     this.names = names;
     this.reference = names.createReference();
   }
@@ -75,8 +78,11 @@ export class LostDiskComparison {
     if (event.action === "request") this.names.entries.recordRequest(event.args);
     const state = after.nodes[node].core?.state;
     if (state === undefined) return;
-    if (node === this.replacement && !this.hasRejoined)
-      yield* this.compareRejoining(node, event, state);
+    if (node === this.replacement) {
+      // A crash can lose the record that the node has rejoined.
+      if (event.action === "restart" && state.joining !== null) this.hasRejoined = false;
+      if (!this.hasRejoined) yield* this.compareRejoining(node, event, state, after);
+    }
     reference.follow(log.length, (i) => log[i]);
     yield* reference.compareReplica(`node[${node}]`, state, state.executed);
     for (const effect of listOutgoing(node, event, before, after))
@@ -84,11 +90,12 @@ export class LostDiskComparison {
         yield* reference.compareResult(`reply of ${node}`, effect, effect.result);
   }
 
-  /** A replacement may vote once all others have promised, and it holds every chosen entry. */
+  /** A replacement may vote once all others have promised, and has stored every chosen entry. */
   private *compareRejoining(
     node: NodeId,
     event: Event,
     state: MultiPaxosState,
+    after: Cluster<Types>,
   ): Iterable<Mismatch> {
     const { promisers } = this;
     if (event.action === "deliver") {
@@ -116,8 +123,28 @@ export class LostDiskComparison {
         implementation: [...promisers],
         spec: others,
       };
+    yield* this.compareVotes(`node[${node}]`, state);
+    for (const disk of this.listPossibleDisks(node, after))
+      if (disk.joining === null) yield* this.compareVotes(`disk[${node}]`, disk);
+  }
+
+  /** Yields each state in which a crash could leave the node, by keeping some pending records. */
+  private *listPossibleDisks(node: NodeId, cluster: Cluster<Types>): Iterable<MultiPaxosState> {
+    const host = cluster.nodes[node];
+    const replay = this.createReplay();
+    for (let kept = 0; kept <= host.disk.pending.length; kept++) {
+      const records = [...host.disk.records, ...host.disk.pending.slice(0, kept)];
+      const disk = { ...host.disk, lsn: records.length, records };
+      yield replay.read(
+        { ...cluster, nodes: { ...cluster.nodes, [node]: { ...host, disk } } },
+        node,
+      );
+    }
+  }
+
+  private *compareVotes(owner: string, state: MultiPaxosState): Iterable<Mismatch> {
     for (let slot = state.executed + 1; slot <= this.log.length; slot++)
-      yield* this.compareEntry(`node[${node}].votes`, slot, state.votes[slot]?.entry);
+      yield* this.compareEntry(`${owner}.votes`, slot, state.votes[slot]?.entry);
   }
 
   private compareEntry(owner: string, slot: number, entry: Entry | undefined): Mismatch[] {
