@@ -7,10 +7,11 @@ import {
   startStore,
 } from "../../../impl/entries/quorum-store.ts";
 import { getStored } from "../../../impl/replication/quorum-store/copies.ts";
+import { PREVIOUS_RELEASE } from "./build-release.ts";
 import { importRelease, NODES, runUnderLoad, startMixedCluster } from "./rolling-upgrade.ts";
 
-/** 0.3.0, which has no lineages, and 0.4.0. */
-const RELEASES = ["17b26397", "a39f7de2"];
+/** 0.3.0, which has no lineages, 0.4.0, and the latest. */
+const RELEASES = ["17b26397", "a39f7de2", PREVIOUS_RELEASE];
 const CALLS_PER_STAGE = 150;
 
 test.each(RELEASES)("every cas is right during an upgrade from %s and back", async (commit) => {

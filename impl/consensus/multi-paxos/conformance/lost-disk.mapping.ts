@@ -4,15 +4,17 @@
 import type { IncrementalMapping, Mismatch } from "../../../../specs/language/index.ts";
 import { listOutgoing } from "../../../kit/durable-actions.mapping.ts";
 import type { ReferenceMachine } from "../../../kit/log/reference-machine.mapping.ts";
-import { type DiskReplay, getActingNode } from "../../../kit/write-queue.mapping.ts";
+import { getActingNode } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import { isSame } from "../../ballot.ts";
 import type { Translator } from "../../translator.mapping.ts";
 import type { Entry, MultiPaxosState } from "../schema.ts";
-import type { ProtocolSchema, Spec, Types } from "./actions.mapping.ts";
+import type { Spec, Types } from "./actions.mapping.ts";
 
-type Replay = DiskReplay<ProtocolSchema, MultiPaxosState>;
+type Log = Pick<Cluster<Types>["nodes"][NodeId]["disk"], "lsn" | "records">;
+/** Returns the state in which a node starts on this log. */
+type Boot = (node: NodeId, log: Log) => MultiPaxosState;
 type Event = ClusterEvent<Types>;
 type Mapping = IncrementalMapping<Spec, Cluster<Types>, Event>;
 
@@ -21,7 +23,7 @@ const QUORUM_MESSAGES: readonly string[] = ["Promise", "Accepted", "AcceptedAll"
 
 export class LostDiskComparison {
   private readonly names: Translator<unknown>;
-  private readonly createReplay: () => Replay;
+  private readonly boot: Boot;
   private readonly reference: ReferenceMachine;
   /** The number of the entry that was first chosen in each slot. */
   private readonly log: number[] = [];
@@ -30,8 +32,8 @@ export class LostDiskComparison {
   private replacement: NodeId | undefined;
   private hasRejoined = false;
 
-  constructor(names: Translator<unknown>, createReplay: () => Replay) {
-    this.createReplay = createReplay;
+  constructor(names: Translator<unknown>, boot: Boot) {
+    this.boot = boot;
     this.names = names;
     this.reference = names.createReference();
   }
@@ -130,16 +132,9 @@ export class LostDiskComparison {
 
   /** Yields each state in which a crash could leave the node, by keeping some pending records. */
   private *listPossibleDisks(node: NodeId, cluster: Cluster<Types>): Iterable<MultiPaxosState> {
-    const host = cluster.nodes[node];
-    const replay = this.createReplay();
-    for (let kept = 0; kept <= host.disk.pending.length; kept++) {
-      const records = [...host.disk.records, ...host.disk.pending.slice(0, kept)];
-      const disk = { ...host.disk, lsn: records.length, records };
-      yield replay.read(
-        { ...cluster, nodes: { ...cluster.nodes, [node]: { ...host, disk } } },
-        node,
-      );
-    }
+    const { lsn, records, pending } = cluster.nodes[node].disk;
+    for (let kept = 0; kept <= pending.length; kept++)
+      yield this.boot(node, { lsn: lsn + kept, records: [...records, ...pending.slice(0, kept)] });
   }
 
   private *compareVotes(owner: string, state: MultiPaxosState): Iterable<Mismatch> {
