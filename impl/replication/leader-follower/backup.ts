@@ -17,6 +17,8 @@ export const createBackupHandlers = (
     // Any entry of a stopped node may have been acknowledged, so all of them count.
     applyCommitted(node, machine, lastIndex(state.log));
     dropUpTo(state.log, state.committed);
+    // Every new node has every write, whatever mode acknowledged it.
+    state.modes = [];
     // As in any new cluster, the node whose name sorts first leads.
     state.leads = [...config.nodes].sort()[0] === self;
     return state.committed;

@@ -5,8 +5,9 @@
 import { dictionary } from "../../kit/fields.ts";
 import { lastIndex, termAt } from "../../kit/log/log.ts";
 import type { RequestId } from "../../kit/protocol.ts";
+import { countRequiredAnswers, listModes } from "./modes.ts";
 import { resendRequests } from "./requests.ts";
-import { countRequiredCopies, type LeaderFollowerNode } from "./schema.ts";
+import type { LeaderFollowerNode } from "./schema.ts";
 
 /** Each node owns the epochs that equal its rank modulo N, so no two nodes claim the same one. */
 const nextEpoch = ({ state, config, self }: LeaderFollowerNode): number => {
@@ -16,7 +17,7 @@ const nextEpoch = ({ state, config, self }: LeaderFollowerNode): number => {
 
 const enterEpoch = (node: LeaderFollowerNode, epoch: number): void => {
   const { state, config } = node;
-  node.append({ type: "Epoch", epoch, leads: state.leads });
+  node.append({ type: "Epoch", epoch, leads: state.leads, modes: listModes(node) });
   // If the claim appoints nobody, the previous leader tries to lead again.
   if (state.leads) node.expireIn({ type: "claim" }, config.patience);
 };
@@ -50,13 +51,6 @@ export const onClaimed = (
   claim.positions[from] = last;
   if (Object.keys(claim.positions).length === node.config.nodes.length) appointLeader(node);
 };
-
-/**
- * Returns how many nodes must answer so that one of them has every acknowledged write. The `async`
- * mode gives no such guarantee, so one node is enough.
- */
-const countRequiredAnswers = ({ config: { mode, nodes } }: LeaderFollowerNode): number =>
-  mode === "async" ? 1 : nodes.length - countRequiredCopies(mode, nodes.length) + 1;
 
 const appointLeader = (node: LeaderFollowerNode): void => {
   const { state, config, self } = node;
@@ -107,7 +101,8 @@ export const acceptLeader = (node: LeaderFollowerNode, epoch: number, from: stri
     node.send(from, { type: "Later", epoch: state.epoch });
     return false;
   }
-  if (epoch > state.epoch || state.leads) node.append({ type: "Epoch", epoch, leads: false });
+  if (epoch > state.epoch || state.leads)
+    node.append({ type: "Epoch", epoch, leads: false, modes: listModes(node) });
   node.expireIn({ type: "silence" }, config.patience);
   if (state.leader !== from) setLeader(node, from);
   return true;
