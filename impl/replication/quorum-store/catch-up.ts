@@ -1,6 +1,6 @@
 // Catch-up. A node that starts pages through the keys of every peer, and pulls the copies that are
-// newer than its own. Safety does not depend on this, but without it a replica that was down stays
-// stale until a key is written or read again.
+// newer than its own. Without it, a replica that was down stays stale until a key is written or read
+// again. That is safe as long as the quorums stay the same.
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -131,13 +131,20 @@ export const onCopies = (node: StoreNode, from: NodeId, { copies }: MessageOf<"C
   const rules = getRules(node);
   for (const { key, copy } of pulled) {
     const stored = getStored(node.state.copies, key);
-    if (copy === null || rules.bars(stored?.promised, copy.version)) continue;
-    if (rules.keepsPulled(stored?.copy ?? null, copy, rules.newer)) storeCopy(node, key, copy);
+    if (copy === null || !rules.keepsPulled(stored?.copy ?? null, copy, rules.newer)) continue;
+    if (rules.bars(stored?.promised, copy.version)) noteBlocked(node, key);
+    else storeCopy(node, key, copy);
   }
   advanceCatchUp(node, {
     ...progress,
     wanted: progress.wanted.filter((key) => !pulled.some((one) => one.key === key)),
   });
+};
+
+/** If the `cas` was abandoned, the replica stays behind until the key is used, so its status tells. */
+const noteBlocked = ({ state }: StoreNode, key: string): void => {
+  const { blocked = [] } = state;
+  if (!blocked.includes(key)) state.blocked = [...blocked, key];
 };
 
 const advanceCatchUp = (node: StoreNode, progress: CatchUp): void => {

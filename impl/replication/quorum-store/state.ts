@@ -108,6 +108,8 @@ export interface Replica {
   keys: number;
   /** The peers with which catch-up is still in progress. */
   catchUp: readonly CatchUp[];
+  /** The keys whose newer copy catch-up could not store, because of a promise to a `cas`. */
+  blocked?: readonly string[];
   /**
    * While the node rejoins after a lost disk: the peers that it has caught up with. Otherwise null.
    */

@@ -161,12 +161,18 @@ export const store = protocol(
     isRedundant: ({ write }) => write > 1,
     // A `cas` carries two values.
     longestCommand: ({ limits }) => 2 * limits.value,
-    status: ({ joining, keys, catchUp, operations }) => ({
+    status: ({ config, joining, keys, catchUp, blocked = [], operations }) => ({
       role: joining === null ? "replica" : "joining",
       also: {
         keys,
         "catching up with": catchUp.length,
         operations: Object.keys(operations).length,
+        read: config.read,
+        write: config.write,
+        ...(blocked.length > 0 && {
+          "blocked keys": blocked.length,
+          "first blocked key": JSON.stringify(blocked[0]),
+        }),
       },
     }),
   },
@@ -196,6 +202,9 @@ const applyCopy = (
     lineage === EMPTY_LINEAGE ? stored : { ...stored, lineage },
   );
   if (before === undefined) indexNewKey(state.copies, key);
+  // A copy that the promise allows is newer than the one that it blocked.
+  if (incoming !== null && state.blocked?.includes(key))
+    state.blocked = state.blocked.filter((other) => other !== key);
 };
 
 /** A plain write leaves the lineage as it is. A replica that lost its disk has lost that too. */

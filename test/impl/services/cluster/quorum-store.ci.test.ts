@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "vitest";
 import { startStore } from "../../../../impl/entries/quorum-store.ts";
+import { withService } from "./any-service.ts";
 import { addressOf, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
 
@@ -40,4 +41,27 @@ test("nodes with different quorums raise an alarm until they agree", () =>
     } finally {
       await Promise.all(stores.map((store) => store.close()));
     }
+  }));
+
+test("the status names a key that an abandoned cas keeps from catching up, until it is read", () =>
+  withService("quorum-store", "abc", async ({ nodes, start, stop }) => {
+    const listBlocked = async () => {
+      await sleep(1_000);
+      const { also } = await nodes.c.status();
+      assert.equal(also["catching up with"], 0);
+      return [also["blocked keys"], also["first blocked key"]];
+    };
+    await Promise.all([stop("a"), stop("b")]);
+    assert.equal((await nodes.c.cas({ key: "k", expected: null, value: "" })).type, "unavailable");
+    await stop("c");
+    await Promise.all([start("a"), start("b")]);
+    await nodes.a.put({ key: "k", value: "new" });
+    await stop("a");
+    await Promise.all([start("a"), start("c")]);
+    assert.deepEqual(await listBlocked(), [1, '"k"']);
+
+    await nodes.a.get({ key: "k", r: 3, w: 3 });
+    assert.deepEqual(await listBlocked(), [undefined, undefined]);
+    await Promise.all([stop("a"), stop("b")]);
+    assert.equal((await nodes.c.get({ key: "k", r: 1, w: 1 })).value, "new");
   }));
