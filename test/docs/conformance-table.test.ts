@@ -13,6 +13,8 @@ import * as transactions from "../../impl/entries/transactions.ts";
 import { catalogue } from "../../specs/index.ts";
 import { PROOFS } from "../../specs/proofs.ts";
 import { COVERAGE_RUNS } from "../branches/branches.ts";
+import type { Description, Procedure } from "../impl/procedures/procedure.ts";
+import { OTHER_PROCEDURES, PROCEDURES } from "../impl/procedures/procedures.ts";
 import { expectTable, markdownTable } from "../tables.ts";
 import {
   buildRows,
@@ -54,6 +56,16 @@ const formatProofRow = (spec: string) => {
   return [`\`${spec}\``, proved, notProved];
 };
 
+const formatProcedureRow = ({ name, page, assumes, loses }: Description, tested: string) => [
+  `[${name}](../../${page})`,
+  assumes,
+  loses ?? "nothing",
+  tested,
+];
+
+const describeRuns = ({ needsRealNodes, services }: Procedure) =>
+  `${needsRealNodes ? "real" : "virtual"}: ${formatNames(services)}`;
+
 const renderPage = async (rows: readonly Row[]) => {
   const lockstep = rows.filter(({ runs }) => runs === "lockstep");
   const others = rows.filter(({ runs, spec }) => runs !== "lockstep" && spec !== undefined);
@@ -91,6 +103,21 @@ ${markdownTable(["implementation", "spec", "runs", "seeded bugs caught"], others
 ## Not compared with a spec
 
 ${notCompared.map((row) => `- ${formatLink(formatRowName(row), row)}\n`).join("")}
+## Procedures for operators
+
+A procedure can break what a spec assumes, so [one test](../../../test/impl/procedures/procedures.ts) follows the manual's steps while clients write and one node lags. One node or all of them crash after each step, or in the middle of a command, and the step is repeated. In the end, every member must take a write, return all acknowledged writes except those under "may lose", and have no alarm.
+
+- **Virtual** runs use the real server on a simulated clock and network. A crash cuts a node off and stops it, but tears no write to its disk. CI runs the first service of each row. \`SEED_FACTOR=12 npm run conformance -- procedures\` runs all, and also starts the procedure over after a crash at each step.
+- **Real** runs use real sockets and disks in one process, and are in the long suite. A node lags by being down, and a crash is an orderly stop.
+- \`lock-service\` and \`commit-coordinator\` are state machines on \`raft\`, and have no runs of their own. \`gossip-membership\` takes no writes, so only its members are checked.
+
+${markdownTable(
+  ["procedure", "what makes it safe", "may lose", "how it is tested"],
+  [
+    ...PROCEDURES.map((one) => formatProcedureRow(one, describeRuns(one))),
+    ...OTHER_PROCEDURES.map((one) => formatProcedureRow(one, one.tested)),
+  ],
+)}
 ## Terms
 
 - A spec **refines** another if a verified instance of the catalogue checks that. A spec that refines nothing promises only its own properties.

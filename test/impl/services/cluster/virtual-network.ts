@@ -13,11 +13,13 @@ const RETRANSMIT_MS = 200;
 
 /** A slow host receives slowly. One that is cut off neither sends nor receives. */
 export const linkFaults = new Map<string, "slow" | "cut">();
+/** The nodes whose host name is not their id. */
+export const nodesByAddress = new Map<string, string>();
 const listeners = new Map<string, (socket: VirtualSocket) => void>();
 const sockets = new Set<VirtualSocket>();
 
 export const resetNetwork = (): void => {
-  for (const collection of [linkFaults, listeners, sockets]) collection.clear();
+  for (const collection of [linkFaults, nodesByAddress, listeners, sockets]) collection.clear();
 };
 
 class VirtualSocket extends EventEmitter {
@@ -102,7 +104,8 @@ export const openSocket = (to: Address): VirtualSocket => {
   const socket = new VirtualSocket();
   const accept = listeners.get(formatAddress(to));
   if (accept) {
-    socket.peer = Object.assign(new VirtualSocket(to.host), { peer: socket });
+    const host = nodesByAddress.get(formatAddress(to)) ?? to.host;
+    socket.peer = Object.assign(new VirtualSocket(host), { peer: socket });
     accept(socket.peer);
   }
   return socket;

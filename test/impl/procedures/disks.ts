@@ -1,0 +1,175 @@
+// The procedures for a disk that is lost, outdated or full, or that holds a wrong state.
+import assert from "node:assert/strict";
+import { cpSync } from "node:fs";
+import { slotOf } from "../../../impl/partitioning/hash-partitioning/schema.ts";
+import { diskLimit } from "../services/cluster/virtual-disk.ts";
+import { journalV1 } from "./journal.ts";
+import { addMember } from "./members.ts";
+import {
+  ask,
+  expectMembers,
+  NODES,
+  type Procedure,
+  type Step,
+  startEach,
+  step,
+  stopEach,
+} from "./procedure.ts";
+import type { Site } from "./site.ts";
+
+const REPLACEABLE = ["quorum-store", "cas-paxos", "multi-paxos"] as const;
+
+const startOnEmptyFolder = (site: Site, id: string, flag: "join" | "replace"): Step =>
+  step(`start ${id} with --${flag}`, () =>
+    site.start(id, { data: site.createPath() }, { [flag]: true }),
+  );
+
+const removeAndAdd = (site: Site, id: string): Step[] => [
+  ask(site, "a", "remove-member", { id }),
+  startOnEmptyFolder(site, id, "join"),
+  addMember(site, id),
+  expectMembers(site, NODES),
+];
+
+const waitUntilJoined = (site: Site, id: string): Step =>
+  step(`wait until ${id} has caught up`, () =>
+    site.until(async () => (await site.nodes[id].status()).role !== "joining"),
+  );
+
+export const diskProcedures: readonly Procedure[] = [
+  {
+    name: "Replace a disk of Raft",
+    page: "how-to/replace-a-disk.md#raft",
+    assumes: "The removal has finished before the node starts with `--join`.",
+    services: ["raft", "database"],
+    script: async ({ site, begin, lag }) => {
+      await begin();
+      await lag("b");
+      await site.crash("c");
+      return removeAndAdd(site, "c");
+    },
+  },
+  {
+    name: "Replace a disk with `--replace`",
+    page: "how-to/replace-a-disk.md#quorum-store-caspaxos-and-multi-paxos",
+    assumes: "The old process has stopped, and all other nodes have their data.",
+    loses: "writes with `w: 1` that only this disk had",
+    services: REPLACEABLE,
+    script: async ({ site, begin, lag }) => {
+      await begin();
+      await lag("b");
+      await site.crash("c");
+      return [startOnEmptyFolder(site, "c", "replace"), waitUntilJoined(site, "c")];
+    },
+  },
+  {
+    name: "Recover from an outdated folder",
+    page: "how-to/replace-a-disk.md#outdated-data-folders",
+    assumes: "A peer that saw the longer log answers when the node starts.",
+    services: REPLACEABLE,
+    script: async ({ site, begin }) => {
+      await begin();
+      const data = site.createPath();
+      await site.stop("c");
+      cpSync(site.flags.c.data, data, { recursive: true });
+      await site.start("c");
+      await site.world.sleep(4_000);
+      await site.stop("c");
+      return [...startEach(site, ["c"], { data }), waitUntilJoined(site, "c")];
+    },
+  },
+  {
+    name: "Replace a store",
+    page: "reference/services/two-phase-commit.md#replace-a-store",
+    assumes: "The old process has stopped, and its resource manager's data is intact.",
+    loses: "the store's accounts",
+    services: ["two-phase-commit"],
+    script: async ({ site, begin, lag }) => {
+      await begin();
+      await lag("b");
+      await site.crash("c");
+      return [startOnEmptyFolder(site, "c", "replace")];
+    },
+  },
+  {
+    name: "Replace the coordinator",
+    page: "reference/services/two-phase-commit.md#replace-the-coordinator",
+    assumes: "The old process has stopped, and the operator knows what clients were told.",
+    services: ["two-phase-commit"],
+    script: async ({ site, begin }) => {
+      await begin();
+      // The client hears of this commit, but the stores do not.
+      await site.write("a");
+      await site.crash("a");
+      const resolveAll = async () => {
+        for (const { transaction, id } of (await site.nodes.a.inDoubt()).transactions) {
+          const decision = site.acknowledged.has(id.split("-").at(-1)) ? "commit" : "abort";
+          assert.equal((await site.nodes.a.resolve({ transaction, decision })).type, "resolved");
+        }
+      };
+      return [
+        startOnEmptyFolder(site, "a", "replace"),
+        { name: "resolve what is in doubt", isCommand: true, run: resolveAll },
+      ];
+    },
+  },
+  {
+    name: "Copy the keys to a new cluster",
+    page: "how-to/replace-a-disk.md#protocols-that-cannot-replace-a-node",
+    assumes: "The writers have stopped, and all survivors return the same value.",
+    loses: "writes that reached only the lost node",
+    services: ["multi-leader", "gossip", "sloppy-quorum", "paxos", "hash-partitioning"],
+    script: async ({ site, service, begin }) => {
+      await begin();
+      const newNodes = ["x", "y", "z"];
+      const { ranges } =
+        service === "hash-partitioning" ? await site.nodes.a.slots() : { ranges: null };
+      const mayBeLost = ([key, via]: [string, string]) =>
+        ranges ? slotOf(key) >= ranges.at(-1).first : site.service.mayBeStale && via === "c";
+      await site.crash("c");
+      await site.install(newNodes, { cluster: "new" });
+      const copy = async () => {
+        const keys = [...site.acknowledged.keys()];
+        const found = await site.service.read(site.nodes.a, keys);
+        assert.deepEqual(await site.service.read(site.nodes.b, keys), found);
+        for (const key of found.filter(Boolean))
+          assert(await site.service.write(site.nodes.x, key));
+        site.members = newNodes;
+      };
+      return [
+        ...startEach(site, newNodes),
+        step("stop the writers", () => {
+          site.isWriting = false;
+          site.acknowledged = new Map([...site.acknowledged].filter((write) => !mayBeLost(write)));
+        }),
+        { name: "copy the keys", isCommand: true, run: copy },
+      ];
+    },
+  },
+  {
+    name: "Free a full disk",
+    page: "how-to/operations.md#size-the-disk",
+    assumes: "No file of the log is deleted.",
+    services: ["raft", "quorum-store"],
+    script: async ({ site, begin }) => {
+      await begin();
+      site.expectedFailure = /ENOSPC|free space/;
+      diskLimit.freeBytes = () => Number.NEGATIVE_INFINITY;
+      await Promise.race(NODES.map((id) => site.nodes[id].ended));
+      diskLimit.freeBytes = undefined;
+      return startEach(site);
+    },
+  },
+  {
+    name: "Replace a replica that diverged",
+    page: "how-to/state-machines.md#detect-replicas-that-diverge",
+    assumes: "The majority's state is right.",
+    services: ["raft"],
+    script: async ({ site, begin }) => {
+      await begin({ machine: journalV1 });
+      site.nodes.c.node.state.state.machine.keys.push("never written");
+      await site.until(async () => (await site.nodes.c.status()).role === "diverged");
+      return [...startEach(site, ["c"]), ...stopEach(site, ["c"]), ...removeAndAdd(site, "c")];
+    },
+  },
+];

@@ -1,0 +1,141 @@
+// The procedures that restart nodes with other settings.
+import { readFileSync } from "node:fs";
+import { createAuthority } from "../runtime/tcp/certificates.ts";
+import {
+  NODES,
+  type Procedure,
+  restartEach,
+  type Script,
+  type Step,
+  startEach,
+  step,
+  stopEach,
+} from "./procedure.ts";
+import { LOGS } from "./services.ts";
+import type { Site } from "./site.ts";
+
+interface Quorums {
+  readonly read: number;
+  readonly write: number;
+}
+
+const listStatuses = (site: Site) =>
+  Promise.all(site.members.map(async (id) => (await site.nodes[id].status()).also));
+
+const changeQuorums =
+  (from: Quorums, to: Quorums): Script =>
+  async ({ site, begin }) => {
+    await begin({ config: from });
+    const raised = { read: Math.max(from.read, to.read), write: Math.max(from.write, to.write) };
+    return [
+      ...startEach(site, NODES, { config: raised }),
+      ...startEach(site),
+      step("wait until all have caught up", () =>
+        site.until(async () =>
+          (await listStatuses(site)).every(
+            (also) => also["catching up with"] === 0 && !("blocked keys" in also),
+          ),
+        ),
+      ),
+      ...startEach(site, NODES, { config: to }),
+    ];
+  };
+
+const waitForOneMode = (site: Site): Step =>
+  step("wait for one leader, and no earlier modes", () =>
+    site.until(async () => {
+      const statuses = await listStatuses(site);
+      return statuses.every(
+        (also) =>
+          also.leader !== "none" && also.epoch === statuses[0].epoch && !("earlier modes" in also),
+      );
+    }),
+  );
+
+/** The followers stop first, so they lag. They also start first, and a monitor tries to promote them. */
+const switchMode = (site: Site, mode: string): Step[] => {
+  const ids = site.members.toReversed();
+  const startAndPromote = (id: string) =>
+    step(`start ${id}, and promote it`, async () => {
+      await site.start(id, { config: { mode } });
+      await site.until(() => site.nodes[id].promote());
+    });
+  return [...stopEach(site, ids), ...ids.map(startAndPromote), waitForOneMode(site)];
+};
+
+const changeMode =
+  (from: string, to: string, ids = NODES): Script =>
+  async ({ site, begin }) => {
+    await begin({ config: { mode: from } }, ids);
+    await waitForOneMode(site).run();
+    return switchMode(site, to);
+  };
+
+export const settingProcedures: readonly Procedure[] = [
+  {
+    name: "Restart the nodes",
+    page: "how-to/operations.md#run-a-node-with-systemd",
+    assumes: "Each node keeps its folder.",
+    services: [...LOGS, "database", "quorum-store", "two-phase-commit"],
+    script: async ({ site, begin }) => {
+      await begin();
+      return restartEach(site);
+    },
+  },
+  {
+    name: "Change the quorums",
+    page: "reference/services/quorum-store.md#change-the-quorums",
+    assumes: "No value is lowered until all nodes have the raised ones, and have caught up.",
+    services: ["quorum-store"],
+    script: {
+      "to smaller reads": changeQuorums({ read: 2, write: 2 }, { read: 1, write: 3 }),
+      "to smaller writes": changeQuorums({ read: 1, write: 3 }, { read: 3, write: 1 }),
+    },
+    mistakes: {
+      "the nodes get the new values at once": async ({ site, begin }) => {
+        await begin();
+        return startEach(site, NODES.toReversed(), { config: { read: 1, write: 3 } });
+      },
+    },
+  },
+  {
+    name: "Change the mode",
+    page: "reference/services/replication.md#change-the-mode",
+    assumes: "Every node has followed a leader in the old mode, and all stop before any starts.",
+    loses: "with `async`, writes that a promoted node lacks",
+    services: ["leader-follower"],
+    script: {
+      "from semi-sync to sync": changeMode("semi-sync", "sync"),
+      "from sync to semi-sync": changeMode("sync", "semi-sync"),
+      "from semi-sync to a majority of five": changeMode("semi-sync", "majority", [..."abcde"]),
+    },
+    mistakes: {
+      "a node was down for all of the old mode": async ({ site, begin }) => {
+        await begin({ config: { mode: "sync" } });
+        await site.stop(...NODES);
+        for (const id of ["b", "a"]) await site.start(id, { config: { mode: "semi-sync" } });
+        await site.until(() => site.write("a"));
+        return switchMode(site, "sync");
+      },
+    },
+  },
+  {
+    name: "Renew or withdraw certificates",
+    page: "how-to/operations.md#withdraw-a-certificate",
+    assumes: "All nodes have finished a step before any takes the next.",
+    services: ["raft"],
+    needsRealNodes: true,
+    script: async ({ site, begin }) => {
+      const old = createAuthority().issue("node");
+      const renewed = createAuthority().issue("node", { units: ["quorate-node"] });
+      const ca = [old, renewed].map((tls) => readFileSync(tls.ca, "utf8")).join("");
+      await begin({ tls: old });
+      const stages = [
+        { ...old, ca },
+        { ...renewed, ca },
+        { ...renewed, requireRoles: true },
+      ];
+      return stages.flatMap((tls) => restartEach(site, NODES, { tls }));
+    },
+  },
+];
