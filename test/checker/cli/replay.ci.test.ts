@@ -150,6 +150,18 @@ export const fix = instance(gate, { admits: 1 });`;
     });
   });
 
+  test.for([
+    ["[{}]", "holds an array"],
+    ["null", "holds no JSON object"],
+    ['{ "violations": [] }', "a result without a counterexample"],
+    ['{ "schema": "1" }', '"schema" must be the number 1, but is "1"'],
+    ['{ "Schema": 1 }', 'no field "schema". Its fields are ["Schema"]'],
+    ['{ "violations": [{ "schema": 1, "steps": [] }] }', 'no field "target"'],
+  ])("says why %s is not a trace", async ([text, reason]) => {
+    writeFileSync(join(cwd, "other.json"), text);
+    expect((await runCli(cwd, "replay", "other.json")).stderr).toContain(reason);
+  });
+
   test("reports a file that is missing or is not a trace", async () => {
     writeFileSync(join(cwd, "odd.json"), "{}");
     expectGolden("cli/replay-odd", transcript(await runCli(cwd, "replay", "odd.json"), cwd));
