@@ -23,16 +23,15 @@ export const getBroadClears: (spec: object) => BroadClear[] = memoizeByObject(
 );
 
 /** Examines an argument that `clear` has accepted. */
-export const findBroadPattern = (
-  network: NetworkSchema,
-  pattern: Untyped,
-): BroadPattern | undefined => {
-  if (pattern === undefined) return { cause: "undefined" };
-  const missing = Object.keys(pattern).find((name) => pattern[name] === undefined);
-  if (missing !== undefined) return { cause: "undefined", field: missing };
-  if (pattern.type !== undefined) return undefined;
+export const listBroadPatterns = (network: NetworkSchema, pattern: Untyped): BroadPattern[] => {
+  if (pattern === undefined) return [{ cause: "undefined" }];
+  const missing = Object.keys(pattern).filter((name) => pattern[name] === undefined);
+  const found = missing.map((field): BroadPattern => ({ cause: "undefined", field }));
+  if (pattern.type !== undefined) return found;
   const field = (["from", "to"] as const).find(
-    (end) => listNumberedKinds(network, Object.keys(network.shapes), end, pattern[end]).length > 1,
+    (end) =>
+      pattern[end] !== undefined &&
+      listNumberedKinds(network, Object.keys(network.shapes), end, pattern[end]).length > 1,
   );
-  return field && { cause: "overlap", field };
+  return field === undefined ? found : [...found, { cause: "overlap", field }];
 };

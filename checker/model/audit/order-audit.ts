@@ -42,7 +42,7 @@ export class OrderAudit {
   readonly #found: OrderDependency[];
   readonly #spec: object;
   #locatedCalls = 0;
-  #clearingCalls = 0;
+  readonly #clearCounts = new Map<string, number>();
 
   constructor(spec: object) {
     this.#spec = spec;
@@ -51,8 +51,13 @@ export class OrderAudit {
 
   check(real: ShadowRun, rerun: Rerun): void {
     if (real.selectsMessages) specsThatSelectMessages.add(this.#spec);
-    if (real.broadClears.length > 0 && this.#clearingCalls++ < MAX_LOCATED_CALLS)
-      getBroadClears(this.#spec).push(...real.broadClears);
+    for (const [position, clear] of real.broadClears.entries()) {
+      // Each kind has its own limit, so that the calls that get no warning do not crowd out others.
+      const kind = [position, clear.source, clear.cause, clear.field].join();
+      const count = this.#clearCounts.get(kind) ?? 0;
+      if (count < MAX_LOCATED_CALLS) getBroadClears(this.#spec).push(clear);
+      this.#clearCounts.set(kind, count + 1);
+    }
     if (real.hasThrown || this.#locatedCalls >= MAX_LOCATED_CALLS) return;
     for (const variation of real.iterations.relevant) {
       const [varied, losses] = recordLosses(() => rerun(variation));

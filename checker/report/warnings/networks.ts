@@ -1,13 +1,21 @@
 // Warns of a `clear` that drops more than it says, and of kinds of process that share a queue.
 import type { Node } from "@babel/types";
 import type { AnySpec } from "../../../specs/language/index.ts";
-import type { SourceText } from "../../loader/source-text.ts";
-import { listDescendants } from "../../loader/syntax/nodes.ts";
+import { readSource, type SourceText } from "../../loader/source-text.ts";
+import {
+  contains,
+  getMemberName,
+  isCall,
+  isFunction,
+  listDescendants,
+  listPatternNames,
+  stripTypes,
+} from "../../loader/syntax/nodes.ts";
 import { parseSource } from "../../loader/syntax/parse.ts";
 import { type BroadClear, getBroadClears } from "../../model/audit/clear-patterns.ts";
 import { findSharedQueue } from "../../model/schema/endpoints.ts";
 import { isScalar, type NetworkSchema, type Schema } from "../../model/schema/schema.ts";
-import { findThrowLocation } from "../source/error-location.ts";
+import { findThrowLocation, findUserFrame } from "../source/error-location.ts";
 import { getCalleeName, getDeclaredName } from "../source/outline.ts";
 import type { Warning } from "./observations.ts";
 
@@ -19,11 +27,51 @@ const describeClear = ({ cause, field, source }: BroadClear): string => {
     : `${source}.clear is given undefined for ${field}, which matches any value. Test for undefined first, or leave out ${field} if you mean any.`;
 };
 
+/** The author of a helper such as `drop(from, to?)` means "any" by leaving out `to`. */
+const isOptionalParameter = ({ cause, field, origin }: BroadClear): boolean => {
+  const frame = cause === "undefined" ? findUserFrame(origin.stack) : undefined;
+  const program = frame && parseSource(readSource(frame.path)?.text ?? "");
+  if (frame === undefined || program === undefined) return false;
+  const nodes = listDescendants(program);
+  const calls = nodes
+    .filter(isCall)
+    .filter(
+      ({ callee }) =>
+        getMemberName(callee) === "clear" && callee.loc!.end.line === Number(frame.line),
+    );
+  const passesOptional = ({ arguments: [pattern] }: (typeof calls)[number]): boolean => {
+    const value =
+      pattern && (field === undefined ? stripTypes(pattern) : findField(pattern, field));
+    if (value?.type !== "Identifier") return false;
+    // A parent comes before its children, so the last match is the innermost function's.
+    const parameter = nodes
+      .flatMap((node): Node[] => (isFunction(node) && contains(node, value) ? node.params : []))
+      .findLast((one) => listPatternNames(one).includes(value.name));
+    return parameter !== undefined && declaresOptional(parameter, value.name);
+  };
+  return calls.length > 0 && calls.every(passesOptional);
+};
+
+const findField = (pattern: Node, field: string): Node | undefined => {
+  const properties: Node[] = Object(stripTypes(pattern)).properties ?? [];
+  const property = properties.find((one) => getDeclaredName(one) === field);
+  return property?.type === "ObjectProperty" ? stripTypes(property.value) : undefined;
+};
+
+/** Accepts `to?: Node`, `{ to }: { to?: Node }`, and JavaScript's `to = undefined`. */
+const declaresOptional = (parameter: Node, name: string): boolean =>
+  [parameter, ...listDescendants(parameter)].some((node) => {
+    const { optional, left, key } = Object(node);
+    return (optional || node.type === "AssignmentPattern") && (left ?? key ?? node).name === name;
+  });
+
 export const listClearWarnings = (spec: AnySpec, cwd: string): string[] =>
-  getBroadClears(spec).map(
-    (clear) =>
-      `${findThrowLocation(clear.origin.stack, cwd) ?? spec.name}: ${describeClear(clear)}`,
-  );
+  getBroadClears(spec)
+    .filter((clear) => !isOptionalParameter(clear))
+    .map(
+      (clear) =>
+        `${findThrowLocation(clear.origin.stack, cwd) ?? spec.name}: ${describeClear(clear)}`,
+    );
 
 /** A spec that failed validation gets warnings too, so its types may be anything. */
 const isAddressedNetwork = (type: Schema | undefined): type is NetworkSchema =>

@@ -48,6 +48,9 @@ const listWarnings = async (net: Untyped, act: Action, messages: Untyped = MESSA
 
 const PUT = { type: "Put" };
 const ORDER = /\(net\) =>.*order of the messages in net/;
+const drop = (net: Untyped, from: number | undefined, to?: number) => net.clear({ to, from });
+const dropLink = (net: Untyped, { from, to }: { from: number; to?: number }) =>
+  net.clear({ from, to });
 const getValue = (message: Untyped): number => message.value;
 
 test.for<[string, Untyped, Action, RegExp?]>([
@@ -72,6 +75,9 @@ test.for<[string, Untyped, Action, RegExp?]>([
     (net) => net.clear({ to: undefined }),
     /undefined for to/,
   ],
+  ["leaving out an optional parameter", bag, (net) => drop(net, 1)],
+  ["leaving out an optional field of a parameter", bag, (net) => dropLink(net, { from: 1 })],
+  ["undefined for a required parameter", bag, (net) => drop(net, undefined), /undefined for from/],
   ["clearing all", bag, (net) => net.clear()],
   ["clearing by a field", bag, (net) => net.clear({ to: 1 })],
 ])("%s gets a warning only if it can hide a run", async ([, net, act, warning]) => {
