@@ -11,7 +11,7 @@ import { attempt } from "./project/lookups.ts";
  * The compiler is another process, so the last result for each file is kept in Node's own cache of
  * compiled code, if that is on.
  */
-export const compileTypeScript = async (source: string, path: string): Promise<string> => {
+export const compileTypeScript = async (source: string, url: string): Promise<string> => {
   const requireAsTsx = createRequire(createRequire(import.meta.url).resolve("tsx/package.json"));
   const options: TransformOptions = {
     loader: "ts",
@@ -19,7 +19,8 @@ export const compileTypeScript = async (source: string, path: string): Promise<s
     target: `node${process.versions.node}`,
     minifyWhitespace: true,
     keepNames: true,
-    sourcefile: path,
+    sourcefile: url,
+    define: { "import.meta.url": JSON.stringify(url) },
     sourcemap: "inline",
     sourcesContent: false,
   };
@@ -27,7 +28,7 @@ export const compileTypeScript = async (source: string, path: string): Promise<s
     (await requireAsTsx("esbuild").transform(source, options)).code;
   const folder: string | undefined = Reflect.get(Module, "getCompileCacheDir")?.();
   if (folder === undefined) return compile();
-  const file = join(folder, `quorate-${hash(path)}.json`);
+  const file = join(folder, `quorate-${hash(url)}.json`);
   const key = hash([source, options, requireAsTsx("esbuild/package.json").version]);
   // The checksum also rejects a file that two commands have written at once.
   const cached = attempt(() => JSON.parse(readFileSync(file, "utf8")));

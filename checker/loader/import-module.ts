@@ -3,15 +3,16 @@
 // This folder is where specs come in. exported-instances.ts finds the instances in an imported
 // module. A worker thread or process (start-worker.ts) finds an instance again through
 // instance-locator.ts, and digest/ checks that it got the same code. source-text.ts reads the
-// sources for reports. project/ finds the file behind each import, and resolve-hooks.ts makes the
+// sources for reports. project/ finds the file behind each import, and import-hooks.ts makes the
 // loader follow it.
-import { readFileSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isInstance } from "./exported-instances.ts";
-import { registerCommonJsLoader, tryFastImport } from "./fast-import.ts";
-import { PackageReader } from "./project/packages.ts";
+import { attempt } from "./project/lookups.ts";
+import { isOwnModule, PackageReader } from "./project/packages.ts";
+import { compiledUrls, importSingleFile, registerCommonJsLoader } from "./single-file.ts";
 import { hideTypelessWarning } from "./typeless-warning.ts";
 
 export type Module = Record<string, unknown>;
@@ -22,19 +23,39 @@ type Import = (url: string) => Promise<Module>;
  */
 export const importModule: Import = async (url) => {
   hideTypelessWarning();
-  if (!needsLoader(url)) return import(url);
-  const plain = fastImports.then(() =>
-    typeScriptImporter === undefined ? tryFastImport(url) : undefined,
+  const path = attempt(() => realpathSync(fileURLToPath(url)));
+  if (path === undefined || !(needsLoader(url) || (await reachesTypeScript(path))))
+    return import(url);
+  const single = singleFiles.then(() =>
+    typeScriptImporter === undefined ? importSingleFile(path) : undefined,
   );
-  fastImports = plain.catch(() => {});
-  const module = await plain;
-  if (module !== undefined) return module;
-  await fastImports;
+  singleFiles = single.catch(() => {});
+  const module = await single;
+  if (module !== undefined) return module as Module;
+  await singleFiles;
   return (await getTypeScriptImporter())(url);
 };
 
-/** Files may share a helper, which must run once. So the two loaders never work at the same time. */
-let fastImports: Promise<unknown> = Promise.resolve();
+/** One spec may import another, which must run once. So the two loaders never work at the same time. */
+let singleFiles: Promise<unknown> = Promise.resolve();
+
+const IMPORT = /\b(?:from|import|require)[\s(]*["'](?!quorate["'/]|node:)([^"'\n]+)/g;
+
+/** Whether JavaScript imports some of the project's TypeScript, directly or through other files. */
+const reachesTypeScript = async (entry: string): Promise<boolean> => {
+  if (!isOwnModule(entry) || import.meta.url.endsWith(".ts")) return false;
+  const { isTypeScript, ModuleResolver } = await import("./project/module-resolver.ts");
+  const resolver = new ModuleResolver();
+  const files = new Set([entry]);
+  for (const file of files) {
+    if (isTypeScript(file)) return true;
+    for (const [, specifier] of readFileSync(file, "utf8").matchAll(IMPORT)) {
+      const imported = resolver.find(specifier, file);
+      if (isOwnModule(imported)) files.add(imported);
+    }
+  }
+  return false;
+};
 
 /**
  * Whether tsx has to be registered for this URL. If this file itself runs as TypeScript, there is a
@@ -62,6 +83,12 @@ const isModuleInCommonJs = (url: string): boolean => {
 };
 
 let typeScriptImporter: Promise<Import> | undefined;
+let preload = async (): Promise<unknown> => undefined;
+
+/** Sets the imports that must come before tsx is registered, in case a file needs it. */
+export const setPreload = (importModules: () => Promise<unknown>): void => {
+  preload = importModules;
+};
 
 /**
  * Registers tsx for both CommonJS and ES modules, since the `"type"` of the user's package decides
@@ -69,11 +96,11 @@ let typeScriptImporter: Promise<Import> | undefined;
  */
 const getTypeScriptImporter = (): Promise<Import> => {
   typeScriptImporter ??= (async () => {
-    const modules = await import("tsx/esm/api");
-    await registerCommonJsLoader();
-    modules.register();
-    (await import("./resolve-hooks.ts")).registerResolveHooks();
+    await preload();
     (await import("./named-imports.ts")).followNamedImports();
+    const { registerImportHooks } = await import("./import-hooks.ts");
+    await registerCommonJsLoader();
+    await registerImportHooks(compiledUrls);
     // If a .cts file is imported, Node 20 gives it a `require` that cannot load ES modules.
     return async (url) =>
       url.endsWith(".cts")

@@ -6,13 +6,13 @@ import Module, {
   type ResolveHookContext,
 } from "node:module";
 
-export type SyncResolveHook = (
+type SyncResolveHook = (
   specifier: string,
   context: ResolveHookContext,
   next: (specifier: string, context: ResolveHookContext) => ResolveFnOutput,
 ) => ResolveFnOutput;
 
-interface SyncHooks {
+export interface SyncHooks {
   readonly resolve?: SyncResolveHook;
   readonly load?: (
     url: string,
@@ -29,7 +29,7 @@ export const registerSyncHooks: ((hooks: SyncHooks) => { deregister(): void }) |
   Reflect.get(Module, "registerHooks");
 
 /** Returns the path of the file that the module `from` requires. */
-export type RequireHook = (
+type RequireHook = (
   specifier: string,
   from: string | undefined,
   next: (specifier: string) => string,

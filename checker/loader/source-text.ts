@@ -81,9 +81,11 @@ export const setImportFinder = (find: ImportFinder): void => {
 export const findImportedFile: ImportFinder = (specifier, importer) => {
   if (/^(quorate($|\/)|node:)/.test(specifier)) return undefined;
   const isRelative = /^\.\.?($|\/)/.test(specifier);
-  const path = isRelative
-    ? listCandidatePaths(resolve(dirname(importer), specifier)).find(isFile)
-    : findNamedImport(specifier, importer);
+  const path =
+    findNamedImport(specifier, importer) ??
+    (isRelative
+      ? listCandidatePaths(resolve(dirname(importer), specifier)).find(isFile)
+      : undefined);
   if (path === undefined || /[/\\]specs[/\\]language[/\\]/.test(path)) return undefined;
   return isRelative || !/^node:|[/\\]node_modules[/\\]/.test(path) ? path : undefined;
 };

@@ -6,9 +6,9 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { build, type Plugin } from "esbuild";
+import { build, type Plugin, transform } from "esbuild";
 import type { Module } from "../loader/import-module.ts";
-import { correctResolution } from "../loader/resolve-hooks.ts";
+import { ModuleResolver } from "../loader/project/module-resolver.ts";
 import { instrument, PROBES, type Site } from "./instrument.ts";
 import { Probes } from "./probes.ts";
 
@@ -50,6 +50,7 @@ export class InstrumentingLoader {
   readonly probes = new Probes();
   /** The sites of all files that were loaded, indexed by id. */
   readonly sites: Site[] = [];
+  readonly #resolver = new ModuleResolver();
   readonly #instrumented = new Map<string, string>();
   readonly #modules = new Map<string, Promise<Module>>();
 
@@ -116,7 +117,7 @@ export class InstrumentingLoader {
             if (found.external) return undefined;
             const bundled = found.errors.length > 0 ? undefined : found.path;
             const file =
-              correctResolution(path, importer, bundled, kind !== "require-call") ?? bundled;
+              this.#resolver.correct(path, importer, bundled, kind !== "require-call") ?? bundled;
             if (file === undefined) return undefined;
             const routed = route(file);
             return routed.external && kind !== "require-call"
@@ -128,7 +129,14 @@ export class InstrumentingLoader {
           const source = await readFile(path, "utf8");
           const contents = this.#instrumented.get(path) ?? instrument(path, source, this.sites);
           this.#instrumented.set(path, contents);
-          return { contents, loader: path.endsWith("ts") ? "ts" : "js" };
+          const compilerOptions = this.#resolver.tsconfigs.findEmitOptions(path);
+          if (compilerOptions === undefined)
+            return { contents, loader: path.endsWith("ts") ? "ts" : "js" };
+          // esbuild applies no tsconfig.json to a file that a plugin has resolved.
+          const options = { sourcefile: path, tsconfigRaw: { compilerOptions } };
+          const { code } = await transform(contents, { ...options, loader: "ts" });
+          // As TypeScript, it may still export a type that it has imported.
+          return { contents: code, loader: "ts" };
         });
       },
     };

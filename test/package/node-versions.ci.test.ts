@@ -72,51 +72,31 @@ test.for([
   expect(quorate(line)).toMatch(expected);
 });
 
-/** The effect throws compiled text and the number of times that a helper has run. */
-const createCounter = (folder: string, more: string) => ({
-  [`${folder}/sizes.ts`]: `export enum Size { Small = 1 }
-    globalThis.runs = (globalThis.runs ?? 0) + 1;`,
-  [`${folder}/effect.ts`]: `import { equal } from "quorate";
-    import { Size } from "./sizes";
-    // These words decide nothing: import, require, await and class.
-    export const effect = (s: { n: number }) => {
-      const isSmall = (n?: number) => equal(n ?? 0, Size.Small);
-      if (isSmall(s.n++)) throw new Error("é runs=" + globalThis.runs + String(effect));
-    };`,
-  [`${folder}/count.ts`]: `import { instance, range, spec } from "quorate";
-    import { effect } from "./effect.js";
-    import "./sizes.ts";
-    import type { Missing } from "missing";
-    const count = () =>
-      spec({ name: "count", state: { n: range(0, 3) }, init: { n: 0 }, actions: { add: { effect } } });
-    export const one = instance(count, {});
-    ${more}`,
-});
+/** The effect throws its compiled text. */
+const COUNTER = `import { equal, instance, range, spec } from "quorate";
+  import type { Missing } from "missing";
+  enum Size { Small = 1 }
+  const effect = (s: { n: number }) => {
+    const isSmall = (n?: number) => equal(n ?? 0, Size.Small);
+    if (isSmall(s.n++)) throw new Error("é" + String(effect));
+  };
+  const count = () =>
+    spec({ name: "count", state: { n: range(0, 3) }, init: { n: 0 }, actions: { add: { effect } } });
+  export const one = instance(count, {});`;
 
 test.for(["module", "commonjs"])(
-  "both loaders give a spec with helpers the same code and lines in a %s project",
+  "both loaders give a spec the same code and lines in a %s project, and an edit takes effect",
   (type) => {
-    const checkCounter = (more: string) => {
-      writeFiles(installation.project, createCounter(type, more));
+    const checkCounter = (source: string) => {
+      writeFiles(installation.project, { [`${type}/count.ts`]: source });
       return quorate(`check ${type}/count.ts`).replace(/seconds=\S+/, "");
     };
-    const output = checkCounter("");
-    expect(output).toMatch(/é runs=1.*isSmall=.*effect\.ts:6/s);
-    expect(checkCounter('import "node:os";')).toBe(output);
+    const output = checkCounter(COUNTER);
+    expect(output).toMatch(/é.*isSmall=.*count\.ts:6/s);
+    expect(checkCounter(`${COUNTER} import "node:os";`)).toBe(output);
+    expect(checkCounter(COUNTER.replace("é", "edited"))).toContain("edited");
   },
 );
-
-test("a helper runs once although two loaders import it, and an edit takes effect", () => {
-  const files = createCounter("module/shared", "");
-  writeFiles(installation.project, files);
-  expect(quorate("check module/shared/count.ts")).toContain("é runs=1");
-  writeFiles(installation.project, {
-    "module/shared/effect.ts": files["module/shared/effect.ts"].replace("é", "edited"),
-    "module/shared/full.ts": `${files["module/shared/count.ts"].replace('"count"', '"full"')} import "node:os";`,
-  });
-  const output = quorate("check module/shared/count.ts module/shared/full.ts --workers 1");
-  expect(new Set(output.match(/\S+ runs=\d/g))).toEqual(new Set(["edited runs=1"]));
-});
 
 // The checker's own tests resume checkpoints on the same Node.
 test.runIf(FIRST_NODE !== undefined).for([

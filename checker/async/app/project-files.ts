@@ -1,6 +1,7 @@
 // The application's view of its project: which file an import means, and how that is compiled.
 
 import { dirname } from "node:path";
+import { rejectMissingExports } from "../../loader/missing-exports.ts";
 import { ModuleResolver } from "../../loader/project/module-resolver.ts";
 import type { Tsconfig } from "../../loader/project/tsconfigs.ts";
 import { onSearchEnd } from "../sandbox/sandbox.ts";
@@ -20,6 +21,10 @@ const getResolver = (): ModuleResolver => {
 /** Returns a real path, or a name such as `node:fs`. */
 export const resolveModule = (name: string, from: string, isImport: boolean): string =>
   getResolver().resolve(name, from, isImport);
+
+/** Throws if the file uses a value that one of the project's TypeScript modules does not export. */
+export const checkImportedValues = (file: string): void =>
+  rejectMissingExports(file, getResolver());
 
 /** Returns the `type` of the nearest package.json above the file. */
 export const findPackageType = (file: string): string | undefined =>

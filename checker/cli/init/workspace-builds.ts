@@ -22,7 +22,9 @@ export const listBuildSteps = (setup: ProjectSetup): BuildStep[] => {
       if (!isWorkspacePackage(manifest, setup)) continue;
       visited.add(manifest.folder);
       visit(manifest);
-      const entry = resolver.find(name, join(folder, "index.ts"));
+      // The type check and the tests need a build even where Quorate reads its source.
+      const from = join(folder, "index.ts");
+      const entry = resolver.findAlias(name, from) ?? resolver.findPackageEntry(name, from);
       if (entry !== undefined && !isIgnoredByGit(entry, setup)) continue;
       const command = findBuildCommand(manifest, resolver, setup);
       if (command !== undefined) steps.push({ command, folder: manifest.folder });

@@ -5,7 +5,6 @@ import { createRequire, register } from "node:module";
 import { isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
-import { setFastImportListener } from "../../loader/fast-import.ts";
 import { registerSyncHooks, wrapRequireResolver } from "../../loader/module-hooks.ts";
 import type { ImportEdge } from "./import-hooks.ts";
 
@@ -41,7 +40,6 @@ export class ModuleGraph {
       if (from !== undefined) this.#addImport(from, file);
       return file;
     });
-    setFastImportListener((importer, imported) => this.#addImport(importer, imported));
   }
 
   /**

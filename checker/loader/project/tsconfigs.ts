@@ -21,6 +21,9 @@ export interface Tsconfig {
   readonly includes: (file: string) => boolean;
 }
 
+const EMIT_OPTION =
+  /^(target|useDefineForClassFields|experimentalDecorators|jsx\w*|strict|alwaysStrict|allowJs)$/;
+
 const readTsconfig = (path: string): Tsconfig => {
   try {
     const config = parseTsconfig(path);
@@ -41,6 +44,21 @@ export class TsconfigReader {
     const projects = this.listProjects(nearest.path);
     return projects.find(({ includes }) => includes(file)) ?? this.findForFolder(dirname(file));
   });
+
+  /** Returns the options that change a TypeScript file's compiled code, unless it is installed. */
+  findEmitOptions(file: string): object | undefined {
+    const tsconfig = /\.(jsx|tsx|[cm]?ts)$/.test(file) ? this.findForFile(file) : undefined;
+    if (tsconfig === undefined) return undefined;
+    const { verbatimModuleSyntax, ...all } = tsconfig.config.compilerOptions ?? {};
+    const options = Object.fromEntries(
+      Object.entries(all).filter(([name]) => EMIT_OPTION.test(name)),
+    );
+    // This keeps each `import` for its effects, and still accepts a type that is not marked as one.
+    const keepsImports = verbatimModuleSyntax || all.importsNotUsedAsValues === "preserve";
+    return keepsImports && tsconfig.includes(file)
+      ? { ...options, importsNotUsedAsValues: "preserve" }
+      : options;
+  }
 
   /**
    * Returns the tsconfig.json for a module that none includes. In the templates of Vite and Nx, the

@@ -26,6 +26,8 @@ const ADVICE: readonly (readonly [message: RegExp, advice: string])[] = [
 /** Describes what a module threw while it was imported. */
 export const explainLoadError = (error: unknown, cwd: string): string => {
   if (!(error instanceof Error)) return String(error);
+  const [, missingExport, location] = /^(.*export named.*\n +at )(.+)$/.exec(error.message) ?? [];
+  if (location !== undefined) return missingExport + shortenPath(location, cwd);
   const advice = ADVICE.find(([pattern]) => pattern.test(error.message))?.[1];
   const text = advice === undefined ? error.message : `${error.message}. ${advice}`;
   const at = locateLoadError(error, cwd);

@@ -1,0 +1,107 @@
+// Hooks for Node's loaders. project/ decides which file an import means, and tsx compiles that file.
+// Older versions of Node load this module in a thread of its own, and call its first three exports.
+import Module, {
+  createRequire,
+  type LoadFnOutput,
+  type LoadHook,
+  type ResolveFnOutput,
+  type ResolveHook,
+} from "node:module";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { listExports, rejectMissingExports, UNKNOWN_EXPORTS } from "./missing-exports.ts";
+import { registerSyncHooks, wrapRequireResolver } from "./module-hooks.ts";
+import { attempt } from "./project/lookups.ts";
+import { ModuleResolver } from "./project/module-resolver.ts";
+import { selectByFile, startForImport, startForRequire, startInThread } from "./tsx-instances.ts";
+
+const resolver = new ModuleResolver();
+
+/** tsx may append an escaped query to the name of a CommonJS file. */
+const toPath = (url: string | undefined): string | undefined =>
+  url?.startsWith("file:") ? fileURLToPath(url.replace(/%3F[^/]*$/, "")) : undefined;
+
+const correctImport = (specifier: string, parentUrl?: string, found?: ResolveFnOutput) => {
+  const path = resolver.correct(
+    specifier,
+    toPath(parentUrl),
+    toPath(found?.url) ?? found?.url,
+    true,
+  );
+  return path && pathToFileURL(path).href;
+};
+
+/** Node scans a CommonJS module's text for its exports, and cannot follow `export *` into TypeScript. */
+const announceExports = (url: string, loaded: LoadFnOutput): LoadFnOutput => {
+  if (loaded.format !== "commonjs" || !String(loaded.source).includes("__reExport(")) return loaded;
+  const names = listExports(toPath(url), resolver).filter((name) => name !== UNKNOWN_EXPORTS);
+  const lines = names.map((name) => `0 && (exports[${JSON.stringify(name)}] = 0);`);
+  return { ...loaded, source: [loaded.source, ...lines].join("\n") };
+};
+
+const selectInThread = selectByFile(startInThread);
+let tsxInThread: Awaited<ReturnType<typeof startInThread>> | undefined;
+let redirects: ReadonlyMap<string, string>;
+
+export const initialize = async (compiledUrls: typeof redirects): Promise<void> => {
+  redirects = compiledUrls;
+  tsxInThread = await startInThread();
+};
+
+export const resolve: ResolveHook = async (specifier, context, next) => {
+  if (tsxInThread === undefined) return next(specifier, context);
+  const askTsx = async (name: string) => tsxInThread!.resolve(name, context, next);
+  // Unless there is a correction, the second call throws this error again.
+  const found = await askTsx(specifier).catch(() => undefined);
+  const url = correctImport(specifier, context.parentURL, found);
+  const result = url === undefined && found ? found : await askTsx(url ?? specifier);
+  return { ...result, url: redirects.get(result.url) ?? result.url };
+};
+
+export const load: LoadHook = async (url, context, next) => {
+  rejectMissingExports(toPath(url), resolver, context.format === "module");
+  const tsx = (await selectInThread(toPath(url))) ?? tsxInThread;
+  return tsx === undefined
+    ? next(url, context)
+    : announceExports(url, await tsx.load(url, context, next));
+};
+
+/** Call this after tsx is registered for `require`. See single-file.ts for `compiledUrls`. */
+export const registerImportHooks = async (compiledUrls: typeof redirects): Promise<void> => {
+  await hookRequire();
+  const { register } = await import("tsx/esm/api");
+  const tsx = startForImport(register);
+  if (tsx === undefined) return Module.register(import.meta.url, { data: compiledUrls });
+  const select = selectByFile((tsconfig) => startForImport(() => register({ tsconfig })));
+  registerSyncHooks!({
+    resolve: (specifier, context, next) => {
+      // The hook for `require` sees this call too.
+      if (![...context.conditions].includes("import")) return next(specifier, context);
+      const found = attempt(() => tsx.resolve(specifier, context, next));
+      const url = correctImport(specifier, context.parentURL, found);
+      return url === undefined && found ? found : tsx.resolve(url ?? specifier, context, next);
+    },
+    load: (url, context, next) => {
+      rejectMissingExports(toPath(url), resolver, context.format === "module");
+      return announceExports(url, (select(toPath(url)) ?? tsx).load(url, context, next));
+    },
+  });
+};
+
+const hookRequire = async (): Promise<void> => {
+  wrapRequireResolver((specifier, from, next) => {
+    const found = attempt(() => next(specifier));
+    const path = resolver.correct(specifier, from, found, false);
+    return path === undefined && found ? found : next(path ?? specifier);
+  });
+  const { register } = await import("tsx/cjs/api");
+  const select = selectByFile((tsconfig) => startForRequire(register, tsconfig));
+  const { extensions } = createRequire(import.meta.url);
+  // Node gives .cts and .mts files to the function for .js.
+  for (const extension of [".js", ".mjs", ".jsx", ".ts", ".tsx"]) {
+    const loadAsUsual = extensions[extension]!;
+    extensions[extension] = (module, file) => {
+      rejectMissingExports(file, resolver);
+      return (select(file) ?? loadAsUsual)(module, file);
+    };
+  }
+};

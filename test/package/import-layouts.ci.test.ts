@@ -1,0 +1,76 @@
+// Checks a spec in each layout of import-layouts.ts. `.ci/run` repeats this on the newest Node.
+import { spawnSync } from "node:child_process";
+import { utimesSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { builtCommand } from "../build.setup.ts";
+import { createProject, type ProjectFiles, writeFiles } from "../checker/cli/create-project.ts";
+import { BROKEN_LAYOUTS, FIRST_LAYOUTS, LAYOUTS, STALE } from "./import-layouts.ts";
+
+const toSpecName = (title: string) => title.replace(/\W+/g, "-").toLowerCase();
+
+const runQuorate = (cwd: string, args: string[]): string => {
+  const env = { ...process.env, NO_COLOR: "1", GITHUB_ACTIONS: "" };
+  const { stdout, stderr } = spawnSync(process.execPath, [builtCommand, ...args], {
+    cwd,
+    env,
+    encoding: "utf8",
+  });
+  return stdout + stderr;
+};
+
+describe.for(["module", "commonjs"])("in a %s package", (type) => {
+  /** Writes a layout into a folder that is named after it, and returns the names of its specs' files. */
+  const writeLayout = (root: string, title: string, files: ProjectFiles): string[] => {
+    const manifest = JSON.stringify({ type, ...JSON.parse(files["package.json"] ?? "{}") });
+    const hourAgo = new Date(Date.now() - 3_600_000);
+    for (const [file, text] of Object.entries({ ...files, "package.json": manifest })) {
+      writeFiles(join(root, title), {
+        [file]: text.replace("SPEC_NAME", toSpecName(`${title} in ${file}`)),
+      });
+      if (text === STALE) utimesSync(join(root, title, file), hourAgo, hourAgo);
+    }
+    return Object.keys(files).filter((file) => file.startsWith("spec."));
+  };
+
+  // One command serves all layouts, from a folder whose tsconfig.json must not apply to them.
+  test("each layout loads its current source", () => {
+    const root = createProject({
+      "tsconfig.json": '{ "compilerOptions": { "target": "esnext" } }',
+    });
+    const specs = Object.entries(LAYOUTS).flatMap(([title, files]) =>
+      writeLayout(root, title, files).map((file) => join(title, file)),
+    );
+    const output = runQuorate(root, ["check", "--workers", "1", ...specs]);
+    const wrong = Object.keys(LAYOUTS).filter(
+      (title) => !output.includes(`\nviolated ${toSpecName(`${title} in`)}`),
+    );
+    expect(wrong, output.slice(-2_000)).toEqual([]);
+  });
+
+  const runInside = (title: string, files: ProjectFiles) => {
+    const root = createProject({});
+    const specs = writeLayout(root, title, files);
+    return { specs, output: runQuorate(join(root, title), ["check", ...specs, "--workers", "1"]) };
+  };
+
+  test.for(Object.keys(FIRST_LAYOUTS))("%s loads its current source", (title) => {
+    const { specs, output } = runInside(title, FIRST_LAYOUTS[title]);
+    expect(output.match(/^violated /gm), output).toHaveLength(specs.length);
+  });
+
+  test.for(Object.keys(BROKEN_LAYOUTS))("%s is an error with its line", (title) =>
+    expect(runInside(title, BROKEN_LAYOUTS[title]).output).toMatch(/GONE.*\n +at rules\.ts:2$/m),
+  );
+
+  test("an application loads the same source, and may not use a missing export", () => {
+    const { output } = runInside("application", {
+      ...LAYOUTS["a workspace with a custom condition"],
+      "lib/src/index.ts": "export const RENAMED = 5;",
+      "server.ts": '\nimport { LIMIT } from "rules";\nconsole.log(LIMIT);',
+      "spec.ts": `import { scenario } from "quorate/async";
+        export default scenario(async (world) => { await world.app("a", "server.ts").request("GET /"); });`,
+    });
+    expect(output).toMatch(/named 'LIMIT'.*server\.ts:2/s);
+  });
+});
