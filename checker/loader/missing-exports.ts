@@ -14,6 +14,7 @@ export const rejectMissingExports = (
   file: string | undefined,
   resolver: ModuleResolver,
   isLinked = false,
+  isReplaced = (_specifier: string) => false,
 ): void => {
   if (!isOwnModule(file)) return;
   const source = attempt(() => readFileSync(file, "utf8")) ?? "";
@@ -24,6 +25,7 @@ export const rejectMissingExports = (
     if (name === "default" && resolver.packages.isEsModule(file)) continue;
     const exported = listExports(resolver.find(specifier, file, isLinked), resolver, mayBeType);
     if (exported.includes(name) || exported.includes(UNKNOWN_EXPORTS)) continue;
+    if (isReplaced(specifier)) continue;
     used ??= listImportedNames(attempt(() => removeTypes(source, file)) ?? "");
     if (!used.some((one) => one.specifier === specifier && one.name === name)) continue;
     throw new SyntaxError(

@@ -13,7 +13,7 @@ import { findPackageName } from "../../loader/project/packages.ts";
 import { sourceFinders } from "../sandbox/call-site.ts";
 import { compileOnce } from "./compile-cache.ts";
 import { registerCode } from "./logged-readings.ts";
-import { checkImportedValues, findPackageType, findTsconfig } from "./project-files.ts";
+import { findPackageType, findTsconfig } from "./project-files.ts";
 import {
   createFunctionConstructor,
   IMPORT_FUNCTION,
@@ -109,7 +109,6 @@ export const findDeclaredFormat = (file: string): CompiledModule["format"] | und
 export const compileModule = (file: string, format = findDeclaredFormat(file)): CompiledModule => {
   const source = readFileSync(file, "utf8").replace(/^\uFEFF?(#!.*)?/, "");
   if (file.endsWith(".json")) return compileJson(source);
-  checkImportedValues(file);
   if (isTypeScript(file)) return compileTypeScript(file, source, format);
   if (format === "module") return compileEsModule(file, source);
   try {

@@ -65,6 +65,7 @@ export abstract class ModuleLoader implements CommonJsHost {
   }
 
   protected compile(file: SourceFile): CompiledModule {
+    file.checkImports(this.standIns);
     return file.compile();
   }
 

@@ -23,8 +23,8 @@ export const resolveModule = (name: string, from: string, isImport: boolean): st
   getResolver().resolve(name, from, isImport);
 
 /** Throws if the file uses a value that one of the project's TypeScript modules does not export. */
-export const checkImportedValues = (file: string): void =>
-  rejectMissingExports(file, getResolver());
+export const checkImportedValues = (file: string, isReplaced: (name: string) => boolean): void =>
+  rejectMissingExports(file, getResolver(), false, isReplaced);
 
 /** Returns the `type` of the nearest package.json above the file. */
 export const findPackageType = (file: string): string | undefined =>

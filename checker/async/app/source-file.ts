@@ -9,7 +9,7 @@ import { runOutside } from "../sandbox/host.ts";
 import { pulse } from "../sandbox/pulse.ts";
 import { onSearchEnd } from "../sandbox/sandbox.ts";
 import { type CompiledModule, compileModule, findDeclaredFormat } from "./compile-module.ts";
-import { resolveModule } from "./project-files.ts";
+import { checkImportedValues, resolveModule } from "./project-files.ts";
 
 /** A module cannot be found, compiled or run here. That is a mistake in the scenario, and no race. */
 export class LoadError extends Error {
@@ -59,6 +59,7 @@ export class SourceFile {
   private code: CompiledModule | undefined;
   /** Whether `code` has its final format. */
   private isFormatKnown = false;
+  private areImportsChecked = false;
   private hasNativeImports: boolean | undefined;
   private readonly required = new Map<string, string>();
   private readonly imported = new Map<string, string>();
@@ -83,6 +84,15 @@ export class SourceFile {
     }
     this.isFormatKnown = true;
     return this.code!;
+  }
+
+  /** A stand-in may have other exports than the module that it replaces. */
+  checkImports(standIns: ReadonlyMap<string, unknown>): void {
+    if (this.areImportsChecked) return;
+    const isReplaced = (name: string) =>
+      standIns.has(name) || standIns.has(this.resolve(name, this.keepsImports));
+    readOutside(() => checkImportedValues(this.path, isReplaced));
+    this.areImportsChecked = true;
   }
 
   private compileAlone(): CompiledModule {

@@ -45,7 +45,7 @@ test.each<[string, (text: string) => string | Buffer]>([
 test.each([
   ["\n", /The file is empty$/],
   ['{ "schema": 1, }', /The file is not valid JSON: .*position 15/],
-  ['{ "schema": 1 }', /Informal Trace Format$/],
+  ['{ "schema": 1 }', /It has no field "target"/],
 ])("the error for %j names the cause", (text, message) => {
   writeFileSync(join(cwd, "wrong"), text);
   expect(() => readTrace("wrong", cwd)).toThrow(message);
