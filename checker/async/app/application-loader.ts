@@ -31,7 +31,7 @@ abstract class SandboxLoader extends ModuleLoader {
 
   protected override compile(file: SourceFile): CompiledModule {
     try {
-      return file.compile();
+      return super.compile(file);
     } catch (error) {
       getRunningInstance()?.refusals.record((error as Error).message);
       throw error;
