@@ -9,9 +9,6 @@ const MAX_AGENT_GUIDE_WORDS = 800;
 /** The protocols' pages and the explanations have no limit. */
 const UNLIMITED_SECTIONS = /^docs\/(protocols|explanation)\//;
 
-/** This guide grows with each release. */
-const UPGRADE_GUIDE = "docs/how-to/upgrade.md";
-
 const ADVICE = "Leave something out. Do not compress sentences or split a page to meet the limit";
 
 const lengths = manualPages.map((page) => ({ page, words: countVisibleWords(textOf(page)) }));
@@ -22,7 +19,7 @@ test("the count skips comments, and includes the text between them", () => {
 
 test(`no guide or reference page has more than ${MAX_PAGE_WORDS} words`, () => {
   const tooLong = lengths
-    .filter(({ page }) => !UNLIMITED_SECTIONS.test(page) && page !== UPGRADE_GUIDE)
+    .filter(({ page }) => !UNLIMITED_SECTIONS.test(page))
     .filter(({ words }) => words > MAX_PAGE_WORDS);
   expect(tooLong, ADVICE).toEqual([]);
 });
