@@ -16,6 +16,7 @@ import {
   transfer,
 } from "../../impl/cli/node-commands.ts";
 import { createQueryRow } from "../../impl/cli/query-command.ts";
+import { COMMIT_CLIENTS } from "../../impl/cli/suggest-client.ts";
 import { addCommand } from "./add-command.ts";
 import { loadModule } from "./targets/load-module.ts";
 
@@ -30,11 +31,14 @@ export const addServiceCommands = async (
   addCommand(running, runCommit, setStatus);
   const asking = program
     .command("ask")
-    .description("send a request to a node of any protocol, and print the reply");
+    .description("send a request to a node, and print the reply");
   addCommand(program, statusOf, setStatus);
   addCommand(program, backupRow, setStatus);
   addCommand(program, createRestoreRow(loadModule), setStatus);
   installKv(program, (kv, row) => addCommand(kv, row, setStatus));
+  program.commandsGroup("Query tables over several sites:");
+  addCommand(program, createQueryRow(loadModule), setStatus);
+  program.commandsGroup("Clients of quorum-store and two-phase-commit:");
   addCommand(program, put, setStatus);
   addCommand(program, get, setStatus);
   const accounts = program
@@ -48,7 +52,9 @@ export const addServiceCommands = async (
     .description("finish the transfers of a coordinator that was replaced");
   addCommand(inDoubt, listInDoubt, setStatus);
   addCommand(inDoubt, resolveInDoubt, setStatus);
-  program.commandsGroup("Query tables over several sites:");
-  addCommand(program, createQueryRow(loadModule), setStatus);
+  if (argv[0] === "ask" && argv[1] === "two-phase-commit")
+    program.hook("preSubcommand", () =>
+      asking.error(`error: two-phase-commit has commands of its own. Use ${COMMIT_CLIENTS}.`),
+    );
   await installKit({ running, asking, loadModule }, argv, setStatus);
 };

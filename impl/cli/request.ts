@@ -11,6 +11,7 @@ import {
   parseAddressFlag,
   requireFlag,
 } from "./parse-flags.ts";
+import { suggestClient } from "./suggest-client.ts";
 
 /** A command to send, and what the client needs to know about its protocol. */
 export interface NodeRequest<P extends Protocol> {
@@ -76,6 +77,6 @@ export const printResult = (
 ): number => {
   if (json) process.stdout.write(`${JSON.stringify(answer)}\n`);
   else if (status === EXIT_DONE) process.stdout.write(`${text}\n`);
-  else process.stderr.write(`quorate: ${text}\n`);
+  else process.stderr.write(`${suggestClient(text)}quorate: ${text}\n`);
   return status;
 };

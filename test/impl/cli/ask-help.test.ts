@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
 import { installKit } from "../../../impl/cli/kit-protocols.ts";
+import { suggestClient } from "../../../impl/cli/suggest-client.ts";
 import { runCli } from "../../checker/cli/run-cli.ts";
 
 /** Returns the subcommands of `quorate ask`. Only the one that is called has its requests. */
@@ -40,3 +41,24 @@ test.each(["ask paxos propose --help", "ask paxos --help", "ask --help paxos", "
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^Usage: quorate /)]);
   },
 );
+
+test.each(["ask two-phase-commit", "ask two-phase-commit transfer --help"])(
+  "quorate %s fails, and names quorate transfer",
+  async (line) => {
+    const { status, stderr } = await runCli(".", ...line.split(" "));
+    expect([status, stderr]).toEqual([2, expect.stringContaining("`quorate transfer`")]);
+  },
+);
+
+test.each([
+  ["two-phase-commit", "transfer"],
+  ["quorum-store", "put"],
+  ["zab-key-value", "kv"],
+  ["leader-follower-key-value", "ask leader-follower"],
+  ["raft-lock-service", "ask lock-service"],
+  ["multi-paxos-seats", "ask multi-paxos --machine FILE"],
+  ["paxos-commit", "ask paxos-commit"],
+])("a client that a node of %s refuses is sent to quorate %s", (protocol, command) => {
+  const refusal = `protocol "gossip" does not match protocol "${protocol}"; check the address`;
+  expect(suggestClient(refusal)).toContain(`use \`quorate ${command}\``);
+});

@@ -9,6 +9,7 @@ import { type StartedNode, start } from "../../../impl/kit/start.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { bytesToText } from "../../../impl/services/key-value/binary-text.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { runCli } from "../../checker/cli/run-cli.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const config = { election: [5, 10] as [number, number] };
@@ -137,3 +138,13 @@ test("watch prints the changes from a version on, one per line", async () => {
     encoding: "base64",
   });
 });
+
+test.each(["put colour blue", "ask zab get --key colour"])(
+  "quorate %s at a node of Raft names the right commands",
+  async (line) => {
+    const address = formatAddress(node.node.address);
+    const { status, stderr } = await runCli(".", ...line.split(" "), "--at", address);
+    expect(status).toBe(3);
+    expect(stderr).toContain("use `quorate kv` or `quorate ask raft`");
+  },
+);
