@@ -8,20 +8,21 @@ import type { ProjectSetup } from "./project-setup.ts";
 /** The text of each file, by its path. */
 export type Files = Readonly<Record<string, string>>;
 
-const SPEC_TEMPLATE = `import { ids, instance, mapOf, mutant, oneOf, record, spec } from "quorate";
+const SPEC_TEMPLATE = `import { boolean, ids, instance, mapOf, mutant, oneOf, record, spec } from "quorate";
 
 /** A lock that one client holds at a time. */
 export const lock = (constants: { clients: number }) => {
   const Client = ids("client", constants.clients);
   return spec({
     name: "lock",
-    state: { client: mapOf(Client, record({ state: oneOf("idle", "holding") })) },
-    init: { client: { state: "idle" } },
+    state: { locked: boolean, client: mapOf(Client, record({ state: oneOf("idle", "holding") })) },
+    init: { locked: false, client: { state: "idle" } },
     actions: {
       acquire: {
         params: { c: Client },
-        guard: { free: (s) => Client.every((other) => s.client[other].state === "idle") },
+        guard: { free: (s) => !s.locked },
         effect: (s, { c }) => {
+          s.locked = true;
           s.client[c].state = "holding";
         },
       },
@@ -29,6 +30,7 @@ export const lock = (constants: { clients: number }) => {
         params: { c: Client },
         guard: (s, { c }) => s.client[c].state === "holding",
         effect: (s, { c }) => {
+          s.locked = false;
           s.client[c].state = "idle";
         },
       },
