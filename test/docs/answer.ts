@@ -1,7 +1,7 @@
-// Computes the yes-or-no cells of the manual's tables. A "no" links to a shortest counterexample.
+// Computes the yes-or-no cells of the manual's tables. A "no" has the length of a shortest trace.
 import { checkTrustingCatalogue as check } from "../../checker/check/check.ts";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
-import type { TableRuns } from "../table-runs.ts";
+import { formatRunLength, type TableRuns } from "../table-runs.ts";
 
 /** Whether all these properties hold of an instance. A witness holds if it is reached. */
 export const answer = async (
@@ -15,7 +15,8 @@ export const answer = async (
   const broken = names.find((name) => properties[name].verdict === "violated");
   if (broken === undefined)
     throw new Error(`${instance.target}: ${names.join(", ")}: ${message ?? verdict}`);
-  return `no: ${runs.link(instance, result, broken)}`;
+  runs.add(instance, broken);
+  return `no: ${formatRunLength(result, broken)}`;
 };
 
 /** Whether a protocol stays correct with a mutant's change. */

@@ -1,7 +1,7 @@
 // Generates docs/explanation/tables/atomic-commit.md from the checker's results.
 //
 // `answer` checks a property of an instance, and returns a table cell with "yes" or "no". `runs`
-// collects the counterexamples that the cells link to.
+// collects the commands that print the counterexamples.
 import { expect, test } from "vitest";
 import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
 import * as threePhase from "../../specs/commit/three-phase-commit/three-phase-commit.instances.ts";
@@ -12,7 +12,7 @@ import {
   threePhaseCosts,
   twoPhaseCosts,
 } from "../specs/commit/costs.ts";
-import { runsOfTable } from "../table-runs.ts";
+import { TableRuns } from "../table-runs.ts";
 import { expectTable, markdownTable } from "../tables.ts";
 import { answer, answerOfMutant } from "./answer.ts";
 import { isSampled } from "./nightly-pages.ts";
@@ -38,7 +38,7 @@ const costRow = async (name: string, costsOf: (participants: number) => Promise<
   ];
 };
 
-const runs = runsOfTable("atomic-commit");
+const runs = new TableRuns();
 
 test.runIf(isSampled(PAGE))(`${PAGE} matches the checker's results`, async () => {
   const costs = [
@@ -88,16 +88,17 @@ F is the number of acceptor crashes that Paxos Commit tolerates. With F = 0 and 
 
 ## Fault tolerance
 
-Each "no" links to the shortest trace that shows it. The first one uses \`paxos-commit/in-doubt\`, which has a single acceptor in the role of the coordinator. The acceptor crashes, and participants that have voted yes wait forever.
+Each "no" gives the length of the shortest trace that shows it. The first one uses \`paxos-commit/in-doubt\`, which has a single acceptor in the role of the coordinator. The acceptor crashes, and participants that have voted yes wait forever.
 
 ${markdownTable(["", "two-phase commit", "three-phase commit", "Paxos Commit, F = 1"], answers)}
 Three-phase commit blocks no site that stays up, but it is correct only if every site that does not answer has really crashed. The specs of the other two protocols allow a message to arrive late or never, as in a partition.
 
 Paxos Commit decides only when some leader stays up and is not interrupted by another. In \`paxos-commit/leader-crashes\`, any one acceptor may crash with the first coordinator, and the next leader may crash too. The leader after that is assumed to finish. That instance has one participant. \`paxos-commit/one-fault-2\` has two, and one new leader.
+
+${runs.formatCommands()}
 `;
 
   expectTable("atomic-commit", page);
-  runs.expectPage();
   // Two-phase commit costs 4N messages, and three-phase commit 6N.
   expect(costs.map(([, messages]) => messages).slice(0, 2)).toEqual(["4N", "6N"]);
 });

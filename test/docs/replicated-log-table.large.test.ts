@@ -1,7 +1,7 @@
 // Generates docs/explanation/tables/replicated-log.md from the checker's results.
 //
 // `answer` checks a property of an instance, and returns a table cell with "yes" or "no". `runs`
-// collects the counterexamples that the cells link to.
+// collects the commands that print the counterexamples.
 import { expect, test } from "vitest";
 import * as multiPaxos from "../../specs/consensus/multi-paxos.instances.ts";
 import * as raft from "../../specs/consensus/raft/raft.instances.ts";
@@ -9,7 +9,7 @@ import * as zab from "../../specs/consensus/zab.instances.ts";
 import { instance, type Read } from "../../specs/language/index.ts";
 import { multiPaxosCosts, raftCosts, zabCosts } from "../specs/consensus/costs.ts";
 import type { Costs } from "../specs/costs.ts";
-import { runsOfTable } from "../table-runs.ts";
+import { TableRuns } from "../table-runs.ts";
 import { expectTable, markdownTable } from "../tables.ts";
 import { answer, answerOfMutant } from "./answer.ts";
 import { isSampled } from "./nightly-pages.ts";
@@ -43,7 +43,7 @@ const reachesSafely = (witness: (s: MultiPaxosState) => boolean): Promise<string
 const listVotes = (s: MultiPaxosState, slot: number) =>
   s.messages.where({ type: "2b", bal: 0, slot });
 
-const runs = runsOfTable("replicated-log");
+const runs = new TableRuns();
 
 test.runIf(isSampled(PAGE))(`${PAGE} matches the checker's results`, async () => {
   const costs = [
@@ -112,16 +112,17 @@ With a stable leader, all three need one round trip for each command. A new Zab 
 
 ## Differences
 
-Each "yes" is a run that the checker found, unless it says otherwise. Each "no" links to the shortest trace in which a mutant of the protocol does it anyway, and violates a property.
+Each "yes" is a run that the checker found, unless it says otherwise. Each "no" gives the length of the shortest trace in which a mutant of the protocol does it anyway, and violates a property.
 
 ${markdownTable(["", "Multi-Paxos", "Raft", "Zab"], answers)}
 A Multi-Paxos leader learns the missing commands from a majority, slot by slot, and fills any gaps with no-ops. Raft and Zab elect only a server that has every committed entry, and accept entries only in order. The Zab paper differs from ZooKeeper here: any server may lead, and it adopts the most recent history of a majority.
 
 Multi-Paxos and Raft replace servers by a command in the log. In Multi-Paxos the change takes effect some slots later, and a leader proposes no further ahead than that. During Raft's joint consensus, a majority of the old servers and a majority of the new ones must both agree. ZooKeeper has had [dynamic reconfiguration](https://zookeeper.apache.org/doc/current/zookeeperReconfig.html) since version 3.5.0. The Zab paper and our specs have a fixed set of servers. Letting the next leader ask a different set is not enough: ${withNewServers.replace("no: ", "it loses a transaction in ")}.
+
+${runs.formatCommands()}
 `;
 
   expectTable("replicated-log", page);
-  runs.expectPage();
   // A Zab leader cannot simply ask a new set of servers.
   expect(withNewServers).toMatch(/^no: /);
   // With a stable leader, each protocol needs one round trip per command.

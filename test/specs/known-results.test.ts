@@ -41,6 +41,7 @@ test("the page of known results is up to date", () => {
     `# Known results
 
 This table lists results about the protocols from papers, manuals and textbooks, each with the target or file that reproduces it.
+It adds to [the protocols' pages](../../protocols/index.md), which show what goes wrong without each rule.
 Put \`npx quorate check\` before a target. For published flaws of real systems, see the [lessons](../lessons.md). This page is generated from
 \`test/specs/known-results.ts\`.
 

@@ -4,7 +4,6 @@ import { instance as createInstance } from "../../../specs/language/index.ts";
 import * as levels from "../../../specs/replication/consistency-levels.instances.ts";
 import type { ConsistencyLevels, Level } from "../../../specs/replication/consistency-levels.ts";
 import { openConsistencyLevels } from "../../../specs/replication/consistency-levels-open.ts";
-import { runsOfTable } from "../../table-runs.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 import type { AnyInstance } from "../protocol-of.ts";
 import {
@@ -19,17 +18,16 @@ interface Row extends ConsistencyLevels, GuaranteeResults {
   readonly instance: AnyInstance;
 }
 
-const runs = runsOfTable("consistency-levels");
 const rows: Row[] = [];
 for (const instance of listTableRows(levels)) {
   rows.push({
     ...(instance.constants as ConsistencyLevels),
     instance,
-    ...(await checkGuarantees(runs, instance)),
+    ...(await checkGuarantees(instance)),
   });
 }
 
-const skewed = await checkGuarantees(runs, levels.skewedClocks);
+const skewed = await checkGuarantees(levels.skewedClocks);
 
 const LEVELS: readonly Level[] = ["ONE", "LOCAL_QUORUM", "QUORUM", "ALL"];
 const queriedRows: string[][] = [];
@@ -67,11 +65,13 @@ of times and write twice in all, provided that each client stays in its data cen
 
 A replica keeps the write with the highest timestamp. These two tables assume that a write that begins later has a higher one.
 
-Each "no" links to the shortest trace that shows it. This command prints the first one:
+Each "no" gives the length of the shortest trace that shows it. This command prints the first one:
 
 \`\`\`sh
 npx quorate check consistency-levels/one-one --property readYourWrites
 \`\`\`
+
+\`npx quorate list consistency-levels\` names the instances and properties of the other entries.
 
 ${tableOf(false)}
 Most of these pairs violate monotonic reads for the same reason. A read that overlaps a write returns the new value, and the next read
@@ -107,7 +107,6 @@ const rowOf = (write: Level, read: Level, repair = false) =>
 
 test("the manual's table of consistency levels is up to date", () => {
   expectTable("consistency-levels", page());
-  runs.expectPage();
 });
 
 test("read-your-writes holds exactly if every write quorum intersects every read quorum", () => {

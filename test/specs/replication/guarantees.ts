@@ -2,7 +2,7 @@
 
 import type { Result } from "../../../checker/result.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
-import type { TableRuns } from "../../table-runs.ts";
+import { formatRunLength } from "../../table-runs.ts";
 import { type AnyInstance, protocolOf } from "../protocol-of.ts";
 
 export const GUARANTEES = ["readYourWrites", "monotonicReads", "linearizable"] as const;
@@ -13,7 +13,7 @@ export type Violations = Readonly<Partial<Record<Guarantee, number>>>;
 
 export interface GuaranteeResults {
   readonly broken: Violations;
-  /** For each guarantee, "yes", or "no" with a link to the counterexample. */
+  /** For each guarantee, "yes", or "no" with the length of the counterexample. */
   readonly cells: readonly string[];
 }
 
@@ -45,15 +45,12 @@ export const findViolations = async (
   return found;
 };
 
-export const checkGuarantees = async (
-  runs: TableRuns,
-  instance: AnyInstance,
-): Promise<GuaranteeResults> => {
+export const checkGuarantees = async (instance: AnyInstance): Promise<GuaranteeResults> => {
   const cells = GUARANTEES.map(() => "yes");
   const broken: Partial<Record<Guarantee, number>> = {};
   for (const [guarantee, result] of await findViolations(instance)) {
     broken[guarantee] = result.properties[guarantee].depth! - 1;
-    cells[GUARANTEES.indexOf(guarantee)] = `no: ${runs.link(instance, result, guarantee)}`;
+    cells[GUARANTEES.indexOf(guarantee)] = `no: ${formatRunLength(result, guarantee)}`;
   }
   return { broken, cells };
 };

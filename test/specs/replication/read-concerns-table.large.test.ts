@@ -2,16 +2,14 @@
 import { expect, test } from "vitest";
 import * as concerns from "../../../specs/replication/read-concerns.instances.ts";
 import type { ReadConcerns } from "../../../specs/replication/read-concerns.ts";
-import { runsOfTable } from "../../table-runs.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 import { checkGuarantees, listTableRows, type Violations } from "./guarantees.ts";
 
-const runs = runsOfTable("read-concerns");
 const rows: string[][] = [];
 const broken = new Map<string, Violations>();
 for (const instance of listTableRows(concerns)) {
   const { write, read, from } = instance.constants as ReadConcerns;
-  const found = await checkGuarantees(runs, instance);
+  const found = await checkGuarantees(instance);
   broken.set(instance.name, found.broken);
   rows.push([write, read, from === "any" ? "any member" : "the leader", ...found.cells]);
 }
@@ -30,11 +28,13 @@ and write twice in all, provided that the leader changes at most once. In the mo
 - A read at **majority** returns the value that the member knows to be on a majority.
 - A read at **linearizable** returns the leader's value, after a majority has confirmed that it follows this leader and has that value.
 
-[Consistency levels](consistency-levels.md) defines the three guarantees. Each "no" links to the shortest trace that shows it. This command prints one:
+[Consistency levels](consistency-levels.md) defines the three guarantees. Each "no" gives the length of the shortest trace that shows it. This command prints one:
 
 \`\`\`sh
 npx quorate check read-concerns/majority-majority --property readYourWrites
 \`\`\`
+
+\`npx quorate list read-concerns\` names the instances and properties of the other entries.
 
 ${markdownTable(["write", "read", "from", "read your writes", "monotonic reads", "linearizable"], rows)}
 A read at "majority" is never rolled back, but it can be stale, because the member that answers may not know yet what a majority has.
@@ -45,7 +45,6 @@ and monotonic reads for "majority" reads and writes in a causally consistent ses
 
 test("the manual's table of read concerns is up to date", () => {
   expectTable("read-concerns", page());
-  runs.expectPage();
 });
 
 test("only majority writes with linearizable reads give all guarantees", () => {

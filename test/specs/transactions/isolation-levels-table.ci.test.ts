@@ -1,6 +1,5 @@
 // Generates the manual's table of isolation levels and anomalies. The checker decides every entry.
 import { expect, test } from "vitest";
-import { getCheckedInstance } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import {
   ANOMALIES as ALL_ANOMALIES,
@@ -11,7 +10,7 @@ import { type IsolationLevel, LEVELS } from "../../../specs/histories/isolation.
 import * as levels from "../../../specs/transactions/isolation-levels.instances.ts";
 import { isLarge, seedCount } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
-import { runsOfTable } from "../../table-runs.ts";
+import { formatRunLength } from "../../table-runs.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 import type { AnyInstance } from "../protocol-of.ts";
 import { NIGHTS } from "../sample-by-cost.ts";
@@ -87,15 +86,13 @@ const isAllowed = ({ target, properties, message }: Result, anomaly: Excluded): 
   throw new Error(`${target}: ${anomaly} is not decided: ${message ?? verdict}`);
 };
 
-// Collects the counterexamples on a second page, to which the table's cells link.
-const runs = runsOfTable("isolation-levels");
 const nameOf = ({ target }: Result) => target.split("/")[1];
 const needsScans = (result: Result, anomaly: Excluded): boolean =>
   result === results.get("repeatableRead") && !isAllowed(byKey, anomaly);
 const cell = (result: Result, anomaly: Excluded): string => {
   if (!isAllowed(result, anomaly)) return "no";
-  const link = runs.link(getCheckedInstance(result)!, result, anomaly);
-  return `${needsScans(result, anomaly) ? "allowed with scans" : "allowed"}: ${link}`;
+  const length = formatRunLength(result, anomaly);
+  return `${needsScans(result, anomaly) ? "allowed with scans" : "allowed"}: ${length}`;
 };
 
 const page = () => `# Isolation levels and anomalies
@@ -104,12 +101,14 @@ An isolation level limits how concurrent transactions can affect each other. Thi
 by exploring all traces of a store that does anything that its level allows: [isolation-levels](../../../specs/transactions/isolation-levels.ts).
 
 ${excluded.map((anomaly) => `- **${ANOMALIES[anomaly].name}**: ${ANOMALIES[anomaly].description}.\n`).join("")}
-Each "allowed" links to the shortest trace that shows the anomaly. This command shows write skew under snapshot isolation, and its
+Each "allowed" gives the length of the shortest trace that shows the anomaly. This command shows write skew under snapshot isolation, and its
 report ends with the cycle of dependencies:
 
 \`\`\`sh
 npx quorate check isolation-levels/snapshot-isolation --property noWriteSkew
 \`\`\`
+
+\`npx quorate list isolation-levels\` names the instances and properties of the other entries.
 
 ${markdownTable(
   ["", ...[...results.values()].map((result) => nameOf(result).replaceAll("-", " "))],
@@ -150,7 +149,6 @@ operation. To the four transactions of the long fork, it adds any fifth with up 
 
 test("the manual's table of isolation levels is up to date", () => {
   expectTable("isolation-levels", page());
-  runs.expectPage();
 });
 
 test("each level allows exactly the anomalies that the literature lists", () => {
