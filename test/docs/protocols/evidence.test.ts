@@ -21,6 +21,11 @@ test("a promise with a property, an instance and a mutant that breaks the proper
   expect(findPromiseProblems(promise(VALID))).toEqual([]);
 });
 
+test("evidence need not name the mutant, if the catalogue has one", () => {
+  const short = "Evidence: `consistent` holds in `two-phase-commit/3`.";
+  expect(findPromiseProblems(promise(short))).toEqual([]);
+});
+
 test.for([
   ["a promise without support", `${promise(VALID)}\n- Another.`, "add a line"],
   ["prose outside the list", `${promise(VALID)}\nIt also never blocks.`, "neither a promise"],
