@@ -1,4 +1,4 @@
-// Keeps each guide short enough to finish. `npm run docs:words` prints the length of each page.
+// Keeps each guide short enough to finish. `npm run docs:words -- FILE` prints a page's length.
 import { expect, test } from "vitest";
 import { manualPages, textOf } from "./pages.ts";
 import { countVisibleWords } from "./word-count.ts";

@@ -1,4 +1,8 @@
 // Compares the diagrams with the reference engine in single states.
+//
+// Every search picks up to 32 random states, and one more for each action.
+// It compares their successors and the values of their properties with the reference engine's. A
+// difference is an error.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { tryPredicate } from "../../model/call-spec.ts";
 import type { Model, ModelAction } from "../../model/definition/model.ts";

@@ -9,7 +9,10 @@ export interface SymbolicTuning {
   readonly maxEagerWork: number;
   /** Arithmetic is merged in an action or property whose learning has taken this much. */
   readonly sumsWork: number;
-  /** A property whose learning takes more is too wide. */
+  /**
+   * A property whose learning takes more is too wide. The default is about 3 million runs of the
+   * property. An action may take about 30 million.
+   */
   readonly maxPropertyWork: number;
   /** The search ends as `incomplete` after this much. Unlike a limit on time, it is reproducible. */
   readonly maxWork: number;

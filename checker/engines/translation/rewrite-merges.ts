@@ -5,6 +5,13 @@
 //
 // Each `$` method gives the same result as the code that it replaces, or throws. So JavaScript still
 // decides what the function means. merging-runtime.ts implements the methods.
+//
+// The translation runs the function's own JavaScript once along each of its paths, and merges the
+// paths after each operand and callback. It also merges them after each element of `every`, `some`,
+// `filter`, `map`, a `reduce` with an initial value, `Math.max(...values)`, `Math.min(...values)`,
+// and a `for…of` loop that changes only one variable and has no `break` or `return`. With
+// `--symmetry`, it swaps the ids in the finished diagrams and compares them, which proves the
+// function symmetric in all states at once.
 import type { CallExpression, ForOfStatement, Function as FunctionNode, Node } from "@babel/types";
 import { isBuiltInMethod } from "../../loader/captures/allow-list.ts";
 import type { Closure, SpecFunction } from "../../loader/captures/closures.ts";

@@ -3,6 +3,11 @@
 //
 // The symbolic engine works on whole sets of states, whereas the explicit engines (compiled and
 // reference) visit them one by one. A mutant is an instance with a deliberate bug.
+//
+// `npm run conformance` compares the two engines on 40 of the catalogue's default instances and 40
+// mutants, with a limit on work that amounts to a second or two for each. The sample shifts daily,
+// and `SEED_FACTOR=20` selects all. The symbolic engine must finish at least 70 % of them, with
+// equal counts, verdicts and lengths of counterexamples.
 
 import { expect, test } from "vitest";
 import {
