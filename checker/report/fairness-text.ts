@@ -1,14 +1,16 @@
 // Words the advice about fairness for a violated liveness property, for the terminal and the page.
-import { equal } from "../../specs/language/equal.ts";
 import type { AnySpec } from "../../specs/language/index.ts";
-import { getProcessAction, SELF } from "../../specs/language/process-metadata.ts";
+import { isGeneratedFairness, isPartEffect, SELF } from "../../specs/language/process-metadata.ts";
+import { getActionRole } from "../../specs/language/role.ts";
 import { EARLY, formatOutcome } from "../model/definition/fairness.ts";
+import { ROLE_CHOICES } from "../model/definition/roles.ts";
+import type { Untyped } from "../model/schema/schema.ts";
 import type { FairnessSuggestion, Json, ViolationExplanation } from "../result.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
 export interface FairnessAdvice {
   readonly summary: string;
-  /** Each is a member to paste into the spec, or a `fair` for a process or its steps. */
+  /** Each is a member to paste into the spec. */
   readonly literals: readonly string[];
 }
 
@@ -22,15 +24,37 @@ const UNFINISHED_SEARCH: FairnessAdvice = {
 export const describeFairnessAdvice = (
   why: ViolationExplanation,
   spec?: AnySpec,
-): FairnessAdvice[] =>
-  [
-    describeNeededFaults(why),
-    describeEndingLoad(why),
-    describeDroppedSends(why),
-    describeAwaitedSteps(why),
-    ...describeAssumptions(why, spec),
-    why.exploredRunsOnly && UNFINISHED_SEARCH,
-  ].filter((advice) => advice !== undefined);
+): FairnessAdvice[] => {
+  // Only an infinite run has this field.
+  if (why.sufficient === undefined) return [];
+  const advice =
+    spec !== undefined && assumesNothing(spec)
+      ? DECLARE_ROLES
+      : [
+          describeNeededFaults(why),
+          describeAwaitedSteps(why),
+          ...(describeStarvation(why, spec) ?? describeAssumptions(why, spec)),
+          why.exploredRunsOnly && UNFINISHED_SEARCH,
+        ];
+  return [...describeFullNetworks(why), ...advice].filter((one) => one !== undefined);
+};
+
+/** The steps of parts are fair without the author's doing. */
+const assumesNothing = ({
+  assumeProgress,
+  actions,
+  fairness = {},
+  fairTogether = [],
+}: AnySpec): boolean =>
+  !assumeProgress &&
+  fairTogether.length === 0 &&
+  Object.entries(actions).every(([name, { effect }]) => !fairness[name] || isPartEffect(effect));
+
+const DECLARE_ROLES: readonly FairnessAdvice[] = [
+  "the spec assumes no progress, so a run may stop anywhere. Add assumeProgress: true, and mark each step that is not the protocol's own:",
+  ...ROLE_CHOICES.map((choice) => `- ${choice}`),
+  "- faultWhen: ({ lost }) => lost for a step that fails with only some of its choices",
+].map((summary) => ({ summary, literals: [] }));
 
 const formatClaim = (why: ViolationExplanation): string => {
   const subject = why.adviceCovers?.join(", ") ?? "the property";
@@ -40,32 +64,46 @@ const formatClaim = (why: ViolationExplanation): string => {
     : `${subject} would hold`;
 };
 
-const formatFiniteActions = (actions: readonly PropertyKey[]): string =>
-  `finitelyOften: [${actions.map((action) => JSON.stringify(action)).join(", ")}],`;
-
 const createRemark = (text: string): FairnessAdvice => ({
   summary: escapeControlCharacters(text),
   literals: [],
 });
 
-const describeDroppedSends = ({ dropped }: ViolationExplanation): FairnessAdvice | undefined => {
-  if (dropped === undefined) return undefined;
+const describeFullNetworks = ({
+  dropped = [],
+  crowdedOut = [],
+}: ViolationExplanation): FairnessAdvice[] => {
   const steps = [...new Set(dropped.map(({ step }) => step))];
   const bounds = [...new Set(dropped.map(({ bound }) => bound))];
-  return createRemark(
-    `a full network drops a message at ${steps.length === 1 ? "step" : "steps"} ${steps.join(", ")} (${bounds.join(", ")}). That can go on even if other losses end`,
-  );
+  const drops = `a full network drops a message at ${steps.length === 1 ? "step" : "steps"} ${steps.join(", ")} (${bounds.join(", ")}). That can go on even if other losses end`;
+  return [
+    ...(dropped.length > 0 ? [drops] : []),
+    ...crowdedOut.map(
+      ({ action, bound }) =>
+        `${action} is passed over, because a full network would drop what it sends. If the real network has more room, raise ${bound}`,
+    ),
+  ].map(createRemark);
 };
 
-const describeNeededFaults = (why: ViolationExplanation): FairnessAdvice | undefined => {
-  const { reliesOn, onlyAfterFailure } = why;
-  if (reliesOn === undefined) return undefined;
-  const need = `the design makes progress only if ${reliesOn.join(" and ")} ${reliesOn.length === 1 ? "happens" : "happen"}`;
-  return createRemark(
-    onlyAfterFailure
-      ? `after a failure, ${need}. Use the lines below only if that is how it is meant to recover`
-      : `${need}. That is usually the bug, and the lines below would hide it. Use them only if the design is meant to wait for that`,
+const describeNeededFaults = ({
+  reliesOn,
+  onlyAfterFailure,
+}: ViolationExplanation): FairnessAdvice | undefined =>
+  reliesOn &&
+  createRemark(
+    `${onlyAfterFailure ? "after a failure, " : ""}the design makes progress only if ${reliesOn.join(" and ")} ${reliesOn.length === 1 ? "happens" : "happen"}. Check that it is meant to wait for that`,
   );
+
+/** The author has said that a request may come forever, so no line is offered that ends it. */
+const describeStarvation = (
+  { finitelyOften }: ViolationExplanation,
+  spec: AnySpec | undefined,
+): FairnessAdvice[] | undefined => {
+  const requests = finitelyOften?.mayBeLoad?.filter(
+    (name) => spec?.actions[name]?.role === "request",
+  );
+  if (!requests?.length) return undefined;
+  return [createRemark(`the design starves for as long as ${requests.join(" or ")} keeps coming`)];
 };
 
 const describeEndingLoad = ({ finitelyOften }: ViolationExplanation): FairnessAdvice | undefined =>
@@ -77,34 +115,43 @@ const describeEndingLoad = ({ finitelyOften }: ViolationExplanation): FairnessAd
 const describeAwaitedSteps = ({ forced }: ViolationExplanation): FairnessAdvice | undefined =>
   forced &&
   createRemark(
-    `the loop repeats ${forced.join(", ")}, which finitelyOften alone cannot stop: the other actions wait for that, as when a lease is never released or a message never answered`,
+    `the loop repeats ${forced.join(", ")}, which is not too soon: the other actions wait for it, as when a lease is never released or a message never answered`,
   );
 
 const NO_FAIRNESS_HELPS: FairnessAdvice = {
   summary:
-    "no fairness of the protocol's actions makes the property hold: this trace is possible even if all but the faults are strongly fair",
+    "no fairness of the protocol's actions makes the property hold: this trace is possible even if all that have no role are strongly fair",
   literals: [],
 };
+
+const MAY_LACK_ROLE = createRemark("if one of those is a fault or a timeout, give it that role");
 
 /** Says what the real system must guarantee, and then gives the lines that assume it. */
 const describeAssumptions = (
   why: ViolationExplanation,
   spec: AnySpec | undefined,
-): FairnessAdvice[] => {
+): (FairnessAdvice | undefined)[] => {
   const { sufficient = [], together, finitelyOften, fullyFair } = why;
   // A trace of an earlier release may list alternatives, of which one is enough.
   const fairness = finitelyOften
     ? (finitelyOften.fairness ?? [])
     : (together ?? sufficient.slice(0, 1));
-  if (!finitelyOften && fairness.length === 0) return fullyFair ? [NO_FAIRNESS_HELPS] : [];
+  if (!finitelyOften && fairness.length === 0) {
+    if (!fullyFair) return [];
+    return spec?.assumeProgress || why.refused
+      ? [NO_FAIRNESS_HELPS]
+      : [NO_FAIRNESS_HELPS, MAY_LACK_ROLE];
+  }
   const literals = [
-    ...(finitelyOften ? [escapeControlCharacters(formatFiniteActions(finitelyOften.actions))] : []),
-    ...(fairness.length > 0 ? formatSuggestions(fairness, spec, finitelyOften?.actions) : []),
+    ...(finitelyOften
+      ? [escapeControlCharacters(`finitelyOften: ${formatNames(finitelyOften.actions)},`)]
+      : []),
+    ...(fairness.length > 0 ? [formatFairness(fairness, spec)] : []),
   ];
   const isPlain = (one: FairnessSuggestion) => one.fairness === "weak" && !one.values;
   const plain = fairness.filter(isPlain).map(formatSteps);
   const guarantees = [
-    ...fairness.filter((one) => !isPlain(one)).map((one) => describeGuarantee(one, why)),
+    ...fairness.filter((one) => !isPlain(one)).map((one) => describeGuarantee(one)),
     ...(finitelyOften?.actions ?? [])
       .filter((entry) => !spec?.finitelyOften?.includes(entry))
       .map((entry) => describeEnding(entry, fairness, spec)),
@@ -113,16 +160,35 @@ const describeAssumptions = (
       : []),
   ];
   return [
+    describeEndingLoad(why),
+    describeNewlyFair(fairness, spec),
     ...describeReplacedFilters(fairness, spec),
     createRemark("if the real system guarantees that"),
     ...guarantees.map((guarantee) => createRemark(`- ${guarantee}`)),
     {
       summary: escapeControlCharacters(
-        `then ${formatClaim(why)} with ${literals.length > 1 ? "all of this" : "this"} added to the spec`,
+        `then ${formatClaim(why)} with ${literals.length > 1 ? "all of this" : "this"} in the spec`,
       ),
       literals,
     },
   ];
+};
+
+/** Only the author knows whether an action without a role has to happen. */
+const describeNewlyFair = (
+  fairness: readonly FairnessSuggestion[],
+  spec: AnySpec | undefined,
+): FairnessAdvice | undefined => {
+  const entries = spec?.fairness ?? {};
+  const isFair = (name: string) =>
+    Object.hasOwn(entries, name) ? entries[name] : spec?.assumeProgress;
+  const names = fairness
+    .map(({ action }) => action)
+    .filter((name) => !isFair(name) && !getActionRole(spec?.actions[name] ?? {}));
+  if (names.length === 0) return undefined;
+  return createRemark(
+    `the lines below force ${names.join(", ")} to happen. For a request or a fault, that would hide a bug, so give such a step its role first`,
+  );
 };
 
 const describeReplacedFilters = (
@@ -157,11 +223,9 @@ const formatSteps = ({ action, by = [], values = {} }: FairnessSuggestion): stri
   return each.length === 0 ? action : `${action} (for each ${each.join(" and ")})`;
 };
 
-const describeGuarantee = (suggestion: FairnessSuggestion, why: ViolationExplanation): string => {
+const describeGuarantee = (suggestion: FairnessSuggestion): string => {
   const { fairness, values } = suggestion;
   const steps = formatSteps(suggestion);
-  if (values === undefined && why.reliesOn?.includes(suggestion.action))
-    return `${steps} eventually happens, if that is possible again and again`;
   if (values === undefined)
     return `${steps} eventually wins its race, although other steps keep disabling it. If nothing ensures that, such as a queue or a random delay, the bug is starvation`;
   const outcomes = Object.entries(values).flatMap(([name, needed]) =>
@@ -170,69 +234,38 @@ const describeGuarantee = (suggestion: FairnessSuggestion, why: ViolationExplana
   const condition = fairness === "weak" ? "stays possible" : "is possible again and again";
   const caution = Object.values(values).some(({ length }) => length > 1)
     ? ". Each is needed: if one is a failure, or can lose a race forever, that is the bug"
-    : "";
+    : ". If some outcomes are failures, mark those with faultWhen instead";
   return `${steps} eventually happens with ${outcomes.join(" and with ")}, if that ${condition}${caution}`;
 };
 
-const formatSuggestions = (
+/** Formats the spec's whole `fairness`, so that pasting it loses none of the author's entries. */
+const formatFairness = (
   suggestions: readonly FairnessSuggestion[],
   spec: AnySpec | undefined,
-  listed: readonly PropertyKey[] = spec?.finitelyOften ?? [],
-): string[] => {
-  if (spec === undefined) return [formatLiteral(suggestions)];
-  const steps = suggestions.filter((one) => canUseFair(one, spec));
-  const others = suggestions.filter((one) => !steps.includes(one));
-  const processes = new Set(steps.map(({ action }) => getProcessName(action, spec)!));
-  return [
-    ...[...processes]
-      .flatMap((process) => formatProcessAdvice(process, steps, spec, listed))
-      .map(escapeControlCharacters),
-    ...(others.length === 0 ? [] : [formatLiteral(others)]),
-  ];
+): string => {
+  const kept = Object.entries(spec?.fairness ?? {})
+    .filter(
+      ([name, fair]) =>
+        !isGeneratedFairness(fair) && !suggestions.some(({ action }) => action === name),
+    )
+    .map(([name, fair]) => `${formatKey(name)}: ${formatWrittenEntry(fair)}`);
+  return escapeControlCharacters(
+    `fairness: { ${[...kept, ...suggestions.map(formatEntry)].join(", ")} },`,
+  );
 };
 
-const getProcessName = (action: string, spec: AnySpec): string | undefined =>
-  getProcessAction(spec.actions[action])?.process;
-
-/** `fair` applies to each id, but not to each choice, and an entry of `fairness` overrides it. */
-const canUseFair = ({ action, by = [] }: FairnessSuggestion, spec: AnySpec): boolean => {
-  if (getProcessAction(spec.actions[action])?.step === undefined) return false;
-  const perId = spec.actions[action].by === SELF ? [SELF] : [];
-  const declared = spec.fairness?.[action];
-  return equal(by, perId) && (declared === undefined || equal<unknown>(declared, { weak: perId }));
+const formatWrittenEntry = (fair: Untyped): string => {
+  if (typeof fair !== "object") return String(JSON.stringify(fair));
+  const kind = "weak" in fair ? "weak" : "strong";
+  const by = `${kind}: ${formatNames(fair[kind])}`;
+  if (fair.where === undefined) return `{ ${by} }`;
+  const source = String(fair.where).replace(/\s*\n\s*/g, " ");
+  const isMethod = /^where\s*\(/.test(source);
+  return `{ ${by}, ${isMethod ? "" : "where: "}${source} }`;
 };
 
-/** Names the whole process if it has no fairness yet and one kind is enough, or else its steps. */
-const formatProcessAdvice = (
-  process: string,
-  suggestions: readonly FairnessSuggestion[],
-  spec: AnySpec,
-  listed: readonly PropertyKey[],
-): string[] => {
-  const isOwn = (action: string) => getProcessName(action, spec) === process;
-  const own = suggestions.filter(({ action }) => isOwn(action));
-  const [{ fairness }] = own;
-  const getLabel = (action: string) => getProcessAction(spec.actions[action])?.step?.label;
-  // Fairness for the other steps must not force a fault, or decide a race.
-  const assumesTooMuch = Object.keys(spec.actions)
-    .filter((name) => isOwn(name) && getLabel(name) && !own.some(({ action }) => action === name))
-    .some(
-      (name) => fairness === "strong" || listed.includes(name) || listed.includes(EARLY + name),
-    );
-  if (
-    assumesTooMuch ||
-    Object.keys(spec.fairness ?? {}).some(isOwn) ||
-    own.some((one) => one.fairness !== fairness)
-  )
-    return own.map(
-      (one) => `fair: "${one.fairness}" on the step ${getLabel(one.action)} of ${process}`,
-    );
-  const steps = own.map(({ action }) => getLabel(action)).join(", ");
-  return [`fair: "${fairness}" on the process ${process} (needed for ${steps})`];
-};
-
-const formatLiteral = (suggestions: readonly FairnessSuggestion[]): string =>
-  escapeControlCharacters(`fairness: { ${suggestions.map(formatEntry).join(", ")} },`);
+const formatNames = (names: readonly string[]): string =>
+  `[${names.map((name) => JSON.stringify(name)).join(", ")}]`;
 
 const formatKey = (action: string): string =>
   /^[A-Za-z_$][\w$]*$/.test(action) ? action : JSON.stringify(action);
@@ -241,8 +274,7 @@ const formatEntry = (suggestion: FairnessSuggestion): string => {
   const { action, fairness, by, where } = suggestion;
   const key = formatKey(action);
   if (by === undefined) return `${key}: "${fairness}"`;
-  const names = by.map((name) => JSON.stringify(name)).join(", ");
-  return `${key}: { ${fairness}: [${names}]${where ? `, where: ${formatFilter(suggestion)}` : ""} }`;
+  return `${key}: { ${fairness}: ${formatNames(by)}${where ? `, where: ${formatFilter(suggestion)}` : ""} }`;
 };
 
 const formatFilter = ({ where = [], values = {} }: FairnessSuggestion): string => {

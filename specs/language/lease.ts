@@ -43,7 +43,9 @@ export const lease = <Id>(options: {
     isHeldBy: (lock, id) => lock.holder === id,
     fields: { holder: optional(options.by) },
     init: { holder: null },
-    actions: { Expires: { enabledIf: "the lease is held", guard: (lock) => lock.holder !== null, effect: free } },
+    actions: {
+      Expires: { role: "timeout", enabledIf: "the lease is held", guard: (lock) => lock.holder !== null, effect: free },
+    },
     getCallTypes: () => ({}),
     open: (lock, client) => ({
       reads: { isFree: () => lock.holder === null, isMine: () => lock.holder === client.id() },

@@ -37,10 +37,11 @@ export const compilePartActions = (parts: Parts, program: Omit<ProgramScope, "co
 };
 
 const compilePartAction = (part: string, action: PartAction<any>, program: ProgramScope): Untyped => {
-  const { params = {}, guard, effect, environment = false, enabledIf = `${part} allows it` } = action;
+  const { params = {}, guard, effect, role, environment = false, enabledIf = `${part} allows it` } = action;
   if (!environment) {
     return {
       params,
+      role,
       guard: describeGuard((s: Untyped, args: Untyped) => guard(s[part], args), enabledIf),
       effect: (s: Untyped, args: Untyped) => effect(s[part], args),
     };
@@ -55,6 +56,7 @@ const compilePartAction = (part: string, action: PartAction<any>, program: Progr
   return {
     params,
     environment,
+    role,
     guard: describeGuard((s: Untyped, args: Untyped) => guard(s[part], args, bindRequests(s)), enabledIf),
     effect: (s: Untyped, args: Untyped) => effect(s[part], args, bindRequests(s)),
     [IMPLICIT_ACTION]: (steps: Untyped) => compilePartAction(part, action, { ...program, steps }),

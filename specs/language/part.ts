@@ -1,5 +1,6 @@
 // The interface between processes and ready-made parts, such as a database.
 import type { Domain } from "./domain.ts";
+import type { ActionRole } from "./role.ts";
 import { SpecError } from "./spec-error.ts";
 import type { AnyType, Fields, Nothing } from "./type.ts";
 
@@ -44,6 +45,8 @@ export interface PartAction<P> {
   readonly params?: { readonly [N in keyof P]: Domain<P[N]> };
   /** `true` for a step that need never happen. It is not fair, does not prevent a deadlock, and is given `listRequests`. */
   readonly environment?: boolean;
+  /** What the step is, as in an action. */
+  readonly role?: ActionRole;
   /** The guard. It is given the part's variable, not the whole state. */
   guard(variable: any, args: P, listRequests?: ListRequests): boolean;
   /** The guard in words, for reports: `"the lease is held"`. */

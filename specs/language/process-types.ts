@@ -4,6 +4,7 @@ import type { Domain, OptionalRecord } from "./domain.ts";
 import type { MessageParameter } from "./network.ts";
 import type { Part, Parts } from "./part.ts";
 import type { Abstract, Obligation } from "./property.ts";
+import type { ActionRole } from "./role.ts";
 import type { SetView } from "./set-types.ts";
 import type { Choice, Definition, Param, Step } from "./spec.ts";
 import type { ListOf, MapOf, RecordOf, SetOf, WriteSet } from "./state.ts";
@@ -74,6 +75,10 @@ interface StepDefinition<X extends StepScope, C> extends StepBody<X, NoInfer<C>>
   readonly choose?: { readonly [N in keyof C]: Param<X["state"], C, N> } & {
     readonly [N in keyof X["locals"]]?: ChoicesOf<ChoosableLocal<X["locals"][N]>>;
   };
+  /** What the step is, for `assumeProgress`. The protocol's own steps have no role. */
+  readonly role?: ActionRole;
+  /** Marks some of the choices as faults, which no fairness forces to happen: `({ replyLost }) => replyLost`. */
+  readonly faultWhen?: (choices: Readonly<NoInfer<C>> & Identity<X, "self">) => boolean;
   /** Replaces the fairness of the process for this step. */
   readonly fair?: StepFairness;
 }
@@ -219,6 +224,7 @@ export interface ProgramProperties<
 > extends Pick<
     PlainDefinition<S, NoInfer<A & Generated>>,
     | "name"
+    | "assumeProgress"
     | "fairness"
     | "fairTogether"
     | "symmetric"

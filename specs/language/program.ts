@@ -9,9 +9,9 @@ import type { MutableSteps } from "./mutant.ts";
 import type { Parts } from "./part.ts";
 import { compilePartActions } from "./part-actions.ts";
 import { listRivalKinds, trackHolders } from "./part-holders.ts";
-import { compileProcess, isRecord, mapValues, nameActions, validateProcess } from "./process.ts";
+import { type CompiledProcess, compileProcess, isRecord, mapValues, nameActions, validateProcess } from "./process.ts";
 import type { Untyped } from "./process-context.ts";
-import { PROGRAM_CHECKS, PROGRAM_PARTS } from "./process-metadata.ts";
+import { markGeneratedFairness, PROGRAM_CHECKS, PROGRAM_PARTS } from "./process-metadata.ts";
 import type {
   PendingProcesses,
   Process,
@@ -22,6 +22,7 @@ import type {
   StepBodies,
 } from "./process-types.ts";
 import { listProgramChecks } from "./program-checks.ts";
+import { mayNeverHappen } from "./role.ts";
 import { type Spec, spec } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
 import { record } from "./state.ts";
@@ -99,7 +100,6 @@ const compileProgram = (definition: Untyped): Untyped => {
     all.flatMap((process) => process.actions),
   );
   const partActions = compilePartActions(parts, { variables: state, processes: all.map(({ scope }) => scope), steps });
-  const fairPartActions = Object.entries(partActions).filter(([, { environment }]) => !environment);
   const isDone = (s: Untyped) => all.every((process) => process.isDone(s));
   return {
     ...others,
@@ -116,16 +116,25 @@ const compileProgram = (definition: Untyped): Untyped => {
       mapValues({ ...parts, ...compiled }, (one) => one.init),
     ),
     actions: merge(name, "steps or actions", [actions, steps, partActions]),
-    fairness: Object.assign(
-      mapValues(Object.fromEntries(fairPartActions), ({ params }) => ({ weak: Object.keys(params) })),
-      ...all.map((process) => process.fairness),
-      fairness,
-    ),
+    fairness: { ...generateFairness(partActions, all, others.assumeProgress), ...fairness },
     // The check that a program can finish must know whether its author said where it ends.
     terminal: Object.assign((s: Untyped) => isDone(s) || (terminal === undefined ? false : terminal(s)), {
       isGenerated: terminal === undefined,
     }),
   };
+};
+
+const generateFairness = (partActions: Untyped, processes: readonly CompiledProcess[], assumesProgress: unknown): Untyped => {
+  const generated: Untyped = {};
+  for (const [name, { environment, role, params }] of Object.entries(partActions)) {
+    if (!environment && !mayNeverHappen(role)) generated[name] = markGeneratedFairness({ weak: Object.keys(params) });
+  }
+  for (const [name, entry] of processes.flatMap(({ fairness }) => Object.entries(fairness))) {
+    if (entry !== undefined) generated[name] = markGeneratedFairness(entry);
+    // `fair: false` needs an entry only to override the derived one.
+    else if (assumesProgress) generated[name] = undefined;
+  }
+  return generated;
 };
 
 const declareProcesses = (name: string, processes: unknown): Untyped => {

@@ -73,6 +73,7 @@ export const queue = <V, Id extends PropertyKey>(
     q.inFlight[consumer] = null;
   };
   const expires = {
+    role: "timeout" as const,
     params: { consumer: by },
     enabledIf: "the consumer has a message that it has not acknowledged",
     guard: (q: Untyped, { consumer }: { consumer: Id }) => q.inFlight[consumer] !== null,

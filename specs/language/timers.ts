@@ -107,6 +107,7 @@ export const timers = <T extends Timers>(
     getCallTypes: ({ args: [name] }) => ({ args: [undefined, declared[name as string].each] }),
     actions: {
       Ticks: {
+        role: "timeout",
         enabledIf: "a timer is running and none is overdue",
         guard: (clock) => deadlines.findRunning(clock) !== undefined && deadlines.findOverdue(clock) === undefined,
         effect: (clock) => {

@@ -26,3 +26,19 @@ program({
   // @ts-expect-error There is no such step.
   finitelyOften: ["timeuot"],
 });
+
+program({
+  name: "roles",
+  processes: (process) => ({
+    worker: process({
+      loop: {
+        call: { choose: { lost: boolean }, faultWhen: ({ lost }) => lost, effect: (_, me) => void me.lost },
+        // @ts-expect-error There is no such choice.
+        retry: { choose: { lost: boolean }, faultWhen: ({ lots }) => lots },
+        // @ts-expect-error There is no such role.
+        wait: { role: "timer" },
+      },
+    }),
+  }),
+  assumeProgress: true,
+});

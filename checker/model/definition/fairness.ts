@@ -1,5 +1,5 @@
 // Validates `fairness` and `fairTogether`, and converts both to a list of constraints. It also
-// resolves `finitelyOften`.
+// resolves `finitelyOften`. Both include what `assumeProgress` derives (roles.ts).
 import { requireBoolean } from "../../../specs/language/predicate.ts";
 import { isPartEffect } from "../../../specs/language/process-metadata.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
@@ -16,23 +16,34 @@ import {
   type Parameter,
   type Refinement,
 } from "./model.ts";
+import { assumesEndingSteps, deriveFairness, isEndingRole } from "./roles.ts";
 
 /** Builds the fairness constraints. Actions with `when: false` are ignored. */
 export const buildFairness = (
   spec: AnySpec,
   actions: readonly ModelAction[],
 ): readonly FairnessConstraint[] => [
-  ...Object.entries<Untyped>(spec.fairness ?? {}).flatMap(([name, fair]) => {
-    const location = `${spec.name}.fairness`;
-    const [action] = findActions(location, spec, actions, [name]);
-    return action === undefined || fair === undefined
-      ? []
-      : [buildActionFairness(`${location}.${name}`, fair, action)];
-  }),
+  ...Object.entries<Untyped>({ ...deriveFairness(spec, actions), ...spec.fairness }).flatMap(
+    ([name, fair]) => {
+      const location = `${spec.name}.fairness`;
+      const [action] = findActions(location, spec, actions, [name]);
+      if (action === undefined || fair === undefined) return [];
+      rejectFairFault(location, spec, action);
+      return [buildActionFairness(`${location}.${name}`, fair, action)];
+    },
+  ),
   ...(spec.fairTogether ?? []).flatMap((fair: Untyped, i: number) =>
     buildJointFairness(`${spec.name}.fairTogether[${i}]`, spec, actions, fair),
   ),
 ];
+
+/** A spec that does not use roles may still make a built-in fault fair. */
+const rejectFairFault = (location: string, spec: AnySpec, { name, role }: ModelAction): void => {
+  if (role === "fault" && (spec.assumeProgress || spec.actions[name].role !== undefined))
+    throw new SpecError(
+      `${location}: ${name} is a fault, and fairness would force it to happen. Remove its fairness. If the design may wait for it, give it the role "timeout" or "recovery".`,
+    );
+};
 
 /** The prefix of an entry of `finitelyOften` that covers only the early steps of its action. */
 export const EARLY = "early ";
@@ -67,9 +78,16 @@ export const resolveFiniteActions = (
     throw new SpecError(
       `${location}: ${clock.name} lets time pass, and assuming that time stops would hide real violations. Write "${EARLY}${clock.name}" to assume that it eventually passes only while the other actions wait.`,
     );
+  const derived = actions.filter(
+    (action) => spec.assumeProgress && isEndingRole(action.role) && !listed.includes(action),
+  );
+  const early = [
+    ...listed.filter(({ name }) => !entries.includes(name)),
+    ...derived.filter(({ role }) => role === "timeout"),
+  ];
   return {
-    finiteActions: listed.map(({ index }) => index),
-    earlyActions: listed.filter(({ name }) => !entries.includes(name)).map(({ index }) => index),
+    finiteActions: [...listed, ...derived].map(({ index }) => index),
+    earlyActions: early.map(({ index }) => index),
   };
 };
 
@@ -78,10 +96,10 @@ export const rejectAbstractFiniteActions = (
   target: string,
   refinements: readonly Refinement[],
 ): void => {
-  const found = refinements.find(({ of }) => of.spec.finitelyOften?.length);
+  const found = refinements.find(({ of }) => assumesEndingSteps(of.spec));
   if (found !== undefined)
     throw new SpecError(
-      `${target}: fairRefinement cannot check the finitelyOften of ${found.of.spec.name}, which ${found.name} refines. Remove fairRefinement, and state the liveness properties in this spec.`,
+      `${target}: fairRefinement cannot check the ${found.of.spec.assumeProgress ? "faults and timeouts" : "finitelyOften"} of ${found.of.spec.name}, which ${found.name} refines. Remove fairRefinement, and state the liveness properties in this spec.`,
     );
 };
 
@@ -133,6 +151,7 @@ const buildJointFairness = (
       `${location}.each: expected a list of parameters, for example each: ["n"].`,
     );
   const included = findActions(location, spec, actions, names);
+  for (const action of included) rejectFairFault(location, spec, action);
   const members = included.map((action) => ({
     action: action.index,
     by: findParameters(location, action, each),
@@ -151,7 +170,14 @@ const buildJointFairness = (
     wrapStepFilter(location, (action, args) => where({ name: actionNames.get(action), args }));
   return members.length === 0
     ? []
-    : [{ kind, actions: members, ...(filter === undefined ? {} : { where: filter }) }];
+    : [
+        {
+          kind,
+          isJoint: true,
+          actions: members,
+          ...(filter === undefined ? {} : { where: filter }),
+        },
+      ];
 };
 
 const isSameDomain = (one: Schema, other: Schema): boolean =>

@@ -40,6 +40,7 @@ export const addIdentityChecks = (model: Model, rivals: RivalObjects | undefined
   const checkAction = (action: ModelAction): ModelAction => ({
     ...action,
     rivals,
+    ...(action.faultWhen && { faultWhen: check(action.faultWhen) }),
     parameters: action.parameters.map(checkParameter),
     conditions: action.conditions.map(checkPredicate),
   });

@@ -138,6 +138,7 @@ const explain = (trace: Trace, context: ReportContext): ReturnType<PageSources["
   const why = reasons === undefined ? [] : formatReasons(trace, reasons, definition, context);
   // A deadlock has no property to quote.
   if (trace.kind === "deadlock") return { why };
-  const lines = explainViolation(trace, context).slice(1);
+  // The advice stands in the header of the page.
+  const lines = explainViolation(trace, context, { withAdvice: false }).slice(1);
   return { why, fullExplanation: lines.map((line) => line.replace(/^ {4}/, "")) };
 };

@@ -2,7 +2,6 @@
 // property needs more than the plain assumptions, or if none help, its trace is replaced by one
 // that survives them, since that one shows the mistake in the design.
 //
-// - action-roles.ts tells faults and timeouts from the other steps.
 // - candidate-advice.ts lists assumptions about all actions, the most plausible first.
 // - assumptions.ts checks the properties under one of them.
 // - minimize-advice.ts removes what is not needed.

@@ -1,8 +1,11 @@
 // Tries out assumptions on the graph of a spec, as if the user had pasted them into it.
+import { isPartEffect } from "../../../specs/language/process-metadata.ts";
+import type { ActionRole } from "../../../specs/language/role.ts";
+import { isAwaitable, isClock } from "../../model/definition/fairness.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { isChoice } from "../../model/definition/roles.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import { cutEdges, type StateGraph } from "../state-graph.ts";
-import { type ActionRole, classifyAction, isListedAsEarly } from "./action-roles.ts";
 import {
   EnabledConstraints,
   type FairnessConstraints,
@@ -46,8 +49,8 @@ export interface Assumptions {
 export class AssumptionChecker {
   readonly model: Model;
   readonly labels: ArgumentLabels;
-  /** The role of each action. */
-  readonly roles: readonly ActionRole[];
+  /** The role of each action. One of the environment that has none counts as a request. */
+  readonly roles: readonly (ActionRole | undefined)[];
   readonly #graph: StateGraph;
   readonly #selfLoops: LabelsByState;
   readonly #declared: readonly FairnessAssumption[];
@@ -56,17 +59,24 @@ export class AssumptionChecker {
   constructor(model: Model, graph: StateGraph, labels: ArgumentLabels, selfLoops: LabelsByState) {
     this.model = model;
     this.labels = labels;
-    this.roles = model.actions.map((action) => classifyAction(model, action));
+    this.roles = model.actions.map(
+      ({ role, environment }) => role ?? (environment ? "request" : undefined),
+    );
     this.#graph = graph;
     this.#selfLoops = selfLoops;
     this.#declared = labels.declared;
   }
 
-  /** Returns the action's entry in the spec's `fairness`. Those of `fairTogether` come later. */
+  /** Returns the action's own entry of `fairness`, whether it is written or derived. */
   getDeclared(action: number): FairnessAssumption | undefined {
+    return this.#declared.find(
+      (fair, i) => !this.model.fairness[i].isJoint && fair.actions[0].action === action,
+    );
+  }
+
+  isChoice(action: number, position: number): boolean {
     const { spec, actions } = this.model;
-    if (spec.fairness?.[actions[action].name] === undefined) return undefined;
-    return this.#declared.find((fair) => fair.actions[0].action === action);
+    return isChoice(spec, actions[action], actions[action].parameters[position]);
   }
 
   /** Lists all the fairness that the spec would have with these entries. */
@@ -81,7 +91,7 @@ export class AssumptionChecker {
   /** Returns the model with more actions in its `finitelyOften`. */
   endActions(ending: readonly number[]): Model {
     const { model } = this;
-    const early = ending.filter((action) => isListedAsEarly(model, model.actions[action]));
+    const early = ending.filter((action) => isListedAsEarly(model, action));
     return {
       ...model,
       finiteActions: [...model.finiteActions, ...ending],
@@ -157,6 +167,14 @@ export class AssumptionChecker {
     return undefined;
   }
 }
+
+/** Whether advice writes "early" before the action, because the design may wait for it. */
+const isListedAsEarly = (model: Model, index: number): boolean => {
+  const action = model.actions[index];
+  if (isClock(model.spec, action)) return true;
+  if (action.role === "fault" || isPartEffect(action.effect)) return false;
+  return action.role === "timeout" || isAwaitable(model, index);
+};
 
 const toAssumption = ({ action, kind, by, except }: FairnessEntry): FairnessAssumption => ({
   kind,

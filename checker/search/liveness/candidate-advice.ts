@@ -1,7 +1,8 @@
 // Lists assumptions about all actions of a spec, from the plain one to those that may hide a bug.
+import { mayNeverHappen } from "../../../specs/language/role.ts";
 import { getParameterSchema } from "../../model/definition/model.ts";
+import { isEndingRole } from "../../model/definition/roles.ts";
 import { isScalar, type Schema } from "../../model/schema/schema.ts";
-import { isChoice, isFailedOutcome, isFault } from "./action-roles.ts";
 import type { AssumptionChecker, Assumptions, FairnessEntry } from "./assumptions.ts";
 import type { FairnessKind } from "./fairness.ts";
 import type { Outcome } from "./labels.ts";
@@ -9,7 +10,7 @@ import type { Outcome } from "./labels.ts";
 export interface Candidate extends Assumptions {
   /** It assumes no more than that the protocol's steps are weakly fair, and that faults end. */
   readonly isPlain: boolean;
-  /** It assumes that failures must happen, or that the environment's other steps end. */
+  /** It assumes that requests end, or it replaces a `where` of the spec. */
   readonly isDoubtful: boolean;
 }
 
@@ -35,23 +36,26 @@ export const listCandidates = (checker: AssumptionChecker): Candidate[] => {
   const { model, roles } = checker;
   const actions = [...model.actions.keys()];
   const mayEnd = actions.filter(
-    (action) => roles[action] !== "protocol" && !model.finiteActions.includes(action),
+    (action) =>
+      roles[action] !== undefined &&
+      roles[action] !== "recovery" &&
+      !model.finiteActions.includes(action),
   );
-  const faults = mayEnd.filter((action) => isFault(roles[action]));
+  const faults = mayEnd.filter((action) => isEndingRole(roles[action]));
   const candidates = new Map<string, Candidate>();
   const add = (candidate: Candidate) => {
     const key = JSON.stringify([candidate.entries, candidate.ending]);
     if (!candidates.has(key)) candidates.set(key, candidate);
   };
   add({ entries: [], ending: faults, isPlain: true, isDoubtful: false });
-  for (const forcesFailures of [false, true]) {
-    // An action that only has the name of a fault may have to go on, so the last try ends none.
-    for (const ending of forcesFailures ? [faults, mayEnd, []] : [faults, mayEnd]) {
-      const isDoubtful = forcesFailures || ending === mayEnd;
+  for (const replacesWhere of [false, true]) {
+    for (const ending of [faults, mayEnd]) {
+      const isDoubtful = replacesWhere || ending === mayEnd;
       for (const strength of STRENGTHS) {
         const entries = actions
-          .filter((action) => mayBeFair(checker, action, forcesFailures))
-          .flatMap((action) => createEntry(checker, action, strength, forcesFailures) ?? []);
+          .filter((action) => mayBeFair(checker, action))
+          .filter((action) => replacesWhere || !checker.getDeclared(action)?.where)
+          .flatMap((action) => createEntry(checker, action, strength) ?? []);
         add({ entries, ending, isDoubtful, isPlain: !isDoubtful && strength === STRENGTHS[0] });
       }
     }
@@ -59,21 +63,14 @@ export const listCandidates = (checker: AssumptionChecker): Candidate[] => {
   return [...candidates.values()];
 };
 
-const mayBeFair = (
-  checker: AssumptionChecker,
-  action: number,
-  forcesFailures: boolean,
-): boolean => {
-  const { actions, finiteActions, earlyActions } = checker.model;
+/** Advice never forces a fault, or a request that the author has not made fair. */
+const mayBeFair = (checker: AssumptionChecker, action: number): boolean => {
+  const { finiteActions, earlyActions } = checker.model;
   const role = checker.roles[action];
-  const declared = checker.getDeclared(action);
-  if (role === "clock") return true;
-  if (actions[action].environment && declared === undefined)
-    return forcesFailures && (role === "timeout" || role === "recovery");
-  // The author has said that these steps end, or that some of them need not happen.
-  const ends = finiteActions.includes(action) && !earlyActions.includes(action);
-  const isExcluded = (ends && role !== "timeout") || declared?.where !== undefined;
-  return forcesFailures || (role !== "failure" && !isExcluded);
+  if (role === "fault") return false;
+  if (role === "timeout" || earlyActions.includes(action)) return true;
+  if (finiteActions.includes(action)) return false;
+  return role !== "request" || checker.getDeclared(action) !== undefined;
 };
 
 /** Returns an entry that is at least as strong as the spec's own, or none if that is enough. */
@@ -81,36 +78,32 @@ export const createEntry = (
   checker: AssumptionChecker,
   action: number,
   strength: Strength,
-  forcesFailures: boolean,
 ): FairnessEntry | undefined => {
   const { model, roles } = checker;
   const declared = checker.getDeclared(action);
   const declaredBy = declared?.actions[0].by ?? [];
   // Strong fairness would make a timeout happen although nobody waits for it.
-  const wanted = isFault(roles[action]) && !forcesFailures ? "weak" : strength.kind;
+  const isTimeout = roles[action] === "timeout" || model.earlyActions.includes(action);
+  const wanted = isTimeout ? "weak" : strength.kind;
   const kind = declared?.kind === "strong" ? "strong" : wanted;
   const by = [...model.actions[action].parameters.keys()].filter(
-    (at) => strength.byChoice || declaredBy.includes(at) || !isChoice(model, action, at),
+    (at) => strength.byChoice || declaredBy.includes(at) || !checker.isChoice(action, at),
   );
   if (kind === declared?.kind && by.length === declaredBy.length && !declared.where)
     return undefined;
-  const except = by.flatMap((position) => {
-    const outcomes = listFilterableOutcomes(checker, action, position);
-    const failures = outcomes.filter((outcome) => isFailedOutcome(model, outcome));
-    return forcesFailures || failures.length === outcomes.length ? [] : failures;
-  });
-  return { action, kind, by, except };
+  return { action, kind, by, except: [] };
 };
 
 /** Lists the values of a choice, if a `where` can tell them apart with literals. */
 export const listFilterableOutcomes = (
-  { model, labels }: AssumptionChecker,
+  checker: AssumptionChecker,
   action: number,
   position: number,
 ): Outcome[] => {
+  const { model, labels } = checker;
   const schema = getParameterSchema(model.actions[action].parameters[position].source);
   const outcomes = labels.listOutcomes(action, position);
-  if (!isChoice(model, action, position) || outcomes.length > MAX_NAMED_VALUES) return [];
+  if (!checker.isChoice(action, position) || outcomes.length > MAX_NAMED_VALUES) return [];
   return hasLiterals(schema) ? outcomes : [];
 };
 
@@ -133,11 +126,13 @@ export const assumeFullFairness = (
   ending: readonly number[],
 ): Assumptions => {
   const { actions, finiteActions, earlyActions } = checker.endActions(ending);
-  const entries = actions.flatMap(({ index: action, environment, parameters }): FairnessEntry[] => {
-    if (earlyActions.includes(action) && !checker.getDeclared(action))
-      return [{ action, kind: "weak", by: [], except: [] }];
-    if (environment || finiteActions.includes(action)) return [];
-    return [{ action, kind: "strong", by: [...parameters.keys()], except: [] }];
-  });
+  const entries = actions.flatMap(
+    ({ index: action, environment, role, parameters }): FairnessEntry[] => {
+      if (earlyActions.includes(action) && !checker.getDeclared(action))
+        return [{ action, kind: "weak", by: [], except: [] }];
+      if (environment || mayNeverHappen(role) || finiteActions.includes(action)) return [];
+      return [{ action, kind: "strong", by: [...parameters.keys()], except: [] }];
+    },
+  );
   return { entries, ending };
 };

@@ -1,11 +1,11 @@
 // Converts advice to the form that results use, and finds the faults that it relies on.
-import { EARLY, formatOutcome } from "../../model/definition/fairness.ts";
+import { EARLY } from "../../model/definition/fairness.ts";
+import { isEndingRole } from "../../model/definition/roles.ts";
 import type { FairnessSuggestion } from "../../result.ts";
 import type { Finding } from "../search.ts";
-import { isChoice, isFailedOutcome, isFault, isRestart } from "./action-roles.ts";
 import type { AssumptionChecker, Assumptions, FairnessEntry, PropertyCase } from "./assumptions.ts";
 import { MAX_NAMED_VALUES } from "./candidate-advice.ts";
-import type { FairnessAssumption, Outcome } from "./labels.ts";
+import type { FairnessAssumption } from "./labels.ts";
 
 export function* describeAdvice(
   checker: AssumptionChecker,
@@ -22,7 +22,7 @@ export function* describeAdvice(
 
   const { actions, finiteActions, earlyActions } = checker.endActions(advice.ending);
   const mayBeLoad = advice.ending
-    .filter((action) => !isFault(checker.roles[action]))
+    .filter((action) => checker.roles[action] === "request")
     .map((action) => actions[action].name);
   return {
     ...caution,
@@ -49,14 +49,15 @@ export function* findCaution(
 }
 
 const describeEntry = (
-  { model, labels }: AssumptionChecker,
+  checker: AssumptionChecker,
   { action, kind, by, except }: FairnessEntry,
 ): FairnessSuggestion => {
+  const { model, labels } = checker;
   const { name, parameters } = model.actions[action];
   const getName = (position: number) => parameters[position].name;
   const values = by.flatMap((position) => {
     const needed = labels.listOutcomes(action, position).filter((one) => !except.includes(one));
-    const isNamed = isChoice(model, action, position) && needed.length <= MAX_NAMED_VALUES;
+    const isNamed = checker.isChoice(action, position) && needed.length <= MAX_NAMED_VALUES;
     return isNamed ? [[getName(position), needed.map(({ value }) => value)] as const] : [];
   });
   const where = by.filter((position) => except.some((one) => one.position === position));
@@ -70,7 +71,7 @@ const describeEntry = (
 };
 
 /**
- * Takes the fairness from one fault after another, and names those without which a case fails. That
+ * Takes the fairness from one timeout after another, and names those without which a case fails. That
  * includes fairness which the spec already has, such as that of a lease's expiry.
  */
 function* findNeededFaults(
@@ -81,28 +82,13 @@ function* findNeededFaults(
   const { model, roles } = checker;
   const needed: string[] = [];
   let fairness = checker.listFairness(entries);
-  function* tryWithout(fault: string, reduced: FairnessAssumption[]): Generator<undefined> {
-    if (yield* checker.holds(cases, reduced, ending)) fairness = reduced;
-    else needed.push(fault);
-  }
-  for (const { index, name, parameters } of model.actions) {
+  for (const { index, name } of model.actions) {
+    const isNewRecovery = roles[index] === "recovery" && !checker.getDeclared(index);
+    if (!isEndingRole(roles[index]) && !isNewRecovery) continue;
     if (!fairness.some((fair) => covers(fair, index))) continue;
-    const isNewRecovery =
-      (roles[index] === "recovery" || isRestart(name)) && !checker.getDeclared(index);
-    if (isFault(roles[index]) || isNewRecovery) {
-      yield* tryWithout(
-        name,
-        fairness.map((fair) => excludeAction(fair, index)),
-      );
-      continue;
-    }
-    for (const outcome of listFailedOutcomes(checker, index)) {
-      const fault = `${name}(${formatOutcome(parameters[outcome.position].name, outcome.value)})`;
-      yield* tryWithout(
-        fault,
-        fairness.map((fair) => excludeOutcome(fair, outcome)),
-      );
-    }
+    const reduced = fairness.map((fair) => excludeAction(fair, index));
+    if (yield* checker.holds(cases, reduced, ending)) fairness = reduced;
+    else needed.push(name);
   }
   return needed;
 }
@@ -115,17 +101,13 @@ function* holdsWithoutFaults(
   needed: readonly string[],
 ): Generator<undefined, boolean> {
   const { model, roles } = checker;
-  const allowed = model.actions.filter(({ index }) => roles[index] !== "failure");
+  const allowed = model.actions.filter(({ index }) => roles[index] !== "fault");
   if (!needed.every((fault) => allowed.some(({ name }) => name === fault))) return false;
   const faultless = checker.restrictTo(
-    allowed.map(({ index }) => ({
-      kind: "weak",
-      actions: [{ action: index, by: [] }],
-      except: listFailedOutcomes(checker, index),
-    })),
+    allowed.map(({ index }) => ({ kind: "weak", actions: [{ action: index, by: [] }] })),
   );
   const unfair = model.actions.filter(
-    ({ index, name }) => isFault(roles[index]) || needed.includes(name),
+    ({ index, name }) => isEndingRole(roles[index]) || needed.includes(name),
   );
   const fairness = checker
     .listFairness(entries)
@@ -133,20 +115,10 @@ function* holdsWithoutFaults(
   return yield* faultless.holds(cases, fairness, ending);
 }
 
-const listFailedOutcomes = ({ model, labels }: AssumptionChecker, action: number): Outcome[] =>
-  model.actions[action].parameters
-    .flatMap((_, position) => labels.listOutcomes(action, position))
-    .filter((outcome) => isFailedOutcome(model, outcome));
-
 const covers = ({ actions }: FairnessAssumption, index: number): boolean =>
   actions.some(({ action }) => action === index);
 
 const excludeAction = (fair: FairnessAssumption, index: number): FairnessAssumption => ({
   ...fair,
   actions: fair.actions.filter(({ action }) => action !== index),
-});
-
-const excludeOutcome = (fair: FairnessAssumption, outcome: Outcome): FairnessAssumption => ({
-  ...fair,
-  except: [...(fair.except ?? []), outcome],
 });

@@ -17,9 +17,8 @@ export const createFairGraph = (
   graph: StateGraph,
   selfLoops: LabelsByState,
   fairness: FairnessConstraints,
-  allowsAwaited = true,
 ): FairGraph => {
-  const finder = new LoopFinder(graph, fairness, allowsAwaited);
+  const finder = new LoopFinder(graph, fairness);
   const hasIdleSteps = selfLoops.labels.some((label) => fairness.constraintsOf[label].length > 0);
   const idle = hasIdleSteps ? new EnabledConstraints(selfLoops, fairness) : undefined;
   return { graph, finder, fairness, enabled: finder.enabled, selfLoops, idle };

@@ -3,11 +3,9 @@
 // goes backwards, because authors tend to list the good outcome first.
 import { equal } from "../../../specs/language/equal.ts";
 import { SELF } from "../../../specs/language/process-metadata.ts";
-import { isChoice, isFailedOutcome, isFault } from "./action-roles.ts";
 import type { AssumptionChecker, Assumptions, FairnessEntry, PropertyCase } from "./assumptions.ts";
 import { createEntry, listFilterableOutcomes, STRENGTHS } from "./candidate-advice.ts";
 import { findCaution } from "./describe-advice.ts";
-import type { Outcome } from "./labels.ts";
 
 /**
  * Almost any fairness drives the runs out of a graph that `isPartial`, so such a graph cannot show
@@ -19,23 +17,19 @@ export function* minimizeAdvice(
   sufficient: Assumptions,
   isPartial = false,
 ): Generator<undefined, Assumptions> {
-  const { model, roles } = checker;
+  const { roles } = checker;
   const draft = new AdviceDraft(checker, cases, sufficient);
-  yield* draft.dropEntries((action) => roles[action] === "failure");
-  yield* draft.dropOutcomes((outcome) => isFailedOutcome(model, outcome));
-  yield* draft.dropEndings((action) => !isFault(roles[action]));
+  yield* draft.dropEndings((action) => roles[action] === "request");
   yield* draft.weakenEntries();
-  yield* draft.dropEntries((action) => roles[action] !== "protocol");
+  yield* draft.dropEntries((action) => roles[action] !== undefined);
   if (!isPartial || draft.advice.entries.length === 0) {
-    yield* draft.dropEndings((action) => roles[action] !== "failure");
-    yield* draft.dropEndings((action) => roles[action] === "failure");
+    yield* draft.dropEndings((action) => roles[action] !== "fault");
+    yield* draft.dropEndings((action) => roles[action] === "fault");
     yield* draft.dropProtocolEntries();
     yield* draft.dropParameters();
   }
   yield* draft.spellOutChoices();
-  yield* draft.dropOutcomes((outcome) => isFailedOutcome(model, outcome));
-  yield* draft.dropOutcomes(({ value }) => value === false || value === null);
-  yield* draft.dropOutcomes(() => true);
+  yield* draft.dropOutcomes();
   return draft.advice;
 }
 
@@ -60,7 +54,7 @@ class AdviceDraft {
   *dropProtocolEntries(): Generator<undefined> {
     const caution = yield* findCaution(this.#checker, this.#cases, this.advice);
     for (const { action } of this.advice.entries.toReversed()) {
-      if (this.#checker.roles[action] !== "protocol") continue;
+      if (this.#checker.roles[action] !== undefined) continue;
       const before = this.advice;
       if (!(yield* this.#tryEntry(action, undefined))) continue;
       if (!equal(caution, yield* findCaution(this.#checker, this.#cases, this.advice)))
@@ -91,12 +85,11 @@ class AdviceDraft {
   }
 
   *weakenEntries(): Generator<undefined> {
-    const { model } = this.#checker;
     for (const { action, kind, by } of this.advice.entries.toReversed()) {
-      const byChoice = by.some((position) => isChoice(model, action, position));
+      const byChoice = by.some((position) => this.#checker.isChoice(action, position));
       for (const strength of STRENGTHS) {
         if (strength.kind === kind && strength.byChoice === byChoice) break;
-        const weaker = createEntry(this.#checker, action, strength, false);
+        const weaker = createEntry(this.#checker, action, strength);
         if (yield* this.#tryEntry(action, weaker)) break;
       }
     }
@@ -110,22 +103,19 @@ class AdviceDraft {
       const declaredBy = this.#checker.getDeclared(action)?.actions[0].by ?? [];
       for (const position of entry.by.toReversed()) {
         if (parameters[position].name === SELF || declaredBy.includes(position)) continue;
-        // Without its `where`, the entry could force a failure.
-        if (entry.except.some((outcome) => outcome.position === position)) continue;
         const simpler = { ...entry, by: entry.by.filter((other) => other !== position) };
         if (yield* this.#tryEntry(action, simpler)) entry = simpler;
       }
     }
   }
 
-  *dropOutcomes(isSelected: (outcome: Outcome) => boolean): Generator<undefined> {
+  *dropOutcomes(): Generator<undefined> {
     for (let entry of this.advice.entries) {
       for (const position of entry.by) {
         const outcomes = listFilterableOutcomes(this.#checker, entry.action, position);
-        for (const outcome of outcomes.filter(isSelected).reverse()) {
+        for (const outcome of outcomes.toReversed()) {
           const except = [...entry.except, outcome];
-          if (entry.except.includes(outcome) || outcomes.every((one) => except.includes(one)))
-            continue;
+          if (outcomes.every((one) => except.includes(one))) continue;
           const narrower = { ...entry, except };
           if (yield* this.#tryEntry(entry.action, narrower)) entry = narrower;
         }

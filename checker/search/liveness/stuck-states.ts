@@ -4,11 +4,17 @@
 // model/semantics/reachability.ts defines the meaning.
 import type { Model } from "../../model/definition/model.ts";
 import { declaresBounds } from "../../model/semantics/declared-bounds.ts";
-import { type Goal, listStepsUnlessAtBound } from "../../model/semantics/reachability.ts";
+import {
+  type Goal,
+  getWaysToProperty,
+  listStepsUnlessAtBound,
+  type WaysToGoal,
+} from "../../model/semantics/reachability.ts";
 import { findCutAction } from "../../model/semantics/way-to-bound.ts";
 import type { Search } from "../search.ts";
 import { CUT, type LazyGraph, type StateGraph, toLazyGraph } from "../state-graph.ts";
 import { markStatesThatReach } from "./backward-search.ts";
+import type { StepLabels } from "./labels.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
@@ -27,19 +33,32 @@ export type Reachability =
   | { readonly verdict: "stuck" | "undecided"; readonly state: number }
   | { readonly verdict: "reachable" };
 
+/** Returns the graph of the steps that count as a way to the goal of `alwaysReachable`. */
+export const selectWaysToProperty = (
+  model: Model,
+  graph: StateGraph,
+  labels: StepLabels,
+): LazyGraph => {
+  const { actions, omitsFaultyOutcomes } = getWaysToProperty(model);
+  const isWay = labels.steps.map(
+    ({ action, isFaulty }) =>
+      actions.includes(model.actions[action]) && !(isFaulty && omitsFaultyOutcomes),
+  );
+  return toLazyGraph(graph, (label) => isWay[label]);
+};
+
 /** Decides one case of `alwaysReachable`. `met` is 1 where its goal holds. */
 export function* checkReachability(
   model: Model,
   search: Search,
-  stored: StateGraph,
+  graph: LazyGraph,
   met: Uint8Array,
 ): Generator<number, Reachability> {
-  const graph = toLazyGraph(stored);
   const known = met.slice();
   yield* markStatesThatReach(graph, () => false, { acceptsCut: false, known });
   const firstUnknown = known.indexOf(0);
   if (firstUnknown < 0) return { verdict: "reachable" };
-  const state = yield* findStuckState(model, search, stored, known);
+  const state = yield* findStuckState(model, search, graph, known);
   return state < 0 ? { verdict: "undecided", state: firstUnknown } : { verdict: "stuck", state };
 }
 
@@ -47,13 +66,12 @@ export function* checkReachability(
 export function* findStuckState(
   model: Model,
   search: Search,
-  stored: StateGraph,
+  graph: LazyGraph,
   reachesGoal: Uint8Array,
 ): Generator<number, number> {
-  const graph = toLazyGraph(stored);
   const known = reachesGoal.slice();
   yield* markStatesThatReach(graph, () => false, { acceptsCut: true, known });
-  return yield* excludeStatesAtBounds(model, search, graph, model, known);
+  return yield* excludeStatesAtBounds(model, search, graph, getWaysToProperty(model), known);
 }
 
 /**
@@ -154,7 +172,7 @@ function* excludeStatesAtBounds(
   model: Model,
   search: SearchedStates,
   graph: LazyGraph,
-  goal: Pick<Goal, "actions">,
+  goal: WaysToGoal,
   known: Uint8Array,
 ): Generator<number, number> {
   const hasHiddenBounds =

@@ -69,15 +69,13 @@ const reportStore = async (fair: Fair, keys: number[]) =>
     await check(instance(store, { fair, keys }, { deadlockAllowed: "the client may wait" })),
   );
 
-test("the advice names a process without fairness, and following it helps", async () => {
-  expect(await reportStore(false, [2])).toContain(
-    'fair: "weak" on the process client (needed for put, get)',
-  );
-  expect(await reportStore("weak", [2])).toMatch(/^verified /m);
+test("only a program without fairness is told to declare roles", async () => {
+  expect(await reportStore(false, [2])).toContain("Add assumeProgress: true");
+  expect(await reportStore("weak", [1])).not.toContain("assumeProgress");
 });
 
 test("the advice names a step that needs more than its process has", async () => {
-  expect(await reportParty("weak", "weak")).toContain('fair: "strong" on the step enter of guest');
+  expect(await reportParty("weak", "weak")).toContain('fairness: { enter: { strong: ["self"] } },');
   expect(await reportParty("weak", "strong")).toMatch(/^verified /m);
 });
 

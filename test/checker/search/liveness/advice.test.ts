@@ -71,8 +71,14 @@ test("fairness is never suggested for an environment action", async () => {
   );
 });
 
+/** A spec without any fairness is only told to declare roles, so these get an empty group. */
+const EXPLICIT = { fairTogether: [{ weak: [] }] };
+
 const withFairness = (base: AnySpec, fairness: object) =>
-  instance(() => ({ ...base, fairness: { ...base.fairness, ...fairness } }) as AnySpec, {});
+  instance(
+    () => ({ ...base, ...EXPLICIT, fairness: { ...base.fairness, ...fairness } }) as AnySpec,
+    {},
+  );
 
 /** Evaluates the literals in the report, and checks the spec with each one pasted in. */
 const checkSuggestions = async (base: AnySpec) => {
@@ -170,6 +176,7 @@ test("a suggestion claims nothing about runs that leave the bounds", async () =>
       state: { n: range(0, 3) },
       init: { n: 0 },
       actions: { up: { effect: (s) => void s.n++ } },
+      ...EXPLICIT,
       liveness: { negative: eventually((s) => s.n < 0) },
     });
   const result = await check(instance(counter, {}, { within: { small: (s) => s.n < 2 } }));

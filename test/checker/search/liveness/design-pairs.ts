@@ -1,4 +1,4 @@
-// Small designs without any fairness, each with a liveness bug and its fix.
+// Small designs with roles but without any fairness, each with a liveness bug and its fix.
 import {
   type AnySpec,
   boolean,
@@ -25,6 +25,8 @@ export interface DesignPair {
   readonly build: (isFixed: boolean) => AnySpec;
   /** If an assumption can hide the bug: the words that warn of it. The fix does not get them. */
   readonly warning?: string;
+  /** Set if the bug only delays the goal until a timeout, so that the property still holds. */
+  readonly isRescued?: boolean;
 }
 
 const Worker = ids("worker", 2);
@@ -112,6 +114,7 @@ const probing = (success: string, failure: string) => (isFixed: boolean) =>
     actions: {
       probe: {
         params: { status: [success, failure] },
+        faultWhen: ({ status }) => status === failure,
         guard: (s) => !s.isClosed,
         effect: (s, { status }) => void (s.isClosed = status === (isFixed ? success : failure)),
       },
@@ -130,8 +133,16 @@ const polling = (isFixed: boolean) =>
         guard: (s) => s.at === "sent",
         effect: (s) => void (s.at = isFixed ? "done" : "new"),
       },
-      answerBusy: { guard: (s) => s.at === "sent", effect: (s) => void (s.at = "new") },
-      answerGone: { guard: (s) => s.at === "sent", effect: (s) => void (s.at = "done") },
+      answerBusy: {
+        role: "fault",
+        guard: (s) => s.at === "sent",
+        effect: (s) => void (s.at = "new"),
+      },
+      answerGone: {
+        role: "fault",
+        guard: (s) => s.at === "sent",
+        effect: (s) => void (s.at = "done"),
+      },
     },
     liveness: { ends: eventually((s) => s.at === "done") },
   });
@@ -149,6 +160,7 @@ const failover = (failure: string, retryAt: "backOff" | "write") => (isFixed: bo
           connect: (s, me) => void (me.host = s.primary),
           write: {
             choose: { reply: ["arrives", failure] },
+            faultWhen: ({ reply }) => reply === failure,
             effect: (s, me) => {
               if (me.reply === failure) return me.goto("connect");
               if (me.host !== s.primary) return me.goto(isFixed ? "connect" : retryAt);
@@ -184,6 +196,7 @@ export const resending = ({ resends = true, acksAgain = true }) => {
       },
       timeout: {
         when: resends,
+        role: "timeout",
         guard: (s) => s.client === "sent",
         effect: (s) => void (s.client = "new"),
       },
@@ -225,19 +238,29 @@ export const poison = (canDrop: boolean) => (isFixed: boolean) =>
           s.isTaken = false;
         },
       },
-      visibilityTimeout: { effect: (s) => void (s.isTaken = false) },
-      dropJob: { when: canDrop, guard: (s) => !s.isTaken, effect: (s) => void s.jobs.shift() },
+      visibilityTimeout: { role: "timeout", effect: (s) => void (s.isTaken = false) },
+      dropJob: {
+        role: "fault",
+        when: canDrop,
+        guard: (s) => !s.isTaken,
+        effect: (s) => void s.jobs.shift(),
+      },
     },
     liveness: { drains: eventually((s) => s.jobs.length === 0) },
   });
 
-const priorities = (isFixed: boolean) =>
+export const priorities = (isFixed: boolean) =>
   spec({
     name: "priorities",
     state: { urgent: range(0, 2), batch: boolean, wasUrgent: boolean },
     init: { urgent: 0, batch: true, wasUrgent: false },
     actions: {
-      submit: { environment: true, guard: (s) => s.urgent < 2, effect: (s) => void s.urgent++ },
+      submit: {
+        role: "request",
+        environment: true,
+        guard: (s) => s.urgent < 2,
+        effect: (s) => void s.urgent++,
+      },
       serve: {
         effect: (s) => {
           s.wasUrgent = s.urgent > 0 && !(isFixed && s.wasUrgent);
@@ -285,13 +308,14 @@ const debounce = (isFixed: boolean) =>
     liveness: { flushes: eventually((s) => s.writer.at === "done") },
   });
 
-const wakeUp = (rescue: string) => (isFixed: boolean) =>
+const wakeUp = (role: "timeout" | "fault") => (isFixed: boolean) =>
   spec({
     name: "wake-up",
     state: { hasJob: boolean, worker: oneOf("looking", "tired", "asleep") },
     init: { hasJob: false, worker: "looking" },
     actions: {
       submit: {
+        role: "request",
         environment: true,
         guard: (s) => !s.hasJob,
         effect: (s) => {
@@ -310,7 +334,8 @@ const wakeUp = (rescue: string) => (isFixed: boolean) =>
         guard: (s) => s.worker === "tired",
         effect: (s) => void (s.worker = isFixed && s.hasJob ? "looking" : "asleep"),
       },
-      [rescue as "idleTimeout"]: {
+      wake: {
+        role,
         guard: (s) => s.worker === "asleep",
         effect: (s) => void (s.worker = "looking"),
       },
@@ -352,66 +377,68 @@ const heartbeats = (isFixed: boolean) =>
       elect: { effect: (s) => void (s.hasLeader = true) },
       idle: { effect: (s) => void (s.isSilent = true) },
       beat: { guard: (s) => isFixed && s.hasLeader, effect: (s) => void (s.isSilent = false) },
-      timeout: { guard: (s) => s.isSilent, effect: (s) => void (s.hasLeader = false) },
+      timeout: {
+        role: "timeout",
+        guard: (s) => s.isSilent,
+        effect: (s) => void (s.hasLeader = false),
+      },
     },
     liveness: { isStable: eventuallyAlways((s) => s.hasLeader) },
   });
+
+const rescuedBy = (timeout: string) => ({
+  isRescued: true,
+  // The indentation tells this line from the one that starts with "after a failure".
+  warning: `  the design makes progress only if ${timeout} happens`,
+});
 
 export const DESIGN_PAIRS: readonly DesignPair[] = [
   { bug: "two leases are taken in opposite orders", build: transfers },
   {
     bug: "a lease is never released",
     build: release,
-    warning: "only if lockExpires happens. That is usually the bug",
+    ...rescuedBy("lockExpires"),
   },
   {
     bug: "a retry keeps a stale connection",
     build: failover("connectionLost", "backOff"),
-    warning: "only if write(reply=connectionLost) happens",
   },
   {
     bug: "a retry in place keeps a stale connection",
     build: failover("connectionLost", "write"),
-    warning: "only if write(reply=connectionLost) happens",
   },
   {
     bug: "a retry needs a failure that has an unusual name",
     build: failover("EPIPE", "backOff"),
-    warning: "and with reply=EPIPE",
   },
   {
     bug: "a retry in place needs a failure that has an unusual name",
     build: failover("EPIPE", "write"),
-    warning: "and with reply=EPIPE",
   },
   ...[false, true].map((crashes) => ({
     bug: `a worker that ${crashes ? "can" : "cannot"} crash lacks the step that releases its lease`,
     build: releaseLater(crashes),
-    warning: "That is usually the bug",
+    ...rescuedBy("lockExpires"),
   })),
   {
     bug: "a successful probe changes nothing",
     build: probing("200", "503"),
-    warning: "status=503",
   },
   ...["denied", "invalid"].map((status) => ({
     bug: `only a probe that is ${status} closes a circuit breaker`,
     build: probing("ok", status),
-    warning: `only if probe(status=${status}) happens`,
   })),
-  { bug: "a poll goes on after a success", build: polling, warning: "answerGone eventually" },
+  { bug: "a poll goes on after a success", build: polling },
   { bug: "a lost message is not resent", build: (resends) => resending({ resends }) },
   { bug: "a duplicate is not acknowledged", build: (acksAgain) => resending({ acksAgain }) },
   { bug: "a poison message blocks its queue", build: poison(false) },
   {
     bug: "only a loss removes a poison message",
     build: poison(true),
-    warning: "only if dropJob happens",
   },
   {
     bug: "urgent jobs starve a batch",
     build: priorities,
-    warning: "only if the environment stops taking submit",
   },
   {
     bug: "a lock lets one worker overtake forever",
@@ -421,13 +448,12 @@ export const DESIGN_PAIRS: readonly DesignPair[] = [
   { bug: "each poll restarts its timer", build: debounce },
   {
     bug: "a worker misses its wake-up",
-    build: wakeUp("idleTimeout"),
-    warning: "only if idleTimeout happens. That is usually the bug",
+    build: wakeUp("timeout"),
+    ...rescuedBy("wake"),
   },
   {
     bug: "only a restart wakes a worker",
-    build: wakeUp("restart"),
-    warning: "only if restart happens. That is usually the bug",
+    build: wakeUp("fault"),
   },
   { bug: "a crash leaves a job claimed", build: claim },
   { bug: "a leader sends no heartbeats", build: heartbeats },

@@ -92,7 +92,11 @@ const retrying = ({ isAnswerFair = true }) => {
           s.waits = true;
         },
       },
-      timeout: { guard: (s) => s.waits && !s.done, effect: (s) => void (s.waits = false) },
+      timeout: {
+        role: "timeout",
+        guard: (s) => s.waits && !s.done,
+        effect: (s) => void (s.waits = false),
+      },
       answer: {
         params: { m: net.any("Ask") },
         effect: (s, { m }) => {
@@ -123,7 +127,7 @@ test.for([true, false])("no advice hides starvation as time passes (clock: %s)",
   expect(why?.finitelyOften).toBeUndefined();
   const assuming = instance(seat, { renews: true, clock });
   const result = await checkQuickly(assuming);
-  expect(resultText(result)).toContain("the loop repeats tick, which finitelyOften alone cannot");
+  expect(resultText(result)).toContain("the loop repeats tick, which is not too soon");
   expect(replay(result.violations[0], assuming)).toMatchObject({ confirmed: true });
 });
 
@@ -140,7 +144,9 @@ test.for<[string[], AnySpec]>([
 
 test("the report does not offer to remove fairness if adding some is enough", async () => {
   const result = await checkWith(retrying({ isAnswerFair: false }), ["timeout", "lose"]);
-  expect(resultText(result)).toMatch(/with this added to the spec\n +fairness: { answer: "weak" }/);
+  expect(resultText(result)).toMatch(
+    /with this in the spec\n +fairness: { request: "weak", timeout: "weak", answer: "weak" }/,
+  );
   expect(resultText(result)).not.toContain("timeout: undefined");
 });
 
@@ -185,3 +191,34 @@ test.for(["timeout", "early timeout"])(
     expect((await checkWith(client, [entry])).verdict).toBe("verified");
   },
 );
+
+test("a violation in which a full network crowds out a fair send names the capacity", async () => {
+  const net = unordered({
+    between: oneOf("a", "b"),
+    messages: { Ping: {}, Data: {} },
+    atMost: 1,
+    whenFull: "loseNewest",
+  });
+  const link = spec({
+    name: "link",
+    state: { stored: boolean, net },
+    init: { stored: false, net: [] },
+    actions: {
+      ping: { effect: (s) => s.net.send({ type: "Ping", from: "a", to: "b" }) },
+      resend: { effect: (s) => s.net.send({ type: "Data", from: "a", to: "b" }) },
+      receive: {
+        params: { m: net.any() },
+        effect: (s, { m }) => {
+          s.net.consume(m);
+          s.stored ||= m.type === "Data";
+        },
+      },
+      lose: loses(net),
+    },
+    assumeProgress: true,
+    liveness: { arrives: eventually((s) => s.stored) },
+  });
+  const result = await checkWith(link);
+  expect(result.violations[0].why?.crowdedOut).toEqual([{ action: "resend", bound: "net.atMost" }]);
+  expect(resultText(result)).toMatch(/resend is passed over, .* raise net\.atMost/);
+});

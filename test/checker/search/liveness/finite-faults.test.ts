@@ -85,10 +85,14 @@ test("the offered line keeps the actions that the spec already lists", async () 
   );
 });
 
-test("the report names both faults and fairness if neither is enough", async () => {
-  expect(await getReport({ isFair: false, crashes: false })).toMatch(
-    /all of this added to the spec\n +finitelyOften: \["lockExpires"\],\n +fair: "weak" on the process worker/,
-  );
+test("a program whose only fair steps are its parts' is told to declare roles", async () => {
+  const result = await checkQuickly(instance(fenced, { isFair: false, crashes: false }));
+  expect(resultText(result)).toContain("Add assumeProgress: true");
+  expect(resultText(result)).not.toMatch(/fairness:|finitelyOften:/);
+  expect(result.violations[0].why?.finitelyOften).toMatchObject({
+    actions: ["lockExpires"],
+    fairness: expect.arrayContaining([{ action: "save", fairness: "weak", by: ["self"] }]),
+  });
 });
 
 test("a livelock that needs no fault is shown without one", async () => {
@@ -104,7 +108,7 @@ test("a livelock that needs no fault is shown without one", async () => {
 test("a broken design that lets every lease expire does not pass for lack of runs", async () => {
   const report = await getReport({ finite: ["lockExpires"], saves: false, releases: false });
   expect(report).toMatch(/^violated/m);
-  expect(report).toContain("the loop repeats lockExpires, which finitelyOften alone cannot stop");
+  expect(report).toContain("the loop repeats lockExpires, which is not too soon");
 });
 
 test("for a leader that keeps its lease, listing the expiry is enough", async () => {

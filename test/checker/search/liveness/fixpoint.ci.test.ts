@@ -90,7 +90,7 @@ const predictStop = (table: Table): number => {
   for (let expanded = 1; expanded < order.length; expanded = countStored(table, expanded)) {
     const stored = countStored(table, expanded);
     const hasDoubled = [1, 2, 4, 8].some((size) => expanded <= size && size < stored);
-    if (hasDoubled && isViolated(table, order.slice(0, expanded), false)) return stored;
+    if (hasDoubled && isViolated(table, order.slice(0, expanded))) return stored;
   }
   return order.length;
 };

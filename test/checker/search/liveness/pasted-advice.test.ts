@@ -11,12 +11,14 @@ import {
   record,
   spec,
 } from "../../../../specs/language/index.ts";
-import { getProcessAction } from "../../../../specs/language/process-metadata.ts";
+import { isGeneratedFairness } from "../../../../specs/language/process-metadata.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
-import { DESIGN_PAIRS, poison, resending, transfers } from "./design-pairs.ts";
+import { DESIGN_PAIRS, poison, priorities, resending, transfers } from "./design-pairs.ts";
 
 const checkDesign = async (design: AnySpec) => {
-  const target = instance(() => design, {}, { deadlockAllowed: "liveness must find the bug" });
+  // A spec without any fairness is only told to declare roles, so this one gets an empty group.
+  const explicit: AnySpec = { ...design, fairTogether: [{ weak: [] }] };
+  const target = instance(() => explicit, {}, { deadlockAllowed: "liveness must find the bug" });
   const result = await checkQuickly(target, { engine: "reference" });
   for (const trace of result.violations)
     expect(replay(JSON.parse(JSON.stringify(trace)), target)).toMatchObject({ confirmed: true });
@@ -26,15 +28,11 @@ const checkDesign = async (design: AnySpec) => {
 const paste = (design: AnySpec, report: string): AnySpec => {
   const lines = report.match(/(?<=^ +)(fairness|finitelyOften): .*,$/gm) ?? [];
   const { fairness = {}, ...others } = new Function(`return { ${lines.join(" ")} }`)();
-  const fairLines = report.matchAll(/^ +fair: "(\w+)" on the (?:process|step (\w+) of) (\w+)/gm);
-  for (const [, kind, label, process] of fairLines) {
-    for (const [name, action] of Object.entries(design.actions)) {
-      const found = getProcessAction(action);
-      if (found?.process === process && found.step && (!label || label === found.step.label))
-        fairness[name] ??= { [kind]: design.actions[name].by === "self" ? ["self"] : [] };
-    }
-  }
-  return { ...design, ...others, fairness: { ...design.fairness, ...fairness } };
+  // The pasted object replaces the author's, but not what `program` has generated.
+  const kept = Object.entries(design.fairness ?? {}).filter(
+    ([, entry]) => isGeneratedFairness(entry) || Object.keys(fairness).length === 0,
+  );
+  return { ...design, ...others, fairness: { ...Object.fromEntries(kept), ...fairness } };
 };
 
 const followAdvice = async (design: AnySpec) => {
@@ -71,7 +69,6 @@ test("a timeout that only repairs a loss is not called a bug", async () => {
   expect(report).toContain("after a failure, the design makes progress only if timeout happens");
   expect(report).toContain("stores, learns would hold");
   expect(report).toContain("If the work can be too slow every time");
-  expect(report).not.toContain("usually the bug");
 });
 
 test("the loop of a broken design has a timeout only if the design waits for it", async () => {
@@ -105,3 +102,43 @@ test("advice selects only the needed values of several choices, and of a record"
   expect(report).toContain('where: (args) => args.ok === true && args.reply.status === "fine" }');
   expect(verdict).toBe("verified");
 });
+
+test("advice does not offer to end a request that starves the design", async () => {
+  const { report, verdict } = await followAdvice({ ...priorities(false), assumeProgress: true });
+  expect(report).toContain("the design starves for as long as submit keeps coming");
+  expect(verdict).toBe("violated");
+});
+
+/** Only a caller wakes the worker. */
+const createSleeper = (caller: string): AnySpec =>
+  spec({
+    name: "sleeper",
+    state: { at: oneOf("asleep", "awake", "done") },
+    init: { at: "asleep" },
+    actions: {
+      [caller as "call"]: { guard: (s) => s.at === "asleep", effect: (s) => void (s.at = "awake") },
+      work: {
+        params: { n: [1, 2] },
+        guard: (s) => s.at === "awake",
+        effect: (s) => void (s.at = "done"),
+      },
+    },
+    fairness: { work: { weak: ["n"], where: ({ n }) => n === 1 } },
+    liveness: { ends: eventually((s) => s.at === "done") },
+  });
+
+test("advice keeps the spec's entries, and warns that a newly fair step may be a request", async () => {
+  const { report, verdict } = await followAdvice(createSleeper("call"));
+  expect(report).toContain("the lines below force call to happen. For a request or a fault");
+  expect(report).toMatch(/fairness: { work: { weak: \["n"\], where: .*, call: "weak" },/);
+  expect(verdict).toBe("verified");
+});
+
+test.for(["replyTimeout", "nodeCrashes", "reboot"])(
+  "renaming an action to %s changes no advice",
+  async (name) => {
+    const explain = async (caller: string) =>
+      JSON.stringify((await checkDesign(createSleeper(caller))).violations).replaceAll(caller, "X");
+    expect(await explain(name)).toBe(await explain("knock"));
+  },
+);

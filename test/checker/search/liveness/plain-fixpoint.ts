@@ -63,11 +63,7 @@ const listRecurrent = (table: Table, states: readonly number[], mayTake: StepFil
 };
 
 /** Whether a run through the `expanded` states violates the property. */
-export const isViolated = (
-  table: Table,
-  expanded: readonly number[],
-  allowsAwaited = true,
-): boolean => {
+export const isViolated = (table: Table, expanded: readonly number[]): boolean => {
   const { kind, premise, goal } = table;
   const isOutside = (state: number) => !expanded.includes(state);
   if (kind === "alwaysReachable")
@@ -81,7 +77,7 @@ export const isViolated = (
     kind === "eventuallyAlways"
       ? expanded
       : reach(table, starts, (_action, _from, to) => !goal[to] && !isOutside(to));
-  const mayRepeat: StepFilter = allowsAwaited ? allowAwaited(table, owing) : isUnlisted;
+  const mayRepeat = allowAwaited(table, owing);
   return listRecurrent(table, owing, mayRepeat).some((state) => !goal[state]);
 };
 

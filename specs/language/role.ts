@@ -1,0 +1,22 @@
+// Roles say what an action is, so that `assumeProgress` can derive what liveness may assume about it.
+
+/**
+ * What an action is, if it is not one of the protocol's own steps. `assumeProgress` assumes of each:
+ * - `"fault"`: it happens any number of times, and then stops.
+ * - `"timeout"`: it fires where the design waits, and eventually stops firing too soon.
+ * - `"request"`: nothing. It may come forever, or never again.
+ * - `"recovery"`: the environment eventually does it, as when an outage ends.
+ */
+export type ActionRole = "fault" | "timeout" | "request" | "recovery";
+
+export const ACTION_ROLES: readonly ActionRole[] = ["fault", "timeout", "request", "recovery"];
+
+/** Returns the declared role of an action, or the one that it has as a built-in fault or a clock. */
+export const getActionRole = (action: { readonly role?: ActionRole; readonly clock?: boolean }): ActionRole | undefined => {
+  if (action.role !== undefined) return action.role;
+  if ("fault" in action) return "fault";
+  return action.clock === true ? "timeout" : undefined;
+};
+
+/** Whether a design must work even if an action with this role never happens. */
+export const mayNeverHappen = (role: ActionRole | undefined): boolean => role === "fault" || role === "request";
