@@ -73,8 +73,7 @@ export const isPartEffect = (effect: object): boolean => PART_EFFECT in effect;
 const GENERATED_FAIRNESS = Symbol.for("quorate.generatedFairness");
 
 /** Marks an entry of `fairness` that comes from a part or from a `fair`, and so is not in the author's object. */
-export const markGeneratedFairness = (entry: object): object =>
-  Object.defineProperty(entry, GENERATED_FAIRNESS, { value: true });
+export const markGeneratedFairness = (entry: object): object => ({ ...entry, [GENERATED_FAIRNESS]: true });
 
 export const isGeneratedFairness = (entry: unknown): boolean => GENERATED_FAIRNESS in Object(entry);
 

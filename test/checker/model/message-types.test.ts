@@ -1,5 +1,10 @@
 // `network.any("A", "B")` takes the messages of several types.
 import { expect, test } from "vitest";
+import { buildState } from "../../../checker/model/state/build-state.ts";
+import { forgetTerms } from "../../../checker/prove/logic/terms.ts";
+import { compareState } from "../../../checker/prove/system/compare.ts";
+import { Explorer } from "../../../checker/prove/system/explorer.ts";
+import { translate } from "../../../checker/prove/system/translate.ts";
 import {
   instance,
   oneOf,
@@ -70,4 +75,18 @@ test.for(Object.entries(NETWORKS))(
 
 test("any rejects an unknown second type", () => {
   expect(() => bag.any("A", "D" as never)).toThrow('any("D"): unknown message type');
+});
+
+test("the prover's translation of any with two types agrees with the reference semantics", ({
+  onTestFinished,
+}) => {
+  onTestFinished(forgetTerms);
+  const target = instance(
+    ({ last }: { last: Type }) => createInbox(sentMessages(messages) as never, ["A", last], false),
+    { last: "C" },
+  );
+  const system = translate(target, {}, "exact");
+  const explorer = new Explorer(system, target, system.size, 0);
+  const initial = buildState(explorer.model.variables, target.spec.init, "init");
+  expect(compareState(explorer, initial)).toBeUndefined();
 });

@@ -1,6 +1,8 @@
 // Tests the report of a program's violated liveness property: its trace and its advice.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
+import { createPageSources } from "../../../checker/report/page/trace-data.ts";
+import { renderTracePage } from "../../../checker/report/page/trace-page.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { eventually, ids, instance, program, range, setOf } from "../../../specs/language/index.ts";
 
@@ -87,4 +89,11 @@ test("a trace names the choice of a step, and says that a number was added to a 
   expect(await reportStore("weak", [1, 2])).toMatch(
     /put\(key=1\) {2}by client\n +stored: added 1\n/,
   );
+});
+
+test("the page of a trace has the advice once", async () => {
+  const target = instance(party, { guest: "weak", enter: "weak" });
+  const [trace] = (await check(target)).violations;
+  const page = renderTracePage(trace, target, createPageSources(target, process.cwd()), "replay");
+  expect(page.match(/eventually wins its race/g)).toHaveLength(1);
 });

@@ -34,7 +34,9 @@ export interface PendingAudit {
 const NEW_VIOLATION: Readonly<Record<AuditCause, string>> = {
   earlierRelease: CHANGED_BEHAVIOR,
   addedProperties: "one of its states or steps violates a property that was added since",
-  editedSpec: "one of its states or steps violates a property that was added or edited since",
+  // The edit may be ours, to a function of the language.
+  editedSpec:
+    "one of its states or steps violates a property that was added or edited since, or that now behaves differently",
 };
 
 /** The methods throw an OutdatedCheckpointError if the search must start again. */

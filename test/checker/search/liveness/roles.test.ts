@@ -4,6 +4,8 @@ import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import { digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { forgetTerms } from "../../../../checker/prove/logic/terms.ts";
+import { translate } from "../../../../checker/prove/system/translate.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import {
   type AnySpec,
@@ -280,4 +282,24 @@ test("a role changes no deadlock, and the report says how to wait for a recovery
   };
   expect(await report("recovery")).toMatch(/keep the role and remove environment.*deadlocked/s);
   expect(await report("fault")).not.toMatch(/clock: true|keep the role/);
+});
+
+test("the prover translates a program with roles and fairness", ({ onTestFinished }) => {
+  onTestFinished(forgetTerms);
+  const build = ({ workers }: { workers: number }) =>
+    program({
+      name: "proved",
+      processes: (process) => ({
+        worker: process({
+          each: ids("worker", workers),
+          fair: "weak",
+          loop: {
+            ask: { role: "request" },
+            call: { choose: { lost: boolean }, faultWhen: ({ lost }) => lost },
+          },
+        }),
+      }),
+      assumeProgress: true,
+    });
+  expect(() => translate(instance(build, { workers: 2 }), {}, "exact")).not.toThrow();
 });
