@@ -46,7 +46,7 @@ export interface ActionArgs<P extends Protocol> {
   readonly restart: {
     readonly node: NodeId;
     readonly forgotten: Lsn;
-    /** The node has lost its disk, and boots as a replacement. Only `lostDisks` causes that. */
+    /** The node boots on a new disk. Only `lostDisks` and `replacedDisks` cause that. */
     readonly isReplacement?: true;
   };
 }

@@ -262,6 +262,9 @@ export class ReplicaMonitor implements ReplicaObserver {
       ]);
     const sessionAlarm = this.#sessionLimit.findAlarm(this.#sessionCounts);
     if (sessionAlarm !== undefined) alarms.push([`${name} sessions`, sessionAlarm]);
+    // With its text as the key, an alarm of all the node's replicas appears only once.
+    const ownAlarm = this.view.findAlarm?.();
+    if (ownAlarm !== undefined) alarms.push([ownAlarm, ownAlarm]);
     return alarms;
   }
 }

@@ -3,7 +3,7 @@
 import type { Core, NodeId, Protocol } from "../core.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
-import type { TargetedFaults } from "./simulation.ts";
+import type { DiskReplacements, TargetedFaults } from "./simulation.ts";
 import type { World } from "./world.ts";
 
 /** The mean virtual time between two opportunities for a fault. */
@@ -12,6 +12,9 @@ const MAX_STOP_INTERVAL_MS = 3_000;
 /** As in a server, a node that has not handed over by then stops anyway. */
 const HAND_OVER_TIMEOUT_MS = 1_000;
 const HAND_OVER_POLL_MS = 5;
+const REPLACEMENT_POLL_MS = 5;
+/** The catch-up of a node with a new disk is interrupted at one of this many first records. */
+const MAX_RECORDS_BEFORE_STRIKE = 8;
 
 type Stopping<P extends Protocol> = NonNullable<Core<P>["stopping"]>;
 
@@ -84,6 +87,36 @@ export class Nemesis<P extends Protocol> {
       if (machine.isUp && machine.pause === 0 && tape.chance(0.9))
         this.stopGracefully(machine, stopping);
       this.scheduleGracefulStops(stopping);
+    });
+  }
+
+  /** Gives a node a new disk soon after that becomes allowed, while there are spare ones. */
+  scheduleReplacements(replacements: DiskReplacements<P>, spares = replacements.spares): void {
+    const { tape, agenda, cluster } = this.world;
+    if (spares === 0) return;
+    agenda.after(REPLACEMENT_POLL_MS, () => {
+      if (this.isHealed) return;
+      // The decision 0 injects nothing, so that shrinking can remove a replacement.
+      const machine = this.machines.find(
+        ({ node }) => replacements.allows(node, cluster) && tape.chance(0.5),
+      );
+      if (machine === undefined) return this.scheduleReplacements(replacements, spares);
+      machine.holdDown();
+      this.network.loseAllTo(machine.node);
+      machine.replace(replacements.createRecord(machine.node));
+      this.interruptCatchUp(machine, 1 + tape.choose(MAX_RECORDS_BEFORE_STRIKE));
+      this.scheduleReplacements(replacements, spares - 1);
+    });
+  }
+
+  /** Cuts a node off once it has stored this many records. Random faults seldom hit that moment. */
+  private interruptCatchUp(machine: SimulatedNode<P>, records: number): void {
+    const { tape, agenda, nodes } = this.world;
+    agenda.after(1, () => {
+      if (this.isHealed) return;
+      if (nodes[machine.node].disk.lsn <= records) return this.interruptCatchUp(machine, records);
+      if (tape.chance(0.8)) this.cutOff([machine.node]);
+      if (tape.chance(0.3)) this.crash([machine]);
     });
   }
 

@@ -86,6 +86,12 @@ export class SimulatedNetwork<P extends Protocol> {
       if (envelope.from === node || envelope.to === node) this.obsolete.add(envelope);
   }
 
+  /** Loses all messages to a node. Those that it has sent may still arrive. */
+  loseAllTo(node: NodeId): void {
+    for (const envelope of this.world.cluster.network)
+      if (envelope.to === node) this.obsolete.add(envelope);
+  }
+
   private send(flight: InFlightMessage<P>): void {
     const { world } = this;
     const { type } = flight.envelope.message;

@@ -10,6 +10,7 @@ import { noFaults } from "./faults.ts";
 import { catchFailure, stopOnThrow } from "./simulate.ts";
 import {
   createStatistics,
+  type DiskReplacements,
   type ObservedStep,
   type Simulation,
   type SimulationResult,
@@ -110,7 +111,7 @@ export class ScheduleRecorder {
 
 /** Takes the steps in order, and skips those that are not possible. */
 export const runSchedule = (
-  { core, nodes, observe }: Simulation<Protocol>,
+  { core, nodes, observe, replacedDisks }: Simulation<Protocol>,
   steps: readonly ScheduledStep[],
 ): SimulationResult => {
   const driver = stopOnThrow(createDirectDriver(core, nodes));
@@ -123,7 +124,9 @@ export const runSchedule = (
     steps.length,
     observe?.(),
   );
-  const failure = catchFailure(world, () => new ScheduleRunner(world, core).run(steps));
+  const failure = catchFailure(world, () =>
+    new ScheduleRunner(world, core, replacedDisks).run(steps),
+  );
   return { failure, tape: [], statistics };
 };
 
@@ -132,10 +135,16 @@ type StepOf<A extends ScheduledStep["action"]> = ScheduledStep & { readonly acti
 class ScheduleRunner {
   private readonly world: World<Protocol>;
   private readonly core: Core<Protocol>;
+  private readonly replacedDisks: DiskReplacements<Protocol> | undefined;
   private inFlight: (MessageOrigin & { readonly flight: InFlightMessage<Protocol> })[] = [];
   private nextOrigin = { ...AT_BOOT };
 
-  constructor(world: World<Protocol>, core: Core<Protocol>) {
+  constructor(
+    world: World<Protocol>,
+    core: Core<Protocol>,
+    replacedDisks?: DiskReplacements<Protocol>,
+  ) {
+    this.replacedDisks = replacedDisks;
     this.core = core;
     this.world = world;
     world.onSend = (flight) => {
@@ -271,11 +280,13 @@ class ScheduleRunner {
 
   /** A schedule has no clock, so the step's id stands for the time of the replacement. */
   private replace({ node, id }: ScheduledStep): void {
-    const { world } = this;
-    const record = this.core.replacing?.(id);
+    const { world, replacedDisks } = this;
+    // Shrinking may have dropped the steps that removed the node.
+    const isRemoved = replacedDisks?.allows(node, world.cluster);
+    const record = isRemoved ? replacedDisks?.createRecord(node) : this.core.replacing?.(id);
     if (record === undefined) return;
     this.inFlight = this.inFlight.filter(
-      ({ flight: { envelope } }) => envelope.from !== node && envelope.to !== node,
+      ({ flight: { envelope } }) => envelope.to !== node && (isRemoved || envelope.from !== node),
     );
     world.moved(
       { action: "restart", args: { node, forgotten: 0, isReplacement: true } },

@@ -261,6 +261,7 @@ class Run<P extends Protocol> {
     if (targetedFaults) nemesis.targetBusiestNode(targetedFaults, (node) => clients.rushTo(node));
     if (longOutageFromMs !== undefined) nemesis.scheduleLongOutage(longOutageFromMs);
     if (gracefulStops && core.stopping) nemesis.scheduleGracefulStops(core.stopping);
+    if (this.simulation.replacedDisks) nemesis.scheduleReplacements(this.simulation.replacedDisks);
     let isHealed = false;
     const heal = (): void => {
       if (isHealed) return;

@@ -30,10 +30,10 @@ export const compareNode = (
 ): Mismatch[] => {
   const server = spec.server[view.toServer(node)];
   const owner = `server[${node}]`;
-  const onDisk = comparePersistentState(view, `${owner}.disk`, disk, server.disk);
+  const onDisk = comparePersistentState(view, node, `${owner}.disk`, disk, server.disk);
   if (!host.up) return onDisk;
   const { state } = host.core;
-  const inMemory = comparePersistentState(view, owner, state, server);
+  const inMemory = comparePersistentState(view, node, owner, state, server);
   const volatile = listMismatches(owner, {
     // The spec has no pre-vote, so a pre-candidate counts as a follower.
     role: [state.role === "preCandidate" ? "follower" : state.role, server.role],
@@ -44,6 +44,7 @@ export const compareNode = (
 
 const comparePersistentState = (
   view: RaftView,
+  node: NodeId,
   owner: string,
   { currentTerm, votedFor, log }: RaftState,
   expected: SpecServer["disk"],
@@ -60,6 +61,8 @@ const comparePersistentState = (
   if (voters === undefined) return mismatches;
   const configuration = latestConfiguration(log);
   const members = view.getMembers(expected.log, expected.log.length);
+  // Until an entry lists the members, a node that was started to join knows only its peers.
+  if (view.hasNewDisk(node) && !view.hasMembershipEntry(expected.log)) return mismatches;
   const match = view.matchingMembers.get(configuration.members);
   if (match?.voters === voters && match.members === members) return mismatches;
   const actual = listVoters(configuration);
@@ -112,7 +115,7 @@ function* compareBeliefs(
 ): Iterable<Mismatch> {
   if (role === "candidate") {
     const { votes } = spec.sent[currentTerm].candidate[view.toServer(node)];
-    if (votesGranted.some((voter) => !votes.has(view.toServer(voter)))) {
+    if (votesGranted.some((voter) => !view.toNodes([...votes]).includes(voter))) {
       const field = `server[${node}].votesGranted`;
       yield { field, implementation: votesGranted, spec: view.toNodes([...votes]) };
     }
@@ -164,7 +167,7 @@ function* compareMessage(
     }
     case "RequestVoteResponse": {
       if (!message.granted) return;
-      const { votes } = spec.sent[message.term].candidate[view.toServer(to)];
+      const { votes } = spec.sent[message.term].candidate[view.toCandidate(to, message.term)];
       return yield* listMismatches(owner, { granted: [true, votes.has(i)] });
     }
     case "AppendEntriesRequest": {

@@ -29,6 +29,7 @@ import {
   type RaftTypes,
   RaftView,
 } from "./raft-view.mapping.ts";
+import { compareVoterIdentity } from "./replaced-disks.mapping.ts";
 
 type Spec = ReturnType<typeof raftDisk>;
 type Action = ActionHint<ActionsOf<Spec>>;
@@ -43,7 +44,7 @@ export const createRaftDiskMapping = (
 ): IncrementalMapping<Spec, RaftCluster, RaftStep> => {
   const view = new RaftView(nodes);
   const clients = new RaftClients(view, model);
-  const disks = new DiskReplay(protocol, settings);
+  const disks = Object.fromEntries(nodes.map((node) => [node, new DiskReplay(protocol, settings)]));
   const writes = new WriteQueue();
 
   const withWrite = (node: NodeId, lsn: Lsn, action: Action): Action => {
@@ -70,7 +71,7 @@ export const createRaftDiskMapping = (
         if (term !== currentTerm)
           yield withWrite(node, lsn, { action: "updateTerm", args: { i, term } });
         if (votedFor !== null) {
-          const j = view.toServer(votedFor);
+          const j = view.toCandidate(votedFor, term);
           yield withWrite(node, lsn, { action: "grantVote", args: { i, j } });
         }
       }
@@ -157,13 +158,17 @@ export const createRaftDiskMapping = (
     step: RaftStep,
   ): Iterable<Action> {
     const [oldHost, host] = [before.nodes[node], after.nodes[node]];
+    if (step.action === "restart" && step.args.isReplacement) {
+      view.replaceDisk(node, disks[node].read(before, node).currentTerm);
+      disks[node] = new DiskReplay(protocol, settings);
+    }
     yield* mapSyncs(node, host.disk.lsn);
     if (host.up) {
       yield* mapHandler(node, oldHost.up ? oldHost : host, host, step);
       yield* mapSyncs(node, host.disk.lsn);
     } else {
       writes.clear(node);
-      const { commitIndex } = disks.read(after, node);
+      const { commitIndex } = disks[node].read(after, node);
       yield { action: "restart", args: { i: view.toServer(node), commitIndex } };
     }
   }
@@ -180,7 +185,7 @@ export const createRaftDiskMapping = (
       const node = getActingNode(step);
       if (node === undefined) return;
       const host = after.nodes[node];
-      const disk = disks.read(after, node);
+      const disk = disks[node].read(after, node);
       clients.recordStep(spec, node, step, before.nodes[node].core?.state.commitIndex ?? 0);
       yield* compareNode(view, spec, node, host, disk);
       if (host.disk.lsn !== before.nodes[node].disk.lsn)
@@ -193,6 +198,7 @@ export const createRaftDiskMapping = (
       const { state } = host.core;
       yield* clients.reference.compareReplica(`server[${node}]`, state, state.commitIndex);
       yield* compareOutgoing(view, clients, spec, node, before.nodes[node], host, step);
+      yield* compareVoterIdentity(view, spec, node, step);
       const earlier = before.nodes[node].core?.state;
       if (earlier) yield* compareHandOver(protocol, earlier, state, step);
       if (earlier?.role === "leader" && state.role === "leader")

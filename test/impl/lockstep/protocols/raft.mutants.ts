@@ -1,4 +1,5 @@
 // Classic safety bugs of Raft implementations, in addition to those in ../../consensus/raft.mutants.ts.
+import { becomePreCandidate } from "../../../../impl/consensus/raft/election.ts";
 import type { RaftNode, RaftState } from "../../../../impl/consensus/raft/state.ts";
 import { latestConfiguration } from "../../../../impl/kit/log/configuration.ts";
 import { entriesFrom, lastIndex, termAt } from "../../../../impl/kit/log/log.ts";
@@ -89,4 +90,45 @@ export const classicBugs = {
     state.machine = { ...(state.machine as object), version: 0 };
   }),
   "a forwarded command changes its key": { receive: { Ask: forwardToOtherKey } },
+} as unknown as Readonly<Record<string, ProtocolMutation<Schema, RaftState>>>;
+
+const ignoreJoinedAt =
+  (handle: Handler): Handler =>
+  (node, message, from) => {
+    const { joinedAt } = node.state;
+    node.state.joinedAt = null;
+    handle(node, message, from);
+    node.state.joinedAt = joinedAt;
+  };
+
+/** Bugs that need a member to be removed, and then added again with an empty disk. */
+export const replacementBugs = {
+  "a node with a new disk takes its predecessor's vote for its own": {
+    receive: {
+      PreVoteRequest: ignoreJoinedAt(handlers.PreVoteRequest),
+      RequestVoteRequest: ignoreJoinedAt(handlers.RequestVoteRequest),
+    },
+    expire: { election: ignoreJoinedAt(becomePreCandidate) },
+  },
+  "a member that is added again keeps its old progress": {
+    receive: {
+      AppendEntriesResponse: (node: RaftNode, message: Message, from: string) => {
+        const state: RaftState & { progress?: Record<string, number> } = node.state;
+        const progress = (state.progress ??= {});
+        for (const [id, peer] of Object.entries(state.peers)) {
+          const key = `${id} in term ${state.currentTerm}`;
+          progress[key] = peer.matchIndex = Math.max(peer.matchIndex, progress[key] ?? 0);
+        }
+        handlers.AppendEntriesResponse(node, message, from);
+      },
+    },
+  },
+  "a late response of a removed member counts for its successor": {
+    receive: {
+      AppendEntriesResponse: (node: RaftNode, message: Message, from: string) => {
+        if (from in node.state.peers) node.state.peers[from].firstRound = 0;
+        handlers.AppendEntriesResponse(node, message, from);
+      },
+    },
+  },
 } as unknown as Readonly<Record<string, ProtocolMutation<Schema, RaftState>>>;

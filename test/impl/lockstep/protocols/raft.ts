@@ -2,7 +2,7 @@ import { mutate } from "../../../../impl/kit/protocol.ts";
 import { createRaftPlan } from "../../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
 import { bugs, correctRaft } from "../../consensus/raft.mutants.ts";
 import type { LockstepCase } from "../runs.ts";
-import { classicBugs } from "./raft.mutants.ts";
+import { classicBugs, replacementBugs } from "./raft.mutants.ts";
 import { seedSupervisedBugs } from "./supervised-bugs.ts";
 
 /** The spec never requires a server to do anything, so it allows this bug. A script finds it. */
@@ -11,6 +11,7 @@ const LIVENESS_BUG = "a member that removes itself cannot finish the change";
 const mistakes = [
   ...Object.entries(bugs).map(([name, { mistake }]) => [name, mistake] as const),
   ...Object.entries(classicBugs),
+  ...Object.entries(replacementBugs),
 ].filter(([name]) => name !== LIVENESS_BUG);
 
 export const raftCase: LockstepCase = {
