@@ -18,16 +18,19 @@ export const createRollCall = (nodes: readonly NodeId[]): RollCall => {
   };
 };
 
-/** The time that the other peers get once a majority has accepted the node. */
+/** The time that the other peers get once a majority has vouched for the node. */
 const GRACE_MS = 1_000;
 
 export interface MajorityRollCall extends RollCall {
-  /** Reports a peer that has checked this node's folder, as an unreachable one has not. */
-  accepted(peer: NodeId): void;
+  /**
+   * Reports a peer that has accepted this node's folder, and saw the node stop. Any other peer may
+   * have missed the writes that the folder lacks.
+   */
+  vouched(peer: NodeId): void;
 }
 
 /**
- * Creates a roll call that also ends soon after a majority of `voters` has accepted this node. The
+ * Creates a roll call that also ends soon after a majority of `voters` vouches for this node. The
  * cluster may need this node to serve, so a frozen peer must not hold it up for a whole timeout.
  */
 export const createMajorityRollCall = (
@@ -43,8 +46,7 @@ export const createMajorityRollCall = (
   const hasMajority = (): boolean => 2 * missing.size < voters.length;
   return {
     ...all,
-    accepted: (peer) => {
-      all.heard(peer);
+    vouched: (peer) => {
       if (missing.delete(peer) && hasMajority()) setTimeout(giveUp, GRACE_MS).unref();
     },
   };

@@ -29,6 +29,8 @@ export interface ConnectionEvents {
   /** Receives each frame except heartbeats. Throwing `Malformed` refuses the connection. */
   frame(frame: Frame): void;
   drained?(): void;
+  /** Called whenever bytes arrive, also those of a heartbeat. */
+  heard?(): void;
   /** Receives a heartbeat that has a payload. */
   beat?(payload: Uint8Array): void;
   /** Called once, as the last event. */
@@ -106,6 +108,7 @@ export const createConnection = (
     progressBytes += chunk.length;
     if (progressBytes >= MIN_PROGRESS_BYTES) [progressBytes, partialBeats] = [0, 0];
     heardAt = performance.now();
+    events.heard?.();
     try {
       decoder.push(chunk);
       for (let frame = decoder.next(); frame; frame = isOpen() ? decoder.next() : undefined) {

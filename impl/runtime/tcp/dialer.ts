@@ -58,6 +58,8 @@ export interface DialerOptions {
   opened(connection: Connection, address: Address): void;
   frame(frame: Frame): void;
   drained?(): void;
+  /** Called whenever bytes arrive, also those of a heartbeat. */
+  heard?(): void;
   /** An established connection closed. `refusal` is set if the other side sent one. */
   lost(why: string, refusal?: Refusal): void;
   failed(failure: DialFailure): void;
@@ -126,6 +128,7 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
           else options.frame(frame);
         },
         drained: () => options.drained?.(),
+        heard: () => options.heard?.(),
         closed: (why) => {
           current = undefined;
           // Only a connection that lasted resets the backoff. A short one may be refused again at

@@ -8,6 +8,7 @@ import { encodeFrame, HEADER_BYTES, Malformed } from "./frame.ts";
 import type { NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
 import { encodePayload } from "./payload.ts";
+import { PeerWatch } from "./peer-watch.ts";
 import type { Refusal } from "./refusal.ts";
 import type { TlsCredentials } from "./tls.ts";
 import type { TransportEvent } from "./transport-event.ts";
@@ -84,6 +85,8 @@ export interface PeerLink {
   readonly isUp: boolean;
   /** The time since the peer's last heartbeat, or since this link was created. */
   readonly silentMs: number;
+  /** Whether this node saw the peer stop, and would have noticed if it had run since. */
+  readonly isWitness?: boolean;
 }
 
 /** A node sends this in a heartbeat after dropping messages, so that the peer can catch up. */
@@ -108,6 +111,7 @@ export const openPeerLink = (
   let dropped = 0;
   /** Whether frames were dropped since the queue was last empty. Only the first is reported. */
   let dropping = false;
+  const watch = new PeerWatch(limits.beatMs);
 
   const drainQueue = (): void => {
     while (current && writable && queue.length > 0)
@@ -125,9 +129,11 @@ export const openPeerLink = (
       check,
       opened: (connection, reached) => {
         [current, lastConnection, writable] = [connection, connection, true];
+        watch.noteConnected();
         emit({ kind: "connected", peer, address: formatAddress(reached) });
         drainQueue();
       },
+      heard: () => watch.noteSign(),
       drained: () => {
         writable = true;
         drainQueue();
@@ -139,10 +145,12 @@ export const openPeerLink = (
       },
       lost: (why) => {
         current = undefined;
+        watch.noteDisconnected();
         emit({ kind: "disconnected", peer, why });
       },
       failed: (failure) => {
         const { why, refusal, attempt } = failure;
+        if (why === "ECONNREFUSED") watch.noteSign();
         if (failure.address === addresses[0]) addresses = [...addresses.slice(1), addresses[0]];
         emit({
           kind: "unreachable",
@@ -193,6 +201,9 @@ export const openPeerLink = (
     },
     get silentMs() {
       return performance.now() - lastConnection.heardAt;
+    },
+    get isWitness() {
+      return watch.isWitness;
     },
     get isUp() {
       return current !== undefined;

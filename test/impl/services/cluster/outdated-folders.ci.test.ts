@@ -80,6 +80,40 @@ test.each([
   }),
 );
 
+test("raft waits one second for a silent peer, also after it was down for a minute", () =>
+  withService("raft", "abc", async ({ start, stop }) => {
+    await sleep(10_000);
+    linkFaults.set("c", "cut");
+    await stop("a");
+    await sleep(60_000);
+    const stoppedAt = performance.now();
+    await start("a");
+    expect(Math.round((performance.now() - stoppedAt) / 1_000)).toBe(1);
+  }));
+
+test.each(["down", "cut off"])(
+  "a peer that was %s does not vouch for an outdated folder",
+  (fault) =>
+    withService("raft", "abc", async ({ nodes, start, stop, folderOf }) => {
+      await stop("a");
+      cpSync(folderOf("a"), folderOf("copy"), { recursive: true });
+      if (fault === "down") await stop("c");
+      else linkFaults.set("c", "cut");
+      await start("a");
+      await nodes.a.put({ key: "k", value: "tea" });
+      await sleep(2_500);
+      await stop("a");
+      if (fault === "down") await start("c");
+      else linkFaults.clear();
+      await sleep(1_000);
+
+      linkFaults.set("b", "cut");
+      void sleep(4_000).then(() => linkFaults.clear());
+      const { node } = await start("a", folderOf("copy"));
+      expect(await node.status()).toMatchObject({ role: "failed" });
+    }),
+);
+
 test("a node that has waited for a silent peer suspects only that one", () =>
   withService("failure-detector", "abc", async ({ start, stop }) => {
     await stop("a");

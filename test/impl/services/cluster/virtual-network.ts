@@ -81,6 +81,8 @@ class VirtualSocket extends EventEmitter {
     if (!sockets.has(this)) return;
     // biome-ignore lint/complexity/useOptionalChain: TypeScript allows no private name after `?.`.
     if (this.#isCut() || (peer && peer.#isPaused)) return schedule(RETRANSMIT_MS, this.#deliver);
+    if (!peer)
+      this.emit("error", Object.assign(new Error(), { code: "ECONNREFUSED", syscall: "connect" }));
     if (!peer || !sockets.has(peer) || next === null) return this.destroy();
     const isSlow = linkFaults.get(peer.host ?? "") === "slow";
     const packet = isSlow ? next.subarray(0, SLOW_PACKET_BYTES) : next;
