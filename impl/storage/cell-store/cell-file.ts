@@ -36,9 +36,13 @@ export class CellFile {
    * Resolves to the digest.
    */
   async format(): Promise<number> {
-    for (let cell = 0; cell < this.#layout.cells; cell++) await this.write(cell, "");
+    let digest = 0;
+    for (let cell = 0; cell < this.#layout.cells; cell++) {
+      await this.write(cell, "");
+      digest = (digest + scrambleChecksum(this.#encodeSlot(cell, ""))) >>> 0;
+    }
     await this.sync();
-    return this.readDigest(new Map());
+    return digest;
   }
 
   /** Resolves to undefined if the cell is damaged. */
@@ -58,25 +62,35 @@ export class CellFile {
     return this.#disk.sync();
   }
 
-  /** Resolves to the digest that the file would have with these values in some of its cells. */
-  async readDigest(values: ReadonlyMap<number, string>): Promise<number> {
+  /**
+   * Resolves to the digest that the file would have with these values in some of its cells, or to
+   * undefined if the disk cannot read one of the others.
+   */
+  async readDigest(values: ReadonlyMap<number, string>): Promise<number | undefined> {
     const batch = Math.ceil(SCAN_BYTES / this.#slotBytes);
     let digest = 0;
     for (let first = 0; first < this.#layout.cells; first += batch) {
       const count = Math.min(batch, this.#layout.cells - first);
-      const length = (count - 1) * this.#slotBytes + CHECKSUM_BYTES;
-      const bytes = await this.#disk.read(first * this.#slotBytes, length);
-      const slots = Buffer.from(bytes.buffer, bytes.byteOffset, length);
+      const slots = await this.#readSlots(first, count);
       for (let i = 0; i < count; i++) {
         const value = values.get(first + i);
         const slot =
           value === undefined
-            ? slots.subarray(i * this.#slotBytes)
+            ? (slots?.subarray(i * this.#slotBytes) ?? (await this.#readSlots(first + i, 1)))
             : this.#encodeSlot(first + i, value);
+        if (slot === undefined) return undefined;
         digest = (digest + scrambleChecksum(slot)) >>> 0;
       }
     }
     return digest;
+  }
+
+  /** Lists the cells that have a wrong checksum, or that the disk cannot read. */
+  async listDamagedCells(): Promise<number[]> {
+    const damaged: number[] = [];
+    for (let cell = 0; cell < this.#layout.cells; cell++)
+      if ((await this.read(cell).catch(ignoreBadPage)) === undefined) damaged.push(cell);
+    return damaged;
   }
 
   /** Returns the digest after a cell has changed from `old` to `value`. */
@@ -84,6 +98,14 @@ export class CellFile {
     const removed = scrambleChecksum(this.#encodeSlot(cell, old));
     const added = scrambleChecksum(this.#encodeSlot(cell, value));
     return (digest - removed + added) >>> 0;
+  }
+
+  /** Resolves to undefined if the disk cannot read a page among these cells. */
+  async #readSlots(first: number, count: number): Promise<Buffer | undefined> {
+    // Of the last slot, only the checksum is needed.
+    const length = (count - 1) * this.#slotBytes + CHECKSUM_BYTES;
+    const bytes = await this.#disk.read(first * this.#slotBytes, length).catch(ignoreBadPage);
+    return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, length);
   }
 
   #encodeSlot(cell: number, value: string): Buffer {
@@ -99,6 +121,10 @@ export class CellFile {
     return checksum(slot.subarray(CHECKSUM_BYTES), seed);
   }
 }
+
+const ignoreBadPage = (error: NodeJS.ErrnoException): undefined => {
+  if (error.code !== "EIO") throw error;
+};
 
 /** An odd multiplier maps different numbers to different products. This is 2^32 / golden ratio. */
 const MULTIPLIER = 0x9e3779b9;

@@ -9,7 +9,7 @@ import { type LogOptions, type OpenedLog, openLog } from "../../runtime/wal/open
 import { type Disk, type Disks, fileDisks } from "../disks.ts";
 import { CellCache } from "./cell-cache.ts";
 import { CellFile } from "./cell-file.ts";
-import { type CellProtocol, RecoveryManager } from "./recovery-manager.ts";
+import { type CellProtocol, type DigestMismatch, RecoveryManager } from "./recovery-manager.ts";
 import { type CellStore, serveTransactions } from "./transactions.ts";
 
 /** Options of `openCellStore`. They may differ each time that a store is opened. */
@@ -18,6 +18,11 @@ export interface CellStoreOptions {
   readonly cacheCells?: number;
   /** The store takes a checkpoint when its log has about this size (default: 4 MiB). */
   readonly checkpointBytes?: number;
+  /**
+   * Opens a store that has lost cells, so that the others can be used (default: false). They cannot
+   * be compared with the log then, so a copy of a running store may show half a transaction.
+   */
+  readonly allowDamagedCells?: boolean;
 }
 
 /** Options of `createCellStore`. The two sizes cannot be changed later. */
@@ -41,6 +46,7 @@ export const LOG_OWNER = { cluster: "local", node: "store", protocol: "cell-stor
 
 const MAX_CELLS = 2 ** 24;
 const MAX_CELL_BYTES = 2 ** 24;
+const MAX_LISTED_CELLS = 20;
 
 /** Creates a store of empty cells, and opens it. Rejects with a `LogError` if the folder has one. */
 export const createCellStore = (folder: string, options: NewCellStoreOptions): Promise<CellStore> =>
@@ -88,7 +94,7 @@ export const openStoreOn = async (
   folder: string,
   options: CellStoreOptions,
 ): Promise<CellStore> => {
-  const { cacheCells, checkpointBytes } = resolveOptions(options);
+  const { cacheCells, checkpointBytes, allowDamagedCells } = resolveOptions(options);
   const opened = await openExistingLog(environment, folder, {
     ...LOG_OWNER,
     segmentBytes: checkpointBytes,
@@ -114,16 +120,25 @@ export const openStoreOn = async (
     const cache = new CellCache(file, cacheCells, () => log.sync());
     const manager = new RecoveryManager(log, file, cache, layout);
     const records = durable.records.slice(durable.records.indexOf(checkpoint) + 1);
-    if (!(await manager.recover(checkpoint, records)))
-      throw new LogError(
-        "corrupt",
-        `The cells and the log in ${folder} do not belong together: they were copied at different times, or are damaged. Restore the whole folder from a backup that was taken while the store was closed.`,
-      );
+    const mismatch = await manager.recover(checkpoint, records);
+    if (mismatch && !(allowDamagedCells && mismatch.lostCells.length > 0))
+      throw new LogError("corrupt", describeMismatch(folder, mismatch));
     return serveTransactions({ folder, layout, cache, manager, checkpointBytes, closeFiles });
   } catch (error) {
     await closeFiles().catch(() => {});
     throw error;
   }
+};
+
+const describeMismatch = (folder: string, { lostCells }: DigestMismatch): string => {
+  const restore =
+    "Restore the whole folder from a backup that was taken while the store was closed.";
+  if (lostCells.length === 0)
+    return `The cells and the log in ${folder} do not belong together: they were copied at different times, or the disk has lost a write. ${restore}`;
+  const listed = lostCells.slice(0, MAX_LISTED_CELLS).join(", ");
+  const unlisted = lostCells.length - MAX_LISTED_CELLS;
+  const cells = `${lostCells.length === 1 ? "cell" : "cells"} ${listed}${unlisted > 0 ? ` and ${unlisted} more` : ""}`;
+  return `The store in ${folder} is damaged in ${cells}, so its other cells cannot be compared with the log. ${restore} Or, unless the folder is a copy of a running store, pass { allowDamagedCells: true } to use the other cells.`;
 };
 
 /** Resolves to undefined if the folder has neither a log nor cells. */
@@ -153,6 +168,7 @@ const resolveOptions = (options: CellStoreOptions): Required<CellStoreOptions> =
     options.checkpointBytes ?? 4 * 2 ** 20,
     Number.MAX_SAFE_INTEGER,
   ),
+  allowDamagedCells: options.allowDamagedCells === true,
 });
 
 const requireSize = (name: string, size: number, max: number): number => {

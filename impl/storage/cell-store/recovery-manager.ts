@@ -35,6 +35,12 @@ export interface CellProtocol extends Protocol {
   readonly record: CellRecord;
 }
 
+/** The cells do not have the digest that the log expects. */
+export interface DigestMismatch {
+  /** The damaged cells that the log cannot repair. They may or may not be the only cause. */
+  readonly lostCells: readonly number[];
+}
+
 /** The approximate size of an update's records without its two values. */
 const RECORD_OVERHEAD_BYTES = 100;
 
@@ -47,8 +53,8 @@ export class RecoveryManager {
   /** The updates of the running transaction. */
   #updates: UpdateRecord[] = [];
   #logBytes = 0;
-  /** The digest of the committed values. */
-  #digest = 0;
+  /** The digest of the committed values. A store of 0.5.0 has none while a cell is unreadable. */
+  #digest: number | undefined;
 
   constructor(log: Log<CellProtocol>, file: CellFile, cache: CellCache, layout: CellLayout) {
     this.#log = log;
@@ -100,7 +106,11 @@ export class RecoveryManager {
     if (this.#logBytes === 0) return;
     await this.#cache.flush();
     const lsn = this.#log.append([
-      { type: "Checkpoint", layout: this.#layout, digest: this.#digest },
+      {
+        type: "Checkpoint",
+        layout: this.#layout,
+        ...(this.#digest !== undefined && { digest: this.#digest }),
+      },
     ]);
     await this.#log.sync();
     this.#logBytes = 0;
@@ -109,23 +119,30 @@ export class RecoveryManager {
 
   /**
    * Recovery only copies values from the log, so after another crash it can simply start again.
-   * `records` are those after the checkpoint. Resolves to false if the cells do not match them.
+   * `records` are those after the checkpoint. It changes only the cache, and not the disk.
    */
-  async recover(checkpoint: CheckpointRecord, records: readonly CellRecord[]): Promise<boolean> {
+  async recover(
+    checkpoint: CheckpointRecord,
+    records: readonly CellRecord[],
+  ): Promise<DigestMismatch | undefined> {
     const commits = records.filter((record) => record.type === "Commit");
     const committed = new Set(commits.map(({ transaction }) => transaction));
     const updates = records.filter((record) => record.type === "Update");
     // A cell's first update has its value at the checkpoint. Any other cell must be unchanged.
     const oldValues = new Map(updates.toReversed().map(({ cell, old }) => [cell, old]));
-    this.#digest = await this.#file.readDigest(oldValues);
-    if (checkpoint.digest !== undefined && checkpoint.digest !== this.#digest) return false;
+    const digest = await this.#file.readDigest(oldValues);
+    // The log's digest stays in force, so that a later checkpoint does not approve wrong cells.
+    this.#digest = checkpoint.digest ?? digest;
+    const isMatching = digest === this.#digest;
 
     const committedUpdates = updates.filter(({ transaction }) => committed.has(transaction));
     this.undo(updates.filter(({ transaction }) => !committed.has(transaction)));
     this.redo(committedUpdates);
     this.#addToDigest(committedUpdates);
     this.#logBytes = updates.reduce((sum, record) => sum + estimateBytes(record), 0);
-    return true;
+    if (isMatching) return undefined;
+    const damaged = await this.#file.listDamagedCells();
+    return { lostCells: damaged.filter((cell) => !oldValues.has(cell)) };
   }
 
   undo(updates: readonly UpdateRecord[]): void {
@@ -137,6 +154,7 @@ export class RecoveryManager {
   }
 
   #addToDigest(updates: readonly UpdateRecord[]): void {
+    if (this.#digest === undefined) return;
     for (const { cell, old, value } of updates)
       this.#digest = this.#file.updateDigest(this.#digest, cell, old, value);
   }
