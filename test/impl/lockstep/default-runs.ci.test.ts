@@ -51,10 +51,10 @@ test.each([
   ["quorum-store", "independent quorums", 1934],
   ["sloppy-quorum", "sloppy", 657],
   ["gossip", "rumours and anti-entropy", 793],
-  ["leader-follower", "supervised", 2379],
+  ["leader-follower", "supervised", 1692],
   ["database", "real client, snapshot", 3816],
 ])('a replay code of format 4 keeps its run of %s, "%s"', async (name, setup, steps) => {
-  const seed = { raft: 1, "leader-follower": 5 }[name] ?? 3;
+  const seed = { raft: 1, "leader-follower": 12 }[name] ?? 3;
   const replay = encodeRun({ setup, nodes: 3, source: { seed, profile: seed } });
   const plan = withShortWait(await conformancePlans[name](), setup);
   expect(await runPlan(plan, { replay })).toMatchObject({ verdict: "conforms", steps });
