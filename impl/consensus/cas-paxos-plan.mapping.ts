@@ -122,7 +122,7 @@ export const createCasPaxosPlan = (protocol = casPaxos): ConformancePlan => {
       "more than 16 requests for one key",
       "a node's memory while its writes are pending",
       "Conflict messages",
-      "whether a request had to fail with `unknown`",
+      "whether faults forced a request to fail with `unknown`",
       "retried requests, which clients never send, and the cache of replies",
       "invalid requests",
       "lost disks, which cas-paxos-replacement covers",

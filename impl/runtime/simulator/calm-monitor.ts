@@ -102,20 +102,27 @@ export class CalmMonitor<P extends Protocol> implements Monitor<P> {
     for (const reply of replies) this.#checkReply(reply);
     if (this.#demand === undefined) return;
     if (this.#calm.faultTimers) this.#checkTimers(action, effects);
-    this.checkDeadlines();
+    this.#updateWaits();
   }
 
-  /** Call this as time passes too, since a cluster that is stuck may take no step. */
+  #updateWaits(): void {
+    if (this.#open.size === 0) return;
+    const { now } = this.#world.agenda;
+    const { states } = this;
+    for (const call of this.#open) {
+      call.dueFromMs = this.#mayWait(call, states) ? undefined : (call.dueFromMs ?? now);
+      call.hasWaited ||= call.dueFromMs === undefined;
+    }
+  }
+
+  /** Call this as time passes, since a cluster that is stuck may take no step. */
   checkDeadlines(): void {
     if (this.#demand === undefined || this.#open.size === 0) return;
     const { timeoutMs } = this.#demand;
     const { now } = this.#world.agenda;
     const { states } = this;
     for (const call of this.#open) {
-      call.dueFromMs = this.#mayWait(call, states) ? undefined : (call.dueFromMs ?? now);
-      call.hasWaited ||= call.dueFromMs === undefined;
       const elapsedMs = now - (call.dueFromMs ?? now);
-      if (elapsedMs <= timeoutMs + call.extraMs) continue;
       call.extraMs = Math.max(
         call.extraMs,
         this.#calm.extraTimeMs?.(call, states, this.#history) ?? 0,
@@ -175,7 +182,8 @@ export class CalmMonitor<P extends Protocol> implements Monitor<P> {
     const { failures } = this.#workload;
     if (isNoAnswer(result)) {
       // A node may give up on a request that has had to wait.
-      const hasWaited = call.hasWaited || call.extraMs > 0 || this.#mayWait(call, this.states);
+      const isInExtraTime = this.#world.agenda.now - call.sentMs > (this.#demand?.timeoutMs ?? 0);
+      const hasWaited = call.hasWaited || isInExtraTime || this.#mayWait(call, this.states);
       return hasWaited || result.evicted !== undefined;
     }
     if (!hasType(result, calm.failures ?? failures?.results ?? [])) return true;

@@ -25,7 +25,7 @@ const CONCURRENT_REQUESTS = 60;
 const MAX_LOAD_MS = 3_000;
 /** Requests can stand in for missing heartbeats, so a run also has a time without any. */
 const IDLE_MS = 400;
-const LONE_REQUESTS = 4;
+const LONE_REQUESTS = 6;
 /** A cluster has settled once nothing was missing for this long, so that all nodes have heard. */
 const QUIET_MS = 12;
 

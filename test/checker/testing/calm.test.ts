@@ -119,7 +119,7 @@ const check = (...args: Parameters<typeof createPlan>) => runPlan(createPlan(...
 test("calm adds its own counts to a pass, and changes no other", async () => {
   const result = await check(echo, true);
   expect(planText(result)).toMatch(
-    /first try +1\d\d requests in 3 runs without faults, and 60 lone requests\n/,
+    /first try +1\d\d requests in 3 runs without faults, and 90 lone requests\n/,
   );
   expect({ ...result, calm: undefined, seconds: 0 }).toEqual({
     ...(await check(echo, false)),

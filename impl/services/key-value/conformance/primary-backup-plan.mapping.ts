@@ -123,7 +123,7 @@ export const createPrimaryBackupPlan = (subject = primaryBackup(keyValue)): Conf
     "the Raft group inside the view server, of which only the applied state is compared",
     "a server's view and state in memory while their writes are pending",
     "a watch from an earlier cursor",
-    "whether a request had to time out",
+    "whether faults forced a request to time out",
     "invalid requests",
     "lost disks",
   ].join("; "),

@@ -1,0 +1,79 @@
+// For each plan: the exceptions that its option `calm` declares, as its protocol's page states them.
+
+const LOG = [
+  "A request may queue behind earlier ones.",
+  "A client whose session is evicted may wait a second for that news.",
+];
+const VOTES = [
+  "A vote waits for those of the other sites.",
+  "A transaction may abort if a site votes no.",
+  "It may also abort, or end only after timeouts, if a site is down, or the votes are more than 50 ms apart.",
+];
+const STALE_BALLOT =
+  "A lone proposer whose ballot is too low backs off once, because it cannot tell that its rival has finished.";
+
+export const CALM_EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
+  "byzantine-broadcast": [],
+  "cas-paxos": [
+    "Requests that race for a key may back off, and may end as `unknown`.",
+    STALE_BALLOT,
+  ],
+  database: [
+    ...LOG,
+    "A `wait` may take as long as it asks for.",
+    "Conflicts and deadlocks count as answers.",
+  ],
+  "deadlock-detection": ["A `lock` that is blocked waits, and may end as `waiting` or `victim`."],
+  gossip: [],
+  "hash-partitioning": [
+    "Redirections count as answers.",
+    "A request may get `moving` while its slot moves.",
+    "A write to a full key is refused.",
+  ],
+  "lamport-mutex": [
+    "An `acquire` waits while another owner has the lock, and may then end as `waiting`.",
+  ],
+  "leader-follower": [
+    ...LOG,
+    "Without a leader, commands wait for a `promote`.",
+    "A `promote` waits once for the replicas that are down.",
+    "A replica that needs a snapshot answers only after loading it.",
+    "The read concerns `majority` and `linearizable` are refused unless writes reach a majority.",
+  ],
+  "lock-service": [...LOG, "`held` and `lost` count as answers."],
+  "multi-leader": [],
+  "multi-paxos": LOG,
+  paxos: [
+    "Proposers that race for a name may back off.",
+    STALE_BALLOT,
+    "A `learn` may get `undecided`.",
+  ],
+  "paxos-commit": VOTES,
+  "primary-backup": LOG,
+  "quorum-store": [
+    "A request that needs more replicas than are up may time out.",
+    "A node at its limit of operations answers `unavailable`.",
+    "A request that meets the claim of a `cas` backs off, and gets `unavailable` if a race uses up its attempts.",
+    "A write may end as `unknown` if it races with a `cas` on its key, or if its first phase misses the promise of a failed one.",
+    "A listing may take a round trip for each key.",
+  ],
+  raft: [
+    ...LOG,
+    "A node may turn clients away, and miss its leader, from its removal until it has joined again.",
+    "Changes of members take turns, and adding a node waits until it is up and has caught up.",
+    "A change or a transfer is refused if it is invalid or meets another transfer.",
+    "While a member is down, it may also be refused, or take an election timeout.",
+  ],
+  "sloppy-quorum": [
+    "A request waits for the nodes that are down, if the replicas that are up cannot meet its level.",
+    "It ends as `unknown` if stand-ins cannot meet it either.",
+  ],
+  "three-phase-commit": [...VOTES, "The timer `silence` may fire while a site is down."],
+  "two-phase-commit": [
+    "A request may back off, or get `locked`, while a transaction uses one of its accounts.",
+    "A coordinator at its limit of transactions answers `unavailable`.",
+    "Invalid requests are refused, and a transfer aborts if the accounts do not allow it, or a store cannot do its work.",
+    "A repeated transfer may get its earlier abort again.",
+  ],
+  zab: [...LOG, "The leader's election timer fires, to check that it still has a quorum."],
+};
