@@ -10,6 +10,7 @@ import {
   expectMembers,
   NODES,
   type Procedure,
+  type Script,
   type Step,
   startEach,
   step,
@@ -36,11 +37,32 @@ const waitUntilJoined = (site: Site, id: string): Step =>
     site.until(async () => (await site.nodes[id].status()).role !== "joining"),
   );
 
+const replaceCoordinator =
+  (asksClients: boolean): Script =>
+  async ({ site, begin }) => {
+    await begin();
+    // The client hears of this commit, but the stores do not.
+    await site.write("a");
+    await site.crash("a");
+    const resolveAll = async () => {
+      for (const { transaction, id } of (await site.nodes.a.inDoubt()).transactions) {
+        const decision =
+          asksClients && site.acknowledged.has(id.split("-").at(-1)) ? "commit" : "abort";
+        assert.equal((await site.nodes.a.resolve({ transaction, decision })).type, "resolved");
+      }
+    };
+    return [
+      startOnEmptyFolder(site, "a", "replace"),
+      { name: "resolve what is in doubt", isCommand: true, run: resolveAll },
+    ];
+  };
+
 export const diskProcedures: readonly Procedure[] = [
   {
     name: "Replace a disk of Raft",
     page: "how-to/replace-a-disk.md#raft",
-    assumes: "The removal has finished before the node starts with `--join`.",
+    assumes:
+      "The removal has finished before the node starts with `--join`, and no former leader was suspended throughout it.",
     services: ["raft", "database"],
     script: async ({ site, begin, lag }) => {
       await begin();
@@ -96,22 +118,8 @@ export const diskProcedures: readonly Procedure[] = [
     page: "reference/services/two-phase-commit.md#replace-the-coordinator",
     assumes: "The old process has stopped, and the operator knows what clients were told.",
     services: ["two-phase-commit"],
-    script: async ({ site, begin }) => {
-      await begin();
-      // The client hears of this commit, but the stores do not.
-      await site.write("a");
-      await site.crash("a");
-      const resolveAll = async () => {
-        for (const { transaction, id } of (await site.nodes.a.inDoubt()).transactions) {
-          const decision = site.acknowledged.has(id.split("-").at(-1)) ? "commit" : "abort";
-          assert.equal((await site.nodes.a.resolve({ transaction, decision })).type, "resolved");
-        }
-      };
-      return [
-        startOnEmptyFolder(site, "a", "replace"),
-        { name: "resolve what is in doubt", isCommand: true, run: resolveAll },
-      ];
-    },
+    script: replaceCoordinator(true),
+    mistakes: { "the operator aborts all that is in doubt": replaceCoordinator(false) },
   },
   {
     name: "Copy the keys to a new cluster",
