@@ -20,6 +20,7 @@ import { ScheduleRecorder } from "../../../impl/runtime/simulator/schedule.ts";
 import { createMultiPaxosPlan } from "../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
 import { createRaftPlan } from "../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { replacementBugs } from "./protocols/raft.mutants.ts";
 import { expectConformingRun, skipAudits } from "./runs.ts";
 
 const MAX_RUNS = 30;
@@ -66,6 +67,21 @@ const findDefaultDivergence = async (plan: ConformancePlan, knownIndex: number) 
 test("Raft diverges if a leader that is shut down does not hand over", () => {
   const plan = createRaftPlan(mutate(raft(keyValue), { receive: { Resign: () => {} } }));
   expectReplayableDivergence(buildShortSetup(plan, 5_000), "transfer.to");
+});
+
+test("a list of steps replaces a Raft node's disk only if it still removes the node", () => {
+  const bug = replacementBugs["a member that is added again keeps its old progress"];
+  const plan = createRaftPlan(mutate(raft(keyValue), bug as never));
+  const setup = skipAudits(plan.setups["replaced disks"](3));
+  const { schedule } = findFailedRun(setup);
+  expect(describeDivergence(runSetup(setup, schedule))).toContain("matchIndex");
+
+  const steps = schedule.steps.filter(
+    (step) => step.action !== "request" || step.command.type !== "remove-member",
+  );
+  const recorder = new ScheduleRecorder();
+  runSetup(setup, { ...schedule, steps }, { onStep: (step) => recorder.add(step) });
+  expect(recorder.steps.map(({ action }) => action)).not.toContain("replace");
 });
 
 describe("Multi-Paxos after a lost disk", () => {
