@@ -2,9 +2,11 @@
 
 import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { NO_COLORS } from "../report/colors.ts";
+import { formatRows } from "../report/text-layout.ts";
 import type { ScenarioDefinition } from "./definition.ts";
 import { explore } from "./explore.ts";
-import { scenarioText } from "./report/scenario-text.ts";
+import { buildUnobservedRows, scenarioText } from "./report/scenario-text.ts";
 import type { ExploreOptions, ScenarioResult } from "./result.ts";
 import type { Scenario } from "./world.ts";
 
@@ -22,11 +24,15 @@ export const assertVerified = async (
   options: ExploreOptions = {},
 ): Promise<void> => {
   const result = await explore(target, options);
-  if (result.verdict === "verified") {
-    if (result.warnings !== undefined) console.warn(scenarioText(result));
-    return;
-  }
-  throw createError(result);
+  if (result.verdict !== "verified") throw createError(result);
+  printCaveats(result);
+};
+
+/** State that was not observed is no sign of a mistake, so it gets one line and no warning. */
+const printCaveats = (result: ScenarioResult): void => {
+  if (result.verdict !== "verified" || result.warnings !== undefined)
+    console.warn(scenarioText(result));
+  else for (const line of formatRows(buildUnobservedRows(result), NO_COLORS)) console.log(line);
 };
 
 /**
@@ -47,8 +53,7 @@ export const assertNoViolation = async (
   if (result.counterexample !== undefined) throw createError(result);
   const shortfall = findShortfall(result);
   if (shortfall !== undefined) throw new Error(`${shortfall}\n${scenarioText(result)}`);
-  if (result.verdict !== "verified" || result.warnings !== undefined)
-    console.warn(scenarioText(result));
+  printCaveats(result);
 };
 
 const findShortfall = ({

@@ -19,6 +19,7 @@ import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-
 import type { ConformOptions, ConformResult, Inconclusive } from "./conform-result.ts";
 import { DEFAULT_SAMPLES, MatchTally, measureCoverage } from "./coverage.ts";
 import type { Divergence } from "./divergence.ts";
+import { addStepsToError } from "./error-steps.ts";
 import {
   explainDivergence,
   explainThrown,
@@ -121,7 +122,8 @@ export class ProductSearch<State, T extends ImplementationStep> {
     try {
       return this.implementation.movesFrom(this.states[pair]);
     } catch (error) {
-      if (!(error instanceof ImplementationError)) throw error;
+      if (!(error instanceof ImplementationError))
+        throw addStepsToError(error, this.traceRunTo(pair).steps);
       this.divergence ??= explainThrown(this.tracker, this.traceRunTo(pair), error);
       return [];
     }

@@ -130,6 +130,10 @@ export interface Divergence {
   readonly closest: readonly Candidate[];
   /** Steps that were not hinted at, but lead from a candidate to the observed state. */
   readonly fitting: readonly NamedStep[];
+  /** For an `unobserved` step: several steps in a row that lead to the observed state. */
+  readonly sequence?: readonly NamedStep[];
+  /** For a table's view: the changed fields that no step of the spec explains. */
+  readonly unexplained?: readonly Difference[];
   /** For `needs-more-hidden`: how many hidden steps are needed, and the path with them. */
   readonly hidden?: { readonly needed: number; readonly path: readonly NamedStep[] };
   /** Steps of the environment or of a part, such as a crash, after which the spec would allow the step. */
@@ -142,6 +146,8 @@ export interface Divergence {
   readonly threw?: { readonly message: string; readonly stack?: string };
   /** For `inconclusive`: how many candidates were allowed. */
   readonly cap?: number;
+  /** For `inconclusive`: how many hidden steps were tried in a row, if there are hidden actions. */
+  readonly maxHidden?: number;
   /** For `bound-reached`: which bound, and how the run exceeds it. */
   readonly bound?: string;
   /**

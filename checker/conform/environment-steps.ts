@@ -12,8 +12,8 @@ import {
 } from "../model/definition/model.ts";
 import { applyAction, isActionEnabled, listArguments } from "../model/semantics/step.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
+import { hasFewArguments } from "./argument-limit.ts";
 import type { Divergence, NamedStep } from "./divergence.ts";
-import { hasFewArguments } from "./explain-divergence.ts";
 import { listNamedActions } from "./hints.ts";
 import { ReferenceState, takeNamedActions } from "./named-steps.ts";
 import { matchesObservation } from "./observation.ts";
@@ -39,6 +39,8 @@ export const addEnvironmentSteps = (
   from: readonly PlainState[],
   observed: ObservedStep,
 ): Divergence => {
+  // Inference has already tried the steps of the environment.
+  if (observed.does.inference) return divergence;
   const environment = findEnvironmentSteps(tracker, from, observed);
   return environment === undefined ? divergence : { ...divergence, environment };
 };

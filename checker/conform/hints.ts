@@ -34,6 +34,18 @@ export interface HintSet {
   readonly alternatives: readonly (readonly ExpectedAction[])[];
   /** Whether the step may be any single action, or a stutter. */
   readonly isUnobserved: boolean;
+  /** If this is set, the step is either a stutter or the actions that its view implies. */
+  readonly inference?: Inference;
+}
+
+/** The hint of a step whose actions are inferred from its view (see infer-steps.ts). */
+export class Inference {
+  constructor(
+    /** The views that the code went through within the step. */
+    readonly waypoints: readonly ObservedValues[],
+    /** Whether a view shows every field of the spec's state. */
+    readonly isWhole: boolean,
+  ) {}
 }
 
 /** Parses and interns the hints for one spec. */
@@ -58,6 +70,7 @@ export class HintParser {
 
   /** `location` names the source of the hints in errors. */
   parse(hints: unknown, location: string): HintSet {
+    if (hints instanceof Inference) return this.internInference(hints);
     const listed: readonly unknown[] = Array.isArray(hints) ? hints : [hints];
     if (listed.length === 0)
       throw new SpecError(
@@ -86,6 +99,21 @@ export class HintParser {
   forget(): void {
     this.expectedByKey.clear();
     this.hintsByKey.clear();
+  }
+
+  private internInference(inference: Inference): HintSet {
+    const key = `infer ${inference.waypoints.map((view) => view.key).join("|")}`;
+    const cached = this.hintsByKey.get(key);
+    if (cached) return cached;
+    const hintSet = {
+      index: this.nextIndex++,
+      key,
+      alternatives: [[]],
+      isUnobserved: false,
+      inference,
+    };
+    this.hintsByKey.set(key, hintSet);
+    return hintSet;
   }
 
   private listAllAlternatives(): HintSet["alternatives"] {
@@ -176,8 +204,11 @@ const assembleArguments = (
 };
 
 /** Returns the step's actions if the hints leave no choice. */
-export const listNamedActions = ({ alternatives }: HintSet): NamedAction[] | undefined => {
-  if (alternatives.length !== 1) return undefined;
+export const listNamedActions = ({
+  alternatives,
+  inference,
+}: HintSet): NamedAction[] | undefined => {
+  if (alternatives.length !== 1 || inference) return undefined;
   const named: NamedAction[] = [];
   for (const { action, allArgs, mayRepeat } of alternatives[0]) {
     if (allArgs === undefined) return undefined;

@@ -85,6 +85,17 @@ export class IdNames {
     return this.#decodeFields(fields, value, path, "partial");
   }
 
+  /** Converts a value that has all of its parts. */
+  decodeValue(schema: Schema, value: unknown, path: string): unknown {
+    return this.#decode(schema, value, path, "whole");
+  }
+
+  /** Returns the user's name for a key of a map if it is an id, and otherwise the key. */
+  encodeKey(keys: ScalarSchema, key: unknown): unknown {
+    if (typeof key === "string") return key;
+    return this.#bySpecName.get(formatScalar(keys, key)) ?? key;
+  }
+
   #decodeFields(fields: Fields, value: Untyped, path: string, use: Use): Record<string, unknown> {
     const known = Object.keys(fields);
     if (!isRecord(requireSync(value, path)))
@@ -212,7 +223,7 @@ export class IdNames {
 
   #decodeMap({ keys, values }: MapSchema, value: Untyped, path: string): object {
     const decodeEntry = ([name, entry]: [unknown, unknown]): [unknown, unknown] => [
-      this.#decodeKey(keys, String(name), path),
+      this.decodeKey(keys, String(name), path),
       this.#decode(values, entry, `${path}[${String(name)}]`, "partial"),
     ];
     // It stays a Map, which tells the matcher that no key was left out on purpose.
@@ -232,7 +243,7 @@ export class IdNames {
     if (missing !== undefined) throw createMissingKeyError(`${path}[${missing}]`);
   }
 
-  #decodeKey(keys: ScalarSchema, name: string, path: string): unknown {
+  decodeKey(keys: ScalarSchema, name: string, path: string): unknown {
     if (keys.kind === "range" && /^-?\d+$/.test(name)) {
       if (indexInDomain(keys, Number(name)) >= 0) return name;
       if (fitsLargerBounds(keys, Number(name)))

@@ -258,7 +258,7 @@ const describeStep = ({ action, args, location, named, after }: LockstepStep): M
   };
 };
 
-const formatNamedAction = ({ action: { name, parameters }, args }: NamedAction): string => {
+export const formatNamedAction = ({ action: { name, parameters }, args }: NamedAction): string => {
   const texts = parameters.map((parameter) => {
     const [schema, value] = [getParameterSchema(parameter.source), args[parameter.name]];
     const text = isValueOf(schema, value) ? formatValue(schema, value) : formatUnknown(value);

@@ -43,6 +43,14 @@ export interface ObservedValues {
   readonly leaves: readonly ObservedPart[];
 }
 
+/** A view that needs no more parsing. */
+export class ParsedView implements ObservedValues {
+  constructor(
+    readonly key: string,
+    readonly leaves: readonly ObservedPart[],
+  ) {}
+}
+
 export const NOTHING_OBSERVED: ObservedValues = { key: "", leaves: [] };
 
 /** Whether the observation says nothing: it has no facts, or only empty `has` and `lacks`. */
@@ -51,6 +59,7 @@ export const isBlank = ({ leaves }: ObservedValues): boolean =>
 
 /** Parses a view. Missing fields count as unobserved. `location` names the view in errors. */
 export const parseView = (parts: StatePart, view: unknown, location: string): ObservedValues => {
+  if (view instanceof ParsedView) return view;
   const leaves: ObservedPart[] = [];
   const key = readPart(parts, view, location, leaves);
   return { key, leaves };

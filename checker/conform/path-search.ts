@@ -166,6 +166,7 @@ class PathSearch {
       for (const expected of this.settings.hidden) {
         for (const step of this.listSteps(node.at, expected)) {
           this.addNode(step.to, node.alternative, node.done, { from: node, step }, next);
+          if (this.capped) return next;
         }
       }
     }

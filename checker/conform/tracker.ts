@@ -1,6 +1,7 @@
 // Tracks the set of states that the spec may be in after the observations so far. This is the
 // subset construction from automata theory, built lazily. Views, steps and sets are interned, so
 // that a step that was matched before costs only a lookup.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -8,10 +9,13 @@ import { memoizeByObject } from "../model/schema/memoize.ts";
 import { getVariableSchemas } from "../model/schema/variables.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { mayMatchBeyondBounds } from "./beyond-bounds.ts";
+import { getAllFields } from "./coverage-gaps.ts";
+import { findBlockingBound, findOversizedValue } from "./explain-change.ts";
 import { FieldTally } from "./field-tally.ts";
 import { getFollowedModel } from "./followed-model.ts";
 import { enlargeInstance, enlargeState } from "./growth.ts";
 import { type ExpectedAction, findOversizedArgument, HintParser, type HintSet } from "./hints.ts";
+import { inferPaths } from "./infer-steps.ts";
 import {
   isBlank,
   matchesObservation,
@@ -26,7 +30,7 @@ import {
   type ObservedStep,
 } from "./path-search.ts";
 import { type SpecState, SpecStateCache } from "./spec-state-cache.ts";
-import { listFields, splitIntoParts } from "./state-parts.ts";
+import { splitIntoParts } from "./state-parts.ts";
 
 export const DEFAULT_MAX_HIDDEN = 2;
 
@@ -129,7 +133,7 @@ export class Tracker {
 
   /** The fields of the spec's state that were never observed. */
   get unseen(): readonly string[] {
-    return listFields(getStateParts(this.model)).filter((field) => !this.observedFields.has(field));
+    return getAllFields(this.model).filter((field) => !this.observedFields.has(field));
   }
 
   parseHints(hints: unknown, location: string): HintSet {
@@ -175,12 +179,12 @@ export class Tracker {
   }
 
   /** Lists a state, and those that hidden steps can lead to from it. */
-  listHiddenSuccessors(state: PlainState): readonly PlainState[] {
-    if (this.settings.hidden.length === 0) return [state];
+  listHiddenSuccessors(state: PlainState): { states: readonly PlainState[]; capped: boolean } {
+    if (this.settings.hidden.length === 0) return { states: [state], capped: false };
     const stutter = this.internStep(this.parseHints("stutter", ""), EMPTY_VIEW, EMPTY_VIEW);
     const settings = { ...this.settings, eager: true };
-    const { ends } = this.findPaths([this.states.intern(state)], stutter, settings);
-    return ends.map((end) => end.state);
+    const { ends, capped } = this.findPaths([this.states.intern(state)], stutter, settings);
+    return { states: ends.map((end) => end.state), capped };
   }
 
   /** Computes the candidates after a step. */
@@ -201,7 +205,7 @@ export class Tracker {
 
   advanceUncached(from: Candidates, observed: ObservedStep): MatchOutcome {
     const outcome = this.toOutcome(this.findPaths(from.states, observed), observed);
-    if (outcome.kind !== "bound") return outcome;
+    if (outcome.kind !== "bound" || observed.does.inference) return outcome;
     return mayMatchBeyondBounds(this.states, from.states, observed, this.settings)
       ? outcome
       : NO_MATCH;
@@ -213,7 +217,11 @@ export class Tracker {
     observed: ObservedStep,
     settings = this.settings,
   ): MatchingPaths {
-    return findMatchingPaths(this.states, from, observed, settings);
+    const { does, after } = observed;
+    if (!does.inference) return findMatchingPaths(this.states, from, observed, settings);
+    const paths = inferPaths(this.states, from, does.inference, after, settings.maxCandidates);
+    if (paths.ends.length > 0) return paths;
+    return { ...paths, bound: findOversizedValue(after) ?? findBlockingBound(this.model, paths) };
   }
 
   /** Lists the cached sets of candidates, in order of discovery. */

@@ -1,5 +1,6 @@
 // Finds what a run has left half done. Every step of such a run may be allowed: a transfer that
 // debits one account and stops is a prefix of a correct one.
+
 import {
   AT,
   DONE,
@@ -15,10 +16,13 @@ import { memoizeByObject } from "../model/schema/memoize.ts";
 import type { RecordSchema, ScalarSchema, Untyped } from "../model/schema/schema.ts";
 import { isActionEnabled, listArguments } from "../model/semantics/step.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
+import type { ViolationExplanation } from "../result.ts";
+import { explainViolation } from "../trace/explain/explain-violation.ts";
+import { hasFewArguments } from "./argument-limit.ts";
 import type { NamedStep } from "./divergence.ts";
-import { hasFewArguments } from "./explain-divergence.ts";
-import type { HintSet } from "./hints.ts";
+import { matchesObservation, type ObservedPart } from "./observation.ts";
 import { toNamedStep } from "./observation-json.ts";
+import type { ObservedStep } from "./path-search.ts";
 import type { Tracker } from "./tracker.ts";
 
 /** The work that the spec would still do at the end of a run. */
@@ -27,6 +31,12 @@ export interface Unfinished {
   readonly next: readonly NamedStep[];
   /** For a program: the processes that have begun and not ended. Their steps are in `next`. */
   readonly processes?: readonly string[];
+  /** For any other spec: why its `finished` or `terminal` is false. */
+  readonly why?: ViolationExplanation | undefined;
+  /** Set if hidden steps would finish the run, but contradict what the code last showed. */
+  readonly contradictsObservation?: true;
+  /** Set if the search for hidden steps that finish the run stopped at its limit. */
+  readonly capped?: true;
 }
 
 const MAX_NEXT_STEPS = 6;
@@ -52,14 +62,33 @@ const listProcesses = memoizeByObject(({ variables }: Model): readonly Process[]
   }),
 );
 
-/**
- * The processes that have taken a step since they last crashed. The state does not show this for
- * one that has gone back to its first step to try again.
- */
-export class BegunProcesses {
+/** What the states of the spec do not tell about how far a run has come. */
+export class RunProgress {
+  /**
+   * The processes that have taken a step since they last crashed. The state does not show this for
+   * one that has gone back to its first step to try again.
+   */
   #keys: Set<string> | undefined;
+  /** What the code has shown with its last action and since then, oldest first. */
+  readonly #shown = new Map<string, ObservedPart>();
 
-  note({ spec }: Model, { alternatives }: HintSet): void {
+  /** Two runs have the same key if they last showed the same values. */
+  get shownKey(): string {
+    return [...this.#shown].map(([fact, { key }]) => `${fact} ${key}`).join();
+  }
+
+  note(
+    { model: { spec }, settings }: Tracker,
+    { does: { alternatives }, after }: ObservedStep,
+  ): void {
+    if (settings.hidden.length > 0) {
+      if (alternatives.some((actions) => actions.length > 0)) this.#shown.clear();
+      for (const leaf of after.leaves) {
+        const fact = `${leaf.part.path} ${leaf.asked}`;
+        this.#shown.delete(fact);
+        this.#shown.set(fact, leaf);
+      }
+    }
     if (alternatives.length !== 1) return;
     for (const { action, allArgs } of alternatives[0]) {
       const { process, step } = getProcessAction(spec.actions[action.name]) ?? {};
@@ -70,7 +99,17 @@ export class BegunProcesses {
     }
   }
 
-  has({ variable, self }: Process): boolean {
+  /** Keeps the states that agree with what the code last showed. A newer fact overrules an older one. */
+  filterByShown(states: readonly PlainState[]): readonly PlainState[] {
+    return [...this.#shown.values()].reduceRight((kept, leaf) => {
+      const agreeing = kept.filter((state) =>
+        matchesObservation({ key: "", leaves: [leaf] }, state),
+      );
+      return agreeing.length > 0 ? agreeing : kept;
+    }, states);
+  }
+
+  hasBegun({ variable, self }: Process): boolean {
     return this.#keys?.has(`${variable} ${String(self)}`) ?? false;
   }
 }
@@ -79,21 +118,44 @@ export class BegunProcesses {
 export const findUnfinished = (
   tracker: Tracker,
   getStates: () => readonly PlainState[],
-  begun: BegunProcesses,
+  progress: RunProgress,
 ): Unfinished | undefined => {
   const { model } = tracker;
-  const { name, finished, terminal } = model.spec;
-  const isProgram = finished === undefined && listProcesses(model).length > 0;
-  const isFinished = finished ?? terminal;
-  if (isFinished === undefined) return undefined;
-  const states = getStates().flatMap((state) => tracker.listHiddenSuccessors(state));
-  const location = `${name}: ${finished ? "finished" : "terminal"}`;
-  if (states.some((state) => evaluatePredicate(location, () => isFinished(state), [state])))
-    return undefined;
-  if (!isProgram)
-    return states.length === 0 ? undefined : { next: listNextSteps(model, states[0]) };
-  const found = states.map((state) => findStoppedProcesses(model, state, begun));
-  return found.includes(undefined) ? undefined : found[0];
+  if ((model.spec.finished ?? model.spec.terminal) === undefined) return undefined;
+  const searches = getStates().map((state) => tracker.listHiddenSuccessors(state));
+  const reachable = searches.flatMap(({ states }) => states);
+  const possible = progress.filterByShown(reachable);
+  const unfinished = findUnfinishedIn(model, possible, progress);
+  if (unfinished === undefined) return undefined;
+  if (possible.length < reachable.length && !findUnfinishedIn(model, reachable, progress))
+    Object.assign(unfinished, { contradictsObservation: true });
+  if (searches.some(({ capped }) => capped)) Object.assign(unfinished, { capped: true });
+  return unfinished;
+};
+
+const findUnfinishedIn = (
+  model: Model,
+  states: readonly PlainState[],
+  progress: RunProgress,
+): Unfinished | undefined => {
+  const { finished, terminal } = model.spec;
+  const name = finished ? "finished" : "terminal";
+  const holds = (finished ?? terminal) as (state: PlainState) => boolean;
+  const isFinished = (state: PlainState) =>
+    evaluatePredicate(`${model.spec.name}: ${name}`, () => holds(state), [state]);
+  if (states.length === 0 || states.some(isFinished)) return undefined;
+  if (finished === undefined && listProcesses(model).length > 0) {
+    const found = states.map((state) => findStoppedProcesses(model, state, progress));
+    return found.includes(undefined) ? undefined : found[0];
+  }
+  return {
+    next: listNextSteps(model, states[0]),
+    // This is slow, and a scenario reports only one of its unfinished runs.
+    get why() {
+      const asInvariant = { ...model, invariants: [{ name, holds }] };
+      return explainViolation(asInvariant, "invariant", name, { after: states[0] });
+    },
+  };
 };
 
 const listEnabledSteps = (model: Model, action: ModelAction, state: PlainState) =>
@@ -119,13 +181,13 @@ const listNextSteps = (model: Model, state: PlainState): NamedStep[] =>
 const findStoppedProcesses = (
   model: Model,
   state: Untyped,
-  begun: BegunProcesses,
+  progress: RunProgress,
 ): Unfinished | undefined => {
   const stopped = listProcesses(model).flatMap((process) => {
     const { name, variable, self, positions } = process;
     const at = (self === undefined ? state[variable] : state[variable][self as string])[AT];
     // A loop is back at its first step after every iteration.
-    const isIdle = at === positions[0] && !(positions.includes(DONE) && begun.has(process));
+    const isIdle = at === positions[0] && !(positions.includes(DONE) && progress.hasBegun(process));
     const next = isIdle ? undefined : findStepAction(model.spec.actions, variable, at);
     const action = model.actions.find((each) => each.name === next);
     if (action === undefined) return [];

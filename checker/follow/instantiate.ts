@@ -120,7 +120,7 @@ const rejectMisspeltConstants = (
  * A list of strings can also be an ordinary constant. So this replaces only those lists by their
  * lengths that the spec passes to `ids` or uses as numbers.
  */
-const buildWithNames = (
+export const buildWithNames = (
   specOf: SpecFunction,
   constants: Constants,
 ): Omit<NamedInstance, "usesDefaults"> => {

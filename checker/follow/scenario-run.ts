@@ -19,7 +19,7 @@ export interface ScenarioRun {
   attach(instance: Instance<AnySpec>, options: MatcherOptions<AnySpec>): AttachedMatcher<AnySpec>;
   assume(assumption: string): void;
   /** Of the warnings with one subject, the search keeps the first. */
-  warnOnce(subject: string, warning: string): void;
+  warnOnce(subject: string, describe: () => string): void;
   /** The faults of this schedule, and `horizon` if it has stopped waiting for some timers. */
   listDisturbances(): readonly string[];
   atEnd(check: () => void): void;

@@ -16,6 +16,7 @@ import {
   formatFields,
   formatValueAtPath,
 } from "./divergence-text.ts";
+import { buildGapRows } from "./gap-text.ts";
 import { findThrowLocation } from "./source/error-location.ts";
 import { createOriginalTextFinder } from "./source/original-text.ts";
 import { formatCount, formatList, formatRows, indent, type Row } from "./text-layout.ts";
@@ -151,6 +152,8 @@ export const formatToursResult = (result: ToursResult, context: ConformanceConte
     neverOffered,
     refusals,
   } = result;
+  const forbidden =
+    verdict === "conforms" ? ["any step that the spec forbids (tours try none)"] : [];
   const counts = `states=${states} edges=${edges} replayed=${replayed} tests=${tests} steps=${steps} seconds=${seconds.toFixed(1)}`;
   return [
     target,
@@ -164,7 +167,7 @@ export const formatToursResult = (result: ToursResult, context: ConformanceConte
             : undefined,
         ],
         ["", refusals.map(formatRefusal).join("\n")],
-        ["never offered", neverOffered.join(", ")],
+        ...buildGapRows({ ...result, neverTaken: [...neverOffered, ...forbidden] }),
         [
           "reason",
           result.because === "nothing-observed"

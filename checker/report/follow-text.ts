@@ -2,17 +2,18 @@
 //
 // A failure must fit on a screen, however large the instance is. So it shows the last few steps,
 // and only those parts of the spec's state that made the step fail.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { Coverage } from "../conform/coverage.ts";
+import { summarizeFields } from "../conform/coverage-gaps.ts";
 import type { Attempt, Difference, Divergence } from "../conform/divergence.ts";
 import { getFollowedModel, listUncheckedProperties } from "../conform/followed-model.ts";
-import { listFields, splitIntoParts } from "../conform/state-parts.ts";
 import type { Unfinished } from "../conform/unfinished.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import { getVariableSchemas } from "../model/schema/variables.ts";
 import type { Json } from "../result.ts";
 import type { ConformanceContext } from "./context.ts";
 import { describeEnvironment, formatAttempt, formatSpecStep } from "./divergence-text.ts";
+import { formatCauses } from "./explanation.ts";
+import { buildGapRows } from "./gap-text.ts";
 import { escapeControlCharacters, formatList, indent, type Row } from "./text-layout.ts";
 import { isList, isObject } from "./value-text.ts";
 
@@ -70,6 +71,10 @@ const explainFailure = (
   if (broken) return [describeViolation(broken.invariants)];
   if (bound) return [bound, `Raise a constant: ${formatConstants(instance)}`];
   if (hidden) return [`it matches only with ${formatMaxHidden(hidden.needed)}`];
+  if (cap && maxHidden)
+    return [
+      `the search for hidden steps stopped at its limit. Lower ${formatMaxHidden(maxHidden)} or the constants, hide fewer actions, or report more of the state.`,
+    ];
   if (cap)
     return [
       `more than ${cap} states of the spec fit the steps so far. Report more of their arguments, or more of the state.`,
@@ -174,10 +179,28 @@ export const describeViolation = (invariants: readonly string[]): string =>
   `the run violates the invariant ${invariants.join(" and ")}`;
 
 /** For example: `request[bob] has stopped before pay(bob)`. */
-export const describeUnfinished = ({ next, processes }: Unfinished): string => {
+export const describeUnfinished = (unfinished: Unfinished, spec: AnySpec): string => {
+  const sentences = [describeRemainingWork(unfinished, spec)];
+  if (unfinished.contradictsObservation)
+    sentences.push(
+      "Hidden steps would finish it, but contradict the state that the code last showed. If the code went on, show its state again at the end",
+    );
+  if (unfinished.capped)
+    sentences.push(
+      "The search for hidden steps stopped at its limit, so lower the constants or hide fewer actions",
+    );
+  return sentences.join(". ");
+};
+
+const describeRemainingWork = ({ next, processes, why }: Unfinished, spec: AnySpec): string => {
   const steps = next.map(formatSpecStep);
   if (processes)
     return formatList(processes.map((name, i) => `${name} has stopped before ${steps[i]}`));
+  const [, ...causes] = why ? formatCauses(why, undefined, { spec }) : [];
+  if (causes.length > 0)
+    return clip(
+      `the spec is not finished, because ${causes.map((line) => line.trim()).join("; ")}`,
+    );
   const rest =
     steps.length > 0 ? `could go on with ${steps.join(", ")}` : "waits for the environment";
   return `the spec is not finished, and ${rest}`;
@@ -212,12 +235,12 @@ export const buildFollowRows = (
   invariants: boolean | "end",
   style: OptionStyle,
 ): Row[] => {
+  const notObserved = summarizeFields(getFollowedModel(instance, false), unseen);
   const taken = Object.entries(actions).filter(([, { matched }]) => matched > 0);
   return [
     ["constants", formatConstants(instance)],
     ["taken", wrapList(taken.map(([name, { matched }]) => `${name} ${matched}`))],
-    ["never taken", wrapList(neverMatched)],
-    ["not observed", wrapList(summarizeFields(instance, unseen))],
+    ...buildGapRows({ neverTaken: neverMatched, notObserved }, wrapList),
     ["partly seen", lastEntryOnly && describeLastEntryOnly(lastEntryOnly)],
     ["not checked", wrapList(listUncheckedProperties(instance))],
     ["invariants", describeInvariants(invariants, style)],
@@ -235,21 +258,4 @@ const wrapList = (items: readonly string[]): string => {
     else lines.push(item);
   }
   return lines.join(",\n");
-};
-
-const getAllFields = memoizeByObject((instance: Instance<AnySpec>) =>
-  listFields(splitIntoParts(getVariableSchemas(getFollowedModel(instance, false).variables))),
-);
-
-/** A record of which nothing was observed stands for all of its fields. */
-const summarizeFields = (instance: Instance<AnySpec>, unseen: readonly string[]): string[] => {
-  if (unseen.length === 0) return [];
-  const seen = getAllFields(instance).filter((field) => !unseen.includes(field));
-  const summarize = (field: string): string => {
-    const names = field.split(".");
-    const prefixes = names.map((_, i) => names.slice(0, i + 1).join("."));
-    const whole = prefixes.find((prefix) => !seen.some((other) => other.startsWith(`${prefix}.`)));
-    return (whole ?? field).replace(/(\[\])+$/, "");
-  };
-  return [...new Set(unseen.map(summarize))];
 };

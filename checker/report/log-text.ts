@@ -98,11 +98,12 @@ const buildRows = (
     ...buildFollowRows(instance, result, options.invariants ?? true, "flag"),
     ...buildSensitivityRows(result),
     ["ignored", ignored.join("; ")],
-    ["unfinished", formatUnfinishedRuns(result, options)],
+    ["unfinished", formatUnfinishedRuns(instance, result, options)],
   ];
 };
 
 const formatUnfinishedRuns = (
+  { spec }: Instance<AnySpec>,
   { unfinished }: LogResult,
   options: LogOptions,
 ): string | undefined => {
@@ -111,7 +112,7 @@ const formatUnfinishedRuns = (
   return [
     ...first.map(
       (run) =>
-        `${run.key === undefined ? "" : `${formatKey(options, run.key)}: `}${describeUnfinished(run)}`,
+        `${run.key === undefined ? "" : `${formatKey(options, run.key)}: `}${describeUnfinished(run, spec)}`,
     ),
     ...(count > first.length ? [`and ${formatCount(count - first.length, "more run")}`] : []),
     ...(options.complete

@@ -1,4 +1,5 @@
 // Helpers for incremental mappings to a spec whose nodes have a lagging disk.
+import { equal } from "../../specs/language/equal.ts";
 import type { Mismatch } from "../../specs/language/index.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import type { Lsn, NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
@@ -110,7 +111,7 @@ export const getActingNode = <P extends RuntimeProtocol>(
   return step.action === "deliver" ? step.args.to : step.args.node;
 };
 
-/** Lists the pairs of values that are not `===`. Each field's name gets `owner` as a prefix. */
+/** Lists the pairs of values that differ in content. Each field's name gets `owner` as a prefix. */
 export const listMismatches = (
   owner: string,
   pairs: Readonly<Record<string, readonly [implementation: unknown, spec: unknown]>>,
@@ -118,7 +119,7 @@ export const listMismatches = (
   const mismatches: Mismatch[] = [];
   for (const name in pairs) {
     const pair = pairs[name];
-    if (pair[0] !== pair[1])
+    if (pair[0] !== pair[1] && !equal(pair[0], pair[1]))
       mismatches.push({ field: `${owner}.${name}`, implementation: pair[0], spec: pair[1] });
   }
   return mismatches;

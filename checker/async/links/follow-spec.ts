@@ -1,6 +1,7 @@
 // Checks every schedule of a scenario against a spec, for `followSpec` and for `follow`.
 
 import type { AnySpec, Instance, Observation } from "../../../specs/language/index.ts";
+import { getFollowedModel } from "../../conform/followed-model.ts";
 import { Matcher, type MatcherOptions } from "../../conform/watch.ts";
 import {
   type AttachedMatcher,
@@ -32,8 +33,13 @@ interface PooledMatcher {
   user: Simulation;
 }
 
-/** Runs reuse matchers, because building one takes longer than a run. */
-const pools = new WeakMap<object, PooledMatcher[]>();
+/**
+ * Runs reuse matchers, because building one takes longer than a run. Each search has its own,
+ * because a matcher remembers which fields it was shown.
+ */
+const getPools = memoizeByObject((_search: object) => new WeakMap<object, PooledMatcher[]>());
+/** Stands for the search of the runs whose coverage is not reported. */
+const NO_SEARCH = {};
 
 const stateIds = new WeakMap<object, number>();
 let nextStateId = 0;
@@ -49,6 +55,7 @@ const acquireMatcher = <D extends AnySpec>(
   instance: Instance<D>,
   options: MatcherOptions<D>,
 ): Matcher<D> => {
+  const pools = getPools(user.options.coverage ?? NO_SEARCH);
   const pool = pools.get(instance) ?? [];
   pools.set(instance, pool);
   const text = describeValue(options);
@@ -71,17 +78,23 @@ const attachMatcher = <D extends AnySpec>(
   options: MatcherOptions<D>,
 ): AttachedMatcher<D> => {
   const matcher = acquireMatcher(simulation, instance, options);
-  const { specActions } = simulation.coverage;
+  const { specActions, specFields } = simulation.coverage;
   const taken =
     specActions.get(instance.target) ?? new Map(matcher.neverMatched.map((name) => [name, false]));
   specActions.set(instance.target, taken);
-  simulation.monitors.push(() => matcher.candidates.map(getStateId).sort());
+  simulation.monitors.push(() => [matcher.candidates.map(getStateId).sort(), matcher.lastShownKey]);
+  const fields = specFields.get(instance.target) ?? {
+    model: getFollowedModel(instance, options.invariants),
+    unseen: matcher.unseen,
+  };
+  specFields.set(instance.target, fields);
   return {
     matcher,
     recordStep: (describe) => {
       simulation.markShared();
       if (simulation.options.isTraced) simulation.addNote(`spec: ${describe()}`);
-      const { neverMatched } = matcher;
+      const { neverMatched, unseen } = matcher;
+      fields.unseen = fields.unseen.filter((field) => unseen.includes(field));
       for (const name of taken.keys()) if (!neverMatched.includes(name)) taken.set(name, true);
     },
   };
@@ -101,9 +114,9 @@ const getScenarioRun = memoizeByObject(
     runOutside,
     attach: (instance, options) => attachMatcher(simulation, instance, options),
     assume: (assumption) => simulation.assume(assumption, {}),
-    warnOnce: (subject, warning) => {
+    warnOnce: (subject, describe) => {
       const warned = getWarnedSubjects(simulation.coverage);
-      if (!warned.has(subject)) simulation.warn(warning);
+      if (!warned.has(subject)) simulation.warn(describe());
       warned.add(subject);
     },
     listDisturbances: () => [

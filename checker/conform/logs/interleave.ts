@@ -11,7 +11,7 @@ import { explainDivergence, type LabeledStep } from "../explain-divergence.ts";
 import type { ObservedValues } from "../observation.ts";
 import { MAX_CACHE_ENTRIES } from "../run-follower.ts";
 import { type Candidates, EMPTY_VIEW, type MatchOutcome, type Tracker } from "../tracker.ts";
-import { BegunProcesses, findUnfinished } from "../unfinished.ts";
+import { findUnfinished, RunProgress } from "../unfinished.ts";
 import type { EventDecoder } from "./event-decoder.ts";
 import {
   type EndedRun,
@@ -97,7 +97,7 @@ class InterleavingSearch {
   /** Describes a bound of the instance that ruled out some order. */
   bound: string | undefined;
   private readonly check: LogCheck;
-  private readonly begun = new BegunProcesses();
+  private readonly runProgress = new RunProgress();
   private readonly tracker: Tracker;
   private readonly decoder: EventDecoder;
   private readonly logSet: LogSet;
@@ -236,7 +236,7 @@ class InterleavingSearch {
   private finish(last: Candidates): InterleavingResult {
     for (const taken of this.path) this.count(taken);
     const states = last.states.map(({ state }) => state);
-    const unfinished = findUnfinished(this.tracker, () => states, this.begun);
+    const unfinished = findUnfinished(this.tracker, () => states, this.runProgress);
     return { kind: "order", steps: this.committed + this.path.length, states, unfinished };
   }
 
@@ -244,7 +244,7 @@ class InterleavingSearch {
     if (step.isShared) return;
     this.check.steps++;
     this.check.tally.add(this.tracker.advance(from, step.observed));
-    this.begun.note(this.tracker.model, step.observed.does);
+    this.runProgress.note(this.tracker, step.observed);
   }
 
   /** Makes the older half of the path final, which keeps memory bounded. */

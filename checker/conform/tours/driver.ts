@@ -1,5 +1,6 @@
 // A driver performs a spec's actions on an implementation. The code that calls it is written once,
 // as a generator that yields each call, and is run either synchronously or with `await`.
+
 import type { AnySpec, Args, View } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
@@ -10,7 +11,9 @@ import type { Arguments, Model } from "../../model/definition/model.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { getVariableSchemas } from "../../model/schema/variables.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
+import { addStepsToError } from "../error-steps.ts";
 import { type ObservedValues, parseView } from "../observation.ts";
+import { toNamedStep } from "../observation-json.ts";
 import { type StatePart, splitIntoParts } from "../state-parts.ts";
 
 export const NOT_OFFERED = "not offered";
@@ -65,7 +68,11 @@ export const driveSync = <T>(driving: Driving<T>): T => {
 
 export const driveAsync = async <T>(driving: Driving<T>): Promise<T> => {
   let next = driving.next();
-  while (!next.done) next = driving.next(await next.value[0]);
+  while (!next.done)
+    next = await Promise.resolve(next.value[0]).then(
+      (value) => driving.next(value),
+      (error) => driving.throw(error),
+    );
   return next.value;
 };
 
@@ -74,11 +81,15 @@ export class DriverCalls {
   private readonly target: string;
   private readonly driver: Untyped;
   private readonly parts: StatePart;
+  private readonly actions: Model["actions"];
+  /** The steps since the last start. */
+  private steps: { readonly action: string; readonly args: Arguments }[] = [];
 
   /** @throws SpecError if the driver lacks an action of the spec. */
   constructor({ target, variables, actions }: Model, driver: { readonly actions: object }) {
     this.target = target;
     this.driver = driver;
+    this.actions = actions;
     this.parts = splitIntoParts(getVariableSchemas(variables));
     for (const { name } of actions) {
       if (Object.hasOwn(driver.actions, name)) continue;
@@ -90,16 +101,30 @@ export class DriverCalls {
   }
 
   *start(initial: PlainState): Driving<unknown> {
+    this.steps = [];
     return yield [this.driver.start(initial), "the driver's start"];
   }
 
   *perform(action: string, args: Arguments): Driving<unknown> {
     const perform = this.driver.actions[action];
-    return isRefusal(perform) ? perform : yield [perform(args), `the driver's action ${action}`];
+    if (isRefusal(perform)) return perform;
+    this.steps.push({ action, args });
+    return yield* this.call(() => perform(args), `the driver's action ${action}`);
   }
 
   *readView(): Driving<ObservedValues> {
     const location = `the view of ${this.target}`;
-    return parseView(this.parts, yield [this.driver.view(), location], location);
+    return parseView(this.parts, yield* this.call(() => this.driver.view(), location), location);
+  }
+
+  private *call(run: () => unknown, name: string): Driving<unknown> {
+    try {
+      return yield [run(), name];
+    } catch (error) {
+      const steps = this.steps.map(({ action, args }) =>
+        toNamedStep(this.actions.find((each) => each.name === action)!, args),
+      );
+      throw addStepsToError(error, steps);
+    }
   }
 }

@@ -6,6 +6,7 @@ import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.t
 import type { ImplementationStep } from "../../../specs/language/mapping.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
+import { addStepsToError } from "../error-steps.ts";
 import type { ConformSystem } from "../implementation-graph.ts";
 import { MappingAdapter } from "../mapping-adapter.ts";
 import type { ObservedStep } from "../path-search.ts";
@@ -21,6 +22,8 @@ export interface GuidedTourResult {
   readonly taken: number;
   /** Actions of which no edge was taken. */
   readonly neverTaken: readonly string[];
+  /** The fields of the spec's state that were never observed. */
+  readonly unseen: readonly string[];
   /** A run that the spec does not allow. */
   readonly diverged?: RunReport;
 }
@@ -97,6 +100,7 @@ const trackEdgeCoverage = ({ states, edges }: StateGraph, tracker: Tracker) => {
       steps,
       taken: steps - uncovered.size,
       neverTaken: [...neverTaken],
+      unseen: tracker.unseen,
     }),
   };
 };
@@ -124,13 +128,20 @@ const findDivergingRun = <State, T extends ImplementationStep>(
     const key = `${from.candidates.index} ${system.key(from.state)}`;
     if (expanded.has(key)) continue;
     expanded.add(key);
-    for (const step of system.successors(from.state)) {
-      const reached = { state: step.state, parent: { from, step } };
-      const observed = adapter.step(step, from.state, step.state, adapter.view(step.state));
-      const isNew = !from.candidates.next.has(observed) && take(from.candidates, observed);
-      const outcome = tracker.advance(from.candidates, observed);
-      if (outcome.kind !== "matched") return [...traceRunTo(from), reached];
-      queues[isNew ? 0 : idle + 1]?.push({ ...reached, candidates: outcome.to });
+    try {
+      for (const step of system.successors(from.state)) {
+        const reached = { state: step.state, parent: { from, step } };
+        const observed = adapter.step(step, from.state, step.state, adapter.view(step.state));
+        const isNew = !from.candidates.next.has(observed) && take(from.candidates, observed);
+        const outcome = tracker.advance(from.candidates, observed);
+        if (outcome.kind !== "matched") return [...traceRunTo(from), reached];
+        queues[isNew ? 0 : idle + 1]?.push({ ...reached, candidates: outcome.to });
+      }
+    } catch (error) {
+      throw addStepsToError(
+        error,
+        traceRunTo(from).flatMap(({ parent }) => parent?.step ?? []),
+      );
     }
   }
 };

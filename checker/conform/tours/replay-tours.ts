@@ -4,7 +4,9 @@
 import type { AnySpec } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { getAllFields, summarizeFields } from "../coverage-gaps.ts";
 import type { Difference, NamedStep, ObservedFields } from "../divergence.ts";
+import { FieldTally } from "../field-tally.ts";
 import { isBlank, matchesObservation } from "../observation.ts";
 import { listDifferences, toNamedStep, toObservedFields } from "../observation-json.ts";
 import {
@@ -73,6 +75,8 @@ export interface ToursResult {
   readonly seconds: number;
   /** Actions that were never offered. */
   readonly neverOffered: readonly string[];
+  /** The parts of the spec's state that the view never showed. Absent if there are none. */
+  readonly notObserved?: readonly string[];
   /** The first test that failed. */
   readonly divergence?: TourDivergence;
 }
@@ -104,6 +108,7 @@ class TourReplay {
   /** The driver's answer for each edge that it did not offer. */
   private readonly refusalByEdge: (NotOffered | undefined)[] = [];
   private readonly refusedStarts = new Set<number>();
+  private readonly observedFields = new FieldTally();
   private hasObservation = false;
   private tests = 0;
   private steps = 0;
@@ -129,6 +134,7 @@ class TourReplay {
     const [replayed, notOffered] = [count(this.isReplayed), count(this.refusalByEdge)];
     const because =
       replayed === 0 ? "nothing-offered" : this.hasObservation ? undefined : "nothing-observed";
+    const unseen = getAllFields(this.model).filter((field) => !this.observedFields.has(field));
     return {
       schema: 1,
       target: graph.target,
@@ -149,6 +155,8 @@ class TourReplay {
           (name) =>
             !graph.edges.some((edge) => edge.action === name && this.isReplayed[edge.index]),
         ),
+      ...(unseen.length > 0 &&
+        !this.divergence && { notObserved: summarizeFields(this.model, unseen) }),
       ...(this.divergence === undefined ? {} : { divergence: this.divergence }),
     };
   }
@@ -207,6 +215,7 @@ class TourReplay {
   ): Driving<boolean> {
     const { graph } = this.tours;
     const observed = yield* this.driver.readView();
+    if (taken.length > 0) this.observedFields.add(observed);
     this.hasObservation ||= taken.length > 0 && !isBlank(observed);
     if (matchesObservation(observed, graph.states[at])) return true;
     this.divergence = {

@@ -15,8 +15,10 @@ import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { conforms } from "../../conform/conforms.ts";
+import { addStepsToError } from "../../conform/error-steps.ts";
 import { watchConformance } from "../../conform/watch.ts";
 import { conformanceText, runText } from "../../report/conformance-text.ts";
+import type { RowCoverage } from "./row-spec.ts";
 import { type ClusterShape, listNodes } from "./trials.ts";
 
 export interface FollowedRow<W extends Schema, S, C>
@@ -46,8 +48,8 @@ interface SpecWithMapping {
   readonly target: Instance<AnySpec>;
   readonly mapping: Mapping<AnySpec, Cluster<Types>, ClusterEvent<Types>>;
 }
-/** The report of a divergence, or else the actions of the spec that no run took. */
-type FollowOutcome = string | readonly string[];
+/** The report of a failure, or else what the runs covered. */
+type FollowOutcome = string | RowCoverage;
 
 const MAX_STATES = 100_000;
 /** Limits a random run, since nodes may exchange messages forever. */
@@ -60,12 +62,12 @@ export const buildClientScene = (row: AnyFollowedRow) => ({
   ),
 });
 
-/** Returns a description of the failure, if there is one. Throws if the check is inconclusive. */
+/** Throws if the check is inconclusive. */
 export const followInSpec = async (
   protocol: Protocol<Schema, unknown>,
   row: AnyFollowedRow,
   specWithMapping: SpecWithMapping,
-): Promise<string | undefined> => {
+): Promise<FollowOutcome> => {
   const { walks, takes } = row;
   const { spec, target } = specWithMapping.target;
   const actions = Object.keys(spec.actions).filter((name) => spec.actions[name].when !== false);
@@ -83,9 +85,9 @@ export const followInSpec = async (
       ? await followAllRuns(runs, specWithMapping)
       : followRandomRuns(runs, specWithMapping, walks, takes);
   if (typeof outcome === "string") return outcome;
-  const missed = takes.filter((action) => outcome.includes(action));
+  const missed = takes.filter((action) => outcome.neverMatched.includes(action));
   return missed.length === 0
-    ? undefined
+    ? outcome
     : `actions of ${target} that never happen: ${missed.join(", ")}.`;
 };
 
@@ -116,7 +118,7 @@ const followAllRuns = async (
   { target, mapping }: SpecWithMapping,
 ): Promise<FollowOutcome> => {
   const result = await conforms(target, runs, mapping as never, { states: MAX_STATES, samples: 0 });
-  if (result.verdict === "conforms") return result.neverMatched;
+  if (result.verdict === "conforms") return result;
   const text = conformanceText(target, result);
   // A mutant that throws must not count as found: that would say nothing about the mapping.
   if (result.verdict === "inconclusive" || result.divergence?.class === "threw")
@@ -131,26 +133,34 @@ const followRandomRuns = (
   takes: readonly string[],
 ): FollowOutcome => {
   let missed = Object.keys(target.spec.actions);
+  let unseen: readonly string[] | undefined;
   let hasObservation = false;
   for (let seed = 0; seed < walks; seed++) {
     const tape = new Tape({ seed });
     const watched = watchConformance(target, mapping, { window: MAX_STEPS });
     let [state] = runs.initial();
     let { verdict } = watched.start(state);
-    for (let taken = 0; taken < MAX_STEPS && verdict === "conforms"; taken++) {
-      const steps = runs.successors(state);
-      if (steps.length === 0) break;
-      // Prefer normal steps. Otherwise the few allowed faults would all happen at the beginning.
-      const usual = steps.filter(({ action }) => ["request", "deliver", "sync"].includes(action));
-      const choices = usual.length > 0 && tape.chance(0.85) ? usual : steps;
-      const step = choices[tape.choose(choices.length)];
-      state = step.state;
-      ({ verdict } = watched.step(step, state));
+    const taken: ClusterEvent<Types>[] = [];
+    try {
+      while (taken.length < MAX_STEPS && verdict === "conforms") {
+        const steps = runs.successors(state);
+        if (steps.length === 0) break;
+        // Prefer normal steps. Otherwise the few allowed faults would all happen at the beginning.
+        const usual = steps.filter(({ action }) => ["request", "deliver", "sync"].includes(action));
+        const choices = usual.length > 0 && tape.chance(0.85) ? usual : steps;
+        const step = choices[tape.choose(choices.length)];
+        state = step.state;
+        taken.push(step);
+        ({ verdict } = watched.step(step, state));
+      }
+    } catch (error) {
+      throw addStepsToError(error, taken);
     }
     const report = watched.report(0);
     if (verdict === "inconclusive") throw new SpecError(`seed ${seed}: ${runText(target, report)}`);
     if (verdict === "diverges") return `seed ${seed}: ${runText(target, report)}`;
     hasObservation ||= report.outcome.verdict === "conforms";
+    unseen = report.unseen.filter((field) => unseen?.includes(field) ?? true);
     missed = missed.filter((action) => report.neverMatched.includes(action));
   }
   // If a required action never happened, the caller reports that, which is more specific.
@@ -158,5 +168,5 @@ const followRandomRuns = (
     throw new SpecError(
       `no run named an action of ${target.target} or showed any of its state. Check the mapping and the clients.`,
     );
-  return missed;
+  return { neverMatched: missed, unseen: unseen ?? [] };
 };

@@ -108,7 +108,7 @@ export const testTable = <W extends Schema, S, State, C, D extends AnySpec>(
     mutants: Object.fromEntries(mutants.filter(([, { seed }]) => seed === undefined)),
   };
   const tests = isLarge ? listLargeTests(table, options) : listTestsOfCi(table);
-  for (const { name, run } of tests) test(name, run);
+  for (const { name, run, skipReason } of tests) test.skipIf(skipReason)(name, run);
   if (isLarge) testNewSeeds(table);
   for (const [name, mutant] of mutants)
     if (mutant.seed !== undefined && isLarge === (mutant.large ?? false))

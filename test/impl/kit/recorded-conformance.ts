@@ -48,12 +48,12 @@ const describeFollowedRows = async (table: AnyTable): Promise<FollowedRecord> =>
   const target = instance(spec!, first.constants);
   const views = trackViews(target);
   const real = mapping!(target, buildClientScene(first));
-  const failure = await followInSpec(
+  const outcome = await followInSpec(
     protocol,
     { ...first, config: { ...config, ...first.config }, walks: WALKS, takes: [] },
     { target, mapping: { ...real, view: (cluster) => views.add(real.view(cluster)) } },
   );
-  expect(failure).toBeUndefined();
+  expect(outcome).toHaveProperty("neverMatched");
 
   const required = rows.flatMap(({ takes }) => takes);
   const neverMatched = Object.keys(target.spec.actions).filter((one) => !required.includes(one));
