@@ -9,7 +9,7 @@ import { summarizeFields } from "../conform/coverage-gaps.ts";
 import type { Attempt, Difference, Divergence } from "../conform/divergence.ts";
 import { getFollowedModel, listUncheckedProperties } from "../conform/followed-model.ts";
 import type { Unfinished } from "../conform/unfinished.ts";
-import type { Json } from "../result.ts";
+import type { Json, ViolationExplanation } from "../result.ts";
 import type { ConformanceContext } from "./context.ts";
 import { describeEnvironment, formatAttempt, formatSpecStep } from "./divergence-text.ts";
 import { formatCauses } from "./explanation.ts";
@@ -24,6 +24,7 @@ const MAX_LINE_LENGTH = 300;
 const MAX_ROW_LENGTH = 84;
 const MAX_ELEMENTS_SHOWN = 10;
 const MAX_RECORDS_SHOWN = 3;
+const MAX_READS_SHOWN = 3;
 
 /** Advice names an option as its user writes it: in a call, or on the command line. */
 export type OptionStyle = "call" | "flag";
@@ -192,11 +193,18 @@ export const describeUnfinished = (unfinished: Unfinished, spec: AnySpec): strin
   return sentences.join(". ");
 };
 
+/** A quantifier stops at the value that decides it, so the last reads are those that matter. */
+const shortenExplanation = (why: ViolationExplanation): ViolationExplanation => ({
+  ...why,
+  because: why.because.map(({ part: _, ...quantifier }) => quantifier),
+  reads: why.reads?.slice(-MAX_READS_SHOWN) ?? [],
+});
+
 const describeRemainingWork = ({ next, processes, why }: Unfinished, spec: AnySpec): string => {
   const steps = next.map(formatSpecStep);
   if (processes)
     return formatList(processes.map((name, i) => `${name} has stopped before ${steps[i]}`));
-  const [, ...causes] = why ? formatCauses(why, undefined, { spec }) : [];
+  const [, ...causes] = why ? formatCauses(shortenExplanation(why), undefined, { spec }) : [];
   if (causes.length > 0)
     return clip(
       `the spec is not finished, because ${causes.map((line) => line.trim()).join("; ")}`,

@@ -16,6 +16,11 @@ export const fixed = instance(
   { readers: 2, writes: 2, leases: true },
   { name: "fixed", proof: {}, expect: { states: 246, generated: 727, depth: 10 } },
 );
+export const expiring = instance(
+  cacheAside,
+  { readers: 2, writes: 2, leases: true, entriesExpire: true },
+  { name: "expiring", expect: { states: 1, generated: 1, depth: 1 } },
+);
 export const lostDelete = instance(
   cacheAside,
   { readers: 1, writes: 2, leases: true, writerCrashes: true },

@@ -17,9 +17,11 @@ export interface CacheAside {
   readonly leases: boolean;
   /** Whether the writer can crash between its two steps. The delete is then lost, unless it goes through an outbox. */
   readonly writerCrashes?: boolean;
+  /** Whether the cache may drop its value at any time, because it has expired or is evicted. */
+  readonly entriesExpire?: boolean;
 }
 
-export const cacheAside = ({ readers, writes, leases, writerCrashes = false }: CacheAside) => {
+export const cacheAside = ({ readers, writes, leases, writerCrashes = false, entriesExpire = false }: CacheAside) => {
   const Reader = ids("reader", readers);
   const Version = range(0, writes);
 
@@ -69,6 +71,17 @@ export const cacheAside = ({ readers, writes, leases, writerCrashes = false }: C
         },
       }),
     }),
+
+    actions: {
+      entryExpires: {
+        when: entriesExpire,
+        environment: true,
+        guard: (s) => s.cached !== null,
+        effect: (s) => {
+          s.cached = null;
+        },
+      },
+    },
 
     symmetric: [Reader],
 

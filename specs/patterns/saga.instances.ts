@@ -16,6 +16,11 @@ export const fixed = instance(
   { services: ["stock", "payment"], tombstones: true },
   { name: "fixed", expect: { states: 78, generated: 249, depth: 15 } },
 );
+export const separateLog = instance(
+  saga,
+  { services: ["stock", "payment"], tombstones: true, logsSeparately: true },
+  { name: "separate-log", expect: { states: 1, generated: 1, depth: 1 } },
+);
 export const larger = instance(
   saga,
   { services: ["stock", "payment", "invoice", "shipping", "email"], tombstones: true },
@@ -76,4 +81,15 @@ export const losesLog = mutant(fixed, "the orchestrator forgets its progress in 
   breaks: "allOrNothing",
   after: 11,
   also: ["ends"],
+});
+export const undoesTwice = mutant(separateLog, "a repeated compensation deletes the tombstone", {
+  actions: {
+    compensate: {
+      effect: (s) => {
+        s.work[s.current] = s.work[s.current] === "cancelled" ? "none" : "cancelled";
+      },
+    },
+  },
+  breaks: "allOrNothing",
+  after: 1,
 });

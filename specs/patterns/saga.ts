@@ -18,12 +18,21 @@ export interface Saga {
   readonly services: readonly string[];
   /** Whether a service records a cancellation that arrives before the request. */
   readonly tombstones: boolean;
+  /** Whether a compensation and its entry in the log are two steps, so that a crash can come between them. */
+  readonly logsSeparately?: boolean;
 }
 
-export const saga = ({ services, tombstones }: Saga) => {
+export const saga = ({ services, tombstones, logsSeparately = false }: Saga) => {
   const Service = oneOf(...services);
   const after = (service: string): string | undefined => services[services.indexOf(service) + 1];
   const before = (service: string): string | undefined => services[services.indexOf(service) - 1];
+
+  /** Moves the log on to the previous service, or ends the saga after the first. */
+  const logCompensated = (log: { status: string; current: string }): void => {
+    const previous = before(log.current);
+    if (previous === undefined) log.status = "aborted";
+    else log.current = previous;
+  };
 
   return program({
     name: "saga",
@@ -65,13 +74,16 @@ export const saga = ({ services, tombstones }: Saga) => {
           },
           compensate: (s, me) => {
             if (tombstones || s.work[s.current] === "applied") s.work[s.current] = "cancelled";
-            const previous = before(s.current);
-            if (previous === undefined) {
-              s.status = "aborted";
-            } else {
-              s.current = previous;
-              me.goto("compensate");
-            }
+            if (logsSeparately) return;
+            logCompensated(s);
+            if (s.status !== "aborted") me.goto("compensate");
+          },
+          logCompensation: {
+            when: logsSeparately,
+            effect: (s, me) => {
+              logCompensated(s);
+              if (s.status !== "aborted") me.goto("compensate");
+            },
           },
         },
       }),

@@ -146,7 +146,7 @@ test("edges that the driver does not offer, and those reachable only through the
     { action: "tmAbort", why: "it never gives up", edges: result.notOffered },
   ]);
   expect(formatToursResult(result, EMPTY_CONFORMANCE_CONTEXT)).toContain(
-    `                 ${result.notOffered} tmAbort: it never gives up`,
+    `               ${result.notOffered} tmAbort: it never gives up`,
   );
 });
 

@@ -1,7 +1,23 @@
 // A check that passes says what it has not compared, and hidden steps do not finish work for the code.
 import { expect, test, vi } from "vitest";
 import { assertVerified, explore, type Scenario } from "../../../checker/async/index.ts";
-import { follow, instance, listOf, Matcher, mapOf, oneOf, program, range, replayTours, replayToursAsync, runText, spec, tours, toursText, unobserved } from "../../../checker/index.ts";
+import {
+  follow,
+  instance,
+  listOf,
+  Matcher,
+  mapOf,
+  oneOf,
+  program,
+  range,
+  replayTours,
+  replayToursAsync,
+  runText,
+  spec,
+  tours,
+  toursText,
+  unobserved,
+} from "../../../checker/index.ts";
 import { listMismatches } from "../../../impl/entries/kit.ts";
 
 const transfer = instance(
@@ -10,7 +26,9 @@ const transfer = instance(
       name: "transfer",
       state: { from: range(0, 1), to: range(0, 1) },
       init: { from: 1, to: 0 },
-      processes: (process) => ({ teller: process({ once: { debit: (s) => void s.from--, credit: (s) => void s.to++ } }) }),
+      processes: (process) => ({
+        teller: process({ once: { debit: (s) => void s.from--, credit: (s) => void s.to++ } }),
+      }),
     }),
   {},
 );
@@ -29,7 +47,11 @@ test.each([
     for (const state of shown) run.$observe(state);
     return run;
   };
-  expect(takeRun().$report().unfinished).toEqual(isFinished ? undefined : expect.stringContaining("contradict the state that the code last showed"));
+  expect(takeRun().$report().unfinished).toEqual(
+    isFinished
+      ? undefined
+      : expect.stringContaining("contradict the state that the code last showed"),
+  );
   expect((await explore(() => void takeRun())).verdict).toBe(isFinished ? "verified" : "violated");
 });
 
@@ -74,7 +96,15 @@ const stock = instance(
       name: "stock",
       state: { onShelf: range(0, 2), sold: range(0, 2) },
       init: { onShelf: 2, sold: 0 },
-      actions: { sell: { guard: (s) => s.onShelf > 0, effect: (s) => { s.onShelf--; s.sold++; } } },
+      actions: {
+        sell: {
+          guard: (s) => s.onShelf > 0,
+          effect: (s) => {
+            s.onShelf--;
+            s.sold++;
+          },
+        },
+      },
       terminal: () => true,
     }),
   {},
@@ -82,11 +112,13 @@ const stock = instance(
 );
 
 test("a scenario prints the state that it never compared, whatever earlier searches saw", async () => {
-  const sell = (shown: object): Scenario => (world) => {
-    const run = follow(stock);
-    const shop = world.remote("shop", { sell: () => run.sell({}, shown) });
-    world.process("clerk", () => shop.sell());
-  };
+  const sell =
+    (shown: object): Scenario =>
+    (world) => {
+      const run = follow(stock);
+      const shop = world.remote("shop", { sell: () => run.sell({}, shown) });
+      world.process("clerk", () => shop.sell());
+    };
   const log = vi.spyOn(console, "log").mockImplementation(() => {});
   try {
     await assertVerified(sell({ onShelf: 1, sold: 1 }));
@@ -117,7 +149,9 @@ test("an error of a driver keeps its class, and lists the steps", async () => {
   const driver = { start: () => {}, view: () => ({ onShelf: 2, sold: 0 }) };
   const expected = new RangeError("no receipt\nthe steps that led to this error:\n  1  sell {}");
   expect(() => replayTours(tours(stock), { ...driver, actions: { sell: fail } })).toThrow(expected);
-  await expect(replayToursAsync(tours(stock), { ...driver, actions: { sell: async () => fail() } })).rejects.toThrow(expected);
+  await expect(
+    replayToursAsync(tours(stock), { ...driver, actions: { sell: async () => fail() } }),
+  ).rejects.toThrow(expected);
 });
 
 test("listMismatches compares lists and records by their content", () => {

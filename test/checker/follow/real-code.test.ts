@@ -202,9 +202,7 @@ describe("code that stops halfway", () => {
       commit.rmPrepare({ rm: "a" });
       return commit;
     };
-    expect(prepare().$finish().unfinished).toContain(
-      "could go on with tmReceivePrepared(a), tmAbort()",
-    );
+    expect(prepare().$finish().unfinished).toContain("s.rm[a].state is prepared");
     expect(prepare({ complete: true }).$finish).toThrow("stops halfway");
   });
 

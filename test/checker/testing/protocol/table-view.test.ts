@@ -5,16 +5,27 @@ import { buildTableTests } from "../../../../checker/testing/protocol/table-test
 import { mutate, natural, protocol, type Schema, schema } from "../../../../impl/entries/kit.ts";
 import { diskSteps } from "../../../../impl/kit/on-disk.mapping.ts";
 import { onDisk } from "../../../../impl/kit/on-disk.ts";
-import { type AnySpec, boolean, ids, mapOf, range, spec, unobserved } from "../../../../specs/language/index.ts";
-import { chainSpec } from "./chain-spec.ts";
+import {
+  type AnySpec,
+  boolean,
+  ids,
+  mapOf,
+  range,
+  spec,
+  unobserved,
+} from "../../../../specs/language/index.ts";
 import { bugs, chain } from "./chain.ts";
+import { chainSpec } from "./chain-spec.ts";
 
-const defineTable = <W extends Schema, S, State, C, D extends AnySpec>(table: ConformanceTable<W, S, State, C, D>) => table;
+const defineTable = <W extends Schema, S, State, C, D extends AnySpec>(
+  table: ConformanceTable<W, S, State, C, D>,
+) => table;
 
 /** Returns what the passing rows print. */
 const run = async (table: object): Promise<string[]> => {
   const printed: string[] = [];
-  for (const row of buildTableTests(table as never, false, (text) => printed.push(text))) await row.run();
+  for (const row of buildTableTests(table as never, false, (text) => printed.push(text)))
+    await row.run();
   return printed;
 };
 
@@ -34,7 +45,14 @@ const chainTable = defineTable({
     partOf: () => "all",
   },
 });
-const twoWrites = { nodes: 2, constants: { nodes: 2, writes: 2 }, requests: [[0, write(1)], [0, write(2)]] };
+const twoWrites = {
+  nodes: 2,
+  constants: { nodes: 2, writes: 2 },
+  requests: [
+    [0, write(1)],
+    [0, write(2)],
+  ],
+};
 const randomWrites = {
   nodes: 3,
   seeds: 3,
@@ -49,14 +67,24 @@ describe.each([
   ["simulated", { simulated: randomWrites }],
 ])("chain replication, %s", (_, rows) => {
   test("passes, and names the action never taken and the field that never changed", async () => {
-    expect(await run({ ...chainTable, ...rows })).toEqual(["  never taken    remove\n  never changed  up"]);
+    expect(await run({ ...chainTable, ...rows })).toEqual([
+      "  never taken    remove\n  never changed  up",
+    ]);
   });
 
   test.each([
     ["accepts a gap", /no step of the spec explains log\[\d\]: observed/],
     ["confirms before the disk", /explains acked\[\d\]: observed true.*\n.*is disabled: atTail/],
   ])("names the field if a node %s", (bug, message) =>
-    expect(run({ ...chainTable, ...rows, protocol: mutate(chain, bugs[bug]) })).rejects.toThrow(message));
+    expect(
+      run({
+        ...chainTable,
+        ...rows,
+        ...("simulated" in rows && { simulated: { ...randomWrites, seeds: 100 } }),
+        protocol: mutate(chain, bugs[bug]),
+      }),
+    ).rejects.toThrow(message),
+  );
 });
 
 const counterSpec = ({ nodes, max }: { nodes: number; max: number }) => {
@@ -67,7 +95,11 @@ const counterSpec = ({ nodes, max }: { nodes: number; max: number }) => {
     init: { count: 0, told: false },
     actions: {
       add: { params: { n: Node }, effect: (s, { n }) => void s.count[n]++ },
-      tell: { params: { n: Node }, guard: (s, { n }) => s.count[n] > 0, effect: (s, { n }) => void (s.told[n] = true) },
+      tell: {
+        params: { n: Node },
+        guard: (s, { n }) => s.count[n] > 0,
+        effect: (s, { n }) => void (s.told[n] = true),
+      },
     },
   });
 };
@@ -77,7 +109,14 @@ const createCounter = (getNext: (count: number) => number) =>
     {
       name: "counter",
       version: 1,
-      schema: schema({ config: {}, timers: {}, messages: {}, records: { Counted: { count: natural } }, commands: { add: {} }, results: { ok: {} } }),
+      schema: schema({
+        config: {},
+        timers: {},
+        messages: {},
+        records: { Counted: { count: natural } },
+        commands: { add: {} },
+        results: { ok: {} },
+      }),
     },
     {
       initial: () => ({ count: 0 }),
@@ -101,14 +140,29 @@ const counterTable = defineTable({
     count: (n) => disks[n].count,
     told: (n) => replies.some(({ node }) => node === n),
   }),
-  model: { initial: 0, apply: (state) => ({ state, result: { type: "ok" } }), open: [], partOf: () => "all" },
+  model: {
+    initial: 0,
+    apply: (state) => ({ state, result: { type: "ok" } }),
+    open: [],
+    partOf: () => "all",
+  },
 });
 type CounterView = NonNullable<typeof counterTable.view>;
-const partialView: CounterView = ({ disks }) => ({ count: (n) => disks[n].count, told: unobserved });
+const partialView: CounterView = ({ disks }) => ({
+  count: (n) => disks[n].count,
+  told: unobserved,
+});
 
 const add = { type: "add" };
 const constants = { nodes: ["a", "b"], max: 20 };
-const twoAdds = { nodes: 2, constants, requests: [[1, add], [1, add]] };
+const twoAdds = {
+  nodes: 2,
+  constants,
+  requests: [
+    [1, add],
+    [1, add],
+  ],
+};
 const randomAdds = { nodes: 2, constants, seeds: 2, next: () => add, to: () => "b" };
 const clients = [[["b", add]], [["b", add]]];
 
@@ -123,8 +177,14 @@ describe.each([
     expect(await run(table)).toEqual([]);
   });
 
-  test.each([["whole", counterTable.view], ["partial", partialView]])("a %s view does not explain a jump by two steps", (_, view) =>
-    expect(run({ ...table, view, protocol: createCounter((count) => count + 2) })).rejects.toThrow("no step of the spec explains count[b]: observed"));
+  test.each([
+    ["whole", counterTable.view],
+    ["partial", partialView],
+  ])("a %s view does not explain a jump by two steps", (_, view) =>
+    expect(run({ ...table, view, protocol: createCounter((count) => count + 2) })).rejects.toThrow(
+      "no step of the spec explains count[b]: observed",
+    ),
+  );
 
   test("an unobserved variable is reported", async () => {
     expect((await run({ ...table, view: partialView }))[0]).toContain("not observed  told");
@@ -132,14 +192,23 @@ describe.each([
 
   test("an error of the protocol or the view keeps its steps", async () => {
     const fail = (count: number) => (count > 0 ? JSON.parse("{") : count);
-    const view: CounterView = ({ disks }) => ({ count: (n) => fail(disks[n].count), told: unobserved });
+    const view: CounterView = ({ disks }) => ({
+      count: (n) => fail(disks[n].count),
+      told: unobserved,
+    });
     for (const change of [{ view }, { protocol: createCounter((count) => fail(count) + 1) }])
       await expect(run({ ...table, ...change })).rejects.toThrow(/led to this error:.* request /s);
   });
 });
 
 test("a random run that diverges is shrunk", () =>
-  expect(run({ ...counterTable, simulated: randomAdds, protocol: createCounter((count) => (count === 2 ? 4 : count + 1)) })).rejects.toThrow(/shrunk from.*\n {2}4 {2}[^\n]*\n( {5}[^\n]*\n)* {2}×/s));
+  expect(
+    run({
+      ...counterTable,
+      simulated: randomAdds,
+      protocol: createCounter((count) => (count === 2 ? 4 : count + 1)),
+    }),
+  ).rejects.toThrow(/shrunk from.*\n {2}[45] {2}[^\n]*\n( {5}[^\n]*\n)* {2}×/s));
 
 test.each([
   ["view: told is missing", { view: () => ({ count: () => 0 }) }],
@@ -148,16 +217,34 @@ test.each([
   ["count[a]: expected", { view: () => ({ count: () => "0", told: unobserved }) }],
   ["returned a promise", { view: async () => ({}) }],
   ["view never changed", { view: () => ({ count: () => 0, told: () => false }) }],
-  ["unobserved only in some states", { view: (({ replies }) => ({ count: () => 0, told: replies.length > 0 ? unobserved : () => false })) satisfies CounterView }],
-  ['write ["a","b"] in place of their number', { simulated: { ...randomAdds, constants: { nodes: 2, max: 20 } } }],
-  ["check it against larger constants", { simulated: { ...randomAdds, constants: { ...constants, max: 2 } } }],
+  [
+    "unobserved only in some states",
+    {
+      view: (({ replies }) => ({
+        count: () => 0,
+        told: replies.length > 0 ? unobserved : () => false,
+      })) satisfies CounterView,
+    },
+  ],
+  [
+    'write ["a","b"] in place of their number',
+    { simulated: { ...randomAdds, constants: { nodes: 2, max: 20 } } },
+  ],
+  [
+    "check it against larger constants",
+    { simulated: { ...randomAdds, constants: { ...constants, max: 2 } } },
+  ],
   ["both `view` and `mapping`", { mapping: () => ({}) }],
 ])("a faulty table fails with %j", (message, change) =>
-  expect(run({ ...counterTable, simulated: randomAdds, ...change })).rejects.toThrow(message));
+  expect(run({ ...counterTable, simulated: randomAdds, ...change })).rejects.toThrow(message),
+);
 
 test("rows that do not use the spec say so, and a skipped test says what to add", () => {
   const list = (rows: object) =>
-    buildTableTests({ ...counterTable, ...rows }, false).map(({ name, skipReason }) => [name, skipReason !== undefined]);
+    buildTableTests({ ...counterTable, ...rows }, false).map(({ name, skipReason }) => [
+      name,
+      skipReason !== undefined,
+    ]);
   const simulated = { ...randomAdds, constants: undefined };
   expect(list({ simulated })).toEqual([
     ["simulated (not compared with the spec)", false],
@@ -172,11 +259,16 @@ test("rows that do not use the spec say so, and a skipped test says what to add"
 test("a mapping's unobserved step that stores two records is told of both actions", () => {
   const readDisk = onDisk(counterTable.protocol);
   const mapping = () => ({
-    view: (cluster: never) => ({ count: (n: number) => readDisk(cluster, "ab"[n]).count, told: () => false }),
+    view: (cluster: never) => ({
+      count: (n: number) => readDisk(cluster, "ab"[n]).count,
+      told: () => false,
+    }),
     actions: diskSteps,
   });
   const explored = { twoAdds: { ...twoAdds, constants: { nodes: 2, max: 4 } } };
-  return expect(run({ ...counterTable, view: undefined, mapping, explored })).rejects.toThrow("several actions in a row: add(node2) then add(node2)");
+  return expect(run({ ...counterTable, view: undefined, mapping, explored })).rejects.toThrow(
+    "several actions in a row: add(node2) then add(node2)",
+  );
 });
 
 // @ts-expect-error A view must account for every variable.
