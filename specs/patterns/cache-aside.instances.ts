@@ -19,7 +19,7 @@ export const fixed = instance(
 export const expiring = instance(
   cacheAside,
   { readers: 2, writes: 2, leases: true, entriesExpire: true },
-  { name: "expiring", expect: { states: 1, generated: 1, depth: 1 } },
+  { name: "expiring", expect: { states: 246, generated: 780, depth: 10 } },
 );
 export const lostDelete = instance(
   cacheAside,

@@ -19,7 +19,7 @@ export const fixed = instance(
 export const separateLog = instance(
   saga,
   { services: ["stock", "payment"], tombstones: true, logsSeparately: true },
-  { name: "separate-log", expect: { states: 1, generated: 1, depth: 1 } },
+  { name: "separate-log", expect: { states: 108, generated: 353, depth: 16 } },
 );
 export const larger = instance(
   saga,
@@ -91,5 +91,5 @@ export const undoesTwice = mutant(separateLog, "a repeated compensation deletes 
     },
   },
   breaks: "allOrNothing",
-  after: 1,
+  after: 9,
 });
