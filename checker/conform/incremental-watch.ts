@@ -1,5 +1,6 @@
 // Watches a run with an incremental mapping. Such a mapping has no view to parse and leaves no
 // choice of actions, so its hints go straight to the lockstep engine.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type {
   ImplementationStep,
@@ -11,9 +12,11 @@ import { requireSync } from "../../specs/language/synchronous.ts";
 import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import type { Model, ModelAction } from "../model/definition/model.ts";
 import { formatUnknown } from "../model/schema/format.ts";
+import { memoizeByObject } from "../model/schema/memoize.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { type Coverage, MatchTally } from "./coverage.ts";
+import { getAllFields } from "./coverage-gaps.ts";
 import type { Difference, Divergence } from "./divergence.ts";
 import { getFollowedModel, getInitialStates, validateConditionNames } from "./followed-model.ts";
 import { createUnknownActionError } from "./hints.ts";
@@ -47,6 +50,8 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
   private readonly actions: ReadonlyMap<string, ModelAction>;
   private readonly lockstep: Lockstep;
   private readonly tally: MatchTally;
+  /** The variables of the spec that `compare` has never read. */
+  private readonly unread: Set<PropertyKey>;
   private outcome = CONFORMS;
   private steps = 0;
   private specStates = 1;
@@ -68,6 +73,7 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
     this.model = model;
     this.mapping = mapping;
     this.actions = new Map(model.actions.map((action) => [action.name, action]));
+    this.unread = new Set(model.variables.map(({ name }) => name));
     this.tally = new MatchTally(model);
     this.lockstep = new Lockstep(model, initials[0], {
       window,
@@ -103,10 +109,22 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
 
   private readonly compare = (spec: PlainState): readonly Difference[] => {
     const { step, before, after } = this.last!;
-    return toDifferences(this.mapping.compare(spec as never, after, step as T, before));
+    return toDifferences(
+      this.mapping.compare(this.watchReads(spec) as never, after, step as T, before),
+    );
   };
 
-  /** It is not known which fields `compare` looks at, so no field is reported. */
+  /** Only whole variables are watched, because a proxy for each field would slow down every step. */
+  private readonly watchReads = memoizeByObject(
+    (spec: PlainState): PlainState =>
+      new Proxy(spec, {
+        get: (state, name) => {
+          this.unread.delete(name);
+          return state[name as string];
+        },
+      }),
+  );
+
   readonly report = (): Coverage & { readonly steps: number; readonly outcome: Outcome } => {
     const { tally, outcome, steps, specStates } = this;
     const isEmpty = outcome === CONFORMS && !tally.hasObservation;
@@ -117,7 +135,7 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
       neverMatched: tally.neverMatched,
       sensitivity: {},
       insensitive: [],
-      unseen: [],
+      unseen: getAllFields(this.model).filter((field) => this.unread.has(field.split(/[.[]/)[0])),
       mostCandidates: 1,
       specStates,
     };

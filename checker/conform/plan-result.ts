@@ -35,6 +35,11 @@ export interface PlanResult {
   readonly actions: { readonly [action: string]: number };
   /** The actions of the spec that no step took. */
   readonly neverTaken: readonly string[];
+  /**
+   * The parts of the spec's state that no view showed, or the variables that `compare` never read.
+   * Absent if there are none, or if a run failed.
+   */
+  readonly notObserved?: readonly string[];
   /** The plan's own description of the behavior that it does not check. */
   readonly notChecked?: string;
   /** The guarantees that are verified for the spec. Only `quorate conform --simulate` sets it. */

@@ -1,4 +1,5 @@
 // Formats the result of comparing an implementation with its spec in simulated runs.
+
 import type { Divergence } from "../conform/divergence.ts";
 import type {
   CalmCounts,
@@ -10,6 +11,7 @@ import type {
 import { colorVerdict } from "./conformance-text.ts";
 import { type ConformanceContext, EMPTY_CONFORMANCE_CONTEXT } from "./context.ts";
 import { explainDivergence, formatDivergence } from "./divergence-text.ts";
+import { buildGapRows } from "./gap-text.ts";
 import { escapeControlCharacters, formatCount, formatRows, type Row } from "./text-layout.ts";
 
 const MAX_STEPS_SHOWN = 60;
@@ -38,7 +40,7 @@ export const formatPlanResult = (
     ["first try", result.calm && formatCalmCounts(result.calm)],
     ["faults", formatCounts(result.faults) || "none"],
     ["actions", formatCounts(result.actions)],
-    ["never taken", result.neverTaken.join(", ") || "none"],
+    ...buildGapRows({ ...result, ...(result.neverTaken.length === 0 && { neverTaken: ["none"] }) }),
     ["not checked", result.notChecked],
   ];
   const counts = `nodes=${nodes} runs=${runs} steps=${steps} faults=${faults}`;

@@ -1,4 +1,7 @@
 // Counts what happened in the runs of a plan. The counts are plain data, so a worker can send them.
+import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { getAllFields } from "../../conform/coverage-gaps.ts";
+import { getFollowedModel } from "../../conform/followed-model.ts";
 import type { CalmCounts } from "../../conform/plan-result.ts";
 import type { RunSource, SetupRun } from "./plan-run.ts";
 
@@ -10,6 +13,8 @@ export interface RunCounts {
   readonly actions: Record<string, number>;
   /** The kinds of effect that the nodes had, such as `append`. */
   readonly effects: Set<string>;
+  /** For each field of the spec's state, the number of runs and subjects that compared it. */
+  readonly fields: Record<string, number>;
   /** Absent unless a simulation has `calm`. */
   calm?: CalmCounts;
 }
@@ -20,6 +25,7 @@ export const createCounts = (): RunCounts => ({
   answered: 0,
   faults: {},
   actions: {},
+  fields: {},
   effects: new Set(),
 });
 
@@ -27,11 +33,16 @@ export const countRun = (
   { statistics, observed, firstTries, reports }: SetupRun,
   effects: Set<string>,
   { isCalm }: RunSource,
+  instance: Instance<AnySpec>,
 ): RunCounts => {
   const actions: Record<string, number> = {};
   for (const report of reports)
     for (const [name, { matched }] of Object.entries(report.actions))
       actions[name] = (actions[name] ?? 0) + matched;
+  const fields: Record<string, number> = {};
+  for (const { unseen } of reports)
+    for (const field of getAllFields(getFollowedModel(instance, false)))
+      fields[field] = (fields[field] ?? 0) + (unseen.includes(field) ? 0 : 1);
   const { events, answered, faults } = observed ?? statistics;
   const steps = isCalm && reports.length === 0 ? 0 : events;
   const calm = firstTries && {
@@ -39,14 +50,14 @@ export const countRun = (
     requests: firstTries.concurrent,
     loneRequests: firstTries.lone,
   };
-  return { runs: 1, steps, answered, faults, actions, effects, ...(calm && { calm }) };
+  return { runs: 1, steps, answered, faults, actions, fields, effects, ...(calm && { calm }) };
 };
 
 export const addCounts = (totals: RunCounts, added: RunCounts): void => {
   totals.runs += added.runs;
   totals.steps += added.steps;
   totals.answered += added.answered;
-  for (const table of ["faults", "actions"] as const)
+  for (const table of ["faults", "actions", "fields"] as const)
     for (const [name, count] of Object.entries(added[table]))
       totals[table][name] = (totals[table][name] ?? 0) + count;
   for (const kind of added.effects) totals.effects.add(kind);

@@ -1,7 +1,9 @@
 // Carries out a conformance plan: takes random runs until one fails, and shrinks that one.
+
 import { setImmediate } from "node:timers/promises";
 import type { ConformancePlan } from "../../../impl/kit/conformance-plan.mapping.ts";
 import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
+import { summarizeAmong } from "../../conform/coverage-gaps.ts";
 import type { FailedRun, PlanResult, RunSize } from "../../conform/plan-result.ts";
 import { PLAN_OPTIONS, type PlanOptions } from "./plan-options.ts";
 import { runSetup, type SetupRun } from "./plan-run.ts";
@@ -75,6 +77,7 @@ export const runPlanWith = async (
     };
   const omissions = conclusion.verdict === "conforms" ? listOmissions(runner, totals) : [];
   const notChecked = [plan.notChecked ?? [], omissions].flat();
+  const notObserved = failedRun ? [] : listUnobserved(totals);
   const hasSeveralSizes = Object.keys(runsBySize).length > 1;
   const hasSeeds = !failedRun && replay === undefined && runs > 0;
   return {
@@ -91,9 +94,18 @@ export const runPlanWith = async (
     faults,
     actions,
     neverTaken: Object.keys(actions).filter((name) => actions[name] === 0),
+    ...(notObserved.length > 0 && { notObserved }),
     ...(notChecked.length > 0 && { notChecked: notChecked.join("; ") }),
     seconds: (performance.now() - startMs) / 1_000,
   };
+};
+
+const listUnobserved = ({ fields }: RunCounts): string[] => {
+  const all = Object.keys(fields);
+  return summarizeAmong(
+    all,
+    all.filter((field) => fields[field] === 0),
+  );
 };
 
 /** Lists what a pass has left out, besides what the plan never checks. */

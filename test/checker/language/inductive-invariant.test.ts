@@ -1,15 +1,15 @@
 // Checks whether an invariant is inductive, by starting from every state that satisfies it.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/index.ts";
 import {
   boolean,
+  check,
   ids,
   instance,
   type Read,
   setOf,
   spec,
   subsets,
-} from "../../../specs/language/index.ts";
+} from "../../../checker/index.ts";
 
 const Node = ids("node", 2);
 const state = { locked: boolean, inside: setOf(Node) };

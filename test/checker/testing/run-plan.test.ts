@@ -176,3 +176,13 @@ test.each([
 ])("the options %o are rejected", async (options, message) => {
   await expect(runPlan(right, options)).rejects.toThrow(message);
 });
+
+test("a plan names the variables that its compare never reads", async () => {
+  const plain = (size: number) => {
+    const setup = right.setups.plain(size);
+    return { ...setup, mapping: () => ({ ...setup.mapping(""), compare: () => [] }) };
+  };
+  const blind = await runPlan({ ...right, setups: { plain } }, { runs: 1 });
+  expect(planText(blind)).toMatch(/^ {2}not observed +votedFor$/m);
+  expect(await runPlan(right, { runs: 1 })).not.toHaveProperty("notObserved");
+});

@@ -1,0 +1,15 @@
+// docs/examples/ has copies of tested files. They import the package, so they load in any project.
+import { writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { expect, test } from "vitest";
+import { TOP, textOf } from "./pages.ts";
+
+const SOURCES = ["test/bench/credit-holds.ts", "test/checker/language/inductive-invariant.test.ts"];
+
+test.each(SOURCES)("the shipped copy of %s is current, and has no relative import", (source) => {
+  const copy = `docs/examples/${basename(source)}`;
+  const text = textOf(source).replace(/"[./]+(specs\/language|checker)\/index\.ts"/, '"quorate"');
+  if (process.env.UPDATE_GOLDEN) writeFileSync(join(TOP, copy), text);
+  expect(textOf(copy)).toBe(text);
+  expect(text).not.toContain('from ".');
+});
