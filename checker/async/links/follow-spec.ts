@@ -10,6 +10,7 @@ import {
 } from "../../follow/scenario-run.ts";
 import { memoizeByObject } from "../../model/schema/memoize.ts";
 import { runText } from "../../report/conformance-text.ts";
+import type { SourceLocation } from "../result.ts";
 import { Actor } from "../run/actor.ts";
 import type { Coverage } from "../run/coverage.ts";
 import { getSimulation } from "../run/create-world.ts";
@@ -108,8 +109,10 @@ const FAILURE_KINDS = {
 
 const getWarnedSubjects = memoizeByObject((_: Coverage) => new Set<string>());
 
-const getScenarioRun = memoizeByObject(
-  (simulation: Simulation): ScenarioRun => ({
+const getScenarioRun = memoizeByObject((simulation: Simulation): ScenarioRun => {
+  // No code of the user's runs in a final check, so its failure points at the call of `follow`.
+  let finalCheckSite: SourceLocation | undefined;
+  return {
     isOver: () => simulation.isAbandoned,
     runOutside,
     attach: (instance, options) => attachMatcher(simulation, instance, options),
@@ -123,11 +126,20 @@ const getScenarioRun = memoizeByObject(
       ...simulation.path.faults,
       ...(simulation.clock.reachedHorizonMs === undefined ? [] : ["horizon"]),
     ],
-    atEnd: (check) => void simulation.finalChecks.push(check),
+    atEnd: (check) => {
+      const site = simulation.locate();
+      simulation.finalChecks.push(() => {
+        finalCheckSite = site;
+        check();
+      });
+    },
     fail: ({ verdict, message }) =>
-      simulation.fail({ kind: FAILURE_KINDS[verdict], message }, simulation.locate()),
-  }),
-);
+      simulation.fail(
+        { kind: FAILURE_KINDS[verdict], message },
+        finalCheckSite ?? simulation.locate(),
+      ),
+  };
+});
 
 setScenarioFinder(() => {
   const host = contexts.getStore()?.host;

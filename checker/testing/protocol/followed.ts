@@ -18,8 +18,7 @@ import { conforms } from "../../conform/conforms.ts";
 import { addStepsToError } from "../../conform/error-steps.ts";
 import { watchConformance } from "../../conform/watch.ts";
 import { conformanceText, runText } from "../../report/conformance-text.ts";
-import type { RowCoverage } from "./row-spec.ts";
-import { type ClusterShape, listNodes } from "./trials.ts";
+import { type ClusterShape, listNodes, type RowCoverage } from "./trials.ts";
 
 export interface FollowedRow<W extends Schema, S, C>
   extends Pick<ClusterShape, "nodes" | "config">,
