@@ -89,7 +89,7 @@ test("steps are inferred exactly if a plain search reaches the view", () => {
       expect(ends.length).toBe(expected ? 1 : 0);
     }
   };
-  fc.assert(fc.property(views, compare), {
+  void fc.assert(fc.property(views, compare), {
     numRuns: 60,
     examples: [[{ x: 2, log: [], marks: [] }], [{ x: 3, log: [], marks: [1, 2] }]],
   });
