@@ -1,35 +1,37 @@
-// The sidebar and the top bar, derived from the folders of docs/ and the titles of their pages.
-import { readdirSync, readFileSync } from "node:fs";
-import { basename, join, posix } from "node:path";
+// The sidebar and the top bar, derived from the headings and lists of docs/README.md.
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import type { DefaultTheme } from "vitepress";
 import { DOCS } from "./paths.ts";
 
-const SECTIONS = [
-  { folder: "tutorials", title: "Tutorials", extraPages: [] },
-  { folder: "protocols", title: "Protocols", extraPages: [] },
-  { folder: "how-to", title: "How-to guides", extraPages: [] },
-  { folder: "reference", title: "Reference", extraPages: ["compatibility.md"] },
-  { folder: "explanation", title: "Explanation", extraPages: [] },
-];
-
-/** Folders whose pages are reached through links on other pages. */
-const UNLISTED = ["reference/api", "explanation/results/runs"];
+const PROTOCOL_INDEX = "protocols/index.md";
 
 const readPage = (page: string): string => readFileSync(join(DOCS, page), "utf8");
 
-/** The pages that the lists of an index link to. */
-const listIndexed = (index: string): string[] =>
-  readPage(index)
+/** Splits a text at the headings that start with this mark, such as "##". */
+const splitSections = (text: string, mark: string): { title: string; body: string }[] =>
+  text
+    .split(`\n${mark} `)
+    .slice(1)
+    .map((body) => ({ title: body.split("\n")[0], body }));
+
+/** The pages that the lists of a text link to. */
+const listLinked = (text: string): string[] =>
+  text
     .split("\n")
     .filter((line) => line.startsWith("- "))
     .flatMap((line) => [...line.matchAll(/\]\(([^)#]+)/g)])
-    .map(([, page]) => posix.join(posix.dirname(index), page));
+    .map(([, page]) => page);
 
-/** The order in which the two indexes list the pages. Pages that they do not list come last. */
-const readingOrder: string[] = [...listIndexed("README.md"), ...listIndexed("protocols/index.md")];
+const protocolPages: string[] = [...listLinked(readPage(PROTOCOL_INDEX)), "errata.md"]
+  .filter((page) => !page.includes("/"))
+  .map((page) => `protocols/${page}`);
 
-const rankOf = (page: string): number =>
-  readingOrder.includes(page) ? readingOrder.indexOf(page) : readingOrder.length;
+/** The protocols have an index of their own, whose pages follow it. */
+const listPages = (text: string): string[] =>
+  listLinked(text).flatMap((page) =>
+    page === PROTOCOL_INDEX ? [page, ...new Set(protocolPages)] : [page],
+  );
 
 const pageItem = (page: string): DefaultTheme.SidebarItem => {
   const title = /^# (.+)$/m.exec(readPage(page))?.[1] ?? basename(page, ".md");
@@ -38,41 +40,25 @@ const pageItem = (page: string): DefaultTheme.SidebarItem => {
   return { text, link: `/${page.replace(/(index)?\.md$/, "")}` };
 };
 
-const folderItems = (folder: string, extraPages: string[] = []): DefaultTheme.SidebarItem[] => {
-  const entries = readdirSync(join(DOCS, folder), { withFileTypes: true });
-  const pages = entries
-    .filter(({ name }) => name.endsWith(".md"))
-    .map(({ name }) => `${folder}/${name}`)
-    .concat(extraPages)
-    .sort((a, b) => rankOf(a) - rankOf(b) || a.localeCompare(b));
-  const groups = entries
-    .filter((entry) => entry.isDirectory() && !UNLISTED.includes(`${folder}/${entry.name}`))
-    .map(({ name }) => ({
-      text: name[0].toUpperCase() + name.slice(1).replaceAll("-", " "),
-      collapsed: true,
-      items: folderItems(`${folder}/${name}`),
-    }))
-    .filter(({ items }) => items.length > 0);
-  return [...pages.map(pageItem), ...groups];
-};
-
-const sections: DefaultTheme.SidebarItem[] = SECTIONS.map((section) => ({
-  text: section.title,
-  // The list of protocols is long. It opens by itself on a protocol's page.
-  collapsed: section.folder === "protocols",
-  items: folderItems(section.folder, section.extraPages),
-}));
+const parts = splitSections(readPage("README.md"), "##");
 
 export const sidebar: DefaultTheme.SidebarItem[] = [
   { text: "Contents", link: "/manual" },
-  ...sections,
+  ...parts.map((part, index) => ({
+    text: part.title,
+    items: splitSections(part.body, "###").map(({ title, body }) => ({
+      text: title,
+      // A group opens by itself on one of its pages.
+      collapsed: index > 0,
+      items: listPages(body).map(pageItem),
+    })),
+  })),
 ];
 
 export const nav: DefaultTheme.NavItem[] = [
-  ...SECTIONS.map(({ folder, title }, index) => ({
-    text: title,
-    link: sections[index].items![0].link!,
-    activeMatch: `^/${folder}/`,
-  })),
+  ...parts.map(({ title, body }) => {
+    const links = listPages(body).map((page) => pageItem(page).link!);
+    return { text: title, link: links[0], activeMatch: `^(${links.join("|")})$` };
+  }),
   { text: "Playground", link: "/playground" },
 ];

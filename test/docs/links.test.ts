@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { expect, test } from "vitest";
 import { listShippedFiles } from "../package/shipped-files.ts";
-import { allPages, anchorOf, TOP, textOf } from "./pages.ts";
+import { allPages, anchorOf, manualPages, TOP, textOf } from "./pages.ts";
 
 /** Matches "](path?query#heading)" without a URL scheme, and captures the path and the heading. */
 const RELATIVE_LINK = /\]\(([^)#:?]*)(?:\?[^)#]*)?(?:#([^)]+))?\)/g;
@@ -39,4 +39,13 @@ test("the package has every page, and the files that they link to", () => {
   );
   const missing = [...new Set([...allPages, ...targets])].filter((file) => !shipped.has(file));
   expect(missing, "add these to `files` in package.json").toEqual([]);
+});
+
+test("the index lists every page, so that the site's sidebar has it", () => {
+  const index = textOf("docs/README.md");
+  const unlisted = manualPages
+    .map((page) => posix.relative("docs", page))
+    // The protocols have an index of their own.
+    .filter((page) => !page.startsWith("protocols/") && !index.includes(`](${page})`));
+  expect(unlisted).toEqual(["README.md", "index.md"]);
 });
