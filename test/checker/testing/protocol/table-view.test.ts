@@ -190,6 +190,14 @@ describe.each([
     expect((await run({ ...table, view: partialView }))[0]).toContain("not observed  told");
   });
 
+  test("steps that change only an unobserved variable are inferred", async () => {
+    const view: CounterView = ({ replies }) => ({
+      count: unobserved,
+      told: (n) => replies.some(({ node }) => node === n),
+    });
+    expect(await run({ ...table, view })).toEqual(["  not observed  count"]);
+  });
+
   test("an error of the protocol or the view keeps its steps", async () => {
     const fail = (count: number) => (count > 0 ? JSON.parse("{") : count);
     const view: CounterView = ({ disks }) => ({
