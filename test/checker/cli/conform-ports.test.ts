@@ -224,7 +224,7 @@ for (const [layout, toLogs] of Object.entries(LAYOUTS)) {
     const lines = [...commit("t1"), ...commit("t2").slice(0, -1)];
     expect(await check(lines)).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/unfinished +txn=t2: .*participantReceivesDecision/),
+      stdout: expect.stringMatching(/unfinished +txn=t2: .*participant\[p\].state is prepared/),
     });
     expect(await check(lines, "--complete")).toMatchObject({
       status: 1,
