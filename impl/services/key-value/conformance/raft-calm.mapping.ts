@@ -1,17 +1,14 @@
 // What Raft promises while there are no faults, also through transfers and changes of members.
 
+import type { RaftSchema } from "../../../consensus/raft/conformance/raft-view.mapping.ts";
+import type { RaftState } from "../../../consensus/raft/state.ts";
 import type { CalmOf } from "../../../kit/calm.mapping.ts";
 import { lastIndex, termAt } from "../../../kit/log/log.ts";
 import type { Protocol } from "../../../kit/protocol.ts";
 import type { Tagged } from "../../../kit/schema.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { Call } from "../../../runtime/simulator/calm.ts";
-import {
-  getLogDelayMs,
-  STABLE_LEADER,
-} from "../../../services/key-value/conformance/plan-scenarios.mapping.ts";
-import type { RaftState } from "../state.ts";
-import type { RaftSchema } from "./raft-view.mapping.ts";
+import { getLogDelayMs, STABLE_LEADER } from "./plan-scenarios.mapping.ts";
 
 type States = Readonly<Record<NodeId, RaftState>>;
 type Log = RaftState["log"];
