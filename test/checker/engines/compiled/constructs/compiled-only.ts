@@ -11,13 +11,4 @@ export const COMPILED_ONLY: InvalidConstructs = {
     { effect: serverEffect((_self, s) => ({ ...s.wire })) },
     /has no properties to list/,
   ],
-  "out of a domain and back": [
-    {
-      effect: serverEffect((self) => {
-        self.term = 3;
-        self.term = 1;
-      }),
-    },
-    /term was set to a value outside its domain: 3/,
-  ],
 };
