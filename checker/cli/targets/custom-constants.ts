@@ -49,7 +49,7 @@ export const instantiateWithConstants = (
   }
   const options: AnyInstance["options"] =
     template === undefined
-      ? findSharedBounds(specInstances)
+      ? { ...findSharedDeadlockReason(specInstances), ...findSharedBounds(specInstances) }
       : adaptOptions(template, constants, notify);
   const { name: _name, expect: _expect, ...bounds } = options;
   return instancesOf(template?.address?.module ?? exports.module)(
@@ -57,6 +57,13 @@ export const instantiateWithConstants = (
     constants as object,
     bounds,
   );
+};
+
+/** If all instances of a spec allow deadlock for one reason, that reason holds at other sizes too. */
+const findSharedDeadlockReason = (instances: readonly AnyInstance[]): AnyInstance["options"] => {
+  const reasons = instances.map((instance) => getDeclaredOptions(instance).deadlockAllowed);
+  const [deadlockAllowed, ...others] = new Set(reasons);
+  return deadlockAllowed === undefined || others.length > 0 ? {} : { deadlockAllowed };
 };
 
 /** Drops or questions the options of an instance that were chosen for its own constants. */

@@ -310,3 +310,16 @@ test.each([
   );
   expect(notes).toEqual(expected.map((text) => expect.stringContaining(text)));
 });
+
+test("--constants allows deadlock only if every instance of the spec does", async () => {
+  const worn = instance(lamp, { lamps: 3 }, { deadlockAllowed: "the bulbs have run out" });
+  const findReason = async (exported: Record<string, unknown>) => {
+    const catalogue = async () => [
+      { protocol: "lamp", family: "house", load: async () => exported },
+    ];
+    const query = { targets: ["lamp"], constants: { lamps: 4 } };
+    return (await findTargets(query, { ...sources, catalogue }))[0].options.deadlockAllowed;
+  };
+  expect(await findReason({ lamp, worn })).toBe("the bulbs have run out");
+  expect(await findReason({ lamp, worn, two })).toBeUndefined();
+});
