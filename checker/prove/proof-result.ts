@@ -6,6 +6,8 @@ import type { Json, Result, Trace } from "../result.ts";
 export interface ProveOptions<D extends AnySpec = AnySpec> extends Proof<D> {
   /** `false` uses only the written lemmas. By default, more are sought if those are not enough. */
   readonly search?: boolean;
+  /** Tries only these steps, each as `"lemma"` or `"lemma:action"`. The verdict is never `proved`. */
+  readonly only?: readonly string[];
   /** Seeds the solver and the search for lemmas (default: 0). */
   readonly seed?: number;
   /** Multiplies the limits on the work of the solver and the search (default: 1). */
@@ -50,6 +52,10 @@ export interface Theorem {
   readonly caveats?: readonly string[];
   /** The spec's other properties, about which nothing is claimed. */
   readonly omitted: readonly string[];
+  /** The refinements among those. */
+  readonly refinements?: readonly string[];
+  /** The `notes` of the proof: what its author says that it leaves out. */
+  readonly notes?: readonly string[];
 }
 
 /** The result of `prove`. */
@@ -82,6 +88,8 @@ export interface ProofResult {
    * may be "init", and is empty for an invariant that may throw.
    */
   readonly failed?: readonly { readonly fact: string; readonly action: string }[];
+  /** The likely mistakes that the check of the instance has found, as `file:line: text`. */
+  readonly warnings?: readonly string[];
   /** The checks of single sizes, starting with the instance. A violation is in the last one. */
   readonly checks: readonly Result[];
   /** The instances on whose states the formulas were compared with the reference engine. */

@@ -5,6 +5,7 @@ import { resultText } from "../report/result-text.ts";
 import { escapeControlCharacters, formatRows, indent } from "../report/text-layout.ts";
 import { formatTrace } from "../report/trace-text.ts";
 import type { Result } from "../result.ts";
+import { isBuiltInProof } from "./built-in-proofs.ts";
 import type { ProofResult, Theorem } from "./proof-result.ts";
 
 type Row = [label: string, text: string | undefined];
@@ -24,13 +25,33 @@ const listTheoremRows = (theorem: Theorem): Row[] => {
   const claims = properties.map((name) =>
     Object.hasOwn(when, name) ? `${name} (when ${when[name]})` : name,
   );
+  const describeOmitted = (name: string) =>
+    theorem.refinements?.includes(name) ? `the refinement ${name}` : name;
   return [
     ["proved", claims.join(", ")],
     ["for all", conditions.join(", ")],
     ["only for", describeLimits(theorem)],
     ["assumes", assumptions.join("\n")],
     ["but", caveats.join("\n")],
-    ["not proved", omitted.join(", ")],
+    ["not proved", omitted.map(describeOmitted).join(", ")],
+    ["note", theorem.notes?.join("\n")],
+  ];
+};
+
+/** A property of a spec in which little happens is easy to prove, and says little. */
+const listVacuityRows = (check: Result): Row[] => {
+  const instance = getCheckedInstance(check);
+  if (check.verdict !== "verified" || (instance && isBuiltInProof(instance))) return [];
+  const { target, properties, strength } = check;
+  const unreached = Object.keys(properties).filter(
+    (name) => properties[name].verdict === "unwitnessed",
+  );
+  const describe = (names: readonly string[] = []) =>
+    names.length > 0 ? `${names.join(", ")} (in ${target})` : "";
+  return [
+    ["never reached", describe(unreached)],
+    ["never taken", describe(strength?.actionsNeverTaken)],
+    ["premise never held", describe(strength?.premisesNeverHeld)],
   ];
 };
 
@@ -101,6 +122,9 @@ export const formatProof = (
     ["checked", passed.map(describeCheck).join(", ")],
     ["compared", theorem && `the formulas with ${compared.map((one) => one.target).join(" and ")}`],
     ["tested", theorem && describeRuns(result)],
+    ...passed.slice(0, 1).flatMap(listVacuityRows),
+    // The report of a failed check has its own warnings.
+    ["warning", failed ? "" : result.warnings?.join("\n")],
   ];
   const escaped = rows.map(
     ([label, text]): Row => [label, text?.split("\n").map(escapeControlCharacters).join("\n")],

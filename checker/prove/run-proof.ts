@@ -15,8 +15,10 @@ import type { ProofResult, ProveOptions } from "./proof-result.ts";
 import type { Failure } from "./search/induction.ts";
 import { ProofSearch, type Task } from "./search/proof-search.ts";
 import { resolveSettings, type Settings } from "./settings.ts";
+import { trySingleSteps } from "./single-steps.ts";
 import { SizeChecker } from "./size-checker.ts";
 import { Solver } from "./solver/solver.ts";
+import { translateIfPossible } from "./system/refusals.ts";
 import { listNeighborSizes } from "./system/sizes.ts";
 import type { Fact, System } from "./system/system.ts";
 import { TranslationError, translate, translateOrAdvise } from "./system/translate.ts";
@@ -25,7 +27,7 @@ import { formatLemmas } from "./typescript.ts";
 
 type Conclusion = Pick<
   ProofResult,
-  "verdict" | "theorem" | "lemmas" | "message" | "step" | "stoppedBy"
+  "verdict" | "theorem" | "lemmas" | "message" | "step" | "stoppedBy" | "failed"
 >;
 
 const PROGRESS_INTERVAL_MS = 1_000;
@@ -111,7 +113,7 @@ class ProofRun {
 
   async #conclude(): Promise<Conclusion> {
     const { instance, settings } = this;
-    const refutation = await this.sizes.checkInstance();
+    const refutation = !settings.only && (await this.sizes.checkInstance());
     if (refutation) return refutation;
 
     if (getSpecFunction(instance) === undefined)
@@ -122,6 +124,7 @@ class ProofRun {
 
     await this.#report("translating the spec");
     const system = translateOrAdvise(instance, settings);
+    if (settings.only) return this.#tryOnly(system, settings.only);
     // The attempts take turns, so that both have had their cheap stages before any costly one.
     const queue = [
       this.#attempt(system),
@@ -139,6 +142,17 @@ class ProofRun {
     return reason
       ? { ...failure, message: `${failure.message}\nLists were ignored: ${reason}` }
       : failure;
+  }
+
+  /** As in a whole proof, steps that fail while lists are ignored are tried again with them. */
+  async #tryOnly(system: System, only: readonly string[]): Promise<Conclusion> {
+    const { instance, settings, solver } = this;
+    const outcome = await trySingleSteps({ instance, system, solver, report: this.#report }, only);
+    const [withLists] =
+      outcome.failed && system.ignoresLists
+        ? translateIfPossible(() => translate(instance, settings, "exact"))
+        : [];
+    return withLists ? this.#tryOnly(withLists, only) : { verdict: "unproved", ...outcome };
   }
 
   /** Yields a conclusion after each phase of the search, and none if nothing varies. */
@@ -224,13 +238,14 @@ const runAlone = async (
   } catch (error) {
     conclusion = { verdict: "error", message: describeError(error) };
   }
-  const { checks = [], compared = [], simulated = [] } = run?.sizes ?? {};
+  const { checks = [], compared = [], simulated = [], warnings = [] } = run?.sizes ?? {};
   const failed = run && conclusion.verdict === "unproved" ? run.listFailedPairs() : [];
   return {
     schema: 1,
     target: instance?.target ?? "",
     ...conclusion,
     ...(failed.length > 0 && { failed }),
+    ...(warnings.length > 0 && { warnings }),
     checks,
     compared,
     ...(simulated.length > 0 && { simulated }),

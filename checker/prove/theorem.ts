@@ -146,6 +146,9 @@ export const stateTheorem = async (
   const { instance, system } = task;
   const whens = listWhens(system);
   const defaults = listDefaults(system);
+  const refinements = system.properties.filter((name) =>
+    Object.hasOwn(instance.spec.refines ?? {}, name),
+  );
   return {
     properties: settings.properties,
     ...(whens.length > 0 && { when: Object.fromEntries(whens) }),
@@ -164,5 +167,7 @@ export const stateTheorem = async (
     ],
     ...(caveats.length > 0 && { caveats }),
     omitted: system.properties.filter((name) => !settings.properties.includes(name)),
+    ...(refinements.length > 0 && { refinements }),
+    ...(settings.notes && { notes: settings.notes }),
   };
 };

@@ -22,19 +22,18 @@ const findIdDomain = (t: Expr): Domain | undefined => {
   return domain?.title === undefined ? undefined : domain;
 };
 
-/** Lists the conditions under which the items of lists that a term reads exist. */
-const listItemGuards = (term: Expr): Expr[] =>
+/** Lists the conditions under which the items and optional values that a term reads exist. */
+const listGuards = (term: Expr): Expr[] =>
   T.listSubterms([term])
     .sort((a, b) => a.id - b.id)
     .flatMap((t) => {
       const leaf = findLeaf(t);
-      if (!leaf?.params.some(({ domain }) => domain.isOfList)) return [];
-      return T.listConjuncts(T.substitute(leaf.isActive, leaf.params, t.args));
+      return leaf ? T.listConjuncts(T.substitute(leaf.isActive, leaf.params, t.args)) : [];
     });
 
-/** Moves `i < log.length` before `log[i].term`, which would otherwise throw. */
+/** Moves `i < log.length` before `log[i].term`, and `x !== null` before `x.term`, which would throw. */
 const putGuardsFirst = (conjuncts: readonly Expr[]): Expr[] => {
-  const ordered = new Set(conjuncts.flatMap((t) => [...listItemGuards(t), t]));
+  const ordered = new Set(conjuncts.flatMap((t) => [...listGuards(t), t]));
   return [...ordered].filter((t) => conjuncts.includes(t));
 };
 

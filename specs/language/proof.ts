@@ -38,4 +38,6 @@ export interface Proof<D extends AnySpec = AnySpec, C = any> {
   readonly fixed?: readonly string[];
   /** Assumes that no step throws or leaves its types, instead of proving it. The result says so. */
   readonly assumeNoErrors?: boolean;
+  /** Sentences to print with the theorem, such as a step of the argument that is only on paper. */
+  readonly notes?: readonly string[];
 }

@@ -9,6 +9,7 @@ import * as Bags from "../values/bags.ts";
 import { Bag, toArrayIfKnown, toBag } from "../values/bags.ts";
 import {
   type Callable,
+  context,
   fail,
   markNew,
   refuse,
@@ -118,10 +119,12 @@ const extend = (real: (value: never) => unknown, symbolic: (v: T.Term | V.Symbol
       }),
   ] as const;
 
-const round = (isUp: boolean) => (v: unknown) =>
-  v instanceof Ratio
+const round = (isUp: boolean) => (v: unknown) => {
+  context.mayHaveNegativeZero ||= isUp;
+  return v instanceof Ratio
     ? T.divide(T.add(v.numerator, isUp ? v.denominator - 1 : 0), v.denominator)
     : toInteger(v);
+};
 const isInteger = (v: unknown) =>
   T.isTerm(v) ? v.sort !== "Bool" : refuse("Number.isInteger of this value");
 
@@ -188,6 +191,15 @@ const cloneUnshared = (value: unknown): unknown => {
 
 const assertTruthy = (value: unknown) => V.branch(V.isTruthy(value), () => undefined, fail);
 
+/** `Object.is` tells -0 from 0, and the formulas do not. */
+const isIdentical = (left: unknown, right: unknown): Expr =>
+  V.splitBoth(left, right, (a, b) => {
+    const mayBeZeros = [a, b].every((v) => v === 0 || v instanceof Ratio || T.isTerm(v));
+    if (mayBeZeros && (context.mayHaveNegativeZero || [a, b].some((v) => Object.is(v, -0))))
+      refuse("Object.is in a spec that may compute -0; use ===");
+    return isSameValue(a, b);
+  });
+
 const FUNCTIONS = new Map<unknown, (...args: unknown[]) => unknown>([
   [Math.max, (...args) => findExtreme(toBag(args), 1)],
   [Math.min, (...args) => findExtreme(toBag(args), -1)],
@@ -210,6 +222,7 @@ const FUNCTIONS = new Map<unknown, (...args: unknown[]) => unknown>([
   [assert.strictEqual, (a, b) => assertTruthy(isSameValue(a, b))],
   [Array.from, createArray],
   [structuredClone, cloneUnshared],
+  [Object.is, isIdentical],
   [Object.keys, mapEntries((key) => key)],
   [Object.values, mapEntries((_, value) => value)],
   [Object.entries, mapEntries((key, value) => markNew([key, value]))],

@@ -13,6 +13,8 @@ import { refuse } from "../values/context.ts";
 export interface Closure {
   /** For a function of the spec language, the name of its file without the extension. */
   readonly languageFile: string | undefined;
+  /** Whether it belongs to an installed package other than Quorate. */
+  readonly isInPackage: boolean;
   readonly parse: () => Node;
   readonly lookUp: (name: string) => unknown;
   readonly locate: (node: Node) => string | undefined;
@@ -20,6 +22,13 @@ export interface Closure {
 
 /** A spec may use another copy of the language than the checker, so it is recognized by path. */
 const LANGUAGE_FILE = /[/\\]specs[/\\]language[/\\]([\w-]+)\.[jt]s(\?.*)?$/;
+
+const isInPackage = (url: string): boolean => {
+  const folders = url.split(/[/\\]/);
+  const last = folders.lastIndexOf("node_modules");
+  // Folders such as `.cache` hold compiled copies of the project's own files.
+  return last >= 0 && !/^(quorate$|\.)/.test(folders[last + 1]);
+};
 
 let scripts = new Map<string, Script>();
 
@@ -55,6 +64,7 @@ export class ClosureReader {
     let captures: Captures | undefined;
     return {
       languageFile: LANGUAGE_FILE.exec(script?.url ?? "")?.[1],
+      isInPackage: isInPackage(script?.url ?? ""),
       parse: () =>
         (tree ??= parseFunction(source)?.root ?? refuse("a function without source text")),
       lookUp: (name) => {

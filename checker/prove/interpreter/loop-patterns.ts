@@ -1,4 +1,4 @@
-// Two kinds of loops that are recognized by their syntax, because their rounds cannot be listed.
+// Three kinds of loops that are recognized by their syntax, because their rounds cannot be listed.
 import type * as ast from "@babel/types";
 import { listDescendants } from "../../loader/syntax/nodes.ts";
 import type { Expr } from "../logic/terms.ts";
@@ -9,8 +9,8 @@ import * as Bags from "../values/bags.ts";
 import { context, refuse } from "../values/context.ts";
 import { findLimit } from "../values/limits.ts";
 import { toInteger } from "../values/operators.ts";
-import { findSequence, isLength } from "../values/sequences.ts";
-import { snapshot } from "../values/values.ts";
+import { createSequence, findLastIndex, findSequence, isLength, max } from "../values/sequences.ts";
+import { findSort, isTruthy, snapshot, split } from "../values/values.ts";
 import type { Environment } from "./environment.ts";
 import type { ExpressionEvaluator } from "./expressions.ts";
 import { addItems } from "./list-methods.ts";
@@ -42,6 +42,14 @@ const findEndLimit = (end: Expr): Expr | undefined => {
   return findLimit(length ?? end, "hi");
 };
 
+/** Arithmetic takes null for 0, but the first round would read `list[null]`. */
+const readCounter = (name: string, env: Environment): Expr =>
+  split(env.get(name), (start) =>
+    start === null || findSort(start) === "Bool"
+      ? refuse(`a loop whose counter ${name} may start as null or a boolean; start it at a number`)
+      : toInteger(start),
+  );
+
 /** Recognizes `for (let i = start; i < end; i++)`, whose end depends on a constant or the state. */
 export const findCounter = (
   evaluator: ExpressionEvaluator,
@@ -62,7 +70,7 @@ export const findCounter = (
 
   const [end, reads] = recordAccesses(() => evaluator.evaluate(test.right, env));
   if (!T.isTerm(end)) return undefined;
-  const start = toInteger(env.get(name));
+  const start = readCounter(name, env);
   const stop = T.add(toInteger(end), test.operator === "<" ? 0 : 1);
   // Limits taken from the state's types fail after a step that leaves them. Only the translation
   // with lists allows for that.
@@ -77,6 +85,74 @@ export const findCounter = (
     ),
     pathsOfEnd: reads.map(({ leaf }) => leaf.name),
   };
+};
+
+/** Recognizes a body that is only `i++` or `i--`. */
+const matchUpdate = (body: ast.Statement): { name: string; isUp: boolean } | undefined => {
+  if (body.type === "BlockStatement" && body.body.length === 1) return matchUpdate(body.body[0]);
+  if (body.type !== "ExpressionStatement" || body.expression.type !== "UpdateExpression")
+    return undefined;
+  const { argument, operator } = body.expression;
+  return argument.type === "Identifier"
+    ? { name: argument.name, isUp: operator === "++" }
+    : undefined;
+};
+
+const getFirstCondition = (test: ast.Node): ast.Node =>
+  test.type === "LogicalExpression" && test.operator === "&&" ? getFirstCondition(test.left) : test;
+
+type Test = (counter: Expr) => Expr;
+
+/** Returns the first number from `start` on that fails the test, as all from `end` on do. */
+const searchUp = (start: Expr, end: Expr, goesOn: Test): unknown => {
+  const [lo, limit] = [findLimit(start, "lo"), findEndLimit(end)];
+  if (lo === undefined || limit === undefined) return undefined;
+  const all = Bags.listDomain({ sort: "Int", lo, hi: T.add(limit, -1), isOfList: true });
+  const rounds = Bags.filter(all, (i) => T.and(T.le(start, i as Expr), T.lt(i as Expr, end)));
+  const listed = new Bags.Bag(rounds.parts.flatMap(Bags.unroll), rounds.traits);
+  const stops = Bags.filter(listed, (i) => T.not(goesOn(i as Expr)));
+  return Bags.findFirst(stops, max(start, end));
+};
+
+/** Returns the last number up to `start` that fails the test, as all up to 0 do. */
+const searchDown = (start: Expr, goesOn: Test): unknown => {
+  const capacity = findEndLimit(start);
+  if (capacity === undefined) return undefined;
+  const rounds = createSequence({ length: start, capacity, getItem: (k) => T.add(k, 1) });
+  const stop = findLastIndex(rounds, (i) => T.not(goesOn(i as Expr)));
+  return T.ite(isLength(start) || T.lt(0, start), T.add(stop, 1), start);
+};
+
+/**
+ * Runs `while (i < end && ...) i++` or `while (i > 0 && ...) i--` as a search for the place where
+ * it stops. For any other loop it changes nothing, and returns false.
+ */
+export const trySearchLoop = (
+  evaluator: ExpressionEvaluator,
+  { test, body }: ast.WhileStatement,
+  env: Environment,
+): boolean => {
+  const update = matchUpdate(body);
+  const bound = getFirstCondition(test);
+  if (context.ignoresLists || !update || bound.type !== "BinaryExpression") return false;
+  const { name, isUp } = update;
+  const cell = env.find(name);
+  const isBounded = isNamed(bound.left, name) && bound.operator === (isUp ? "<" : ">");
+  if (!cell || !isBounded || !isSteady(bound.right, [name])) return false;
+  const start = readCounter(name, env);
+  const end = toInteger(evaluator.evaluate(bound.right, env));
+  if (!isUp && end !== 0) return false;
+
+  // The variable itself takes each value, because a function in the test may have captured it.
+  const { value: before } = cell;
+  const goesOn: Test = (counter) => {
+    cell.value = counter;
+    return isTruthy(evaluator.evaluate(test, env));
+  };
+  const stop = isUp ? searchUp(start, end, goesOn) : searchDown(start, goesOn);
+  cell.value = before;
+  if (stop !== undefined) env.set(name, stop);
+  return stop !== undefined;
 };
 
 /** Recognizes a body that is only `list.push(item)`. */

@@ -21,6 +21,8 @@ export interface Obligation {
 export interface Failure extends Obligation {
   /** Missing if the solver gave up, or was asked about all sizes. */
   readonly counterexample?: Counterexample | undefined;
+  /** Set if the solver has shown that the named premises are too weak, so that more work is futile. */
+  readonly lacksPremise?: boolean;
 }
 
 /** What the proof of an obligation rests on. */
@@ -31,7 +33,7 @@ export interface Justification {
   readonly used: readonly Fact[];
 }
 
-export type Outcome = Justification | Pick<Failure, "counterexample">;
+export type Outcome = Justification | Pick<Failure, "counterexample" | "lacksPremise">;
 
 /** Nothing is assumed before `init`, and only facts about one state before other steps. */
 export const createObligation = (fact: Fact, step: Step, facts: readonly Fact[]): Obligation => ({
@@ -49,7 +51,7 @@ export const describeObligation = ({ fact, step }: Obligation): string => {
   if (step.kind === "idle") return "no invariant throws";
   return fact === NO_ERRORS
     ? `${step.name} never throws or leaves the types`
-    : `${step.name} makes no step property throw, and misuses no list`;
+    : `${step.name} makes no step property throw, misuses no list, and reads back no value of a wrong type`;
 };
 
 export const isSubset = (some: readonly Fact[], all: readonly Fact[]): boolean =>

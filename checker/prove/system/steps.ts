@@ -99,6 +99,7 @@ export class StepTranslator {
       hazards: [],
       overflows: false,
       isCut: false,
+      isExcused: false,
     };
   }
 
@@ -225,14 +226,21 @@ const restrictHazards = (
 const describeThrows = (hazards: readonly Hazard[], isEnabled: Expr): Expr =>
   T.any(hazards.map(({ when, isCertain }) => isCertain && T.omitKnown(when, isEnabled)));
 
-/** A set rejects a member at once. Numbers and the lengths of lists count when the effect ends. */
-const describeOverflows = (hazards: readonly Hazard[], store: Store, isTaken: Expr): Expr => {
+/** Says that a number or the length of a list is outside its range when the effect has ended. */
+export const describeFinalOverflows = ({
+  store,
+  isTaken,
+}: Pick<Step, "store" | "isTaken">): Expr => {
   const changed = [...store.changed.keys()].filter(({ kind }) => kind === "value");
-  return T.or(
-    ...hazards.map(({ kind, when }) => kind === "overflows" && when),
-    ...changed.map((leaf) => T.and(isTaken, T.not(store.after(describeType(leaf))))),
-  );
+  return T.any(changed.map((leaf) => T.and(isTaken, T.not(store.after(describeType(leaf))))));
 };
+
+/** A set rejects a member at once. Numbers and the lengths of lists count when the effect ends. */
+const describeOverflows = (hazards: readonly Hazard[], store: Store, isTaken: Expr): Expr =>
+  T.or(
+    ...hazards.map(({ kind, when }) => kind === "overflows" && when),
+    describeFinalOverflows({ store, isTaken }),
+  );
 
 /**
  * Defines what a step means. It is enabled if its arguments are available and its guard holds. It
@@ -255,5 +263,5 @@ const buildStep = (
   const isTaken = T.and(isEnabled, T.not(describeThrows(hazards, isEnabled)));
   for (const [leaf, value] of store.changed) requireClosed(value, [...vars, ...leaf.params]);
   const overflows = describeOverflows(hazards, store, isTaken);
-  return { ...step, isTaken, hazards, overflows, isCut: false };
+  return { ...step, isTaken, hazards, overflows, isCut: false, isExcused: false };
 };

@@ -10,8 +10,8 @@ export type Callable = (this: unknown, ...args: unknown[]) => unknown;
 export interface Hazard {
   readonly when: Expr;
   /**
-   * `malformed` means that an effect reads a list while it has a hole or an item of another type.
-   * The effect may still repair the list, so this must be ruled out even if errors are assumed away.
+   * `malformed` means that an effect reads back a value of another type, or a list with a hole.
+   * The effect may still repair it, so this must be ruled out even if errors are assumed away.
    */
   readonly kind: "throws" | "overflows" | "malformed";
   /** Whether the condition is enough for the error. In a quantifier that stops early, it is not. */
@@ -40,6 +40,8 @@ export interface Context {
   ignored: Set<string>;
   /** The constants that are at least 1. */
   positive: readonly Expr[];
+  /** Whether the code so far can have computed -0, which the formulas take for 0. */
+  mayHaveNegativeZero: boolean;
   site: Site;
   /** Returns the version of a real function that takes symbolic values. */
   lift: (fn: Callable) => Callable;
@@ -58,6 +60,7 @@ export const createContext = (lift: Context["lift"], ignoresLists = false): Cont
   constraints: [],
   ignored: new Set(),
   positive: [],
+  mayHaveNegativeZero: false,
   site: () => undefined,
   lift,
 });

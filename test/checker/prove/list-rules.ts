@@ -77,6 +77,11 @@ export const RULES: Record<Hole, readonly string[]> = {
     «A».filter((x) => x > «V»).length
     «A».flatMap((x) => (x > 0 ? «L» : [])).length
     Object.values(s.of).flat().length
+    ((l, i) => { while (i < l.length && l[i] !== «V») i++; return i; })(«A», «P»)
+    ((l, i) => { while (i > 0 && l[i - 1] !== «V») i--; return i; })(«A», «P»)
+    ((l) => { let i = l.length; const isHigh = () => l[i - 1] > 0; while (i > 0 && isHigh()) { --i; } return i; })(«A»)
+    ((l) => { let i = 0; while (i < 2 && Object.is(l[i], «V»)) i++; return i; })([«V», 1])
+    ((i, end) => { while (i < end && s.rows[i].on) i++; return i; })(«P», «P»)
     «A».reduce((sum, x) => sum + x, 0)
     ((end) => { let sum = 0; for (let i = «P»; i <= end; i++) sum += i; return sum; })(2 - «N»)`),
   S: toLines(`
@@ -133,6 +138,15 @@ export const PITFALLS: readonly string[] = toLines(`
   for (const x of s.b) s.a.push(s.a.length % 3);
   for (const x of s.b) (s.a.length > 0 ? s.of[s.n] : s.a).push(x);
   s.a.forEach(() => s.a.pop());
+  let i = 0; while (i < s.a.length && s.a.pop() > 0) i++; s.out = i;
+  let i = 0; while (i < s.a.length && s.a[i++] > 0) i++; s.out = i;
+  let i = 0; while (i < s.a.length || i < 2) i++; s.out = i;
+  let i = s.a.length; while (i > 1 && s.a[i - 1] > 0) i--; s.out = i;
+  let i = null; while (i < s.a.length && s.a[i] >= 0) i++; s.out = i ?? 9;
+  s.out = (() => { for (let i = s.v > 0 ? null : 0; i < s.a.length; i++) if (s.a[i] >= 0) return i; return 9; })();
+  s.out = Object.is(-s.v, 0) ? 1 : 2;
+  s.out = Object.is(0 * (s.v - 2), 0) ? 1 : 2;
+  s.v = s.a[2]; if (s.v === undefined) { s.v = 0; s.out = 1; }
   s.a = [1, 2]; s.out = Array.from(s.a, () => s.a.pop()).length;
   [s.a[1], s.out] = s.a;
   s.a = s.b; s.b.pop();

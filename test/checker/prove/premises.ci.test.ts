@@ -119,8 +119,50 @@ test("an invariant is derived only if the steps that within cuts off keep it too
     premises: { fits: { followsFrom: ["isWithin"] } },
   };
   expect((await prove(bounded, proof)).failed).toEqual([{ fact: "fits", action: "add" }]);
+  // Nor does a narrow type prove it, if such steps are assumed away.
+  const assumed = await prove(bounded, { ...proof, assumeNoErrors: true, only: ["fits"] });
+  expect(assumed.failed).toEqual([{ fact: "fits", action: "add" }]);
+  const lemma = await prove(bounded, { ...proof, assumeNoErrors: true, only: ["isWithin"] });
+  expect(lemma.message).toContain("succeeds");
   const small = await prove(bounded, { ...proof, assuming: ({ limit }) => limit <= 1000 });
   expect(small.verdict, proofText(small)).toBe("proved");
+});
+
+test("a derivation may use the types' ranges", async () => {
+  const result = await prove(short, {
+    properties: ["aIsNear"],
+    assuming: ({ length }) => length < 1000,
+    premises: { aIsNear: { followsFrom: [] } },
+  });
+  expect(result.verdict, proofText(result)).toBe("proved");
+});
+
+test("only tries the named steps, and never says proved", async () => {
+  const premises = { ordered: [] };
+  const passing = await prove(short, { premises, only: ["ordered:moveA", "bFollows"] });
+  expect(passing).toMatchObject({ verdict: "unproved", checks: [] });
+  expect(passing.message).toContain("every step of ordered:moveA, bFollows succeeds");
+  const failing = await prove(short, { premises, only: ["ordered"] });
+  expect(failing.failed).toEqual([{ fact: "ordered", action: "moveC" }]);
+  expect(failing.message).toContain("more effort will not help");
+});
+
+test("only shows a step that breaks induction", async () => {
+  const result = await prove(short, { lemmas: () => ({}), only: ["ordered:moveC"] });
+  expect(proofText(result)).toMatch(/suppose.*1 +moveC/s);
+});
+
+test.for([
+  ["orderd", "did you mean ordered"],
+  ["ordered:run", 'unknown action "run"'],
+])("only rejects %s", async ([step, message]) => {
+  expect((await prove(short, { only: [step] })).message).toContain(message);
+});
+
+test("a failed derivation blames its premises, and no action", async () => {
+  const premises = { ordered: { followsFrom: ["bFollows"] } };
+  const { message } = await prove(short, { premises, only: ["ordered"] });
+  expect(message).toContain("no proof that ordered follows from bFollows.");
 });
 
 const TWO_GAPS = { properties: ["ordered", "aIsNear"], lemmas: () => ({}), search: false };

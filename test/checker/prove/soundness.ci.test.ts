@@ -12,9 +12,12 @@ import {
   type AnySpec,
   type Instance,
   instance,
+  listOf,
   type Mutant,
   mutant,
   type Proof,
+  range,
+  spec,
 } from "../../../specs/language/index.ts";
 import { getSpecFunction } from "../../../specs/language/instance.ts";
 import { getProcessAction } from "../../../specs/language/process-metadata.ts";
@@ -128,3 +131,31 @@ test.for(originals.filter(({ spec }) => isLarge || /overlap|commit/.test(spec.na
     expect(outcomes).toContain("unproved");
   },
 );
+
+const drained = ({ jobs }: { jobs: number }) =>
+  spec({
+    name: "drained",
+    state: { queue: listOf(range(0, 1), { atMost: jobs }), job: range(0, 1), misses: range(0, 1) },
+    init: { queue: [], job: 0, misses: 0 },
+    actions: {
+      take: {
+        effect: (s) => {
+          s.job = s.queue[0];
+          if (s.job !== undefined) return;
+          s.job = 0;
+          s.misses = 1;
+        },
+      },
+    },
+    invariants: { neverMisses: (s) => s.misses === 0 },
+  });
+
+test.for<[string, Proof]>([
+  ["ignored", {}],
+  [
+    "translated",
+    { assumeNoErrors: true, lemmas: () => ({ fits: (s: Untyped) => s.queue.length >= 0 }) },
+  ],
+])("an effect that reads back a missing item is not proved, with lists %s", async ([, proof]) => {
+  expect(await tryInduction(instance(drained, { jobs: 1 }), proof)).toBe("unproved");
+});

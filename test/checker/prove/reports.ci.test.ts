@@ -1,0 +1,63 @@
+// What `prove` tells the author besides its verdict.
+import { match } from "ts-pattern";
+import { expect, test } from "vitest";
+import * as T from "../../../checker/prove/logic/terms.ts";
+import { proofText } from "../../../checker/prove/proof-text.ts";
+import { prove } from "../../../checker/prove/prove.ts";
+import { translate } from "../../../checker/prove/system/translate.ts";
+import { formatLemmas } from "../../../checker/prove/typescript.ts";
+import { instance, listOf, optional, range, record, spec } from "../../../specs/language/index.ts";
+import { loadLemmas } from "./load-lemmas.ts";
+
+/** Its invariant is vacuous, because equal rows are one object. And nothing is ever cancelled. */
+const booking = ({ seats }: { seats: number }) => {
+  const Seat = range(1, seats);
+  const Row = record({ seat: Seat });
+  return spec({
+    name: "booking",
+    state: { rows: listOf(Row, { atMost: seats }), cancelled: optional(Row) },
+    init: { rows: [], cancelled: null },
+    actions: {
+      book: {
+        params: { seat: Seat },
+        guard: (s) => s.rows.length < seats,
+        effect: (s, { seat }) => void s.rows.push({ seat }),
+      },
+      cancel: {
+        guard: (s) => s.rows.length > seats,
+        effect: (s) => {
+          s.cancelled = { seat: 1 };
+        },
+      },
+    },
+    invariants: {
+      noSeatTwice: (s) => s.rows.every((a) => s.rows.every((b) => a === b || a.seat !== b.seat)),
+    },
+    witnesses: { booked: (s) => s.rows.length > 0, wasCancelled: (s) => s.cancelled !== null },
+  });
+};
+const two = instance(booking, { seats: 2 });
+
+test("a proof shows its notes, and the warnings and gaps of its own check", async () => {
+  const text = proofText(await prove(two, { notes: ["Payment is left out."] }));
+  expect(text).toMatch(/note +Payment is left out\./);
+  expect(text).toMatch(/never reached +wasCancelled \(in booking\/2\)/);
+  expect(text).toMatch(/never taken +cancel /);
+  expect(text).toMatch(/warning .*reports\.ci\.test\.ts:\d+/);
+  expect(text).toMatch(/\nproved booking\/2/);
+});
+
+test("a printed lemma tests an optional record before it reads a field", () => {
+  const system = translate(two, {});
+  const seat = [...system.leaves.values()].at(-1)!;
+  const holds = T.not(T.and(T.le(2, T.apply(seat)), seat.isActive));
+  const { lemma1 } = loadLemmas(formatLemmas(system, [holds]))(two.spec, two.constants);
+  expect([null, { seat: 2 }].map((cancelled) => lemma1({ cancelled }))).toEqual([true, false]);
+});
+
+test("a refusal inside a package names the line that called it", async () => {
+  const { message } = await prove(two, {
+    lemmas: () => ({ matched: (s) => match(s.rows.length).otherwise(() => true) }),
+  });
+  expect(message).toMatch(/^\S*reports\.ci\.test\.ts:\d+: in the lemma matched/);
+});
