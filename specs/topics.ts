@@ -596,3 +596,7 @@ export const findTopics = (text: string): Topic[] =>
 /** Returns a spec's entry in its topic, or undefined if the catalogue has no such spec. */
 export const findTopicSpec = (name: string): TopicSpec | undefined =>
   topics.flatMap(({ specs }) => specs).find((spec) => spec.name === name);
+
+/** Returns a spec's name as the catalogue spells it: `raft-disk` for `RaftDisk`. */
+export const findSpecName = (text: string): string | undefined =>
+  topics.flatMap(({ specs }) => specs).find(({ name }) => normalize(name) === normalize(text))?.name;

@@ -9,7 +9,7 @@ import { buildSetup, getMaxRuns } from "../testing/protocol/plan-runner.ts";
 import { runPlanWith } from "../testing/protocol/run-plan.ts";
 import { buildChain } from "./conformance-chains.ts";
 import { loadChain } from "./conformance-plans.ts";
-import { findPlan } from "./find-plan.ts";
+import { choosePlanTarget, findPlan } from "./find-plan.ts";
 import type { PlanFlags } from "./flags.ts";
 import { listenForInterrupt } from "./interrupt.ts";
 import { takeRunsInParallel } from "./parallel-runs.ts";
@@ -19,11 +19,12 @@ import { parseTarget } from "./targets/parse-target.ts";
 import { saveDivergencePage } from "./traces/export.ts";
 
 export const simulateConformance = async (
-  target: string,
+  given: string,
   { time, workers, ...flags }: PlanFlags,
   { json, html }: { readonly json: boolean; readonly html: string | undefined },
 ): Promise<number> => {
   const cwd = process.cwd();
+  const target = choosePlanTarget(given, cwd);
   const plan = await findPlan(target, cwd);
   tuneForPlans();
   const status = createStatusLine(process.stderr);

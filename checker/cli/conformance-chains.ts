@@ -45,7 +45,7 @@ const describeProof = (
 ): Pick<ConformanceChain, "proof"> => {
   const spec = specs.find((name) => name in PROOFS);
   if (spec === undefined) return {};
-  const { load: _load, ...descriptions } = PROOFS[spec];
+  const { load: _load, cpuSeconds: _cpuSeconds, ...descriptions } = PROOFS[spec];
   return { proof: { spec, ...descriptions, ...(provedSetups && { setups: provedSetups }) } };
 };
 

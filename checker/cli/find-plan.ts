@@ -3,8 +3,19 @@ import type { ConformancePlan } from "../../impl/kit/conformance-plan.mapping.ts
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { conformancePlans } from "./conformance-plans.ts";
+import { chooseImplementation, FOLLOWED_SPECS } from "./protocol-names.ts";
 import { loadModule } from "./targets/load-module.ts";
 import { parseTarget } from "./targets/parse-target.ts";
+
+/** Replaces the name of a spec, or a common name, by that of the implementation, and says so. */
+export const choosePlanTarget = (text: string, cwd: string): string => {
+  const chosen = parseTarget(text, cwd).kind === "protocol" && chooseImplementation(text);
+  if (!chosen || chosen === text) return text;
+  process.stderr.write(
+    `note: ${text} selects the built-in implementation ${chosen}, which follows the spec ${FOLLOWED_SPECS.get(chosen)}.\n`,
+  );
+  return chosen;
+};
 
 export const findPlan = async (text: string, cwd: string): Promise<ConformancePlan> => {
   const target = parseTarget(text, cwd);

@@ -1,6 +1,5 @@
 // `quorate prove`: proves the properties of each target for every size.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { PROOFS } from "../../specs/proofs.ts";
 import { getCheckedInstance } from "../check/check.ts";
 import type { ProofResult, ProveOptions } from "../prove/proof-result.ts";
 import { formatProof } from "../prove/proof-text.ts";
@@ -11,45 +10,15 @@ import { escapeControlCharacters } from "../report/text-layout.ts";
 import type { Result } from "../result.ts";
 import type { ProveFlags } from "./flags.ts";
 import { runEachTarget } from "./interrupt.ts";
-import { findTargets } from "./targets/find-targets.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
-import { parseTarget } from "./targets/parse-target.ts";
-import { reportSkippedFiles } from "./targets/skipped-files.ts";
-import { type CatalogueEntry, createTargetSources } from "./targets/target-sources.ts";
+import { findProofTargets } from "./targets/proof-targets.ts";
 import { createStdoutContext, saveTraces } from "./traces/save-trace.ts";
-
-/** Adds the instances of a protocol's proof file to its other exports. */
-const includeProofs = (entry: CatalogueEntry): CatalogueEntry => ({
-  ...entry,
-  load: async () => ({ ...(await entry.load()), ...(await PROOFS[entry.protocol]?.load()) }),
-});
-
-/** The name of a protocol selects the instances that declare a proof, if there are any. */
-const findInstances = async (
-  targets: readonly string[],
-  { constants }: ProveFlags,
-  cwd: string,
-) => {
-  const usual = createTargetSources(cwd);
-  const catalogue = async () => (await usual.catalogue()).map(includeProofs);
-  // The lemmas of a proof file fit only its own switches, which `--constants` would replace.
-  const sources = constants ? usual : { ...usual, catalogue };
-  await reportSkippedFiles(targets, sources, { usesAllExports: false });
-  const instances: AnyInstance[] = [];
-  for (const target of targets) {
-    const query = { targets: [target], ...(constants && { constants }) };
-    const found = await findTargets(query, sources);
-    const declared = found.filter(({ options }) => options.proof !== undefined);
-    const isName = ["protocol", "catalogue"].includes(parseTarget(target, cwd).kind);
-    instances.push(...(isName && declared.length > 0 ? declared : found));
-  }
-  return instances;
-};
 
 const toProveOptions = ({
   property,
   fixed,
   assumeNoErrors,
+  only,
   search,
   seed,
   effort,
@@ -58,6 +27,7 @@ const toProveOptions = ({
   ...(property && { properties: property }),
   ...(fixed && { fixed }),
   ...(assumeNoErrors && { assumeNoErrors }),
+  ...(only && { only }),
   ...(search === false && { search }),
   ...(seed !== undefined && { seed }),
   ...(effort !== undefined && { effort }),
@@ -84,7 +54,7 @@ export const proveCommand = async (
   const cwd = process.cwd();
   const colors = chooseColors(process.stdout, process.env);
   const verdicts: ProofResult["verdict"][] = [];
-  const instances = await findInstances(targets, flags, cwd);
+  const instances = await findProofTargets(targets, flags, cwd);
   const { interrupted } = await runEachTarget(instances, async (instance, { signal, status }) => {
     const onProgress: ProveOptions["onProgress"] = ({ activity, queries, seconds }) =>
       status.show((columns) =>

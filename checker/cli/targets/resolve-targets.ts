@@ -207,11 +207,20 @@ const resolveBuiltIn = async (text: string, sources: TargetSources): Promise<Res
       protocol,
       instance.length > 0 ? instance.join("/") : undefined,
     );
-  return (
-    (await resolveBySpecName(text, entries)) ??
-    throwUnknownProtocol(text, protocol, entries, sources.cwd)
-  );
+  const bySpecName = instance.length > 0 && (await resolveBySpecName(text, entries));
+  if (bySpecName) return bySpecName;
+  const chosen = sources.chooseSpec?.(protocol);
+  // Someone who has a file lease.ts, and types `lease`, does not mean the built-in lock service.
+  if (chosen === undefined || listFilesNamed(text, sources.cwd).length > 0)
+    return throwUnknownProtocol(text, protocol, entries, sources.cwd);
+  sources.notify?.(`note: ${protocol} selects the built-in spec ${chosen}.`);
+  return resolveBuiltIn([chosen, ...instance].join("/"), sources);
 };
+
+const listFilesNamed = (text: string, cwd: string): string[] =>
+  [".ts", ".js"]
+    .map((extension) => `./${text}${extension}`)
+    .filter((file) => existsSync(resolve(cwd, file)));
 
 const resolveCatalogueEntry = async (
   entry: CatalogueEntry,
@@ -259,13 +268,10 @@ const throwUnknownProtocol = (
   entries: readonly CatalogueEntry[],
   cwd: string,
 ): never => {
-  const files = [".ts", ".js"]
-    .map((extension) => `./${text}${extension}`)
-    .filter((file) => existsSync(resolve(cwd, file)));
   const names = entries.map((entry) => entry.protocol);
   const byTopic = findTopics(protocol).map(({ specs }) => specs[0].name);
   const suggestions = [
-    ...files,
+    ...listFilesNamed(text, cwd),
     ...(byTopic.length > 0 ? byTopic : findNearestNames(protocol, names)),
   ];
   throw new UnknownProtocolError(

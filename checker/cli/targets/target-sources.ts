@@ -23,6 +23,8 @@ export interface TargetSources {
   readonly finder?: SpecFinder;
   /** If present, a file that was found in a folder and cannot be loaded does not end the command. */
   readonly onLoadError?: (error: unknown) => void;
+  /** If present, it chooses a built-in spec for a name that no spec has, such as `2pc`. */
+  readonly chooseSpec?: (name: string) => string | undefined;
   /** Shows a note that is not part of the result. */
   readonly notify?: (message: string) => void;
 }

@@ -44,3 +44,14 @@ test("a project's spec hides the proof of the built-in spec with its name", asyn
     }), { last: 3 });`;
   expect(await listTargets({ "own.js": own }, "raft-disk")).toEqual(["raft-disk/3"]);
 });
+
+test.for([
+  ["multi-paxos", "multi-paxos-on-disk/proof", "selects the proof of multi-paxos-on-disk"],
+  ["etcd", "raft-disk/proof", "the whole proof of raft-disk takes about"],
+  ["3pc", "three-phase-commit-recovery/", "selects the built-in spec three-phase-commit-recovery"],
+  ["two-phase-commit", "two-phase-commit/3", "quorate prove two-phase-commit-recovery"],
+])("prove %s selects %s, with a note", async ([name, target, note]) => {
+  const { stdout, stderr } = await runCli(createProject({}), "prove", name, "--time", "0.001");
+  expect(stdout).toContain(`unproved ${target}`);
+  expect(stderr).toContain(note);
+});

@@ -2,12 +2,14 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
 import { listCommand } from "../../../checker/cli/list-command.ts";
+import { chooseImplementation, chooseSpec } from "../../../checker/cli/protocol-names.ts";
 import { loadQuickInstances } from "../../../checker/cli/targets/quick-instances.ts";
 import { NO_COLORS } from "../../../checker/report/colors.ts";
 import { QuickOverview } from "../../../checker/report/quick-overview.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { findTopics, topics } from "../../../specs/topics.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { createProject } from "./create-project.ts";
 import { runCli } from "./run-cli.ts";
 
 const cwd = temporaryFolder("suite");
@@ -37,11 +39,39 @@ test("list describes the specs that a common name finds", async () => {
   expect(stdout).not.toContain("three-phase-commit");
 });
 
-test("check does not guess from a common name, but suggests the spec", async () => {
-  expect(await runCli(cwd, "check", "wal")).toMatchObject({
-    status: 2,
-    stderr: expect.stringContaining("did you mean write-ahead-log?"),
+test("check takes a common name, and says which spec it chose", async () => {
+  expect(await runCli(cwd, "check", "2pc/3")).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("verified two-phase-commit/3"),
+    stderr: expect.stringContaining("2pc selects the built-in spec two-phase-commit."),
   });
+});
+
+test("check does not guess from a name that several topics share", async () => {
+  expect(await runCli(cwd, "check", "sharding")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("did you mean range-partitioning or hash-partitioning?"),
+  });
+});
+
+test("check does not take the name of a user's file for a common name", async () => {
+  expect(await runCli(createProject({ "lease.ts": "" }), "check", "lease")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("did you mean ./lease.ts"),
+  });
+});
+
+test.each([
+  ["quorum-store", "quorum-cas", "quorum-store"],
+  ["paxos-roles", "paxos-roles", "paxos"],
+  ["RaftDisk", "raft-disk", "raft"],
+  ["2pc", "two-phase-commit", "two-phase-commit"],
+  ["ABD", "quorum-register", "quorum-store"],
+  ["Chubby", "lock-service", "lock-service"],
+  ["wal", "write-ahead-log", undefined],
+  ["constructor", undefined, undefined],
+])("the name %s selects the spec %s and the implementation %s", (name, ...expected) => {
+  expect([chooseSpec(name), chooseImplementation(name)]).toEqual(expected);
 });
 
 test("--quick selects one small default instance of every spec", async () => {

@@ -7,11 +7,13 @@ import { getSpecFunction } from "../../../specs/language/instance.ts";
 export const MAX_CORRECT_NODES = 20;
 
 export interface LargeMutant {
+  /** The index of the theorem in its file (default: 0). */
+  readonly theorem?: number;
   /** The constant that counts the nodes. */
   readonly size: string;
   readonly action: string;
-  /** The condition of the action's guard that is dropped. */
-  readonly condition: string;
+  /** The condition of the action's guard that is dropped, if the guard has named ones. */
+  readonly condition?: string;
   /** The lemma or property that the action then fails to preserve. */
   readonly breaks: string;
 }
@@ -39,13 +41,29 @@ export const MUTANTS: Readonly<Record<string, readonly LargeMutant[]>> = {
   ],
   "raft-disk": [
     { size: "servers", action: "restart", condition: "termOnDisk", breaks: "appliedHasSource" },
+    { size: "servers", action: "advanceCommitIndex", condition: "ownTerm", breaks: "decidedByAll" },
     {
+      theorem: 1,
       size: "servers",
-      action: "advanceCommitIndex",
-      condition: "ownTerm",
-      breaks: "indexHasSource",
+      action: "changeVoters",
+      condition: "ownTermCommitted",
+      breaks: "anchorIsDecided",
     },
   ],
+  "transaction-commit": [
+    { size: "resourceManagers", action: "commit", condition: "canCommit", breaks: "consistent" },
+  ],
+  "primary-backup-on-disk": [
+    { size: "servers", action: "installState", condition: "notStale", breaks: "backupHasLog" },
+  ],
+  "multi-leader-async": [
+    { size: "replicas", action: "write", condition: "room", breaks: "no errors" },
+  ],
+  "slot-migration": [{ size: "nodes", action: "storeKey", condition: "isNext", breaks: "counts" }],
+  "lamport-mutex": [
+    { size: "processes", action: "enter", condition: "first", breaks: "criticalIsOldest" },
+  ],
+  gossip: [{ size: "nodes", action: "update", breaks: "no errors" }],
   "byzantine-broadcast": [{ size: "nodes", action: "echo", condition: "first", breaks: "oneEcho" }],
   "quorum-register": [
     {
@@ -66,13 +84,15 @@ export const applyMutant = (
   const createBroken = (constants: Untyped): AnySpec => {
     const correct = createCorrect(constants);
     const original: Untyped = correct.actions[action];
+    const holds = condition ? original.guard[condition] : original.guard;
     const weakened = (s: unknown, args: unknown) =>
-      constants[size] > MAX_CORRECT_NODES || original.guard[condition](s, args);
-    const guard = { ...original.guard, [condition]: weakened };
+      constants[size] > MAX_CORRECT_NODES || holds(s, args);
+    const guard = condition ? { ...original.guard, [condition]: weakened } : weakened;
     return { ...correct, actions: { ...correct.actions, [action]: { ...original, guard } } };
   };
   return instance<object, AnySpec, unknown>(createBroken, proved.constants as object, {
     name: "mutant",
-    proof: proved.options.proof!,
+    ...(proved.options.bounds && { bounds: proved.options.bounds }),
+    proof: proved.options.proof ?? {},
   });
 };

@@ -18,41 +18,15 @@ import { SPECS_FOLDER } from "../../record/spec-sources.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { listChangedPaths } from "../changed-specs.ts";
 import { applyMutant, type LargeMutant, MAX_CORRECT_NODES, MUTANTS } from "./mutants.ts";
+import { PROVED_PROPERTIES } from "./proved-properties.ts";
 import { selectProofs } from "./selection.ts";
 
 const BUDGET_SECONDS = 90;
 /** The solver can fail with an unlucky seed, so the nights take turns among known ones. */
 const SEEDS = isLarge ? sampleEvenly([0, 1, 2], 1) : [0];
 
-/** What the theorems of each file prove together, and a rough cost that includes its mutants. */
-const EXPECTED: Readonly<Record<string, { cpuSeconds: number; properties: string[] }>> = {
-  "two-phase-commit-recovery": { cpuSeconds: 250, properties: ["atomicity", "votesAreDurable"] },
-  "three-phase-commit-recovery": {
-    cpuSeconds: 60,
-    properties: ["consistent", "uncertainMayAbort", "commitNeedsEveryVote", "decisionIsFinal"],
-  },
-  "paxos-commit": { cpuSeconds: 30, properties: ["consistent"] },
-  "paxos-roles": {
-    cpuSeconds: 40,
-    properties: ["validity", "learnedIsChosen", "sameLearned", "learnedStays"],
-  },
-  "multi-paxos-on-disk": { cpuSeconds: 35, properties: ["logAgreement", "executedIsChosen"] },
-  "raft-disk": {
-    cpuSeconds: 170,
-    properties: [
-      "electionSafety",
-      "logMatching",
-      "leaderCompleteness",
-      "stateMachineSafety",
-      "readsLinearizable",
-    ],
-  },
-  "byzantine-broadcast": { cpuSeconds: 15, properties: ["agreement", "integrity"] },
-  "quorum-register": {
-    cpuSeconds: 45,
-    properties: ["readsSeeAcknowledged", "acknowledgedIsKept"],
-  },
-};
+/** A rough cost of a mutant, most of which is the attempt that must fail. */
+const SECONDS_PER_MUTANT = 12;
 
 /** The prover runs the language's own source too. Like the others, these paths start in specs/. */
 const PROVER = ["../checker/prove", "language"];
@@ -73,7 +47,7 @@ const selectForCi = (): string[] => {
   const hasChanged = (paths: string[]) => paths.some((path) => changed.includes(path));
   const candidates = files.map(({ name, sources }) => ({
     name,
-    cpuSeconds: EXPECTED[name].cpuSeconds,
+    cpuSeconds: PROOFS[name].cpuSeconds + SECONDS_PER_MUTANT * MUTANTS[name].length,
     isEdited: hasChanged(sources),
   }));
   const { selected, left } = selectProofs(candidates, hasChanged(PROVER), BUDGET_SECONDS);
@@ -108,7 +82,8 @@ const provesCase = async (
 
 test("every proof file is listed, and has expected properties and a mutant", () => {
   const names = files.map(({ name }) => name).sort();
-  for (const table of [PROOFS, EXPECTED, MUTANTS]) expect(Object.keys(table).sort()).toEqual(names);
+  for (const table of [PROOFS, PROVED_PROPERTIES, MUTANTS])
+    expect(Object.keys(table).sort()).toEqual(names);
 });
 
 describe.for(isLarge ? Object.keys(PROOFS) : selectForCi())("the proof of %s", (name) => {
@@ -120,15 +95,15 @@ describe.for(isLarge ? Object.keys(PROOFS) : selectForCi())("the proof of %s", (
       expect(Object.values(result.theorem!.fixed).filter(Number.isInteger)).toEqual([]);
       for (const property of result.theorem!.properties) properties.add(property);
     }
-    expect([...properties]).toEqual(EXPECTED[name].properties);
+    expect([...properties]).toEqual(PROVED_PROPERTIES[name]);
   });
 
   test.for(MUTANTS[name])(
-    `fails if $action ignores $condition above ${MAX_CORRECT_NODES} nodes`,
+    `fails at $breaks if the guard of $action is weaker above ${MAX_CORRECT_NODES} nodes`,
     async (mutant) => {
-      const [proved] = (await PROOFS[name].load()).proofs;
+      const proved = (await PROOFS[name].load()).proofs[mutant.theorem ?? 0];
       const broken = applyMutant(proved, mutant);
-      const proof = proved.options.proof!;
+      const { proof = {} } = proved.options;
       expect(await provesCase(broken, mutant, proof)).toBe(false);
 
       // Without the large sizes it succeeds, so the solver did not simply run out of work.

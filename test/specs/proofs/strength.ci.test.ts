@@ -1,0 +1,91 @@
+// A theorem must be strong enough: each safety mutant of its spec must break a proved property. The
+// catalogue's tests confirm that a mutant breaks exactly the properties that it declares.
+import { expect, test } from "vitest";
+import { listInstances } from "../../../checker/loader/exported-instances.ts";
+import { catalogue } from "../../../specs/index.ts";
+import type { AnySpec, Mutant } from "../../../specs/language/index.ts";
+import { PROOFS } from "../../../specs/proofs.ts";
+import { PROVED_PROPERTIES } from "./proved-properties.ts";
+
+const EXACTLY_ONCE = "a log has only submitted commands, each once, and acknowledges only commits";
+
+/** For each spec: the promises that are not proved, and the mutants that break nothing else. */
+const NOT_PROVED: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+  "two-phase-commit-recovery": {
+    "a run without crashes ends": [
+      "the coordinator has waited too long, and has all vote once more",
+      "the coordinator has waited too long, and counts the votes once more",
+    ],
+  },
+  "paxos-commit": {
+    // These have one resource manager, which cannot disagree with another.
+    "a resource manager keeps its decision": [
+      "a leader may propose any reported vote",
+      "a leader is content with one acceptor's promise",
+      "an acceptor accepts a ballot below its promise",
+      "the leader takes half of the acceptors for a majority",
+      "a leader proposes to abort, whatever the acceptors report",
+      "a leader proposes two values in one ballot",
+    ],
+  },
+  "multi-paxos-on-disk": {
+    [EXACTLY_ONCE]: [
+      "a leader proposes a command that nobody submitted",
+      "a leader proposes a command in a second slot",
+    ],
+    "a snapshot has only what was executed": ["a node saves progress that it has not made"],
+  },
+  "raft-disk": {
+    [EXACTLY_ONCE]: [
+      "a command is acknowledged as soon as it is in a log",
+      "a leader logs another command than the one that it was sent",
+      "a leader looks for a retried command only among the entries of its own term",
+    ],
+    "changes of members are applied in order": ["a server goes back to earlier voters"],
+  },
+  "primary-backup-on-disk": {
+    [EXACTLY_ONCE]: [
+      "a primary executes a retried operation again",
+      "a primary looks for a retried operation only among those that it has executed",
+      "a primary forwards another operation than the one that it was sent",
+    ],
+  },
+  "lamport-mutex": {
+    "requests are granted in causal order": ["a process ignores the clock of an acknowledgement"],
+  },
+  "quorum-register": {
+    "the versions of several writers differ, and respect real time": [
+      "each of several writers counts its own writes",
+      "a version does not tell who wrote it",
+      "a writer asks W replicas for the version, not R",
+    ],
+    "with write-back, the register is linearizable": [
+      "a reader sends what it returns to all, but does not wait until it is stored",
+      "a reader does not write back what it returns",
+      "a reader writes back to one replica fewer",
+      "a reader writes back to R replicas, not W",
+    ],
+  },
+};
+
+const listBrokenSafety = ({ spec, breaks, also }: Mutant<AnySpec>): string[] =>
+  [breaks, ...also].filter(
+    (name) => name in { ...spec.invariants, ...spec.steps, ...spec.refines },
+  );
+
+test.for(Object.keys(PROOFS))(
+  "each safety mutant of %s breaks a proved property, or is a listed exception",
+  async (name) => {
+    const exported = await catalogue.find(({ protocol }) => protocol === name)!.load();
+    const unnoticed = listInstances(exported)
+      .filter((one): one is Mutant<AnySpec> => "mutant" in one)
+      .filter((one) => listBrokenSafety(one).length > 0)
+      .filter((one) => !listBrokenSafety(one).some((p) => PROVED_PROPERTIES[name].includes(p)))
+      .map(({ mutant }) => mutant);
+    expect(unnoticed.sort()).toEqual(
+      Object.values(NOT_PROVED[name] ?? {})
+        .flat()
+        .sort(),
+    );
+  },
+);
