@@ -73,7 +73,7 @@ const renderPage = async (rows: readonly Row[]) => {
   const notCompared = rows.filter(({ spec }) => spec === undefined);
   return `# Conformance of the implementations
 
-This page is generated from [the tests](../testing-implementations.md). It lists each comparison of an implementation with a spec, which is itself verified at small sizes. The comparisons differ widely in strength. Each name links to the protocol's page, which gives the faults, what is compared, and what is left out.
+This page is generated from [the tests](../testing-implementations.md). It lists each comparison of an implementation with a spec, which is itself verified at small sizes. The comparisons differ widely in strength. Each name links to the protocol's page, which gives the faults, what is compared, and what a test leaves out. A plan prints that in its report.
 
 ## Lockstep
 
@@ -97,7 +97,7 @@ ${markdownTable(["spec", "proved", "also not proved"], proved.map(formatProofRow
 - "All" and "random" runs explore every interleaving, or some random ones, of a few requests and faults. A variable counts as compared if the mapping gives its value in some states; the others are inferred. In the tests of libraries, some values come from the test's own bookkeeping. An action counts as taken if a step may have been that action.
 - "Filtered" runs leave out some steps.
 - "Every step of the spec" drives the implementation along the edges of the spec's state graph, and does not explore steps that it would take on its own.
-- Sizes are those of \`npm run conformance\`. Where a page links to the test, variables and actions are counted in that test's smaller runs, and larger ones may take more actions.
+- Sizes are those of \`npm run conformance\`. Where a page names the test, variables and actions are counted in that test's smaller runs, and larger ones may take more actions.
 
 ${markdownTable(["implementation", "spec", "runs", "seeded bugs caught"], others.map(formatOtherRow))}
 ## Not compared with a spec

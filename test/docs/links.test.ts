@@ -24,18 +24,12 @@ test.each(allPages)("%s has no broken link", (page) => {
   expect(broken.map(([link]) => link)).toEqual([]);
 });
 
-/** The pictures and sources that these pages link to would add 3 MB, which an install cannot spare. */
-const needsClone = (page: string, target: string): boolean =>
-  /^docs\/(protocols|explanation)\//.test(page) &&
-  /^(docs\/protocols\/pictures|impl|checker|test)\//.test(target);
-
 test("the package has every page, and the files that they link to", () => {
   const shipped = new Set(listShippedFiles());
   const targets = allPages.flatMap((page) =>
     [...textOf(page).matchAll(RELATIVE_LINK)]
       .filter(([, path]) => path !== "")
-      .map(([, path]) => posix.join(posix.dirname(page), path))
-      .filter((target) => !needsClone(page, target)),
+      .map(([, path]) => posix.join(posix.dirname(page), path)),
   );
   const missing = [...new Set([...allPages, ...targets])].filter((file) => !shipped.has(file));
   expect(missing, "add these to `files` in package.json").toEqual([]);

@@ -1,4 +1,4 @@
-// Parses the script of a picture. docs/explanation/contributing.md describes its syntax.
+// Parses the script of a picture. README.md in this folder describes its syntax.
 
 export interface ScriptArrow {
   readonly from: string;

@@ -1,5 +1,5 @@
 // Checks the section "The rules" of a protocol's page against the catalogue's declarations.
-// docs/explanation/contributing.md describes the format. Each spec's own test runs the mutants.
+// README.md in this folder describes the format. Each spec's own test runs the mutants.
 import type { Topic } from "../../../specs/topics.ts";
 import { textOf } from "../pages.ts";
 import { entries } from "./entries.ts";
