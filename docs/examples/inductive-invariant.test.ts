@@ -1,7 +1,15 @@
 // Checks whether an invariant is inductive, by starting from every state that satisfies it.
-
-import { boolean, check, ids, instance, type Read, setOf, spec, subsets } from "quorate";
 import { expect, test } from "vitest";
+import {
+  boolean,
+  check,
+  ids,
+  instance,
+  type Read,
+  setOf,
+  spec,
+  subsets,
+} from "quorate";
 
 const Node = ids("node", 2);
 const state = { locked: boolean, inside: setOf(Node) };
