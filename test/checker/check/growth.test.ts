@@ -164,6 +164,29 @@ test("a local that a property reads through a helper is not dead", async () => {
   ).not.toContain("resetAt");
 });
 
+test("a local that another process's step reads is not dead", async () => {
+  const watched = () =>
+    program({
+      name: "watched",
+      state: { seen: boolean },
+      init: { seen: false },
+      processes: (process) => ({
+        client: process({
+          locals: { tries: range(0, 5) },
+          once: { call: { choose: { tries: range(0, 5) }, effect: () => {} }, save: () => {} },
+        }),
+        monitor: process({
+          once: {
+            look: (s) => {
+              s.seen = Object(s).client.tries === 5;
+            },
+          },
+        }),
+      }),
+    });
+  expect(await getAdvice(instance(watched, {}))).not.toContain("resetAt");
+});
+
 test.for([
   [{ tries: "save" }, "calls.client.resetAt: expected a list of steps for each local"],
   [{ trys: [] }, 'calls.client.resetAt: "trys" is not a local'],
@@ -251,6 +274,9 @@ const behaveAlike = (models: readonly Model[]): boolean => {
       const next = models.map((model, i) =>
         applyAction(model, model.actions.find(({ name }) => name === at)!, states[i], { coin }),
       );
+      // Fairness ignores a step that changes nothing, so that must stay the same too.
+      const changes = next.map((state, i) => JSON.stringify(state) !== JSON.stringify(states[i]));
+      if (changes[0] !== changes[1]) return false;
       pairs.set(JSON.stringify(next), next);
     }
   }
