@@ -18,6 +18,10 @@ const MAX_CATCH_UP_MS = 5_000;
 /** A leader gives up on a silent node within an election timeout and two heartbeats. */
 const MAX_SUSPICION_MS = 400;
 const MAX_COMMIT_MS = 30;
+/** With batches of one entry, a target fetches this many within the shortest election timeout. */
+const MAX_TARGET_LAG = 4;
+/** A node forwards a request again after it has waited for a whole interval of up to a second. */
+const MAX_RESEND_MS = 2_200;
 /** The refusals of commands that are invalid for the current members, or meet another transfer. */
 const INVALID_COMMAND =
   /is not a voting member|is in progress|only member with a vote|cannot replace itself|is no member|has a vote;|cannot become a learner|at its new address/;
@@ -52,12 +56,28 @@ const isTransfer = ({ command }: Call<Tagged>): boolean => command.type === "tra
 const hasMemberDown = (states: States): boolean =>
   listMembers(findNewestLog(states)).some(({ id }) => !(id in states));
 
+/** Whether the target of a transfer is so far behind that it may not catch up in time. */
+const isTargetBehind = (states: States): boolean =>
+  Object.values(states).some(({ transfer, peers, log }) => {
+    const target = transfer !== null && transfer.to in states ? peers[transfer.to] : undefined;
+    const minIndex = Math.max(log.base.index, lastIndex(log) - MAX_TARGET_LAG);
+    return target !== undefined && target.matchIndex < minIndex;
+  });
+
+const isExpiredTransfer = (call: Call<Tagged>): boolean =>
+  isTransfer(call) &&
+  call.hasWaited &&
+  JSON.stringify(call.result ?? "").includes("did not take over");
+
 export const RAFT_CALM: CalmOf<Protocol<RaftSchema, RaftState>> = {
   ...STABLE_LEADER,
   isOutside,
-  mayWait: (call, states) => Boolean(findJoiner(call.command)) && hasMemberDown(states),
+  mayWait: (call, states) =>
+    isTargetBehind(states) || (Boolean(findJoiner(call.command)) && hasMemberDown(states)),
   extraTimeMs: (call, states) => {
     if (findJoiner(call.command)) return MAX_CATCH_UP_MS;
+    // The leader drops writes during a transfer, and its followers do not learn that it has expired.
+    if (call.overlapping.some(isExpiredTransfer)) return MAX_RESEND_MS;
     const suspicionMs =
       (isChange(call) || isTransfer(call)) && hasMemberDown(states) ? MAX_SUSPICION_MS : 0;
     const delayMs = getLogDelayMs(call, Object.values(states));
@@ -68,7 +88,7 @@ export const RAFT_CALM: CalmOf<Protocol<RaftSchema, RaftState>> = {
   mayFail: (call, states) => {
     if (!isChange(call) && !isTransfer(call)) return false;
     const why = "why" in call.result ? String(call.result.why) : "";
-    if (INVALID_COMMAND.test(why) || hasMemberDown(states)) return true;
+    if (INVALID_COMMAND.test(why) || hasMemberDown(states) || isExpiredTransfer(call)) return true;
     return (
       isTransfer(call) &&
       listMembers(findNewestLog(states)).filter(({ votes }) => votes).length === 1
