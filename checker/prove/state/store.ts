@@ -3,7 +3,7 @@
 import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 import { type Bag, type Part, visit } from "../values/bags.ts";
-import { context, noteHazard, refuse, withContext } from "../values/context.ts";
+import { context, refuse, withContext } from "../values/context.ts";
 import { Accumulator, UNSUPPORTED_FOLD } from "../values/folds.ts";
 import { findLeaf, type Leaf } from "./leaves.ts";
 
@@ -46,11 +46,8 @@ export class Store {
   readonly malformed: Map<string, Expr> = new Map();
   /** By path, when the effect has stored a value of another type, which the leaves cannot hold. */
   readonly misfits: Map<string, Expr> = new Map();
-  /**
-   * The paths at which it has stored something from an ignored list, and whether it has read them
-   * since. The leaves hold a guess that fits the type, although the real value may not.
-   */
-  #guesses = new Map<string, boolean>();
+  /** The paths at which it has stored something from an ignored list, which may be such a value. */
+  readonly guessed: Set<string> = new Set();
 
   constructor(
     readonly leaves: ReadonlyMap<string, Leaf>,
@@ -71,7 +68,7 @@ export class Store {
     );
     for (const [path, when] of this.malformed) copy.malformed.set(path, when);
     for (const [path, when] of this.misfits) copy.misfits.set(path, when);
-    copy.#guesses = this.#guesses;
+    for (const path of this.guessed) copy.guessed.add(path);
     return copy;
   }
 
@@ -95,23 +92,6 @@ export class Store {
     const leaf = this.leaves.get(path)!;
     this.accesses.push({ leaf, args, isWrite: false });
     return this.getValue(leaf, args);
-  }
-
-  /** Until the effect ends, a variable can hold anything, such as the `undefined` of `list[0]`. */
-  noteRead(path: string): void {
-    noteHazard(this.misfits.get(path) ?? false, "malformed");
-    if (this.#guesses.has(path)) this.#guesses.set(path, true);
-  }
-
-  /**
-   * A value that does not fit is an error if it stays, and the theorem assumes that lists cause none.
-   * But an effect that replaces it has no error, and may have acted on what it saw.
-   */
-  noteAssignment(path: string, isGuess: boolean): void {
-    for (const [guessed, wasRead] of this.#guesses)
-      if (wasRead && guessed.startsWith(path))
-        refuse("a value from a list that is stored, read back and replaced; test it first");
-    if (isGuess) this.#guesses.set(path, false);
   }
 
   isBeingEdited(): boolean {

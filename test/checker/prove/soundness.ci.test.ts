@@ -10,6 +10,7 @@ import { Solver } from "../../../checker/prove/solver/solver.ts";
 import { TranslationError, translate } from "../../../checker/prove/system/translate.ts";
 import {
   type AnySpec,
+  boolean,
   type Instance,
   instance,
   listOf,
@@ -135,14 +136,14 @@ test.for(originals.filter(({ spec }) => isLarge || /overlap|commit/.test(spec.na
 const drained = ({ jobs }: { jobs: number }) =>
   spec({
     name: "drained",
-    state: { queue: listOf(range(0, 1), { atMost: jobs }), job: range(0, 1), misses: range(0, 1) },
-    init: { queue: [], job: 0, misses: 0 },
+    state: { queue: listOf(boolean, { atMost: jobs }), job: boolean, misses: range(0, 1) },
+    init: { queue: [], job: false, misses: 0 },
     actions: {
       take: {
         effect: (s) => {
           s.job = s.queue[0];
           if (s.job !== undefined) return;
-          s.job = 0;
+          s.job = false;
           s.misses = 1;
         },
       },
