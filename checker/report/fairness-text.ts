@@ -3,7 +3,7 @@ import type { AnySpec } from "../../specs/language/index.ts";
 import { isGeneratedFairness, isPartEffect, SELF } from "../../specs/language/process-metadata.ts";
 import { getActionRole } from "../../specs/language/role.ts";
 import { EARLY, formatOutcome } from "../model/definition/fairness.ts";
-import { ROLE_CHOICES } from "../model/definition/roles.ts";
+import { FAULT_WHEN_ADVICE, ROLE_CHOICES } from "../model/definition/roles.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import type { FairnessSuggestion, Json, ViolationExplanation } from "../result.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
@@ -27,13 +27,14 @@ export const describeFairnessAdvice = (
 ): FairnessAdvice[] => {
   // Only an infinite run has this field.
   if (why.sufficient === undefined) return [];
+  const starvation = describeStarvation(why, spec);
   const advice =
     spec !== undefined && assumesNothing(spec)
       ? DECLARE_ROLES
       : [
           describeNeededFaults(why),
-          describeAwaitedSteps(why),
-          ...(describeStarvation(why, spec) ?? describeAssumptions(why, spec)),
+          ...describeEnabledRequests(why),
+          ...(starvation ?? [describeAwaitedSteps(why), ...describeAssumptions(why, spec)]),
           why.exploredRunsOnly && UNFINISHED_SEARCH,
         ];
   return [...describeFullNetworks(why), ...advice].filter((one) => one !== undefined);
@@ -53,7 +54,7 @@ const assumesNothing = ({
 const DECLARE_ROLES: readonly FairnessAdvice[] = [
   "the spec assumes no progress, so a run may stop anywhere. Add assumeProgress: true, and mark each step that is not the protocol's own:",
   ...ROLE_CHOICES.map((choice) => `- ${choice}`),
-  "- faultWhen: ({ lost }) => lost for a step that fails with only some of its choices",
+  "- faultWhen: ({ lost }) => lost for the choices of a step that are transient failures. A permanent failure belongs in the state",
 ].map((summary) => ({ summary, literals: [] }));
 
 const formatClaim = (why: ViolationExplanation): string => {
@@ -94,6 +95,14 @@ const describeNeededFaults = ({
     `${onlyAfterFailure ? "after a failure, " : ""}the design makes progress only if ${reliesOn.join(" and ")} ${reliesOn.length === 1 ? "happens" : "happen"}. Check that it is meant to wait for that`,
   );
 
+/** No fairness is offered for a request, because the next caller would cover up a lost wake-up. */
+const describeEnabledRequests = ({
+  enabledRequests = [],
+}: ViolationExplanation): FairnessAdvice[] =>
+  enabledRequests.map((name) =>
+    createRemark(`${name} is enabled, but it is a request, which may never come`),
+  );
+
 /** The author has said that a request may come forever, so no line is offered that ends it. */
 const describeStarvation = (
   { finitelyOften }: ViolationExplanation,
@@ -115,7 +124,7 @@ const describeEndingLoad = ({ finitelyOften }: ViolationExplanation): FairnessAd
 const describeAwaitedSteps = ({ forced }: ViolationExplanation): FairnessAdvice | undefined =>
   forced &&
   createRemark(
-    `the loop repeats ${forced.join(", ")}, which is not too soon: the other actions wait for it, as when a lease is never released or a message never answered`,
+    `the loop repeats ${forced.join(", ")}, which is not too soon: the other actions wait for it`,
   );
 
 const NO_FAIRNESS_HELPS: FairnessAdvice = {
@@ -234,7 +243,7 @@ const describeGuarantee = (suggestion: FairnessSuggestion): string => {
   const condition = fairness === "weak" ? "stays possible" : "is possible again and again";
   const caution = Object.values(values).some(({ length }) => length > 1)
     ? ". Each is needed: if one is a failure, or can lose a race forever, that is the bug"
-    : ". If some outcomes are failures, mark those with faultWhen instead";
+    : `. If other outcomes are failures, the lines below can hide an endless retry, so ${FAULT_WHEN_ADVICE}`;
   return `${steps} eventually happens with ${outcomes.join(" and with ")}, if that ${condition}${caution}`;
 };
 

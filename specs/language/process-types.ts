@@ -77,7 +77,7 @@ interface StepDefinition<X extends StepScope, C> extends StepBody<X, NoInfer<C>>
   };
   /** What the step is, for `assumeProgress`. The protocol's own steps have no role. */
   readonly role?: ActionRole;
-  /** Marks some of the choices as faults, which no fairness forces to happen: `({ replyLost }) => replyLost`. */
+  /** Marks transient failures as faults, which no fairness forces to happen: `({ replyLost }) => replyLost`. */
   readonly faultWhen?: (choices: Readonly<NoInfer<C>> & Identity<X, "self">) => boolean;
   /** Replaces the fairness of the process for this step. */
   readonly fair?: StepFairness;

@@ -127,7 +127,7 @@ test.for<[RegExp, object, object?]>([
 
 test("a pass that rests on an unmarked choice points to faultWhen", async () => {
   expect((await checkRoles(createDoor({}))).assumptions).toEqual([
-    expect.stringContaining("with faultWhen"),
+    expect.stringMatching(/only transient failures with faultWhen.*permanent one in the state/),
   ]);
 });
 
@@ -273,6 +273,70 @@ test("a run that stops before a request does not call that request blocked", asy
   const guard = (_: never, { breaks }: { breaks: boolean }) => breaks;
   const result = await checkRoles(createDoor({ role: "request", guard }));
   expect(result.violations[0].why).not.toHaveProperty("refused");
+});
+
+test("a run that stops names an enabled request, and offers no fairness for it", async () => {
+  const report = async (members: object, changes?: object) =>
+    resultText(await checkRoles(createDoor({ role: "request", ...members }), changes));
+  const enabled = await report({});
+  expect(enabled).toContain("open is enabled, but it is a request, which may never come");
+  expect(enabled).not.toContain("fairness: {");
+  expect(await report({ guard: () => false })).not.toContain("may never come");
+  expect(await report({ effect: () => {} }, { fairness: { open: "weak" } })).not.toContain(
+    "may never come",
+  );
+});
+
+test.for<[string, string, object]>([
+  ["timeouts stop firing too soon", "timeout", {}],
+  ["recoveries happen", "recovery", {}],
+  ["requests keep coming", "request", { fairness: { open: "weak" } }],
+  ["requests stop coming", "request", { finitelyOften: ["open"] }],
+])("the assumes line names an action with a role only under %s", async ([claim, role, changes]) => {
+  const { assumptions } = await checkRoles(createDoor({ role }), changes);
+  expect(assumptions?.[0]).toContain(`fair steps keep happening; ${claim} (open)`);
+  expect(assumptions?.[0]).not.toContain("faults end");
+});
+
+test("advice about a retry says that a permanent failure is no fault", async () => {
+  const design = spec({
+    name: "retry",
+    state: { reply: oneOf("none", "ok", "denied") },
+    init: { reply: "none" },
+    actions: {
+      connect: {
+        params: { ok: boolean },
+        guard: (s) => s.reply === "none",
+        effect: (s, { ok }) => void (s.reply = ok ? "ok" : "denied"),
+      },
+      backoff: {
+        role: "timeout",
+        guard: (s) => s.reply === "denied",
+        effect: (s) => void (s.reply = "none"),
+      },
+    },
+    liveness: { connects: eventually((s) => s.reply === "ok") },
+  });
+  const report = resultText(await checkRoles(design));
+  expect(report).toMatch(/endless retry.*only transient failures.*permanent one in the state/);
+  expect(report).not.toContain("a lease");
+});
+
+test("a timer that requests keep resetting is reported as starvation", async () => {
+  const design = spec({
+    name: "debounce",
+    state: { ticks: range(0, 2) },
+    init: { ticks: 0 },
+    actions: {
+      post: { role: "request", effect: (s) => void (s.ticks = 0) },
+      tick: { clock: true, guard: (s) => s.ticks < 2, effect: (s) => void s.ticks++ },
+    },
+    liveness: { fires: eventually((s) => s.ticks === 2) },
+  });
+  const result = await checkRoles(design);
+  expect(result.violations[0].why?.forced).toEqual(["tick"]);
+  expect(resultText(result)).toContain("starves for as long as post keeps coming");
+  expect(resultText(result)).not.toContain("not too soon");
 });
 
 test("a role changes no deadlock, and the report says how to wait for a recovery", async () => {
