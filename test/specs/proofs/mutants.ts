@@ -53,6 +53,14 @@ export const MUTANTS: Readonly<Record<string, readonly LargeMutant[]>> = {
   "transaction-commit": [
     { size: "resourceManagers", action: "commit", condition: "canCommit", breaks: "consistent" },
   ],
+  "zab-on-disk": [
+    {
+      size: "servers",
+      action: "writeHistory",
+      condition: "keepsAcknowledged",
+      breaks: "openOnDisks",
+    },
+  ],
   "primary-backup-on-disk": [
     { size: "servers", action: "installState", condition: "notStale", breaks: "backupHasLog" },
   ],

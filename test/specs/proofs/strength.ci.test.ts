@@ -43,6 +43,18 @@ const NOT_PROVED: Readonly<Record<string, Readonly<Record<string, readonly strin
     ],
     "changes of members are applied in order": ["a server goes back to earlier voters"],
   },
+  "zab-on-disk": {
+    [EXACTLY_ONCE]: [
+      "a leader proposes another command than the one that it was sent",
+      "a leader looks for a retried command only among those that it has delivered",
+    ],
+    "a server keeps what it has acknowledged": [
+      "a late part of a history removes an acknowledged transaction",
+    ],
+    "a snapshot has only what was delivered": [
+      "a server saves a snapshot of more than it has delivered",
+    ],
+  },
   "primary-backup-on-disk": {
     [EXACTLY_ONCE]: [
       "a primary executes a retried operation again",
