@@ -49,11 +49,13 @@ export const initialize = async (compiledUrls: typeof redirects): Promise<void> 
 
 export const resolve: ResolveHook = async (specifier, context, next) => {
   if (tsxInThread === undefined) return next(specifier, context);
-  const askTsx = async (name: string) => tsxInThread!.resolve(name, context, next);
+  const askTsx = async (url?: string) =>
+    // tsx must see the original specifier, by which it finds the names that are imported.
+    tsxInThread!.resolve(specifier, context, (name, options) => next(url ?? name, options));
   // Unless there is a correction, the second call throws this error again.
-  const found = await askTsx(specifier).catch(() => undefined);
+  const found = await askTsx().catch(() => undefined);
   const url = correctImport(specifier, context.parentURL, found);
-  const result = url === undefined && found ? found : await askTsx(url ?? specifier);
+  const result = url === undefined && found ? found : await askTsx(url);
   return { ...result, url: redirects.get(result.url) ?? result.url };
 };
 

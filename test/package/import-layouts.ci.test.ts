@@ -2,8 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { utimesSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
-import { builtCommand } from "../build.setup.ts";
+import { built, builtCommand } from "../build.setup.ts";
 import { createProject, type ProjectFiles, writeFiles } from "../checker/cli/create-project.ts";
 import { BROKEN_LAYOUTS, FIRST_LAYOUTS, LAYOUTS, STALE } from "./import-layouts.ts";
 
@@ -62,6 +63,20 @@ describe.for(["module", "commonjs"])("in a %s package", (type) => {
   test.for(Object.keys(BROKEN_LAYOUTS))("%s is an error with its line", (title) =>
     expect(runInside(title, BROKEN_LAYOUTS[title]).output).toMatch(/GONE.*\n +at rules\.ts:2$/m),
   );
+
+  test("worker threads load the same source", () => {
+    const root = createProject({});
+    writeLayout(root, "app", LAYOUTS["a workspace with a custom condition"]);
+    writeFiles(root, {
+      "worker.mjs": `import { Worker, isMainThread } from "node:worker_threads";
+        import { importModule } from "${pathToFileURL(built("checker/loader/import-module.ts"))}";
+        if (isMainThread) new Worker(new URL(import.meta.url));
+        else console.log((await importModule(new URL("app/limit.ts", import.meta.url).href)).LIMIT + "");`,
+      "app/limit.ts": 'export { LIMIT } from "rules";',
+    });
+    const { stdout, stderr } = spawnSync(process.execPath, ["worker.mjs"], { cwd: root, encoding: "utf8" });
+    expect(stdout, stderr).toBe("5\n");
+  });
 
   test("an application loads the same source, and may not use a missing export", () => {
     const { output } = runInside("application", {

@@ -103,6 +103,14 @@ export const LAYOUTS: Readonly<Record<string, ProjectFiles>> = {
     ...withWorkspace({ exports: "./dist/index.js" }),
     "lib/tsconfig.json": BUILD,
   },
+  "a bundled workspace that was edited after its build": {
+    ...withWorkspace({ exports: "./dist/esm/index.mjs" }, null),
+    "lib/dist/esm/index.mjs": STALE,
+  },
+  "a referenced workspace of CommonJS": {
+    ...withWorkspace({ type: "commonjs", main: "dist/index.js" }, "exports.LIMIT = 2;"),
+    ...WITH_REFERENCE,
+  },
   "a workspace that works only as it was built": {
     ...withWorkspace({ exports: "./dist/index.js" }, "export const LIMIT = 5;"),
     "lib/src/index.ts": STALE,
