@@ -74,7 +74,10 @@ describe.for(["module", "commonjs"])("in a %s package", (type) => {
         else console.log((await importModule(new URL("app/limit.ts", import.meta.url).href)).LIMIT + "");`,
       "app/limit.ts": 'export { LIMIT } from "rules";',
     });
-    const { stdout, stderr } = spawnSync(process.execPath, ["worker.mjs"], { cwd: root, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync(process.execPath, ["worker.mjs"], {
+      cwd: root,
+      encoding: "utf8",
+    });
     expect(stdout, stderr).toBe("5\n");
   });
 
