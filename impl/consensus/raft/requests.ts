@@ -85,6 +85,10 @@ export const acceptWrite = (node: RaftNode, { request, command, via }: AcceptedR
   const { state } = node;
   const previousResult = findResult(state.answered, request);
   if (previousResult !== undefined) return sendResult(node, via, request, previousResult);
+  if (state.transfer !== null && via !== node.self) {
+    state.transfer.heldWrites ??= [];
+    state.transfer.heldWrites.push({ request, command, via });
+  }
   // A dropped write is forwarded again once the new leader is known.
   if (isHandingOver(node)) return;
   if (putRequest(state.underWay, request, via))

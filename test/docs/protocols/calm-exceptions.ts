@@ -64,7 +64,7 @@ export const CALM_EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "A change or a transfer is refused if it is invalid or meets another transfer.",
     "While a member is down, it may also be refused, or take an election timeout.",
     "Requests wait while the target of a transfer is far behind.",
-    "That transfer may expire, and the writes that followers forwarded meanwhile then stall for up to two seconds.",
+    "That transfer may expire.",
   ],
   "sloppy-quorum": [
     "A request waits for the nodes that are down, if the replicas that are up cannot meet its level.",

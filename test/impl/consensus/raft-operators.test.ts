@@ -56,8 +56,10 @@ describe("a leadership transfer", () => {
       crash("c");
       const transfer = submit("b", { type: "transfer-leadership", to: "c" });
       const write = submit("a", put);
-      expect(write).toEqual([]);
+      const forwardedWrite = submit("b", put);
+      expect([...write, ...forwardedWrite]).toEqual([]);
       run(timeoutMs + 80);
+      expect(forwardedWrite).toMatchObject([{ type: "value" }]);
       expect(transfer).toEqual(refused("c did not take over"));
       expect(write).toMatchObject([{ type: "value" }]);
       for (let i = 0; i < 20; i++) {

@@ -20,8 +20,6 @@ const MAX_SUSPICION_MS = 400;
 const MAX_COMMIT_MS = 30;
 /** With batches of one entry, a target fetches this many within the shortest election timeout. */
 const MAX_TARGET_LAG = 4;
-/** A node forwards a request again after it has waited for a whole interval of up to a second. */
-const MAX_RESEND_MS = 2_200;
 /** The refusals of commands that are invalid for the current members, or meet another transfer. */
 const INVALID_COMMAND =
   /is not a voting member|is in progress|only member with a vote|cannot replace itself|is no member|has a vote;|cannot become a learner|at its new address/;
@@ -76,8 +74,6 @@ export const RAFT_CALM: CalmOf<Protocol<RaftSchema, RaftState>> = {
     isTargetBehind(states) || (Boolean(findJoiner(call.command)) && hasMemberDown(states)),
   extraTimeMs: (call, states) => {
     if (findJoiner(call.command)) return MAX_CATCH_UP_MS;
-    // The leader drops writes during a transfer, and its followers do not learn that it has expired.
-    if (call.overlapping.some(isExpiredTransfer)) return MAX_RESEND_MS;
     const suspicionMs =
       (isChange(call) || isTransfer(call)) && hasMemberDown(states) ? MAX_SUSPICION_MS : 0;
     const delayMs = getLogDelayMs(call, Object.values(states));
