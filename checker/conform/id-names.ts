@@ -123,6 +123,10 @@ export class IdNames {
 
   #decode(schema: Schema, value: Untyped, path: string, use: Use): unknown {
     if (value === unobserved) return value;
+    if (value === undefined && isNullable(schema))
+      throw new SpecError(
+        `${path}: expected ${formatSchema(schema)}, got undefined. Use null for an absent value.`,
+      );
     if (use === "partial" && !SPLIT_KINDS.includes(schema.kind))
       return this.#decodeVariable(schema, value, path);
     if (isScalar(schema)) return this.#decodeScalar(schema, value, path, use);

@@ -77,7 +77,7 @@ This page is generated from [the tests](../testing-implementations.md). It lists
 
 ## Lockstep
 
-Random runs are [followed in lockstep](../../reference/conformance.md#random-runs-with-faults) for at least 50,000 steps by \`SEED_FACTOR=10 npm run conformance -- long-runs -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. No run or step is left out. Every variable that a safety property reads is compared, unless it is a ghost or no node has it. A variable counts as compared if a run diverges when its changes are hidden from the comparison.
+Random runs are [followed in lockstep](../../reference/plans.md#random-runs-with-faults) for at least 50,000 steps by \`SEED_FACTOR=10 npm run conformance -- long-runs -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. No run or step is left out. Every variable that a safety property reads is compared, unless it is a ghost or no node has it. A variable counts as compared if a run diverges when its changes are hidden from the comparison.
 
 The spec of a replicated log says nothing about what its commands do. So the plans that run the key-value store, the lock service or the database also execute the committed commands on a short model, and compare every reply and replica with it. A model shares no code with its state machine, but is not verified by the checker as a spec is.
 
@@ -122,7 +122,7 @@ ${markdownTable(
 
 - A spec **refines** another if a verified instance of the catalogue checks that. A spec that refines nothing promises only its own properties.
 - A variable that is **not observed** still follows from the actions, and their guards read it.
-- A run in lockstep must [make progress after its faults](../../reference/conformance.md#progress-after-the-faults). The other comparisons leave out liveness.
+- A run in lockstep must [make progress after its faults](../../reference/plans.md#progress-after-the-faults). The other comparisons leave out liveness.
 - Every comparison **leaves out** other sizes and faults, the actions that it does not take, and what its spec simplifies. Simulated nodes do not use the real sockets and log files, which are compared separately.
 - **All faults** are ${Object.values(FAULT_NAMES).join(", ")}.
 - A **seeded bug** counts only if the comparison with the spec catches it, and not only invariants or client histories.

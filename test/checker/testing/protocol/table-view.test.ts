@@ -2,7 +2,14 @@
 import { describe, expect, test } from "vitest";
 import type { ConformanceTable } from "../../../../checker/testing/protocol/table.ts";
 import { buildTableTests } from "../../../../checker/testing/protocol/table-tests.ts";
-import { mutate, natural, protocol, type Schema, schema } from "../../../../impl/entries/kit.ts";
+import {
+  mutate,
+  natural,
+  type ProtocolMutation,
+  protocol,
+  type Schema,
+  schema,
+} from "../../../../impl/entries/kit.ts";
 import { diskSteps } from "../../../../impl/kit/on-disk.mapping.ts";
 import { onDisk } from "../../../../impl/kit/on-disk.ts";
 import {
@@ -166,6 +173,39 @@ const twoAdds = {
 const randomAdds = { nodes: 2, constants, seeds: 2, next: () => add, to: () => "b" };
 const clients = [[["b", add]], [["b", add]]];
 
+type CounterMutation = ProtocolMutation<typeof counterTable.protocol.schema, { count: number }>;
+const counted = (count: number) => ({ type: "Counted", count }) as const;
+const checkpointBugs: [string, CounterMutation, RegExp][] = [
+  ["is empty", { checkpoint: () => [] }, /checkpoint of node b.*the checkpoint alone/s],
+  ["throws", { checkpoint: () => JSON.parse("{") }, /checkpoint of node b.*SyntaxError/s],
+  [
+    "adds to the old log",
+    {
+      apply: { Counted: (state) => void state.count++ },
+      checkpoint: ({ count }) => Array.from({ length: count }, () => counted(1)),
+    },
+    /the log, and then the checkpoint/,
+  ],
+  [
+    "is wrong until it is complete",
+    { checkpoint: ({ count }) => [counted(0), counted(count)] },
+    /the log, and then the first 1 of the checkpoint's records/,
+  ],
+  [
+    "cannot follow the end of the old log",
+    {
+      apply: { Counted: (state, { count }) => void (state.count ||= count) },
+      serve: {
+        add: (node, _, request) => {
+          for (const count of [1, 2]) node.append(counted(count));
+          node.reply(request, { type: "ok" });
+        },
+      },
+    },
+    /the last 1 of the log's records, and then the checkpoint/,
+  ],
+];
+
 describe.each([
   ["explored", { explored: { twoAdds: { ...twoAdds, crashes: 1 } } }],
   ["followed", { followed: { walks: { nodes: 2, constants, clients, takes: [], walks: 5 } } }],
@@ -184,6 +224,17 @@ describe.each([
     expect(run({ ...table, view, protocol: createCounter((count) => count + 2) })).rejects.toThrow(
       "no step of the spec explains count[b]: observed",
     ),
+  );
+
+  test("needs no model, and still finds a bug without one", async () => {
+    expect(await run({ ...table, model: undefined })).toEqual([]);
+    await expect(
+      run({ ...table, model: undefined, protocol: createCounter((count) => count + 2) }),
+    ).rejects.toThrow("no step of the spec explains");
+  });
+
+  test.each(checkpointBugs)("finds a checkpoint that %s", (_, mistake, message) =>
+    expect(run({ ...table, protocol: mutate(table.protocol, mistake) })).rejects.toThrow(message),
   );
 
   test("an unobserved variable is reported", async () => {
@@ -207,6 +258,27 @@ describe.each([
     for (const change of [{ view }, { protocol: createCounter((count) => fail(count) + 1) }])
       await expect(run({ ...table, ...change })).rejects.toThrow(/led to this error:.* request /s);
   });
+});
+
+test("a wrong checkpoint counts as finding a mutant", async () => {
+  const mutants = { empty: { mistake: { checkpoint: () => [] }, foundBy: "explored" } };
+  expect(await run({ ...counterTable, explored: { twoAdds }, mutants })).toEqual([]);
+});
+
+test.each<[string, CounterMutation]>([
+  ["is never needed", { checkpoint: () => [], needsCheckpoint: () => false }],
+  ["is postponed", { checkpoint: () => [], canCheckpoint: () => false }],
+  [
+    "changes only what the view does not show",
+    {
+      apply: {
+        Counted: (state, { count }) => void Object.assign(state, { count, previous: state.count }),
+      },
+    },
+  ],
+])("a checkpoint that %s passes", async (_, change) => {
+  const changed = mutate(counterTable.protocol, change);
+  expect(await run({ ...counterTable, explored: { twoAdds }, protocol: changed })).toEqual([]);
 });
 
 test("a random run that diverges is shrunk", () =>
@@ -242,6 +314,8 @@ test.each([
     "check it against larger constants",
     { simulated: { ...randomAdds, constants: { ...constants, max: 2 } } },
   ],
+  ["has no `model`", { model: undefined, simulated: { ...randomAdds, constants: undefined } }],
+  ["the model has no `partOf`", { model: { ...counterTable.model, partOf: undefined } }],
   ["both `view` and `mapping`", { mapping: () => ({}) }],
 ])("a faulty table fails with %j", (message, change) =>
   expect(run({ ...counterTable, simulated: randomAdds, ...change })).rejects.toThrow(message),
