@@ -107,7 +107,7 @@ describe("buildModel", () => {
       expect(actions[0].parameters[0].source).toMatchObject({
         kind: "drawn",
         variable: "net",
-        tag: "Ping",
+        tags: ["Ping"],
         network: { discipline },
       });
       expect(actions[1].parameters[0].source).toMatchObject({
