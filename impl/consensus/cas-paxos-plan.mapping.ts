@@ -17,7 +17,7 @@ import type { Union } from "../kit/schema.ts";
 import type { Call } from "../runtime/simulator/calm.ts";
 import type { RunProfile } from "../runtime/simulator/profile.ts";
 import type { Chooser } from "../runtime/simulator/tape.ts";
-import { casPaxos, isBefore } from "./cas-paxos.ts";
+import { type CasPaxosState, casPaxos, isBefore } from "./cas-paxos.ts";
 import { CasPaxosRegisterMapping } from "./cas-paxos-register.mapping.ts";
 
 const KINDS = ["get", "put", "cas"] as const;
@@ -58,9 +58,18 @@ const MAX_BACKOFF_MS = 30_000;
 const isContended = ({ command, overlapping }: Call<{ readonly key: string }>): boolean =>
   overlapping.some((other) => other.command.key === command.key);
 
+/** A proposal outlives a client that gave up, and later requests for its key queue behind it. */
+const findOpenProposal = (states: Readonly<Record<string, CasPaxosState>>): string | undefined => {
+  for (const [node, { proposals }] of Object.entries(states))
+    for (const { key } of Object.values(proposals))
+      return `${node} has not finished its proposal for ${key}`;
+  return undefined;
+};
+
 const CALM: CalmOf<typeof casPaxos> = {
   ...PROMPT_REPLIES,
   failures: ["unknown", "refused"],
+  unready: findOpenProposal,
   mayFail: (call) => call.result.type === "unknown" && isContended(call),
   extraTimeMs: (call, states) => {
     if (isContended(call)) return MAX_BACKOFF_MS;

@@ -126,6 +126,20 @@ test("a follower answers the requests that a snapshot covers", async () => {
   expect((await runWithoutFaults(createLeaderFollowerPlan(), 26)).failure).toBeUndefined();
 });
 
+test.each([
+  [
+    "cas-paxos",
+    "an abandoned proposal is still backing off when the clients are done",
+    "6.RcoxCsMwDAXQq4Q_ezCBNqDbmPinGIQdJDlLyN1Lp66Pd8MZ84SgqC6VR5kaizOi9Y8joY9Kh6wJPqbthNxwskK2nPP6SjhtHE35hxhKK_13wyYTLpq30SHv5_kC",
+  ],
+])("%s passes a run in which %s", async (name, _, replay) => {
+  const { failed, counts } = await new PlanRunner(await conformancePlans[name](), { replay }).take(
+    0,
+  );
+  expect(failed?.run.failure).toBeUndefined();
+  expect(counts.calm?.loneRequests).toBeGreaterThan(0);
+});
+
 test.each(Object.keys(conformancePlans))("%s answers requests at their first try", async (name) => {
   const plan = await conformancePlans[name]();
   for (const [setup, build] of Object.entries(plan.setups))
