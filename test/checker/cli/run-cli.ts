@@ -1,5 +1,8 @@
 // Runs the built command inside the test process, which saves its startup time. Loaded modules stay
 // cached, so a test that edits a spec between two calls must use spawn-cli.ts.
+
+// esbuild starts its process in the folder where it was loaded, and tests delete their folders.
+import "esbuild";
 import type * as Program from "../../../checker/cli/program.ts";
 import { importBuilt } from "../../build.setup.ts";
 import { type CliResult, ENVIRONMENT, type Environment } from "./spawn-cli.ts";

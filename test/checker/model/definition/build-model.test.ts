@@ -113,7 +113,7 @@ describe("buildModel", () => {
       expect(actions[1].parameters[0].source).toMatchObject({
         kind: "drawn",
         variable: "net",
-        tag: undefined,
+        tags: undefined,
         network: { discipline },
       });
     }
