@@ -140,6 +140,14 @@ test.each([
   expect(counts.calm?.loneRequests).toBeGreaterThan(0);
 });
 
+test.each(["operations", "listings"])("lone quorum requests wait for earlier %s", (table) => {
+  const { calm } = Object.values(createQuorumStorePlan().setups)[0](3).simulation();
+  const idle = { operations: {}, listings: {} };
+  const busy = { ...idle, [table]: { 1: { session: "c0" } } };
+  expect(calm?.unready?.({ a: { state: idle } })).toBeUndefined();
+  expect(calm?.unready?.({ a: { state: idle }, b: { state: busy } })).toContain("b has not");
+});
+
 test.each(Object.keys(conformancePlans))("%s answers requests at their first try", async (name) => {
   const plan = await conformancePlans[name]();
   for (const [setup, build] of Object.entries(plan.setups))

@@ -61,6 +61,14 @@ const isOutbid = ({ node, session }: Call<Command>, states: States): boolean =>
       (operation.outbid !== undefined || (operation.attempts ?? 0) > 0),
   );
 
+/** An operation outlives a client that gave up, and can block or outbid a later request. */
+const findBusyCoordinator = (states: States): string | undefined => {
+  for (const [node, { operations, listings }] of Object.entries(states))
+    for (const { session } of [...Object.values(operations), ...Object.values(listings)])
+      return `${node} has not finished a request from ${session}`;
+  return undefined;
+};
+
 /** Returns the option `calm` for nodes with these settings. */
 export const createCalm = (
   { limits, read }: QuorumStoreConfig,
@@ -73,6 +81,7 @@ export const createCalm = (
   return {
     ...PROMPT_REPLIES,
     failures: ["unknown", "unavailable", "refused"],
+    unready: findBusyCoordinator,
     mayFail: (call, states) => {
       if (lacksReplicas(call, states)) return true;
       if (call.result.type === "unavailable")
