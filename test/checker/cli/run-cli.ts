@@ -1,8 +1,7 @@
 // Runs the built command inside the test process, which saves its startup time. Loaded modules stay
 // cached, so a test that edits a spec between two calls must use spawn-cli.ts.
 
-// esbuild starts its process in the folder where it was loaded, and tests delete their folders.
-import "esbuild";
+import { mkdirSync, rmSync } from "node:fs";
 import type * as Program from "../../../checker/cli/program.ts";
 import { importBuilt } from "../../build.setup.ts";
 import { type CliResult, ENVIRONMENT, type Environment } from "./spawn-cli.ts";
@@ -33,6 +32,15 @@ const capture = (stream: NodeJS.WriteStream) => {
   };
 };
 
+const earlierFolders = new Set<string>();
+
+/**
+ * esbuild starts its process in the folder where it was loaded, which an earlier test may have
+ * deleted. This creates such folders again, and returns those that it has created.
+ */
+const restoreEarlierFolders = (): string[] =>
+  [...earlierFolders].flatMap((folder) => mkdirSync(folder, { recursive: true }) ?? []);
+
 /** Changes the process's directory and environment while it runs, so calls must not overlap. */
 export const runCliWithEnv = async (
   environment: Environment,
@@ -46,10 +54,13 @@ export const runCliWithEnv = async (
     Object.keys(overrides).map((name) => [name, process.env[name]]),
   );
   process.chdir(cwd);
+  const restored = restoreEarlierFolders();
+  earlierFolders.add(process.cwd());
   setEnvironment(overrides);
   const [stdout, stderr] = [capture(process.stdout), capture(process.stderr)];
   const finish = (status: number): CliResult => {
     process.chdir(originalCwd);
+    for (const folder of restored) rmSync(folder, { recursive: true, force: true });
     setEnvironment(before);
     globalThis.console = console;
     return { status, stdout: stdout(), stderr: stderr() };
