@@ -40,11 +40,18 @@ const shrinkDecisions = (
   let stepsLeft = budget;
   const tape = shrink(failed.tape, (candidate) => {
     if (stepsLeft <= 0) return false;
-    const run = runSetup(
-      setup,
-      { tape: candidate, swarm, replays, profile, tolerance, version, isCalm },
-      { maxSteps, window: 1 },
-    );
+    let run: SetupRun;
+    try {
+      run = runSetup(
+        setup,
+        { tape: candidate, swarm, replays, profile, tolerance, version, isCalm },
+        { maxSteps, window: 1 },
+      );
+    } catch {
+      // An edited tape can take a decision of probability 0, which the mapping need not support.
+      stepsLeft -= maxSteps;
+      return false;
+    }
     stepsLeft -= run.statistics.events;
     if (run.failure?.kind !== failed.failure?.kind) return false;
     if (run.outcome.verdict !== failed.outcome.verdict) return false;
