@@ -132,6 +132,11 @@ test.each([
     "an abandoned proposal is still backing off when the clients are done",
     "6.RcoxCsMwDAXQq4Q_ezCBNqDbmPinGIQdJDlLyN1Lp66Pd8MZ84SgqC6VR5kaizOi9Y8joY9Kh6wJPqbthNxwskK2nPP6SjhtHE35hxhKK_13wyYTLpq30SHv5_kC",
   ],
+  [
+    "raft",
+    "the writes that an expired transfer held share a bundle",
+    "6.RcpBCoMwEAXQq8hfZxEpKJ3b1OYLAc2EmaQUgncvXbl9vAFn6xWCPX-ZppPnRnMEFE10yCPAtdubkAEnE2SNMc7PgGq654M3ND1or_K_zToDPjTPWiDLdf0A",
+  ],
 ])("%s passes a run in which %s", async (name, _, replay) => {
   const { failed, counts } = await new PlanRunner(await conformancePlans[name](), { replay }).take(
     0,
