@@ -28,7 +28,10 @@ test("a timed pass with a worker equals a pass of the same seeds on one thread",
   expect(result.verdict).toBe("conforms");
   expect(result.runs).toBeGreaterThanOrEqual(3);
   const alone = await runPlan(plans.passes, { runs: result.runs, seed: 8, nodes: 2 });
-  expect(result).toEqual({ ...alone, seconds: result.seconds });
+  // The worker may or may not reach the last setup before the main thread stops it.
+  const omitted = result.runs === 3 ? '; runs of "fourth", because the time ran out' : "";
+  const notChecked = `${alone.notChecked}${omitted}`;
+  expect(result).toEqual({ ...alone, notChecked, seconds: result.seconds });
 });
 
 test("the failure with the lowest seed is reported, as on one thread", async () => {

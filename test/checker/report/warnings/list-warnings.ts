@@ -19,7 +19,15 @@ export const examineSource = (
     specs.push(declare(definition) as language.AnySpec);
     return specs.at(-1);
   };
-  const quorate = { ...language, spec: collect(language.spec), program: collect(language.program) };
+  const quorate = {
+    ...language,
+    spec: collect(language.spec),
+    program: collect(language.program),
+    // An example that goes on to test code only has to build its spec.
+    tours: () => {},
+    replayTours: () => {},
+    toursText: () => "",
+  };
   const folder = temporaryFolder();
   const file = join(folder, "spec.ts");
   writeFileSync(file, source);
