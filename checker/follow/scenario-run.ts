@@ -22,10 +22,6 @@ export interface ScenarioRun {
   warnOnce(subject: string, describe: () => string): void;
   /** The faults of this schedule, and `horizon` if it has stopped waiting for some timers. */
   listDisturbances(): readonly string[];
-  /** Returns the number of the latest step in which code has run. */
-  getLastStep(): number;
-  /** Whether the caller is the scenario function, and not a process or a hook. */
-  isCalledByTest(): boolean;
   atEnd(check: () => void): void;
   fail(error: FollowError): void;
 }

@@ -126,9 +126,6 @@ const getScenarioRun = memoizeByObject((simulation: Simulation): ScenarioRun => 
       ...simulation.path.faults,
       ...(simulation.clock.reachedHorizonMs === undefined ? [] : ["horizon"]),
     ],
-    // The step that declines a last fault runs no code.
-    getLastStep: () => (simulation.isOver ? simulation.step - 1 : simulation.step),
-    isCalledByTest: () => contexts.getStore()?.host === simulation.test,
     atEnd: (check) => {
       const site = simulation.locate();
       simulation.finalChecks.push(() => {

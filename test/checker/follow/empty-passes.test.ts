@@ -63,8 +63,8 @@ test.each([
 );
 
 const HALF_DONE = { from: 0, to: 0 };
-const followTransfer = (options: { complete?: boolean } = { complete: true }) =>
-  follow(transfer, { hidden: ["credit"], onFailure: () => {}, ...options });
+const followTransfer = () =>
+  follow(transfer, { hidden: ["credit"], onFailure: () => {}, complete: true });
 
 test("hidden steps may follow the state that an action has shown, and the report says so", () => {
   const run = followTransfer();
@@ -73,36 +73,25 @@ test("hidden steps may follow the state that an action has shown, and the report
   expect(run.$finish().text).toMatch(/assumes +the code took hidden steps after/);
 });
 
-test("a plain $observe is final only with complete: true, and only until the test awaits", async () => {
-  const runs = [followTransfer({}), followTransfer(), followTransfer(), followTransfer()];
-  for (const run of runs) {
-    run.debit();
-    run.$observe(HALF_DONE);
-  }
-  const [byDefault, ended, optedOut, awaited] = runs;
-  expect(byDefault.$finish().verdict).toBe("conforms");
-  expect(() => ended.$finish()).toThrow("teller has stopped before credit");
-  optedOut.$observe(HALF_DONE, { final: false });
-  expect(optedOut.$finish().verdict).toBe("conforms");
-  await null;
-  expect(awaited.$finish().verdict).toBe("conforms");
+test("an $observe is final only if it says so, also with complete: true", () => {
+  const [plain, final] = [followTransfer(), followTransfer()];
+  plain.debit();
+  plain.$observe(HALF_DONE);
+  expect(plain.$finish().text).toContain("end with $observe(state, { final: true })");
+  final.debit();
+  final.$observe(HALF_DONE, { final: true });
+  final.$observe({ from: 0 });
+  expect(() => final.$finish()).toThrow("teller has stopped before credit");
 });
 
-test.each([
-  ["a process", "verified"],
-  ["the scenario before the process runs", "verified"],
-  ["the scenario at its end", "violated"],
-])("half-done work that is observed by %s is %s", async (observer, verdict) => {
-  const result = await explore(async (world) => {
+test("a scenario that last observed half-done work says that it assumes the hidden steps", async () => {
+  const result = await explore(() => {
     const run = followTransfer();
-    const observeAs = (name: string) => name === observer && run.$observe(HALF_DONE);
     run.debit();
-    world.process("teller", async () => void observeAs("a process"));
-    observeAs("the scenario before the process runs");
-    await world.settled();
-    observeAs("the scenario at its end");
+    run.$observe(HALF_DONE);
   });
-  expect(result.verdict).toBe(verdict);
+  expect(result.verdict).toBe("verified");
+  expect(JSON.stringify(result)).toContain("the code took hidden steps after");
 });
 
 const Writer = ids("writer", 1);
