@@ -16,6 +16,11 @@ import { selectByFile, startForImport, startForRequire, startInThread } from "./
 
 const resolver = new ModuleResolver();
 
+/** The checker is compiled already, and tsx would spend a long time on rewriting its `import()` calls. */
+const CHECKER_URL = new URL("../", import.meta.url).href;
+const isCheckerModule = (url: string): boolean =>
+  url.startsWith(CHECKER_URL) && url.endsWith(".js");
+
 /** tsx may append an escaped query to the name of a CommonJS file. */
 const toPath = (url: string | undefined): string | undefined =>
   url?.startsWith("file:") ? fileURLToPath(url.replace(/%3F[^/]*$/, "")) : undefined;
@@ -44,7 +49,8 @@ export const initialize = async (compiledUrls: typeof redirects): Promise<void> 
 };
 
 export const resolve: ResolveHook = async (specifier, context, next) => {
-  if (tsxInThread === undefined) return next(specifier, context);
+  const isInternal = isCheckerModule(context.parentURL ?? "") && /^(\.|node:)/.test(specifier);
+  if (tsxInThread === undefined || isInternal) return next(specifier, context);
   const askTsx = async (url?: string) =>
     // tsx must see the original specifier, by which it finds the names that are imported.
     tsxInThread!.resolve(specifier, context, (name, options) => next(url ?? name, options));
@@ -56,6 +62,7 @@ export const resolve: ResolveHook = async (specifier, context, next) => {
 };
 
 export const load: LoadHook = async (url, context, next) => {
+  if (isCheckerModule(url)) return next(url, context);
   rejectMissingExports(toPath(url), resolver, context.format === "module");
   const tsx = (await selectInThread(toPath(url))) ?? tsxInThread;
   return tsx === undefined
@@ -79,6 +86,7 @@ export const registerImportHooks = async (compiledUrls: typeof redirects): Promi
       return url === undefined && found ? found : tsx.resolve(url ?? specifier, context, next);
     },
     load: (url, context, next) => {
+      if (isCheckerModule(url)) return next(url, context);
       rejectMissingExports(toPath(url), resolver, context.format === "module");
       return announceExports(url, (select(toPath(url)) ?? tsx).load(url, context, next));
     },

@@ -81,7 +81,8 @@ const NEEDS_FULL_LOADER =
   /^(ClassBody|Import|Export(All|Default)Declaration|ExportSpecifier|TSExport\w+|TSImportEquals\w+)$/;
 
 export const isSelfContained = (source: string): boolean => {
-  const program = parseSource(source);
+  // The parser is slow to start, and most other files are easy to recognize.
+  const program = /^import \{[^}]*\} from ["']\./m.test(source) ? undefined : parseSource(source);
   if (program === undefined || /\bimport\.meta(?!\.url\b)/.test(source)) return false;
   return listDescendants(program).every((node) => {
     if (node.type === "ImportDeclaration") return importsOnlyLanguage(node);
