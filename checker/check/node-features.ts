@@ -27,14 +27,13 @@ export const createWorkerPool = async (
   if (!isCloneable(locator)) return { why: "uncloneable" };
   const { ThreadPool } = await import("../engines/compiled/threads/workers/thread-pool.ts");
   const { stampSpec } = await import("../loader/digest/spec-digest.ts");
-  const stamp = stampSpec(model);
-  if (isOptional && stamp === undefined)
-    return { why: "unbuilt", message: "the spec has no digest" };
+  // Workers that were asked for compare with the spec before a search has filled its helpers' caches.
+  const initialStamp = isOptional ? undefined : stampSpec(model);
   return new ThreadPool(workers - 1, {
     where: locator,
     properties,
     symmetry,
-    stamp,
+    getStamp: () => (isOptional ? stampSpec(model) : initialStamp),
     skipsAudits: model.skipsAudits,
     ...(isOptional && { isOptional }),
   });

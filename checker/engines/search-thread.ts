@@ -1,5 +1,6 @@
 // The entry point of a worker thread. It builds the model again, then joins the search. It is
 // outside compiled/ because it gives that engine the translator, which is built on top of it.
+import { once } from "node:events";
 import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { canCompareWithStamp, compareWithStamp } from "../loader/digest/spec-digest.ts";
@@ -27,11 +28,12 @@ const build = async ({
   where,
   properties,
   symmetry,
-  stamp,
   skipsAudits,
   isOptional,
 }: WorkerTask): Promise<SearchWorker | undefined> => {
   try {
+    const [{ stamp }] = (await once(port, "message")) as [ToWorker & { kind: "build" }];
+    if (isOptional && stamp === undefined) throw new Error("the spec has no digest");
     const model = buildModel(await loadInstance(where), properties, symmetry);
     if (isOptional && !canCompareWithStamp(model, stamp))
       throw new Error("a worker cannot compare its copy of the spec with the original");

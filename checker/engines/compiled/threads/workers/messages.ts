@@ -10,7 +10,6 @@ export interface WorkerTask {
   readonly where: InstanceLocator;
   readonly properties: readonly string[] | undefined;
   readonly symmetry: boolean | undefined;
-  readonly stamp?: SpecStamp | undefined;
   readonly skipsAudits?: true | undefined;
   /** Nobody asked for this worker, so it prints nothing, and joins only if it matches the stamp. */
   readonly isOptional?: true;
@@ -34,6 +33,7 @@ export type FromWorker =
   | { readonly kind: "error"; readonly state: number; readonly error: SerializedError };
 
 export type ToWorker =
+  | { readonly kind: "build"; readonly stamp: SpecStamp | undefined }
   | {
       readonly kind: "join";
       readonly request: Omit<JoinRequest, "memory">;

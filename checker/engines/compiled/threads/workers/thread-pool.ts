@@ -7,6 +7,7 @@ import {
   type Worker,
 } from "node:worker_threads";
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
+import type { SpecStamp } from "../../../../loader/digest/spec-digest.ts";
 import { needsLoader } from "../../../../loader/import-module.ts";
 import { startWorker } from "../../../../loader/start-worker.ts";
 import { WATCHDOG_MS } from "../../../../search/watchdog.ts";
@@ -38,10 +39,15 @@ interface WorkerHandle {
   digests?: readonly number[];
 }
 
+interface PoolTask extends Omit<WorkerTask, "thread" | "timeoutMs"> {
+  /** This can take a while, so it is called while the threads load the checker. */
+  readonly getStamp?: () => SpecStamp | undefined;
+}
+
 export class ThreadPool implements WorkerPool {
   readonly workerCount: number;
   readonly tuning: PoolTuning;
-  readonly #task: Omit<WorkerTask, "thread">;
+  readonly #task: PoolTask & Pick<WorkerTask, "timeoutMs">;
   /** The tuning without the loader's cost, for a replacement pool. */
   readonly #baseTuning: PoolTuning;
   readonly #workers: WorkerHandle[] = [];
@@ -53,7 +59,7 @@ export class ThreadPool implements WorkerPool {
 
   constructor(
     workerCount: number,
-    task: Omit<WorkerTask, "thread" | "timeoutMs">,
+    task: PoolTask,
     tuning = DEFAULT_POOL_TUNING,
     timeoutMs = WATCHDOG_MS,
   ) {
@@ -66,14 +72,15 @@ export class ThreadPool implements WorkerPool {
   }
 
   start(): void {
+    const { getStamp, ...task } = this.#task;
     // If the system refuses a thread, `end` must still find those before it.
     for (let thread = 1; thread <= this.workerCount; thread++)
-      this.#workers.push(this.#spawn(thread));
+      this.#workers.push(this.#spawn({ ...task, thread }));
+    this.#broadcast({ kind: "build", stamp: getStamp?.() });
   }
 
-  #spawn(thread: number): WorkerHandle {
+  #spawn(task: WorkerTask): WorkerHandle {
     const { port1, port2 } = new MessageChannel();
-    const task: WorkerTask = { ...this.#task, thread };
     const isSilent = task.isOptional === true;
     const worker = startWorker(new URL("../../../search-thread.ts", import.meta.url), {
       workerData: { task, port: port2 },
