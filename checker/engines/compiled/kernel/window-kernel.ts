@@ -66,7 +66,7 @@ export interface WindowKernel {
   indexGrowthBytes(): number;
   /** Enlarges the index. It is unusable until every thread has called `rebuildIndex`. */
   growIndex(): void;
-  /** Rebuilds this thread's regions of the index. */
+  /** Rebuilds this thread's share of the index. */
   rebuildIndex(oldLength: number): void;
   /** Takes all steps from a state, discards the successors, and returns a hash of them. */
   dryRun(state: number): number;

@@ -20,7 +20,9 @@ interface SharedIndexFragments {
   readonly clear: (slot: string) => string;
   /** Finds the `slot` of the stored state at `index`, given its `hash` and `storedAt`. */
   readonly locate: string;
-  /** Rebuilds this thread's regions of an index that had the length `oldLength`. */
+  /** Enlarges the index, and prepares it for `rebuild`. */
+  readonly grow: string;
+  /** Rebuilds this thread's share of an index that had the length `oldLength`. */
   readonly rebuild: string;
   /** Helper functions for these statements. */
   readonly declarations?: string;
@@ -53,6 +55,7 @@ const inlineIndexFragments = (words: number): SharedIndexFragments => {
     let slot = ${home}, probes = 0;
     while (table[slot + ${last}] !== (arenaWords[storedAt + ${last}] | 0x80000000)${firstWordDiffers})
       slot = ${nextSlotSource(words)};`,
+    grow: "extendTable();",
     rebuild: `const size = oldLength / ${REGIONS};
       for (let region = 0; region < ${REGIONS}; region++)
         if ((regions >>> region) & 1) rehashRange(region * size, (region + 1) * size, oldLength);`,
@@ -83,23 +86,21 @@ const pointerIndexFragments = (words: number): SharedIndexFragments => {
     clear: (slot) => `table[${slot}] = 0;`,
     locate: `let slot = hash & mask, probes = 0;
       while ((table[slot] & mask) !== index + 1) slot = ${next};`,
-    rebuild: `const size = table.length / ${REGIONS};
-      for (let region = 0; region < ${REGIONS}; region++)
-        if ((regions >>> region) & 1) table.fill(0, region * size, (region + 1) * size);
-      reserveOwn(stagedHashes.length);
-      for (let first = 0; first < count; first += stagedHashes.length) {
-        const states = Math.min(stagedHashes.length, count - first);
-        hashAll(arenaWords, first, states, stagedHashes);
-        const n = listOwn(0, states, stagedHashes, mask, regions, own, ownHashes);
-        prefetchSink ^= prefetchSlots(n, ownHashes, table, mask);
-        reinsertOwn(n, own, ownHashes, first, table, mask);
+    grow: "extendTable(); table.fill(0);",
+    // The hashes are not stored, so threads divide the states and not the regions.
+    rebuild: `const end = Math.floor((count * (thread + 1)) / threads);
+      for (let first = Math.floor((count * thread) / threads); first < end; first += stagedHashes.length) {
+        const n = Math.min(stagedHashes.length, end - first);
+        hashAll(arenaWords, first, n, stagedHashes);
+        prefetchSink ^= prefetchSlots(n, stagedHashes, table, mask);
+        reinsertShared(n, stagedHashes, first, table, mask);
       }`,
     declarations: `
-  function reinsertOwn(n, own, hashes, first, table, mask) {
+  function reinsertShared(n, hashes, first, table, mask) {
     for (let i = 0; i < n; i++) {
+      const entry = (hashes[i] & ~mask) | (first + i + 1);
       let slot = hashes[i] & mask, probes = 0;
-      while (table[slot] !== 0) slot = ${next};
-      table[slot] = (hashes[i] & ~mask) | (first + own[i] + 1);
+      while (table[slot] !== 0 || Atomics.compareExchange(table, slot, 0, entry) !== 0) slot = ${next};
     }
   }`,
   };
@@ -325,7 +326,7 @@ export const windowSource = (
     needsLargerArena(stored) { return stored > capacity; },
     needsLargerIndex(stored) { return stored > tableLimit; },
     indexGrowthBytes() { return (nextTableLength() - table.length) * 4; },
-    growIndex: extendTable,
+    growIndex() { ${fragments.grow} },
     growArena(stored) { while (stored > capacity) growArena(); },
     rebuildIndex(oldLength) {
       ${fragments.rebuild}
