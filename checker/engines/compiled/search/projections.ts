@@ -12,11 +12,12 @@ const MAX_WORDS = 8_000_000;
 /** Enough for a few million states. */
 const BITMAP_BITS = 2 ** 23;
 
-/** Bits that are ignored only while a process is at some positions. */
+/** Bits of one word that are ignored only while a process is at some positions. */
 interface ConditionalMask {
   readonly at: BitField;
-  readonly isListed: readonly boolean[];
-  readonly mask: Int32Array;
+  readonly word: number;
+  /** For each position, the bits of the word that count there. */
+  readonly keptAt: Int32Array;
 }
 
 export const createProjectionCounter = (
@@ -28,11 +29,15 @@ export const createProjectionCounter = (
   const listConditions = ({ path, positions }: StatePart): ConditionalMask[] => {
     if (positions === undefined) return [];
     const locals = findParts(root, path);
-    return (findParts(root, [path[0], AT]) as ValueLayout[]).map(({ schema, fields }, i) => ({
-      at: fields[0],
-      isListed: (schema as ScalarSchema).values.map((value) => positions.includes(value as string)),
-      mask: buildMask([locals[i]], words),
-    }));
+    return (findParts(root, [path[0], AT]) as ValueLayout[]).flatMap(({ schema, fields }, i) =>
+      [...buildMask([locals[i]], words)].flatMap((mask, word) => {
+        if (mask === 0) return [];
+        const keptAt = Int32Array.from((schema as ScalarSchema).values, (value) =>
+          positions.includes(value as string) ? ~mask : -1,
+        );
+        return { at: fields[0], word, keptAt };
+      }),
+    );
   };
   return {
     states,
@@ -97,9 +102,9 @@ const countDistinct = (
   let setBits = 0;
   for (let start = 0; start < arena.length; start += words) {
     for (let i = 0; i < words; i++) state[i] = arena[start + i] & kept[i];
-    for (const { at, isListed, mask } of conditions) {
-      if (!isListed[(arena[start + at.word] >>> at.shift) & ((1 << at.width) - 1)]) continue;
-      for (let i = 0; i < words; i++) state[i] &= ~mask[i];
+    for (let i = 0; i < conditions.length; i++) {
+      const { at, word, keptAt } = conditions[i];
+      state[word] &= keptAt[(arena[start + at.word] >>> at.shift) & ((1 << at.width) - 1)];
     }
     let hash = 0;
     for (let i = 0; i < words; i++) {

@@ -39,6 +39,9 @@ export interface WindowLimits {
 /** While it waits for edges, the main thread pauses this often, to notice limits and lost workers. */
 const EDGE_WAIT_MS = 10;
 
+/** Workers are idle while the last phase's edges are read, so phases are short. */
+const EDGE_CHUNKS_PER_THREAD = 16;
+
 const isSameMemory = (one: SharedTable, other: SharedTable) =>
   one.arena === other.arena && one.parents === other.parents && one.table === other.table;
 
@@ -160,8 +163,9 @@ export class WindowScheduler {
 
   #startEdgePhase(from: number, end: number): void {
     const { control, dimensions } = this.#block;
-    const { maxChunks, statesPerChunk } = dimensions;
-    const states = Math.min(this.#size, maxChunks * statesPerChunk, end - from);
+    const { maxChunks, statesPerChunk, threads } = dimensions;
+    const chunks = Math.min(maxChunks, EDGE_CHUNKS_PER_THREAD * threads);
+    const states = Math.min(this.#size, chunks * statesPerChunk, end - from);
     control[CONTROL.from] = from;
     control[CONTROL.to] = from + states;
     control[CONTROL.storedEarly] = this.#stepper.kernel.count;

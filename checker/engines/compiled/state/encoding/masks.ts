@@ -57,6 +57,6 @@ export const findChangedBits = (
   original: number,
 ): number => {
   let bits = 0;
-  for (let at = word; at < block.length; at += words) bits |= block[at] ^ original;
+  for (let at = word, end = block.length; at < end; at += words) bits |= block[at] ^ original;
   return bits;
 };
