@@ -243,6 +243,7 @@ export class ParallelSearch implements Workers {
     this.#pool.join({
       block,
       memory: this.#pendingWindows.memory,
+      verifiedPaths: this.#stepper.verifiedPaths!.slots,
       probeStates: states,
       expanded: head,
       warmUp,

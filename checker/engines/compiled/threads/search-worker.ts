@@ -29,11 +29,12 @@ export class SearchWorker {
 
   /** Attaches to the shared memory and warms up. Returns the digests of the probe states. */
   join(
-    { block, memory, probeStates: states, expanded, warmUp }: JoinRequest,
+    { block, memory, verifiedPaths, probeStates: states, expanded, warmUp }: JoinRequest,
     thread: number,
   ): number[] {
     const { kernel } = this.#stepper;
     this.adopt(memory);
+    this.#stepper.verifiedPaths!.slots = verifiedPaths;
     kernel.window!.setPosition(expanded, 0);
     kernel.window!.setWitnessed(block.witnessed);
     const digests = probeStates(this.#stepper, this.#monitor, states);

@@ -8,6 +8,8 @@ import type { PoolTuning } from "./worker-pool.ts";
  * times as wide as the last, and such growth takes many depths to end.
  */
 const STEEP_QUEUE_SHARE = 0.4;
+/** A steep queue is judged by its length after this many more depths, at which it at most doubles. */
+const DEPTHS_AHEAD = 4;
 /** The tuning's shares are for one worker. More of them save more, and all start at the same time. */
 const MAX_BUDGET_FACTOR = 3;
 
@@ -37,9 +39,11 @@ export class StartPolicy {
     const waiting = kernel.count - kernel.head;
     const { elapsedMs, steadyMs, rate } = this.#throughput;
     if (waiting >= tuning.longQueue) return true;
+    const share = Math.min(1, waiting / kernel.head);
+    const laterQueue = waiting * (1 + share) ** DEPTHS_AHEAD;
     const isSteep =
-      waiting >=
-      Math.max(STEEP_QUEUE_SHARE * kernel.head, tuning.steepQueue / workers, tuning.minWindow);
+      share >= STEEP_QUEUE_SHARE &&
+      laterQueue >= Math.max(tuning.steepQueue / workers, tuning.firstWindow);
     const isLong = isSteep || waiting >= tuning.growingQueue;
     if (isLong && elapsedMs >= tuning.growingMs && this.#forecast.isGrowing) return true;
     if (waiting < tuning.minQueue || steadyMs < tuning.minSteadyMs) return false;

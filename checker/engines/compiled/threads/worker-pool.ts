@@ -17,6 +17,8 @@ export type BuildResult = { readonly fingerprint: string } | { readonly failed: 
 export interface JoinRequest {
   readonly block: ControlBlock;
   readonly memory: SharedTable;
+  /** The slots of the main thread's `VerifiedPaths`. */
+  readonly verifiedPaths: Int32Array;
   /** States for which all threads must compute the same steps. */
   readonly probeStates: readonly number[];
   /** The number of states already expanded, which the worker may use to warm up. */
@@ -79,8 +81,8 @@ export interface PoolTuning {
   readonly growingQueue: number;
   readonly growingMs: number;
   /**
-   * A queue that grows steeply needs only this length, divided by the number of workers. With more
-   * cores, an early start gains more, and takes less from this thread if it was in vain.
+   * A queue that grows steeply only has to reach this length soon, divided by the number of workers.
+   * With more cores, an early start gains more, and takes less from this thread if it was in vain.
    */
   readonly steepQueue: number;
   /**
@@ -115,7 +117,7 @@ export const DEFAULT_POOL_TUNING: PoolTuning = {
   longQueue: 300_000,
   growingQueue: 100_000,
   growingMs: 1_000,
-  steepQueue: 16_384,
+  steepQueue: 65_536,
   startCostMs: 200,
   warmUpCostFactor: 2,
   loaderCostMs: 450,

@@ -8,7 +8,9 @@ test.for([
   { expanded: 4_000, queued: 3_000, workers: 1, starts: false },
   { expanded: 30_000, queued: 20_000, workers: 1, starts: true },
   { expanded: 30_000, queued: 5_000, workers: 7, starts: false },
-  { expanded: 500, queued: 1_500, workers: 15, starts: false },
+  { expanded: 1_000, queued: 1_000, workers: 7, starts: true },
+  { expanded: 2_000, queued: 1_000, workers: 7, starts: false },
+  { expanded: 100, queued: 400, workers: 15, starts: false },
 ])(
   "after a second, $workers workers start for $queued queued and $expanded expanded states: $starts",
   ({ expanded, queued, workers, starts }) => {
