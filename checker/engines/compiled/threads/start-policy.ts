@@ -45,7 +45,8 @@ export class StartPolicy {
       share >= STEEP_QUEUE_SHARE &&
       laterQueue >= Math.max(tuning.steepQueue / workers, tuning.firstWindow);
     const isLong = isSteep || waiting >= tuning.growingQueue;
-    if (isLong && elapsedMs >= tuning.growingMs && this.#forecast.isGrowing) return true;
+    const minElapsedMs = workers > 1 ? tuning.growingMs / 2 : tuning.growingMs;
+    if (isLong && elapsedMs >= minElapsedMs && this.#forecast.isGrowing) return true;
     if (waiting < tuning.minQueue || steadyMs < tuning.minSteadyMs) return false;
     const remainingMs = rate > 0 ? this.#forecast.remaining / rate : 0;
     const budgetMs = tuning.shareOfRemaining * remainingMs + tuning.shareOfElapsed * elapsedMs;
