@@ -8,7 +8,6 @@ import { loadInstance } from "../loader/instance-locator.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../search/watchdog.ts";
 import { DEFAULT_TUNING } from "./compiled/kernel/tuning.ts";
-import type { SharedTable } from "./compiled/kernel/window-kernel.ts";
 import { runWorkerLoop, SearchWorker } from "./compiled/threads/search-worker.ts";
 import type { ExpansionError, JoinRequest } from "./compiled/threads/worker-pool.ts";
 import type {
@@ -50,11 +49,11 @@ const build = async ({
   }
 };
 
-/** Spins, because the table was sent before the phase was announced and must arrive soon. */
-const waitForMemory = (): SharedTable => {
+/** Spins, because the message was sent before the phase was announced and must arrive soon. */
+const waitForMessage = <K extends ToWorker["kind"]>(kind: K): Extract<ToWorker, { kind: K }> => {
   for (;;) {
-    const message = receiveMessageOnPort(port)?.message as ToWorker | undefined;
-    if (message?.kind === "memory") return deserializeMemory(message.memory);
+    const message = receiveMessageOnPort(port)?.message;
+    if (message?.kind === kind) return message;
   }
 };
 
@@ -73,7 +72,8 @@ const joinSearch = (worker: SearchWorker, request: JoinRequest): void => {
     });
     const sendSampled = (names: readonly string[]) => send({ kind: "sampled", names });
     runWorkerLoop(worker, request, {
-      receiveMemory: waitForMemory,
+      receiveMemory: () => deserializeMemory(waitForMessage("memory").memory),
+      receiveLoopTask: () => waitForMessage("loops").task,
       sendError,
       sendSampled,
       withWatchdog: (runPhases) => runWithWatchdog(runPhases, task.timeoutMs),

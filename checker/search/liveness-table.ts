@@ -12,6 +12,9 @@ export const LIVENESS_KINDS = [
   "eventuallyAlways",
 ] as const;
 
+/** The shared search for loops is in vain if most states are on one, so it needs this many cases. */
+export const MIN_CASES_TO_SHARE = 3;
+
 /** The values of one liveness property's predicates, indexed by state. */
 export interface LivenessTable {
   readonly kind: (typeof LIVENESS_KINDS)[number];

@@ -4,8 +4,10 @@ import { CUT, type StateGraph } from "../state-graph.ts";
 import type { EnabledConstraints, FairnessConstraints } from "./fairness.ts";
 
 /** In place of a discovery number: the state is not in the subgraph, or its component is complete. */
-const CLOSED = 0;
-const UNVISITED = -1;
+const CLOSED = -1;
+const UNVISITED = 0;
+/** Threads cannot divide a large component among them, so they leave it to the last search. */
+const MAX_OPEN_WHILE_RULING_OUT = 2 ** 16;
 
 /** In a function with several long loops, V8 would discard its optimized code after each one. */
 const fillAt = (array: Int32Array, indexes: Int32Array, value: number): void => {
@@ -35,18 +37,28 @@ class ComponentFinder {
   readonly #open: Int32Array;
   #openCount = 0;
   readonly #mayStayIn: ComponentTest;
+  /** Other threads write to this too. It is set for `ruleOut`, and not for `find`. */
+  readonly #ruledOut: Uint8Array | undefined;
   #discovered = 0;
 
   /** Most components are tiny and unfair, so only those that `mayStayIn` accepts are copied. */
-  constructor(graph: StateGraph, cutMasks: Int32Array, mayStayIn: ComponentTest) {
+  constructor(
+    graph: StateGraph,
+    cutMasks: Int32Array,
+    mayStayIn: ComponentTest,
+    ruledOut?: Uint8Array,
+  ) {
     this.#cutMasks = cutMasks;
     this.#graph = graph;
     this.#mayStayIn = mayStayIn;
     this.#order = new Int32Array(graph.states);
-    this.#lowLink = new Int32Array(graph.states);
-    this.#nextEdge = new Float64Array(graph.states);
-    this.#path = new Int32Array(graph.states);
-    this.#open = new Int32Array(graph.states);
+    this.#ruledOut = ruledOut;
+    if (ruledOut === undefined) this.#order.fill(CLOSED);
+    const maxOpen = Math.min(graph.states, ruledOut ? MAX_OPEN_WHILE_RULING_OUT : Infinity);
+    this.#lowLink = new Int32Array(maxOpen);
+    this.#nextEdge = new Float64Array(maxOpen);
+    this.#path = new Int32Array(maxOpen);
+    this.#open = new Int32Array(maxOpen);
   }
 
   /** Returns the components that `roots` lead to, in the subgraph that consists of `states`. */
@@ -61,6 +73,13 @@ class ComponentFinder {
     return found;
   }
 
+  /** Marks the rejected components that these states lead to. Returns false if it has given up. */
+  ruleOut(from: number, to: number): boolean {
+    for (let root = to - 1; root >= from && this.#openCount === 0; root--)
+      if (this.#order[root] === UNVISITED && this.#ruledOut![root] === 0) this.#searchFrom(root);
+    return this.#openCount === 0;
+  }
+
   #enter(state: number, top: number): void {
     this.#path[top] = state;
     this.#order[state] = this.#lowLink[top] = ++this.#discovered;
@@ -68,10 +87,11 @@ class ComponentFinder {
     this.#open[this.#openCount++] = state;
   }
 
-  #searchFrom(root: number, found: Int32Array[]): void {
+  #searchFrom(root: number, found?: Int32Array[]): void {
     const { states, offsets, targets, labels } = this.#graph;
     const cutMasks = this.#cutMasks;
     const order = this.#order;
+    const ruledOut = this.#ruledOut;
     this.#enter(root, 0);
     for (let top = 0; top >= 0; ) {
       const state = this.#path[top];
@@ -80,11 +100,13 @@ class ComponentFinder {
       let edge = this.#nextEdge[top];
       for (; edge < end; edge++) {
         const target = targets[edge] | cutMasks[labels[edge]];
-        const number = target === CUT || target >= states ? CLOSED : order[target];
+        if (target === CUT || target >= states || ruledOut?.[target] === 1) continue;
+        const number = order[target];
         if (number === UNVISITED) break;
         if (number !== CLOSED && number < lowLink) lowLink = number;
       }
       if (edge < end) {
+        if (this.#openCount === this.#open.length) return;
         this.#lowLink[top] = lowLink;
         this.#nextEdge[top] = edge + 1;
         this.#enter(targets[edge], ++top);
@@ -95,7 +117,7 @@ class ComponentFinder {
     }
   }
 
-  #close(root: number, found: Int32Array[]): void {
+  #close(root: number, found?: Int32Array[]): void {
     const open = this.#open;
     const end = this.#openCount;
     let first = end;
@@ -103,7 +125,8 @@ class ComponentFinder {
     while (open[first] !== root);
     this.#openCount = first;
     // Sorted, the states' edges are read in the order in which they are stored.
-    if (this.#mayStayIn(open, first, end)) found.push(open.slice(first, end).sort());
+    if (this.#mayStayIn(open, first, end)) found?.push(open.slice(first, end).sort());
+    else if (this.#ruledOut) for (let i = first; i < end; i++) this.#ruledOut[open[i]] = 1;
   }
 }
 
@@ -121,6 +144,25 @@ export interface ComponentOptions {
   readonly isCut?: readonly boolean[];
 }
 
+/** The finder rejects the components in which every run is unfair. */
+export const createComponentSearch = (
+  graph: StateGraph,
+  fairness: FairnessConstraints,
+  enabled: EnabledConstraints,
+  { idle, isCut = [] }: ComponentOptions,
+  ruledOut?: Uint8Array,
+): { readonly components: ComponentFinder; readonly starvation: StarvationCheck } => {
+  // All bits of `CUT` are set, so `target | mask` cuts an edge.
+  const cutMasks = Int32Array.from(fairness.constraintsOf, (_, label) => (isCut[label] ? CUT : 0));
+  const starvation = new StarvationCheck(graph, cutMasks, fairness, enabled, idle);
+  const mayStayIn: ComponentTest = (states, first, end) =>
+    // The graph has no self-loops, so stuttering is fair only in a state that enables no constraint.
+    end - first === 1
+      ? !enabled.hasAny(states[first], idle)
+      : starvation.examine(states, first, end) !== "always";
+  return { components: new ComponentFinder(graph, cutMasks, mayStayIn, ruledOut), starvation };
+};
+
 /**
  * Finds the maximal fair components within the states `among`.
  *
@@ -134,17 +176,10 @@ export const findFairComponents = (
   fairness: FairnessConstraints,
   enabled: EnabledConstraints,
   among: Int32Array,
-  { visited, idle, roots = among, isCut = [] }: ComponentOptions = {},
+  options: ComponentOptions = {},
 ): FairComponent[] => {
-  // All bits of `CUT` are set, so `target | mask` cuts an edge.
-  const cutMasks = Int32Array.from(fairness.constraintsOf, (_, label) => (isCut[label] ? CUT : 0));
-  const starvation = new StarvationCheck(graph, cutMasks, fairness, enabled, idle);
-  const components = new ComponentFinder(graph, cutMasks, (states, first, end) =>
-    // The graph has no self-loops, so stuttering is fair only in a state that enables no constraint.
-    end - first === 1
-      ? !enabled.hasAny(states[first], idle)
-      : starvation.examine(states, first, end) !== "always",
-  );
+  const { visited, roots = among } = options;
+  const { components, starvation } = createComponentSearch(graph, fairness, enabled, options);
   const fair: FairComponent[] = [];
   const work = components.find(among, roots);
   for (let component = work.pop(); component !== undefined; component = work.pop()) {

@@ -30,8 +30,12 @@ export class EnabledConstraints {
   readonly #labels: Int32Array;
   /** For each word of a bit set, the constraints that each label falls under. */
   readonly labelBits: readonly Int32Array[];
+  /** Another thread can build a copy from these. */
+  readonly inputs: readonly [LabelsByState, FairnessConstraints];
 
-  constructor({ offsets, labels }: LabelsByState, { kinds, constraintsOf }: FairnessConstraints) {
+  constructor(...inputs: EnabledConstraints["inputs"]) {
+    const [{ offsets, labels }, { kinds, constraintsOf }] = inputs;
+    this.inputs = inputs;
     this.#offsets = offsets;
     this.#labels = labels;
     this.labelBits = Array.from(

@@ -11,9 +11,19 @@ import type { Candidates } from "../kernel/window-kernel.ts";
  * - store: append the new states to the table, and check their properties.
  * - reindex: fill an index that has just grown.
  * - edges: expand stored states again, for the graph of the liveness check (edge-phase.ts).
+ * - loops: rule out states that are on no fair loop, for the same check.
  * - end: leave the search.
  */
-export const PHASES = ["expand", "probe", "claim", "store", "reindex", "edges", "end"] as const;
+export const PHASES = [
+  "expand",
+  "probe",
+  "claim",
+  "store",
+  "reindex",
+  "edges",
+  "loops",
+  "end",
+] as const;
 export type Phase = (typeof PHASES)[number];
 
 /** Indexes into `ControlBlock.control`. */

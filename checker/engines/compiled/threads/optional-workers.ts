@@ -4,6 +4,10 @@
 // - Only as many start as cores and memory allow, and they leave if memory gets short
 //   (worker-budget.ts). They do not count towards the memory that the search reports.
 // - If they fail in any way, the search goes on without them and says nothing.
+import {
+  FILTER_BYTES_PER_STATE,
+  type LoopFilterTask,
+} from "../../../search/liveness/loop-filter.ts";
 import { MAX_WORKERS } from "../../../search/option-values.ts";
 import type { GraphBuilder } from "../../../search/state-graph.ts";
 import type { EdgeBatch } from "../kernel/searched-edges.ts";
@@ -166,6 +170,13 @@ export class OptionalWorkers implements Workers {
     };
     if (this.#stage === "working") yield* this.#parallel!.listEdges(builder, to, mayContinue);
     if (this.#stage === "leaving" && !this.#parallel!.isWindowOpen) void this.end();
+  }
+
+  filterLoops(task: LoopFilterTask, graphBytes: number): Uint8Array | undefined {
+    if (this.#stage !== "working") return undefined;
+    const { freeBytes = 0 } = this.#supply.measureResources() ?? {};
+    const bytes = FILTER_BYTES_PER_STATE * task.graph.states * (this.#workerCount + 1);
+    return 2 * bytes <= freeBytes ? this.#parallel!.filterLoops(task, graphBytes) : undefined;
   }
 
   /** Frees the workers' memory for the liveness check. */

@@ -7,6 +7,10 @@
 // is the interface to the workers, which workers/ implements with Node's threads.
 // optional-workers.ts wraps all this for the command, which uses workers without being asked.
 import type { SingleThreadReason } from "../../../result.ts";
+import {
+  FILTER_BYTES_PER_STATE,
+  type LoopFilterTask,
+} from "../../../search/liveness/loop-filter.ts";
 import type { GraphBuilder } from "../../../search/state-graph.ts";
 import { type Kernel, withoutCounting } from "../kernel/kernel.ts";
 import type { EdgeBatch } from "../kernel/searched-edges.ts";
@@ -62,7 +66,9 @@ export interface Workers {
    */
   advance(deadline: number, requestWindow: () => WindowRequest | undefined): boolean;
   readonly listEdges: ParallelEdgeLister;
-  /** Called once no state is left to expand, and no edge to list. */
+  /** See `Search.filterLoops`. */
+  filterLoops(task: LoopFilterTask, graphBytes: number): Uint8Array | undefined;
+  /** Called once no state is left to expand, and the liveness check needs no more help. */
   onExhausted?(): void;
   end(): Promise<void>;
   /** The end of the last window. After a failure, states before it may be half processed. */
@@ -98,6 +104,8 @@ export class ParallelSearch implements Workers {
   #stage: PoolStage = "notStarted";
   #singleThreadReason: SingleThreadReason = { why: "short" };
   readonly #policy: StartPolicy;
+  /** How far the search was from its memory limit after the last slice. */
+  #bytesLeft = 0;
   #ownDigests: readonly number[] = [];
   #dimensions: BlockDimensions | undefined;
   #pendingWindows: WindowScheduler | undefined;
@@ -155,13 +163,13 @@ export class ParallelSearch implements Workers {
   update({ milliseconds, bytes, limits, witnessed }: SliceReport): void {
     const { head, isHalfExpanded } = this.#stepper.kernel;
     this.#policy.record(milliseconds);
+    this.#bytesLeft = limits.bytes - bytes;
     if (
       this.#stage === "notStarted" &&
       this.#policy.shouldStart(this.#pool.tuning, this.#pool.workerCount)
     )
       this.start();
-    else if (this.#stage === "starting" && head > 0 && !isHalfExpanded)
-      this.#join(limits.bytes - bytes, witnessed);
+    else if (this.#stage === "starting" && head > 0 && !isHalfExpanded) this.#join(witnessed);
     else if (this.#stage === "warmingUp") this.#enableWindows();
   }
 
@@ -192,10 +200,25 @@ export class ParallelSearch implements Workers {
     try {
       yield* this.#windows.listEdges(builder.states, to, mayContinue);
     } catch (error) {
-      if (!(error instanceof WorkerLost || error instanceof WorkerStuck)) throw error;
-      // Listing edges does not change the search, so this thread can simply go on by itself.
-      this.#abandon({ why: "stuck" });
+      this.#continueAlone(error);
     }
+  }
+
+  filterLoops(task: LoopFilterTask, graphBytes: number): Uint8Array | undefined {
+    const bytes = FILTER_BYTES_PER_STATE * task.graph.states * this.used.threads;
+    if (this.isAbandoned || graphBytes + bytes > this.#bytesLeft) return undefined;
+    try {
+      return this.#windows?.filterLoops(task);
+    } catch (error) {
+      this.#continueAlone(error);
+      return undefined;
+    }
+  }
+
+  /** The liveness check does not change the search, so this thread can simply go on by itself. */
+  #continueAlone(error: unknown): void {
+    if (!(error instanceof WorkerLost || error instanceof WorkerStuck)) throw error;
+    this.#abandon({ why: "stuck" });
   }
 
   end(): Promise<void> {
@@ -203,7 +226,7 @@ export class ParallelSearch implements Workers {
   }
 
   /** Once all workers have built the model, sends them the shared memory and the probe states. */
-  #join(bytesLeft: number, witnessed: readonly boolean[]): void {
+  #join(witnessed: readonly boolean[]): void {
     const built = this.#pool.pollBuilds();
     if (built === undefined) return;
     const { model, layout, kernel } = this.#stepper;
@@ -216,7 +239,7 @@ export class ParallelSearch implements Workers {
     const indexBytes = kernel.window!.needsLargerIndex(MIN_SHARED_STATES)
       ? MAX_SHARED_INDEX_BYTES
       : 0;
-    if (controlBlockBytes(dimensions) + indexBytes > bytesLeft)
+    if (controlBlockBytes(dimensions) + indexBytes > this.#bytesLeft)
       return this.#abandon({ why: "memory" });
     this.#dimensions = dimensions;
     enlargeIndex(kernel);

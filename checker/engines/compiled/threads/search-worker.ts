@@ -10,6 +10,7 @@ import { Stepper } from "../search/stepper.ts";
 import { computeWorkerFingerprint } from "../state/fingerprint.ts";
 import { CONTROL, reportPhaseDone, waitForNextPhase } from "./control-block.ts";
 import { EventMonitor } from "./event-monitor.ts";
+import { runLoopPhase, type SharedLoopTask } from "./loop-phase.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { probeStates, warmUpStepper } from "./probe.ts";
 import type { ExpansionError, JoinRequest } from "./worker-pool.ts";
@@ -63,6 +64,7 @@ export class SearchWorker {
 export interface WorkerChannel {
   /** Waits for the next state table. */
   receiveMemory(): SharedTable;
+  receiveLoopTask(): SharedLoopTask;
   sendError(error: ExpansionError): void;
   sendSampled(names: readonly string[]): void;
   /** Runs some phases, and throws if they take too long. */
@@ -90,7 +92,8 @@ export const runWorkerLoop = (
       sequence++;
       for (; memoryVersion < control[CONTROL.memory]; memoryVersion++)
         worker.adopt(channel.receiveMemory());
-      for (const error of worker.runPhase(phase)) channel.sendError(error);
+      if (phase === "loops") runLoopPhase(channel.receiveLoopTask(), block);
+      else for (const error of worker.runPhase(phase)) channel.sendError(error);
       const { sampled: names } = worker;
       if (names.length > sampledCount) channel.sendSampled(names);
       sampledCount = names.length;

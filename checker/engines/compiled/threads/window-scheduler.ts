@@ -9,6 +9,7 @@
 // A window ends at the first chunk with an event (see event-monitor.ts), and the work from there on
 // is undone. The main thread then expands that chunk by itself and reports the event as usual.
 
+import type { LoopFilterTask } from "../../../search/liveness/loop-filter.ts";
 import { clearCounters, getCounters, withoutCounting } from "../kernel/kernel.ts";
 import type { EdgeBatch } from "../kernel/searched-edges.ts";
 import type { SharedTable, WindowKernel } from "../kernel/window-kernel.ts";
@@ -25,6 +26,7 @@ import {
 } from "./control-block.ts";
 import { readEdgeBatches } from "./edge-phase.ts";
 import type { EventMonitor } from "./event-monitor.ts";
+import { canSendLoopTask, runLoopPhase } from "./loop-phase.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import type { ExpansionError, WorkerPool } from "./worker-pool.ts";
 import { createModelMismatchError } from "./worker-pool.ts";
@@ -161,6 +163,23 @@ export class WindowScheduler {
     yield* batches;
   }
 
+  /**
+   * Has all threads rule out states for the search for loops. A partial result is correct too, so
+   * this does not wait for the workers. The phase stays open, and `advance` finishes it.
+   */
+  filterLoops(task: LoopFilterTask): Uint8Array | undefined {
+    const { states } = task.graph;
+    const isSmall = states - task.firstRoot < this.#pool.tuning.minWindow;
+    if (this.isOpen || isSmall || !canSendLoopTask(task)) return undefined;
+    const shared = { ...task, ruledOut: new Uint8Array(new SharedArrayBuffer(states)) };
+    this.#block.control[CONTROL.cursor] = 0;
+    this.#pool.sendLoopTask(shared);
+    this.#pool.startPhase("loops");
+    this.#running = this.#waitForWorkers();
+    runLoopPhase(shared, this.#block);
+    return shared.ruledOut;
+  }
+
   #startEdgePhase(from: number, end: number): void {
     const { control, dimensions } = this.#block;
     const { maxChunks, statesPerChunk, threads } = dimensions;
@@ -251,6 +270,10 @@ export class WindowScheduler {
       isDone = this.#runOwnShare(phase, "resume")
     )
       yield;
+    yield* this.#waitForWorkers();
+  }
+
+  *#waitForWorkers(): Generator<void, void> {
     while (!this.#pool.waitForPhase(this.#deadline)) yield;
   }
 

@@ -3,6 +3,7 @@ import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import type { SharedTable } from "../kernel/window-kernel.ts";
 import type { ControlBlock, Phase } from "./control-block.ts";
+import type { SharedLoopTask } from "./loop-phase.ts";
 
 /** An error that a thread hit while it expanded states up to `state`. */
 export interface ExpansionError {
@@ -55,6 +56,8 @@ export interface WorkerPool {
   pollProbes(): readonly (readonly number[])[] | undefined;
   /** Sends a replaced state table. The workers adopt it before their next phase. */
   sendMemory(memory: SharedTable): void;
+  /** Call this directly before starting the phase "loops". */
+  sendLoopTask(task: SharedLoopTask): void;
   startPhase(phase: Phase): void;
   /** Returns whether all workers finished the phase by the deadline. Throws if one exited. */
   waitForPhase(deadline: number): boolean;
@@ -76,7 +79,7 @@ export interface PoolTuning {
   readonly longQueue: number;
   /**
    * They also start if a queue of this length still grows after `growingMs`, because such a search
-   * usually takes several times as long.
+   * usually takes several times as long. Several workers wait only half that time.
    */
   readonly growingQueue: number;
   readonly growingMs: number;

@@ -5,6 +5,10 @@ import { expect, test } from "vitest";
 import { createFairGraph } from "../../../../checker/search/liveness/fair-graph.ts";
 import { findLasso } from "../../../../checker/search/liveness/lasso.ts";
 import { LoopDetector } from "../../../../checker/search/liveness/loop-detector.ts";
+import {
+  createRangeFilter,
+  type LoopFilter,
+} from "../../../../checker/search/liveness/loop-filter.ts";
 import { LIVENESS_KINDS } from "../../../../checker/search/liveness-table.ts";
 import { CUT, cutFrontier, GraphBuilder } from "../../../../checker/search/state-graph.ts";
 import { isLarge } from "../../../large.ts";
@@ -63,4 +67,60 @@ test("the shared search for loops finds a violation exactly when there is a lass
     }
   });
   fc.assert(agrees, { numRuns: isLarge ? 20_000 : 1_000 });
+});
+
+/** Acts like a thread that sees each mark of a finished thread only in some of its reads. */
+const createRacingFilter =
+  (isVisible: readonly boolean[]): LoopFilter =>
+  (task) => {
+    const { states } = task.graph;
+    const [theirs, own] = [new Uint8Array(states), new Uint8Array(states)];
+    createRangeFilter(task, theirs)(task.firstRoot, states);
+    let reads = 0;
+    const racing = new Proxy(own, {
+      get: (_, key) => own[Number(key)] | (isVisible[reads++] ? theirs[Number(key)] : 0),
+      set: (_, key, value) => Reflect.set(own, key, value),
+    });
+    createRangeFilter(task, racing)(task.firstRoot, states);
+    return own;
+  };
+
+test("threads that rule out states leave the same marks, however they race", () => {
+  let ruledOutCount = 0;
+  const agrees = fc.property(cases, arrayOf(seldom, 24), ({ states, fairness }, isVisible) => {
+    const filter: LoopFilter = (task) => {
+      const ruledOut = createRacingFilter(isVisible)(structuredClone(task))!;
+      ruledOutCount += ruledOut.filter(Boolean).length;
+      return ruledOut;
+    };
+    const builder = new GraphBuilder([0]);
+    const markWaits = (earlier?: Uint8Array, filter?: LoopFilter) => {
+      const { finder, idle } = createFairGraph(builder.build(), builder.buildSelfLoops(), fairness);
+      return finder.markWaits(idle, earlier, filter);
+    };
+    let mayWait: Uint8Array | undefined;
+    for (const { edges, isChecked } of states) {
+      for (const edge of edges) builder.addEdge(...edge);
+      builder.endState();
+      if (!isChecked) continue;
+      mayWait = markWaits(mayWait, filter);
+      expect(mayWait).toEqual(markWaits());
+    }
+  });
+  fc.assert(agrees, { numRuns: isLarge ? 20_000 : 1_000 });
+  expect(ruledOutCount).toBeGreaterThan(100);
+});
+
+test("a thread gives up on a very long loop, and rules out none of its states", () => {
+  const length = 70_000;
+  const builder = new GraphBuilder([0]);
+  for (let state = 0; state < length; state++) {
+    builder.addEdge((state + 1) % length, 0);
+    builder.endState();
+  }
+  const fairness = { kinds: ["weak" as const], constraintsOf: [[0]] };
+  const task = { graph: builder.build(), fairness, idle: undefined, isCut: [], firstRoot: 0 };
+  const ruledOut = new Uint8Array(length);
+  expect(createRangeFilter(task, ruledOut)(0, length)).toBe(false);
+  expect(ruledOut.includes(1)).toBe(false);
 });

@@ -3,6 +3,7 @@
 import type { SpecStamp } from "../../../../loader/digest/spec-digest.ts";
 import type { InstanceLocator } from "../../../../loader/instance-locator.ts";
 import type { SharedTable } from "../../kernel/window-kernel.ts";
+import type { SharedLoopTask } from "../loop-phase.ts";
 import type { JoinRequest } from "../worker-pool.ts";
 
 /** Tells a worker which model to build. */
@@ -39,6 +40,7 @@ export type ToWorker =
       readonly request: Omit<JoinRequest, "memory">;
       readonly memory: SerializedMemory;
     }
+  | { readonly kind: "loops"; readonly task: SharedLoopTask }
   | { readonly kind: "memory"; readonly memory: SerializedMemory };
 
 /**

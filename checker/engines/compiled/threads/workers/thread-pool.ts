@@ -19,6 +19,7 @@ import {
   type Phase,
   waitForWorkers,
 } from "../control-block.ts";
+import type { SharedLoopTask } from "../loop-phase.ts";
 import {
   type BuildResult,
   DEFAULT_POOL_TUNING,
@@ -162,6 +163,10 @@ export class ThreadPool implements WorkerPool {
   sendMemory(memory: SharedTable): void {
     this.#broadcast({ kind: "memory", memory: serializeMemory(memory) });
     this.#block!.control[CONTROL.memory]++;
+  }
+
+  sendLoopTask(task: SharedLoopTask): void {
+    this.#broadcast({ kind: "loops", task });
   }
 
   startPhase(phase: Phase): void {

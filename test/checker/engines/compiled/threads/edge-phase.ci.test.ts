@@ -19,6 +19,7 @@ import {
   type AnySpec,
   alwaysReachable,
   eventually,
+  forEach,
   type Instance,
   ids,
   instance,
@@ -172,11 +173,11 @@ test("a search goes on after a graph was left unfinished in the middle of a phas
 });
 
 /** Checks liveness during the search and at its end. Short slices let the workers join early. */
-const runCheck = async (search: Search, states?: number) => {
+const runCheck = async (search: Search, states?: number, checked = model) => {
   const advance = search.advance.bind(search);
   vi.spyOn(search, "advance").mockImplementation((_, limits) => advance(0, limits));
   const options = { [FIRST_CHECK_OPTION]: 100, ...(states && { states }) };
-  const schedule = new LivenessSchedule(model, search, options);
+  const schedule = new LivenessSchedule(checked, search, options);
   const { ending } = await runSearch(search, options, undefined, undefined, schedule);
   const outcome = await schedule.finish(ending, 0);
   return { ...outcome, seconds: 0, generated: search.generated, examined: schedule.examinedStates };
@@ -210,5 +211,55 @@ test.for([
     expect(await runCheck(search)).toEqual(await runCheck(createCompiledSearch(model)));
     expect(pool.edgePhases).toBe(2);
     expect(searchAndBuildGraph(model, search).graph).toEqual(graphOfOneThread);
+  },
+);
+
+const createClimbers = (slips: boolean) => {
+  const climbers = () =>
+    spec({
+      name: "climbers",
+      state: { height: mapOf(Counter, range(0, 4)) },
+      init: { height: 0 },
+      actions: {
+        climb: {
+          params: { c: Counter },
+          guard: (s, { c }) => s.height[c] < 4,
+          effect: (s, { c }) => void s.height[c]++,
+        },
+        slip: {
+          params: { c: Counter },
+          guard: (s, { c }) => slips && Counter.every((d) => s.height[d] === (d === c ? 3 : 4)),
+          effect: (s, { c }) => void s.height[c]--,
+        },
+      },
+      terminal: () => true,
+      fairness: { climb: "weak" },
+      liveness: { arrives: forEach(Counter, (c) => eventually((s) => s.height[c] === 4)) },
+    });
+  return withoutAudits(buildModel(instance(climbers, {})));
+};
+
+test.for([
+  { slips: false, isWorkerLost: false },
+  { slips: true, isWorkerLost: false },
+  { slips: true, isWorkerLost: true },
+])(
+  "workers that help to search for loops give the traces of one thread: %j",
+  async ({ slips, isWorkerLost }) => {
+    const climbers = createClimbers(slips);
+    const pool = new InProcessPool(climbers, 3);
+    const startPhase = pool.startPhase.bind(pool);
+    pool.startPhase = (phase) => {
+      if (isWorkerLost && phase === "loops") throw new WorkerLost("it exited");
+      startPhase(phase);
+    };
+    const listTraces = async (workers?: InProcessPool) => {
+      const search = createCompiledSearch(climbers, undefined, workers);
+      const { findings, ending } = await runCheck(search, undefined, climbers);
+      expect([ending, findings.length]).toEqual(["exhausted", Number(slips)]);
+      return JSON.stringify(findings.map(({ run }) => run()));
+    };
+    expect(await listTraces(pool)).toEqual(await listTraces());
+    expect(pool.loopTask!.ruledOut.includes(1)).toBe(!isWorkerLost);
   },
 );

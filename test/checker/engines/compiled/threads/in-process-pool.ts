@@ -10,6 +10,10 @@ import {
   CONTROL,
   type ControlBlock,
 } from "../../../../../checker/engines/compiled/threads/control-block.ts";
+import {
+  runLoopPhase,
+  type SharedLoopTask,
+} from "../../../../../checker/engines/compiled/threads/loop-phase.ts";
 import { SearchWorker } from "../../../../../checker/engines/compiled/threads/search-worker.ts";
 import type {
   BuildResult,
@@ -48,6 +52,7 @@ export class InProcessPool implements WorkerPool {
   /** The shared hash table. */
   table: Int32Array = new Int32Array();
   storedEarly = 0;
+  loopTask: SharedLoopTask | undefined;
   readonly #model: Model;
   readonly #workerTuning: Tuning;
   readonly #share: number;
@@ -95,7 +100,11 @@ export class InProcessPool implements WorkerPool {
     this.table = memory.table;
     for (const worker of this.#workers) worker.adopt(memory);
   }
+  sendLoopTask(task: SharedLoopTask): void {
+    this.loopTask = structuredClone(task);
+  }
   startPhase(phase: Parameters<WorkerPool["startPhase"]>[0]): void {
+    if (phase === "loops") return runLoopPhase(this.loopTask!, this.#controlBlock!);
     const { control } = this.#controlBlock!;
     const activeChunks = control[CONTROL.activeChunks];
     if (phase === "expand") control[CONTROL.activeChunks] = Math.floor(activeChunks * this.#share);
