@@ -3,19 +3,9 @@
 // Each thread runs Tarjan's algorithm from other states. It *rules out* the components in which no
 // fair run can stay, and all threads then skip those. Skipping them breaks no fair loop. So the
 // threads need no locks, any of them may stop early, and the same loops are found afterwards.
-import type { StateGraph } from "../state-graph.ts";
+import type { LoopFilterTask } from "../loop-filter-task.ts";
 import { createComponentSearch } from "./fair-components.ts";
-import { EnabledConstraints, type FairnessConstraints } from "./fairness.ts";
-
-/** The arguments of `findFairComponents`, in a form that can be sent to another thread. */
-export interface LoopFilterTask {
-  readonly graph: StateGraph;
-  readonly fairness: FairnessConstraints;
-  readonly idle: EnabledConstraints["inputs"] | undefined;
-  readonly isCut: readonly boolean[];
-  /** The search starts from this state and all later ones. */
-  readonly firstRoot: number;
-}
+import { EnabledConstraints } from "./fairness.ts";
 
 /** Returns 1 for some states that are on no fair loop, or undefined if no other thread can help. */
 export type LoopFilter = (task: LoopFilterTask) => Uint8Array | undefined;

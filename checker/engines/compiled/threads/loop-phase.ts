@@ -1,5 +1,6 @@
 // The phase in which all threads rule out states that are on no fair loop (see loop-filter.ts).
-import { createRangeFilter, type LoopFilterTask } from "../../../search/liveness/loop-filter.ts";
+import { createRangeFilter } from "../../../search/liveness/loop-filter.ts";
+import type { LoopFilterTask } from "../../../search/loop-filter-task.ts";
 import { CONTROL, type ControlBlock } from "./control-block.ts";
 
 export interface SharedLoopTask extends LoopFilterTask {

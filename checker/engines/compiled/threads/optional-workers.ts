@@ -4,10 +4,8 @@
 // - Only as many start as cores and memory allow, and they leave if memory gets short
 //   (worker-budget.ts). They do not count towards the memory that the search reports.
 // - If they fail in any way, the search goes on without them and says nothing.
-import {
-  FILTER_BYTES_PER_STATE,
-  type LoopFilterTask,
-} from "../../../search/liveness/loop-filter.ts";
+import { FILTER_BYTES_PER_STATE } from "../../../search/liveness/loop-filter.ts";
+import type { LoopFilterTask } from "../../../search/loop-filter-task.ts";
 import { MAX_WORKERS } from "../../../search/option-values.ts";
 import type { GraphBuilder } from "../../../search/state-graph.ts";
 import type { EdgeBatch } from "../kernel/searched-edges.ts";

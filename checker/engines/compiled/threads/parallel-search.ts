@@ -7,10 +7,8 @@
 // is the interface to the workers, which workers/ implements with Node's threads.
 // optional-workers.ts wraps all this for the command, which uses workers without being asked.
 import type { SingleThreadReason } from "../../../result.ts";
-import {
-  FILTER_BYTES_PER_STATE,
-  type LoopFilterTask,
-} from "../../../search/liveness/loop-filter.ts";
+import { FILTER_BYTES_PER_STATE } from "../../../search/liveness/loop-filter.ts";
+import type { LoopFilterTask } from "../../../search/loop-filter-task.ts";
 import type { GraphBuilder } from "../../../search/state-graph.ts";
 import { type Kernel, withoutCounting } from "../kernel/kernel.ts";
 import type { EdgeBatch } from "../kernel/searched-edges.ts";

@@ -9,7 +9,7 @@
 // A window ends at the first chunk with an event (see event-monitor.ts), and the work from there on
 // is undone. The main thread then expands that chunk by itself and reports the event as usual.
 
-import type { LoopFilterTask } from "../../../search/liveness/loop-filter.ts";
+import type { LoopFilterTask } from "../../../search/loop-filter-task.ts";
 import { clearCounters, getCounters, withoutCounting } from "../kernel/kernel.ts";
 import type { EdgeBatch } from "../kernel/searched-edges.ts";
 import type { SharedTable, WindowKernel } from "../kernel/window-kernel.ts";
