@@ -1,4 +1,4 @@
-// What the liveness check hands to an engine's threads, for liveness/loop-filter.ts.
+// Describes the graph that worker threads search for loops. See liveness/loop-filter.ts.
 import type { StateGraph } from "./state-graph.ts";
 
 /** The kind of each fairness constraint, and the constraints that each label falls under. */
