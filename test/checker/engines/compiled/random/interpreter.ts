@@ -72,6 +72,8 @@ const locate = (root: Loose, { path }: Operation, context: Context): Location =>
   let isInMap = false;
   for (let i = 0; ; i++) {
     const { shape } = location;
+    // A map can lead to a ghost too.
+    if (shape.kind === "ghost" && !context.seesGhosts) return location;
     const at = path[i % path.length] + i;
     if (shape.kind === "map" && isAssignable(shape) && !isInMap && at % 7 === 6) return location;
     if ((shape.kind === "record" || shape.kind === "fields") && i > 0 && at % 4 === 3)
