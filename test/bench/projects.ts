@@ -1,6 +1,7 @@
 // Runs whole commands in temporary projects, each of which has one build of Quorate installed.
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 
@@ -23,6 +24,14 @@ require("node:diagnostics_channel").subscribe("child_process", ({ process: child
   child.once("spawn", () => childIds.push(child.pid));
 });`;
 
+/** Copies the build, because the loader would take a linked one for the project's own source. */
+const installBuild = (build: string, folder: string): void => {
+  for (const name of ["dist", "package.json"])
+    cpSync(join(build, name), join(folder, name), { recursive: true });
+  const dependency = createRequire(join(build, "package.json")).resolve("tsx/package.json");
+  symlinkSync(join(dependency, "../.."), join(folder, "node_modules"), "junction");
+};
+
 const createProject = (build: string, files: Readonly<Record<string, string>>): string => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const all = { ...files, "package.json": '{ "type": "module" }', "cpu.cjs": PRINT_CPU_TIME };
@@ -30,8 +39,7 @@ const createProject = (build: string, files: Readonly<Record<string, string>>): 
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   }
-  mkdirSync(join(folder, "node_modules"));
-  symlinkSync(resolve(build), join(folder, "node_modules/quorate"), "junction");
+  installBuild(resolve(build), join(folder, "node_modules/quorate"));
   return folder;
 };
 
