@@ -6,6 +6,7 @@
 //    first of several equal candidates wins the slot.
 // 3. Store: threads copy the winners into the arena, in the order that one thread would use.
 // window-source.ts generates the implementation.
+import type { BatchExpander } from "./batch-source.ts";
 
 /** The arrays of a state table, which threads share. */
 export interface SharedTable {
@@ -34,6 +35,9 @@ export interface ThreadShare {
   readonly regions: number;
 }
 
+/** Is told that `batch` has expanded the states `from` up to `to` into the candidates from `at` on. */
+export type TagRecorder = (batch: BatchExpander, from: number, to: number, at: number) => void;
+
 /** One thread's operations on a window. Candidates are identified by their buffer position. */
 export interface WindowKernel {
   readonly memory: SharedTable;
@@ -45,12 +49,17 @@ export interface WindowKernel {
   setPosition(stored: number, next: number): void;
   /** Tags recent states with `now`. Those tagged `since` or later are stored or in this window. */
   setEpoch(now: number, since: number): void;
+  /** With a recorder, batches give a candidate and a tag for every step. */
+  setTagRecorder(recorder: TagRecorder | undefined): void;
   /** Expands states into positions `at` to `end`. Returns the next position, or -1 if full. */
   expand(from: number, to: number, at: number, end: number): number;
   /** Like `expand` for one state, with its steps recorded. */
   expandRecorded(state: number, at: number, end: number): number;
-  /** Stores and checks a chunk's new states without claims. False if they might not fit. */
-  store(from: number, to: number, maxStored: number): boolean;
+  /**
+   * Stores and checks a chunk's new states without claims, and writes each candidate's index to
+   * `indexes`. Returns false if they might not fit.
+   */
+  store(from: number, to: number, maxStored: number, indexes?: Int32Array): boolean;
   /** Undoes `store`, down to this number of states. */
   rollBack(stored: number): void;
   /** Claims slots for a chunk's candidates in this thread's regions. False if there is no room. */

@@ -178,7 +178,7 @@ export const windowSource = (
   let candidateWords = new Int32Array(0);
   let candidateHashes = candidateWords, candidateParents = candidateWords;
   let won = candidateWords, wonSlots = candidateWords, wonBefore = candidateWords;
-  let thread = 0, threads = 1, regions = 0;
+  let thread = 0, threads = 1, regions = 0, recordTags;
   /** Where this thread's list starts in won, and its length. */
   let wonStart = 0, wonCount = 0;
   /** For each candidate of the chunk being stored, the slot that it won, or -1. */
@@ -240,11 +240,13 @@ export const windowSource = (
       if (since !== validSince) batches?.forgetRecent();
       epoch = now; validSince = since;
     },
+    setTagRecorder(recorder) { recordTags = recorder; },
     expand(from, to, at, end) {
       for (head = from; head < to && at >= 0; head++) {
         const isBatched = batches !== undefined && !isRecording;
         if (isBatched) {
-          const expanded = batches.expand(head, to, end - at, true);
+          const expanded = recordTags ? batches.expandWithEdges(head, to, end - at) : batches.expand(head, to, end - at, true);
+          recordTags?.(batches, head, head + expanded, at);
           at = collectBatch(batches.successors, batches.parents, batches.returned, head, candidateWords, candidateHashes, candidateParents, at);
           head += expanded;
           if (head === to) break;
@@ -264,7 +266,7 @@ export const windowSource = (
       isRecording = true; recorder = listener.record;
       try { return window.dryRun(state); } finally { isRecording = false; }
     },
-    store(from, to, maxStored) {
+    store(from, to, maxStored, indexes) {
       if (count + to - from > Math.min(maxStored, tableLimit)) return false;
       window.growArena(count + to - from);
       const countBefore = count;
@@ -272,7 +274,7 @@ export const windowSource = (
         const n = Math.min(stagedCapacity, to - first);
         const hashes = candidateHashes.subarray(first, first + n);
         prefetchSink ^= prefetch(n, hashes, table, arenaWords, mask, count);
-        count = insertAll(candidateWords, candidateParents, first, n, 0, hashes, table, arenaWords, arenaParents, mask, count);
+        count = insertAll(candidateWords, candidateParents, first, n, 0, hashes, table, arenaWords, arenaParents, mask, count, indexes);
       }
       for (let index = countBefore; (index = nextUnchecked(arenaParents, index, count)) < count; index++) {
         arenaParents[index] = ~arenaParents[index];

@@ -9,6 +9,7 @@ import type { Candidates } from "../kernel/window-kernel.ts";
  * - probe: expand the same few states, to check that all threads agree.
  * - claim: enter the candidates into the index, each thread in its own regions.
  * - store: append the new states to the table, and check their properties.
+ * - targets: look up the stored candidates, to keep the edges (window-edges.ts).
  * - reindex: fill an index that has just grown.
  * - edges: expand stored states again, for the graph of the liveness check (edge-phase.ts).
  * - loops: rule out states that are on no fair loop, for the same check.
@@ -19,6 +20,7 @@ export const PHASES = [
   "probe",
   "claim",
   "store",
+  "targets",
   "reindex",
   "edges",
   "loops",
@@ -64,6 +66,8 @@ export const CONTROL = {
   oldRegionLength: 18,
   /** The number of phases that have listed edges. */
   edgePhases: 19,
+  /** 1 if the window's edges are kept for the liveness check, and otherwise 0. */
+  keepsEdges: 20,
 } as const;
 
 /**
@@ -89,6 +93,8 @@ export interface BlockDimensions {
   /** The number of coverage flags per thread. */
   readonly flags: number;
   readonly witnesses: number;
+  /** Whether windows may keep their edges. */
+  readonly hasEdges: boolean;
 }
 
 export interface ControlBlock {
@@ -103,13 +109,18 @@ export interface ControlBlock {
   /** The probe digests of each thread. */
   readonly probes: Int32Array;
   readonly candidates: Candidates;
+  /** While edges are kept: the tag of each candidate's step, and the index of its state. */
+  readonly tags: Int32Array;
+  readonly targets: Int32Array;
+  /** For each state of the window, the `tagSource` of its edges (see `EdgeBatch`). */
+  readonly tagSources: Int32Array;
 }
 
 const allocateInts = (length: number) => new Int32Array(new SharedArrayBuffer(length * 4));
 const allocateBytes = (length: number) => new Uint8Array(new SharedArrayBuffer(length));
 
 export const createControlBlock = (dimensions: BlockDimensions): ControlBlock => {
-  const { threads, maxChunks, words, counts, flags, witnesses } = dimensions;
+  const { threads, maxChunks, words, counts, flags, witnesses, hasEdges } = dimensions;
   const candidates = threads * dimensions.candidates;
   const control = allocateInts(Object.keys(CONTROL).length);
   // All states seen before the first window are stored.
@@ -131,7 +142,19 @@ export const createControlBlock = (dimensions: BlockDimensions): ControlBlock =>
       slots: allocateInts(2 * candidates),
       wonBefore: allocateInts((maxChunks + 1) * threads),
     },
+    tags: allocateInts(hasEdges ? candidates : 0),
+    targets: allocateInts(hasEdges ? candidates : 0),
+    tagSources: allocateInts(hasEdges ? maxChunks * dimensions.statesPerChunk : 0),
   };
+};
+
+/** Returns the range of a chunk's states. */
+export const getChunkRange = (
+  { control, dimensions }: ControlBlock,
+  chunk: number,
+): { from: number; to: number } => {
+  const from = control[CONTROL.from] + chunk * dimensions.statesPerChunk;
+  return { from, to: Math.min(control[CONTROL.to], from + dimensions.statesPerChunk) };
 };
 
 /** Returns how many of a chunk's candidates are new states. */
@@ -151,7 +174,10 @@ export const controlBlockBytes = ({
   words,
   candidates,
   counts,
+  statesPerChunk,
+  hasEdges,
 }: BlockDimensions): number =>
+  (hasEdges ? (2 * threads * candidates + maxChunks * statesPerChunk) * 4 : 0) +
   threads * candidates * (words + 6) * 4 +
   maxChunks * (counts * 8 + (threads + CHUNK.rowLength) * 4);
 

@@ -7,7 +7,7 @@ import type { EdgeBatch } from "../kernel/searched-edges.ts";
 import { EdgeLister, type EdgeSink } from "../search/edge-lister.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { discardArrays } from "../state/accessors/array-accessors.ts";
-import { CHUNK, CONTROL, type ControlBlock, reportEvent } from "./control-block.ts";
+import { CHUNK, CONTROL, type ControlBlock, getChunkRange, reportEvent } from "./control-block.ts";
 
 /**
  * These two arrays are free between windows. Phases use them in turn, so that the main thread can
@@ -15,11 +15,6 @@ import { CHUNK, CONTROL, type ControlBlock, reportEvent } from "./control-block.
  */
 const getEdgeBuffer = ({ control, candidates }: ControlBlock): Int32Array =>
   control[CONTROL.edgePhases] % 2 === 0 ? candidates.won : candidates.slots;
-
-const getChunkRange = ({ control, dimensions }: ControlBlock, chunk: number) => {
-  const from = control[CONTROL.from] + chunk * dimensions.statesPerChunk;
-  return { from, to: Math.min(control[CONTROL.to], from + dimensions.statesPerChunk) };
-};
 
 /** Writes the `data` of an `EdgeBatch`. If that does not fit, `length` exceeds the array's. */
 class EdgeWriter implements EdgeSink {

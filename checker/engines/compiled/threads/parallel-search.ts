@@ -299,6 +299,7 @@ export class ParallelSearch implements Workers {
       counts: taken.length + withinCut.length + allowCut.length,
       flags: falsified.length + evaluated.length + premisesHeld.length,
       witnesses: model.witnesses.length,
+      hasEdges: this.#stepper.edges !== undefined,
     };
   }
 

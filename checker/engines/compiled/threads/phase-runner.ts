@@ -9,6 +9,7 @@ import {
   CHUNK,
   CONTROL,
   type ControlBlock,
+  getChunkRange,
   type Phase,
   PROBES_PER_WINDOW,
   reportEvent,
@@ -16,6 +17,7 @@ import {
 import { createEdgePhase } from "./edge-phase.ts";
 import type { EventMonitor } from "./event-monitor.ts";
 import { probeStates } from "./probe.ts";
+import { WindowEdges } from "./window-edges.ts";
 
 /**
  * Manages a thread's candidate slots as a ring buffer. A chunk's slots are free again once the
@@ -100,6 +102,7 @@ export class PhaseRunner {
   readonly #monitor: EventMonitor;
   readonly #ring: CandidateRing;
   readonly #listEdges: () => void;
+  readonly edges: WindowEdges;
   readonly #batchSizer = new BatchSizer();
   /** The range of chunks that this thread has taken but not started. */
   #nextChunk = 0;
@@ -112,6 +115,7 @@ export class PhaseRunner {
     this.#thread = thread;
     this.#monitor = monitor;
     this.#listEdges = createEdgePhase(stepper, block, thread);
+    this.edges = new WindowEdges(stepper, block, thread);
     const { threads, candidates } = block.dimensions;
     this.#ring = new CandidateRing(thread * candidates, candidates);
     this.#window.join(block.candidates, {
@@ -140,6 +144,7 @@ export class PhaseRunner {
     else if (phase === "reindex")
       this.#window.rebuildIndex(control[CONTROL.oldRegionLength] * REGIONS);
     else if (phase === "store") this.#store();
+    else if (phase === "targets") this.#findTargets();
     else if (phase === "edges") this.#listEdges();
     this.#publishFlags();
     return true;
@@ -168,19 +173,14 @@ export class PhaseRunner {
 
   /** Returns the chunk's last state. An error in the chunk must recur by then to be confirmed. */
   #lastStateOf(chunk: number): number {
-    const { control, dimensions } = this.#block;
-    return (
-      Math.min(
-        control[CONTROL.from] + (chunk + 1) * dimensions.statesPerChunk,
-        control[CONTROL.to],
-      ) - 1
-    );
+    return getChunkRange(this.#block, chunk).to - 1;
   }
 
   /** Runs the expand phase. Returns false if the deadline passes first. */
   #expand(deadline: number): boolean {
     const { control } = this.#block;
     this.#window.setEpoch(control[CONTROL.window], control[CONTROL.validSince]);
+    this.#window.setTagRecorder(control[CONTROL.keepsEdges] ? this.edges.recordTags : undefined);
     do {
       // The main thread stores only between batches, since it evicts the memos from CPU caches.
       const mayStore =
@@ -233,6 +233,7 @@ export class PhaseRunner {
         chunks[row + CHUNK.begin],
         chunks[row + CHUNK.end],
         control[CONTROL.maxEarly],
+        control[CONTROL.keepsEdges] ? this.#block.targets : undefined,
       );
     }, this.#lastStateOf(chunk));
     if (hasEvent) {
@@ -243,6 +244,8 @@ export class PhaseRunner {
       control[CONTROL.maxEarly] = 0;
       return false;
     }
+    // This must come first, because the candidates of a stored chunk may be overwritten.
+    if (control[CONTROL.keepsEdges]) this.edges.keep(chunk);
     Atomics.add(control, CONTROL.earlyChunks, 1);
     control[CONTROL.storedEarly] = this.#stepper.kernel.count;
     return true;
@@ -303,6 +306,11 @@ export class PhaseRunner {
         return;
       }
     }
+  }
+
+  #findTargets(): void {
+    for (let chunk = this.#takeChunk(); chunk >= 0; chunk = this.#takeChunk())
+      this.edges.findTargets(chunk);
   }
 
   #publishFlags(): void {

@@ -28,6 +28,7 @@ import { readEdgeBatches } from "./edge-phase.ts";
 import type { EventMonitor } from "./event-monitor.ts";
 import { canSendLoopTask, runLoopPhase } from "./loop-phase.ts";
 import { PhaseRunner } from "./phase-runner.ts";
+import { NO_TAGS } from "./window-edges.ts";
 import type { ExpansionError, WorkerPool } from "./worker-pool.ts";
 import { createModelMismatchError } from "./worker-pool.ts";
 
@@ -211,22 +212,30 @@ export class WindowScheduler {
     control[CONTROL.maxEarly] = this.#computeEarlyLimit(limits);
     control[CONTROL.firstEvent] = chunks;
     control[CONTROL.window]++;
+    control[CONTROL.keepsEdges] = Number(this.#stepper.batching.batches?.edges !== undefined);
+    this.#block.tagSources.fill(NO_TAGS, 0, to - from);
     yield* this.#runPhase("expand", chunks);
     yield* this.#probe(control[CONTROL.firstEvent]);
     yield* this.#claim(Math.min(chunks, control[CONTROL.firstEvent]), limits);
     const storedChunks = this.#assignIndexes(limits);
     yield* this.#runPhase("store", storedChunks);
-    this.#commit(
-      this.#releaseClaims(Math.min(storedChunks, control[CONTROL.firstEvent]), storedChunks),
-      from,
-      to,
-    );
+    const validChunks = Math.min(storedChunks, control[CONTROL.firstEvent]);
+    this.#releaseClaims(validChunks, storedChunks);
+    if (control[CONTROL.keepsEdges]) yield* this.#keepEdges(validChunks);
+    this.#commit(validChunks, from, to);
     this.#resize(performance.now() - start, kernel.head - from, to - from);
     // Grow the index now, so that the next window can store chunks early.
     control[CONTROL.from] = kernel.head;
     control[CONTROL.stored] = kernel.count;
     control[CONTROL.storedEarly] = kernel.count;
     yield* this.#grow(kernel.count, limits);
+  }
+
+  /** Keeps the edges of the chunks that were not stored early. */
+  *#keepEdges(chunkCount: number): Generator<void, void> {
+    yield* this.#runPhase("targets", chunkCount);
+    for (let chunk = this.#block.control[CONTROL.earlyChunks]; chunk < chunkCount; chunk++)
+      this.#runner.edges.keep(chunk);
   }
 
   /** Returns the limit on states for early storing. The arena may grow once; the index may not. */

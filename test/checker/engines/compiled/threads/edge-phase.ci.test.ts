@@ -1,4 +1,4 @@
-// Workers list the edges of the liveness graph. It must be the graph that one thread builds.
+// Workers keep or list the edges of the liveness graph. It must be the graph that one thread builds.
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
@@ -36,9 +36,11 @@ import { SETUPS } from "./setups.ts";
 
 class CountingPool extends InProcessPool {
   edgePhases = 0;
+  targetPhases = 0;
 
   override startPhase(...[phase]: Parameters<InProcessPool["startPhase"]>): void {
     if (phase === "edges") this.edgePhases++;
+    if (phase === "targets") this.targetPhases++;
     super.startPhase(phase);
   }
 }
@@ -47,25 +49,35 @@ const NEVER_ENDS = { terminal: () => true, liveness: { ends: eventually(() => fa
 
 const expectSameGraphs = (subjects: fc.Arbitrary<Instance<AnySpec>>, numRuns: number) => {
   let edgePhases = 0;
-  const isSame = fc.property(subjects, fc.constantFrom(...SETUPS), (subject, setup) => {
+  let targetPhases = 0;
+  const hasRoom = vi.spyOn(SearchedEdges.prototype, "hasRoom", "get");
+  const setups = fc.constantFrom(...SETUPS);
+  // The room for kept edges runs out at every so many requests.
+  const periods = fc.constantFrom(1, 3, Number.POSITIVE_INFINITY);
+  const isSame = fc.property(subjects, setups, periods, (subject, setup, period) => {
+    let requests = 0;
+    hasRoom.mockImplementation(() => ++requests % period !== 0);
+    const { threads, poolTuning, share } = setup;
     const model = withoutAudits(buildModel(subject));
     const reference = createReferenceSearch(model);
     // Only a search that ends without an error has a whole graph.
     fc.pre(runToEnd(reference, { ...UNLIMITED, states: 200 }) === "exhausted");
     const expected = searchAndBuildGraph(model, reference).graph;
-    const pool = new CountingPool(model, setup.threads, setup.poolTuning, BATCHED.batched);
+    const pool = new CountingPool(model, threads, poolTuning, BATCHED.batched, share);
     for (const workers of [undefined, pool]) {
       const search = createCompiledSearch(model, BATCHED.batched, workers);
       expect(searchAndBuildGraph(model, search).graph).toEqual(expected);
       expect([search.generated, search.cut]).toEqual([reference.generated, reference.cut]);
     }
     edgePhases += pool.edgePhases;
+    targetPhases += pool.targetPhases;
   });
   fc.assert(isSame, { numRuns });
   expect(edgePhases).toBeGreaterThan(0);
+  expect(targetPhases).toBeGreaterThan(0);
 };
 
-const ROOMS = 30;
+const ROOMS = 190;
 /** The last room does not fit the type, so the engines must evaluate its bound in another way. */
 const room = fc.noBias(fc.integer({ min: 1, max: ROOMS }));
 const mazes = fc
@@ -109,39 +121,56 @@ test.runIf(isLarge)("generated specs of all types have the reference engine's gr
 );
 
 const Counter = ids("counter", 4);
-const counters = () =>
+const counters = ({ top }: { top: number }) =>
   spec({
     name: "counters",
     symmetric: [Counter],
-    state: { count: mapOf(Counter, range(0, 4)) },
+    state: { count: mapOf(Counter, range(0, top)) },
     init: { count: 0 },
     actions: {
       add: {
         params: { c: Counter, by: range(0, 1) },
-        effect: (s, { c, by }) => void (s.count[c] = (s.count[c] + by) % 5),
+        effect: (s, { c, by }) => void (s.count[c] = (s.count[c] + by) % (top + 1)),
       },
     },
     fairness: { add: "weak" },
     liveness: {
       canReset: alwaysReachable((s) => Counter.every((c) => s.count[c] === 0)),
-      reachesTop: eventually((s) => Counter.some((c) => s.count[c] === 4)),
+      reachesTop: eventually((s) => Counter.some((c) => s.count[c] === top)),
     },
   });
-const bounded = instance(
-  counters,
-  {},
-  {
-    within: (s) => Counter.some((c) => s.count[c] < 4),
-    allow: (_, after) => Counter.some((c) => after.count[c] !== 3),
-  },
-);
+const createBounded = (top: number) =>
+  instance(
+    counters,
+    { top },
+    {
+      within: (s) => Counter.some((c) => s.count[c] < top),
+      allow: (_, after) => Counter.some((c) => after.count[c] !== 3),
+    },
+  );
+const bounded = createBounded(4);
 const model = withoutAudits(buildModel(bounded, undefined, false));
 const graphOfOneThread = searchAndBuildGraph(model, createReferenceSearch(model)).graph;
 
+test.for(SETUPS.flatMap((setup) => [false, true].map((symmetry) => ({ ...setup, symmetry }))))(
+  "with $name and symmetry $symmetry, the search keeps the edges of one thread",
+  ({ threads, poolTuning, share, symmetry }) => {
+    const subject = createBounded(symmetry ? 9 : 4);
+    const checked = withoutAudits(buildModel(subject, ["canReset"], symmetry));
+    const pool = new CountingPool(checked, threads, poolTuning, BATCHED.batched, share);
+    const search = createCompiledSearch(checked, BATCHED.batched, pool);
+    const keepList = vi.spyOn(SearchedEdges.prototype, "keepList");
+    const { graph } = searchAndBuildGraph(checked, search);
+    const keptStates = keepList.mock.calls.reduce((sum, [from, to]) => sum + to - from, 0);
+    expect(search.threads?.threads).toBe(threads);
+    expect(keptStates).toBeGreaterThan(0.8 * search.states);
+    expect(graph).toEqual(searchAndBuildGraph(checked, createCompiledSearch(checked)).graph);
+  },
+);
+
 test.for(SETUPS)(
-  "with bounds and symmetry, $name gives the graph of one thread",
+  "with bounds, symmetry and no room to keep edges, $name gives the graph of one thread",
   ({ threads, poolTuning }) => {
-    // The depths are so narrow that the main thread would otherwise keep all edges.
     vi.spyOn(SearchedEdges.prototype, "hasRoom", "get").mockReturnValue(false);
     const symmetric = withoutAudits(buildModel(bounded, ["canReset"], true));
     const pool = new CountingPool(symmetric, threads, poolTuning, BATCHED.batched);
