@@ -31,44 +31,64 @@ const selectCounts = ({ status, states, generated, depth, taken, cut }: Untyped)
   cut,
 });
 
+const NEXT_SEED_DISTANCE = 1_000_003;
+
+/**
+ * Returns a spec whose search finishes, with the reference engine's result. Some specs overfill a
+ * queue and then remove from it. Both engines must report that error, and another spec is drawn.
+ */
+const findFinishingSpec = (firstSeed: number, isSymmetric: boolean) => {
+  for (let seed = firstSeed; ; seed += NEXT_SEED_DISTANCE) {
+    const { subject, source } = generateNetworkSpec(seed, { isSymmetric });
+    const model = withoutAudits(buildModel(subject, undefined, isSymmetric));
+    const expected = runReference(model);
+    if (expected.status === "exhausted") return { subject, source, model, expected };
+    expect(expected.status, source).toContain("queues is full");
+    for (const tuning of [UNCOMPARED, BATCHED.batched]) {
+      const found = runCompiled(model, tuning);
+      // With symmetry, the engines may name other ids.
+      if (isSymmetric) expect(found.status, source).toContain("queues is full");
+      else expect(found, source).toEqual(expected);
+    }
+  }
+};
+
 describe.for(listSeeds(isLarge ? seedCount(12) : 2))("the spec of seed %i", (seed) => {
-  const { subject, source } = generateNetworkSpec(seed);
-  const model = withoutAudits(buildModel(subject));
-  let reference: object | undefined;
-  const getExpected = () => (reference ??= { ...runReference(model), status: "exhausted" });
+  let found: ReturnType<typeof findFinishingSpec> | undefined;
+  const getSpec = () => (found ??= findFinishingSpec(seed, false));
 
   test("has the reference engine's edges", () => {
+    const { model, source } = getSpec();
     expect(compiledGraph(model, "memoized"), source).toEqual(referenceGraph(model));
   });
 
   test("has its result in generated JavaScript, and passes the audits", () => {
-    expect(runCompiled(buildModel(subject), UNCOMPARED), source).toEqual(getExpected());
+    const { subject, source, expected } = getSpec();
+    expect(runCompiled(buildModel(subject), UNCOMPARED), source).toEqual(expected);
   });
 
   test("has its result in WebAssembly", () => {
+    const { model, source, expected } = getSpec();
     const search = createCompiledSearch(model, BATCHED.batched);
-    expect(summarizeSearch(model, search, runToEnd(search)), source).toEqual(getExpected());
+    expect(summarizeSearch(model, search, runToEnd(search)), source).toEqual(expected);
     expect(search.batched!()).toBeGreaterThan(search.states / 4);
   });
 
   test("has its result with two workers", () => {
+    const { model, source, expected } = getSpec();
     const pool = new InProcessPool(model, 2, EAGER_POOL, UNCOMPARED);
     const search = createCompiledSearch(model, UNCOMPARED, pool);
-    expect(summarizeSearch(model, search, runToEnd(search)), source).toEqual(getExpected());
+    expect(summarizeSearch(model, search, runToEnd(search)), source).toEqual(expected);
   });
 
   test("has its counts with symmetry", () => {
-    const symmetric = generateNetworkSpec(seed, { isSymmetric: true });
-    const reduced = withoutAudits(buildModel(symmetric.subject, undefined, true));
-    const search = createCompiledSearch(reduced, BATCHED.batched);
-    const summary = summarizeSearch(reduced, search, runToEnd(search));
+    const { model, source, expected } = findFinishingSpec(seed, true);
+    const search = createCompiledSearch(model, BATCHED.batched);
+    const summary = summarizeSearch(model, search, runToEnd(search));
     // An effect that adds a sent message and then reads all slots is not memoized.
-    const maxSampled = symmetric.source.match(/s\.sent\.add/g)?.length ?? 0;
-    expect(search.sampled!.length, symmetric.source).toBeLessThanOrEqual(maxSampled);
-    expect(selectCounts(summary), symmetric.source).toEqual({
-      ...selectCounts(runReference(reduced)),
-      status: "exhausted",
-    });
+    const maxSampled = source.match(/s\.sent\.add/g)?.length ?? 0;
+    expect(search.sampled!.length, source).toBeLessThanOrEqual(maxSampled);
+    expect(selectCounts(summary), source).toEqual(selectCounts(expected));
   });
 });
 

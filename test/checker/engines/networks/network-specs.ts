@@ -89,7 +89,7 @@ export const generateNetworkSpec = (
     ),
     createAction(`s.queues.send(${grammar.message()}); ${grammar.clear("s.bag")}`),
     createAction(`${grammar.clear("s.queues")} s.bag.send(${grammar.message()});`),
-    // Only this action can overflow a network of messages in flight, and it ends the run.
+    // This action is meant to overflow a network of messages in flight, and it ends the run.
     createAction(
       `s.steps = 2; ${`${grammar.pick("s.bag", "s.queues")}.send(${grammar.message()});`.repeat(2)}`,
     ),
