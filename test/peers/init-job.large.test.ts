@@ -128,13 +128,13 @@ test.for(sampleEvenly(Object.keys(SETUPS), 1))(
     const spec = join(project, "specs/lock.ts");
     const original = readFileSync(spec, "utf8");
     const check = steps.find(({ command }) => command.includes("quorate check"))!;
-    writeFileSync(spec, original.replace("Client.every(", "Client.some("));
+    writeFileSync(spec, original.replace("s.locked = true", "s.locked = false"));
     const violated = expect.stringContaining("violated lock/2");
     expect(shell(check.folder, check.command)).toEqual({ status: 1, output: violated });
     if (setup.test !== undefined)
       expect(shell(project, setup.test)).toEqual({ status: 1, output: violated });
 
-    writeFileSync(spec, original.replace("Client.every(", "Client.all("));
+    writeFileSync(spec, original.replace("Client.count(", "Client.tally("));
     const { status, output } = shell(check.folder, check.command);
     expect(status).toBe(2);
     expect(/lock\.ts:\d+:\d+: TS2339: /.test(output), output).toBe(
