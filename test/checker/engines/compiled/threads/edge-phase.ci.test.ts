@@ -52,7 +52,7 @@ const expectSameGraphs = (subjects: fc.Arbitrary<Instance<AnySpec>>, numRuns: nu
   let targetPhases = 0;
   const hasRoom = vi.spyOn(SearchedEdges.prototype, "hasRoom", "get");
   const setups = fc.constantFrom(...SETUPS);
-  // The room for kept edges runs out at every so many requests.
+  // `hasRoom` is false on every call, on every third, or never, so no, some or all edges are kept.
   const periods = fc.constantFrom(1, 3, Number.POSITIVE_INFINITY);
   const isSame = fc.property(subjects, setups, periods, (subject, setup, period) => {
     let requests = 0;
