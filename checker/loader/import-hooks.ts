@@ -8,6 +8,7 @@ import Module, {
   type ResolveHook,
 } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { loadPartOfTsx, requireTsx } from "../platform/tsx.ts";
 import { listExports, rejectMissingExports, UNKNOWN_EXPORTS } from "./missing-exports.ts";
 import { registerSyncHooks, wrapRequireResolver } from "./module-hooks.ts";
 import { attempt } from "./project/lookups.ts";
@@ -65,15 +66,14 @@ export const load: LoadHook = async (url, context, next) => {
   if (isCheckerModule(url)) return next(url, context);
   rejectMissingExports(toPath(url), resolver, context.format === "module");
   const tsx = (await selectInThread(toPath(url))) ?? tsxInThread;
-  return tsx === undefined
-    ? next(url, context)
-    : announceExports(url, await tsx.load(url, context, next));
+  if (tsx === undefined) return loadPartOfTsx(url) ?? next(url, context);
+  return announceExports(url, await tsx.load(url, context, next));
 };
 
 /** Call this after tsx is registered for `require`. See single-file.ts for `compiledUrls`. */
-export const registerImportHooks = async (compiledUrls: typeof redirects): Promise<void> => {
-  await hookRequire();
-  const { register } = await import("tsx/esm/api");
+export const registerImportHooks = (compiledUrls: typeof redirects): void => {
+  const { register } = requireTsx().esm;
+  hookRequire();
   const tsx = startForImport(register);
   if (tsx === undefined) return Module.register(import.meta.url, { data: compiledUrls });
   const select = selectByFile((tsconfig) => startForImport(() => register({ tsconfig })));
@@ -93,14 +93,13 @@ export const registerImportHooks = async (compiledUrls: typeof redirects): Promi
   });
 };
 
-const hookRequire = async (): Promise<void> => {
+const hookRequire = (): void => {
   wrapRequireResolver((specifier, from, next) => {
     const found = attempt(() => next(specifier));
     const path = resolver.correct(specifier, from, found, false);
     return path === undefined && found ? found : next(path ?? specifier);
   });
-  const { register } = await import("tsx/cjs/api");
-  const select = selectByFile((tsconfig) => startForRequire(register, tsconfig));
+  const select = selectByFile((tsconfig) => startForRequire(requireTsx().cjs.register, tsconfig));
   const { extensions } = createRequire(import.meta.url);
   // Node gives .cts and .mts files to the function for .js.
   for (const extension of [".js", ".mjs", ".jsx", ".ts", ".tsx"]) {

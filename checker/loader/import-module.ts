@@ -93,8 +93,8 @@ const registerFullLoader = async (): Promise<void> => {
   await preload();
   (await import("./named-imports.ts")).followNamedImports();
   const { registerImportHooks } = await import("./import-hooks.ts");
-  await registerCommonJsLoader();
-  await registerImportHooks(compiledUrls);
+  registerCommonJsLoader();
+  registerImportHooks(compiledUrls);
 };
 
 /** Node presents the exports of a CommonJS module as its default export. This undoes that. */

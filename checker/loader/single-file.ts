@@ -6,6 +6,7 @@ import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import type { Node } from "@babel/types";
 import * as language from "../../specs/language/index.ts";
+import { requireTsx } from "../platform/tsx.ts";
 import { compileTypeScript } from "./compile-typescript.ts";
 import { registerSyncHooks } from "./module-hooks.ts";
 import { attempt, memoize } from "./project/lookups.ts";
@@ -17,11 +18,10 @@ import { withTemporaryFile } from "./temporary-file.ts";
 /** Maps a file's URL to that of the copy that ran in its place, so that no import runs it again. */
 export const compiledUrls: Map<string, string> = new Map();
 
-let registration: Promise<unknown> | undefined;
+let registration: unknown;
 
 /** Lets `require` load TypeScript. */
-export const registerCommonJsLoader = (): Promise<unknown> =>
-  (registration ??= import("tsx/cjs/api").then(({ register }) => register()));
+export const registerCommonJsLoader = (): unknown => (registration ??= requireTsx().cjs.register());
 
 /** Gives undefined, without having run any of the file, if it needs the full loader. */
 export const importSingleFile: (path: string) => Promise<unknown> = memoize(async (path) =>
@@ -34,7 +34,7 @@ const prepare = async (path: string): Promise<(() => unknown) | undefined> => {
   if (!path.endsWith(".ts") || process.versions.pnp || !isSelfContained(source)) return undefined;
   const require = createRequire(path);
   if (!new PackageReader().isEsModule(path)) {
-    await registerCommonJsLoader();
+    registerCommonJsLoader();
     return () => requireWithLanguage(require, path);
   }
   const target = JSON.stringify(pathToFileURL(require.resolve("quorate/language")));

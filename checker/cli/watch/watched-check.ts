@@ -1,8 +1,7 @@
 // The child process of watch mode, which runs one check. It loads the checker while it waits for
 // the request. It exits afterwards, because Node cannot reload a module that has changed.
-import "tsx/cjs/api";
-import "tsx/esm/api";
 import "../../engines/compiled/compiled-search.ts";
+import { requireTsx } from "../../platform/tsx.ts";
 import { findInstanceModule } from "../../report/context.ts";
 import { checkCommand } from "../check-command.ts";
 import { reportError } from "../errors.ts";
@@ -12,6 +11,7 @@ import { createTargetSources } from "../targets/target-sources.ts";
 import { ModuleGraph } from "./module-graph.ts";
 import type { CheckRequest, DependencyReport } from "./watch-command.ts";
 
+requireTsx();
 const graph = new ModuleGraph();
 
 const flush = (stream: NodeJS.WriteStream) =>
