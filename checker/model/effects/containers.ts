@@ -36,7 +36,7 @@ export const callOnWorkingCopy = (
 ): unknown => {
   const copy = new WorkingCopy(run);
   const state = openPart(copy, root, draft);
-  copy.lostEdits.holds = (object) => state.holds?.(object) ?? false;
+  copy.lostEdits.state = state;
   try {
     const returned = withCopyingLibraries(() => copy.inSpec(() => effect(state.show(), args)));
     if (run.isStopped) return returned;

@@ -17,8 +17,16 @@ interface Original {
 export class LostEditCheck {
   /** For each original that was stored: its content when it last reached the state, and where. */
   readonly #copies = new Map<Original, { content: unknown; readonly to: StateLocation }>();
+  /**
+   * The root of the working copy. It is not a callback, because V8 takes a function that is assigned
+   * to a property to be long-lived, and would keep each copy until its next full collection.
+   */
+  state: { holds?(object: unknown): boolean } | undefined;
+
   /** Whether the state now holds a container, or the data of an editable record. */
-  holds: (object: unknown) => boolean = () => true;
+  #isInState(original: Original): boolean {
+    return this.state?.holds?.(original.data ?? original) ?? false;
+  }
 
   /** Returns a copy of the original, to be stored at a location. */
   copy(original: Original, to: StateLocation): unknown {
@@ -33,14 +41,14 @@ export class LostEditCheck {
    */
   acceptEditsInPlace(): void {
     for (const [original, stored] of this.#copies)
-      if (!original.location.isInList && this.holds(original.data ?? original))
+      if (!original.location.isInList && this.#isInState(original))
         stored.content = original.toData();
   }
 
   /** Call this when the effect has ended. */
   check(): void {
     for (const [original, { content, to }] of this.#copies)
-      if (!this.holds(original.data ?? original) && !equal(original.toData(), content))
+      if (!this.#isInState(original) && !equal(original.toData(), content))
         throw new SpecError(
           `the effect edits a ${original.location.type.kind} from ${original.location.path} after it has moved it to ${to.path}. The state holds a copy, so the edit would be lost. Edit the ${original.location.type.kind} before you store it, or edit it at its new place.`,
         );
