@@ -1,4 +1,5 @@
 // Decides when liveness is checked: whenever a large search has doubled, at a limit, and at the end.
+// Between two checks, the graph grows while workers expand further states.
 import { hasLiveness, type Model } from "../model/definition/model.ts";
 import { freeUnusedArrays } from "../platform/int-arrays.ts";
 import type { CheckOptions, StopReason } from "../result.ts";
@@ -24,6 +25,12 @@ export type ScheduleOptions = CheckOptions & { readonly [FIRST_CHECK_OPTION]?: n
 /** The check after a limit may exceed the time limit by this share of it, or by this minimum. */
 const OVERTIME_SHARE = 0.1;
 const MIN_OVERTIME_SECONDS = 0.5;
+
+/**
+ * The graph grows between checks only while it and the search use less than this share of the memory
+ * limit. Nearer to the limit, its size decides what is checked, and must not depend on the workers.
+ */
+const PREPARATION_MEMORY_SHARE = 1 / 4;
 
 /** Whether stopping at an early violation could change what the instance or mutant records. */
 const needsWholeSearch = ({ instance, liveness }: Model): boolean => {
@@ -67,6 +74,20 @@ export class LivenessSchedule implements DepthHook {
     if (states <= first || states === this.#checkedAt || !this.#hasUsableStates) return false;
     const countDoublings = (count: number) => Math.ceil(Math.log2(count / first));
     return countDoublings(states) > countDoublings(states - queue);
+  }
+
+  prepare(hasTime: () => boolean): void {
+    const explored = this.#takeExplored();
+    if (explored === undefined) return;
+    const startMs = performance.now();
+    const maxBytes = this.#maxBytes * PREPARATION_MEMORY_SHARE - this.#search.bytes;
+    const hasRoom = (): boolean => explored.bytes < maxBytes;
+    try {
+      if (hasRoom()) explored.extendAhead(() => hasRoom() && hasTime());
+    } finally {
+      this.#explored = explored;
+      this.earlySeconds += (performance.now() - startMs) / 1_000;
+    }
   }
 
   async run(elapsedSeconds: number): ReturnType<DepthHook["run"]> {
@@ -166,7 +187,11 @@ export class LivenessSchedule implements DepthHook {
     return states > queue && unauditedStates === undefined;
   }
 
+  get #maxBytes(): number {
+    return (this.#options.memory ?? Number.POSITIVE_INFINITY) * MEBIBYTE;
+  }
+
   get #spareBytes(): number {
-    return (this.#options.memory ?? Number.POSITIVE_INFINITY) * MEBIBYTE - this.#search.bytes;
+    return this.#maxBytes - this.#search.bytes;
   }
 }

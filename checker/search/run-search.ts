@@ -8,7 +8,7 @@ import { yieldToEventLoop } from "../platform/runtime.ts";
 import type { CheckOptions, Progress, StopReason } from "../result.ts";
 import type { LivenessFindings } from "./liveness/check-liveness.ts";
 import type { ExploredGraph } from "./liveness/explored-graph.ts";
-import type { Cost, RunnableSearch, Search, SearchSummary } from "./search.ts";
+import type { Cost, RunnableSearch, Search, SearchSummary, SideWork } from "./search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";
 
 /** How a search ended: it completed, found a violation, reached a limit or threw an error. */
@@ -21,6 +21,8 @@ export const MEBIBYTE = 2 ** 20;
 /** Work that is done between two depths of a search, where its progress does not depend on threads. */
 export interface DepthHook {
   isDue(): boolean;
+  /** Does a part of the next `run` ahead of time, as the search's `SideWork`. */
+  prepare(hasTime: () => boolean): void;
   /** Returns an `ending` to stop the search. Its time counts as the search's. */
   run(
     elapsedSeconds: number,
@@ -48,7 +50,13 @@ export const runSearch = async (
     isPaused = hook?.isDue() ?? false;
     return isPaused;
   };
-  const limits = { states, bytes: memory * MEBIBYTE, shouldPause };
+  let isPreparing = false;
+  const sideWork: SideWork = (hasTime) => {
+    isPreparing = true;
+    hook?.prepare(hasTime);
+    isPreparing = false;
+  };
+  const limits = { states, bytes: memory * MEBIBYTE, shouldPause, sideWork };
   let elapsedMs = 0;
   let lastProgressAt = performance.now();
   const finish = (ending: SearchOutcome) => ({ ending, seconds: elapsedMs / 1_000 });
@@ -56,7 +64,7 @@ export const runSearch = async (
     if (signal?.aborted) return finish("interrupted");
     if (elapsedMs >= maxSeconds * 1_000) return finish("time");
     const start = performance.now();
-    isPaused = false;
+    isPaused = isPreparing = false;
     try {
       const slice = Math.min(SLICE_MS, maxSeconds * 1_000 - elapsedMs);
       const status = runWithWatchdog(() => search.advance(slice, limits), watchdogMs);
@@ -66,7 +74,8 @@ export const runSearch = async (
       else if (status === "broken") search.recover();
       else if (status !== "more") return finish(status);
     } catch (thrown) {
-      if (thrown instanceof Suspended) {
+      // The hook meets the same endless loop when it is due, unless the search has ended by then.
+      if (thrown instanceof Suspended || (isPreparing && thrown instanceof WatchdogTimeout)) {
         search.recover();
         continue;
       }
@@ -80,6 +89,7 @@ export const runSearch = async (
       lastProgressAt = performance.now();
       onProgress(buildProgress(search, elapsedMs / 1_000));
     }
+    await search.loading;
     betweenSlices();
     if (hook && isPaused) {
       const { ending, seconds } = await hook.run(elapsedMs / 1_000);

@@ -28,14 +28,16 @@ export interface LazyGraph {
   parentOf?(state: number): number;
 }
 
+/** `isUsable` has an entry for each label, and selects the edges that count. */
 export const toLazyGraph = (
   { states, offsets, targets, labels }: StateGraph,
-  isUsable: (label: number) => boolean = () => true,
+  isUsable?: readonly boolean[],
 ): LazyGraph => ({
   states,
   hasStep: (state, isWanted) => {
-    for (let edge = offsets[state]; edge < offsets[state + 1]; edge++)
-      if (isUsable(labels[edge]) && isWanted(targets[edge])) return true;
+    for (let edge = offsets[state], end = offsets[state + 1]; edge < end; edge++)
+      if ((isUsable === undefined || isUsable[labels[edge]]) && isWanted(targets[edge]))
+        return true;
     return false;
   },
 });

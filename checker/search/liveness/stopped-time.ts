@@ -19,7 +19,10 @@ export function* checkDeadlines(
   { readonly mistake?: ProgramMistake; readonly assumptions: readonly string[] }
 > {
   const crashes = model.actions.map((action) => isCrash(model, action));
-  const withoutCrashes = toLazyGraph(graph, (label) => !crashes[labels.actionOf(label)]);
+  const withoutCrashes = toLazyGraph(
+    graph,
+    labels.steps.map(({ action }) => !crashes[action]),
+  );
   const assumptions: string[] = [];
   for (const clock of model.clocks ?? []) {
     const [table] = search.evaluateLiveness([createTimeProperty(clock)]);

@@ -44,7 +44,7 @@ export const selectWaysToProperty = (
     ({ action, isFaulty }) =>
       actions.includes(model.actions[action]) && !(isFaulty && omitsFaultyOutcomes),
   );
-  return toLazyGraph(graph, (label) => isWay[label]);
+  return toLazyGraph(graph, isWay);
 };
 
 /** Decides one case of `alwaysReachable`. `met` is 1 where its goal holds. */

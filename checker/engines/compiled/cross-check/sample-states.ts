@@ -1,12 +1,11 @@
 // Chooses the states of a finished search that are compared with the reference semantics.
 import type { Kernel } from "../kernel/kernel.ts";
-import { findChangedBits } from "../state/encoding/masks.ts";
+import { getChangedBitsScan } from "../state/store/changed-bits.ts";
 
 type StoredStates = Pick<Kernel, "count" | "parentOf" | "arena">;
 
 /** A search with more depths is sampled at this many, evenly spaced. */
 const MAX_DEPTHS = 256;
-const STATES_PER_CHUNK = 1 << 10;
 /** The multiples of this number fill an interval evenly, however many of them are taken. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
@@ -44,31 +43,10 @@ export const sampleDepths = (states: StoredStates, size: number): number[] => {
  * was learned without that value, however rare it is.
  */
 export function* findNovelStates(states: StoredStates): Generator<void, number[]> {
-  const first = states.arena(0, 1).slice();
-  const changed = new Int32Array(first.length);
-  const novel = new Set<number>();
-  for (let from = 0; from < states.count; from += STATES_PER_CHUNK) {
-    const chunk = states.arena(from, Math.min(states.count, from + STATES_PER_CHUNK));
-    for (const offset of findFirstChanges(chunk, first, changed)) novel.add(from + offset);
+  const scan = getChangedBitsScan(states);
+  while (!scan.isComplete) {
+    scan.advance();
     yield;
   }
-  return [...novel].reverse();
+  return scan.novelStates.toReversed();
 }
-
-const findFirstChanges = (chunk: Int32Array, first: Int32Array, changed: Int32Array): number[] => {
-  const offsets: number[] = [];
-  const words = first.length;
-  for (let word = 0; word < words; word++) {
-    const original = first[word];
-    // Hardly any chunk has a first change, and a loop without branches shows that fastest.
-    let unchanged = findChangedBits(chunk, word, words, original) & ~changed[word];
-    changed[word] |= unchanged;
-    for (let at = word; at < chunk.length && unchanged !== 0; at += words) {
-      const bits = (chunk[at] ^ original) & unchanged;
-      if (bits === 0) continue;
-      unchanged ^= bits;
-      offsets.push((at - word) / words);
-    }
-  }
-  return offsets.sort((one, other) => one - other);
-};

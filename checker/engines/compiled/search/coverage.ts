@@ -8,7 +8,13 @@ import { listLossyNetworks } from "../../../model/state/leaves.ts";
 import type { SearchCoverage } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout, PartLayout } from "../state/encoding/layout.ts";
-import { computeMasks, findChangedBits, listBitFields } from "../state/encoding/masks.ts";
+import {
+  computeMasks,
+  findChangedBits,
+  listBitFields,
+  type WordMasks,
+} from "../state/encoding/masks.ts";
+import { getChangedBitsScan } from "../state/store/changed-bits.ts";
 
 /** A part of the state that coverage reports on separately. */
 interface StateField {
@@ -50,10 +56,10 @@ const listFields = (place: PartLayout, path: string, pattern: string): StateFiel
 const STATES_PER_BLOCK = 4_096;
 
 /** Alternates between both ends: a value missing in the first states is often in the last. */
-function* readBlocks(kernel: Kernel): Iterable<Int32Array> {
-  const blockCount = Math.ceil(kernel.count / STATES_PER_BLOCK);
+function* readBlocks(kernel: Kernel, start = 0): Iterable<Int32Array> {
+  const blockCount = Math.ceil((kernel.count - start) / STATES_PER_BLOCK);
   for (let i = 0; i < blockCount; i++) {
-    const from = STATES_PER_BLOCK * (i % 2 === 0 ? i >> 1 : blockCount - 1 - (i >> 1));
+    const from = start + STATES_PER_BLOCK * (i % 2 === 0 ? i >> 1 : blockCount - 1 - (i >> 1));
     yield kernel.arena(from, Math.min(kernel.count, from + STATES_PER_BLOCK));
   }
 }
@@ -64,15 +70,18 @@ const findUnchangedFields = (
   words: number,
 ): string[] => {
   const first = kernel.arena(0, 1).slice();
-  const changed = new Int32Array(words);
-  let pending = fields.map(({ path, place }) => ({ path, masks: computeMasks(place) }));
-  for (const block of readBlocks(kernel)) {
+  const { bits, scanned } = getChangedBitsScan(kernel);
+  const changed = bits.slice();
+  const isUnchanged = ({ masks }: { masks: WordMasks }): boolean =>
+    masks.every(({ word, mask }) => (changed[word] & mask) === 0);
+  let pending = fields
+    .map(({ path, place }) => ({ path, masks: computeMasks(place) }))
+    .filter(isUnchanged);
+  for (const block of readBlocks(kernel, scanned)) {
     // Most variables change early, so their words can be skipped in later blocks.
     for (const word of new Set(pending.flatMap(({ masks }) => masks.map(({ word }) => word))))
       changed[word] |= findChangedBits(block, word, words, first[word]);
-    pending = pending.filter(({ masks }) =>
-      masks.every(({ word, mask }) => (changed[word] & mask) === 0),
-    );
+    pending = pending.filter(isUnchanged);
     if (pending.length === 0) break;
   }
   return pending.map(({ path }) => path);

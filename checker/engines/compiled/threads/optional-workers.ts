@@ -56,6 +56,7 @@ export class OptionalWorkers implements Workers {
   #graphBytes = 0;
   #parallel: ParallelSearch | undefined;
   #ending: Promise<void> | undefined;
+  loading: Promise<void> | undefined;
 
   constructor(stepper: Stepper, supply: WorkerSupply, restoreListener: () => void) {
     this.#stepper = stepper;
@@ -97,7 +98,7 @@ export class OptionalWorkers implements Workers {
     this.#workerCount = resources ? countAffordableWorkers(resources, this.#measureUse(slice)) : 0;
     if (this.#workerCount === 0 || !this.#policy.shouldStart(tuning, this.#workerCount)) return;
     this.#stage = "loading";
-    this.#start().catch(() => this.end());
+    this.loading = this.#start().catch(() => this.end());
   }
 
   async #start(): Promise<void> {

@@ -72,6 +72,8 @@ export interface Workers {
   /** The end of the last window. After a failure, states before it may be half processed. */
   readonly windowEnd: number;
   readonly maxSliceMs: number;
+  /** See `RunnableSearch.loading`. */
+  readonly loading?: Promise<void> | undefined;
   /** How many threads searched, and the reason if it was only one. */
   readonly used: { readonly threads: number; readonly alone?: SingleThreadReason };
   /** The memory that the workers add to that of the search. */

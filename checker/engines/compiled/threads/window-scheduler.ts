@@ -6,15 +6,20 @@
 // early, while the workers still expand, at no more cost than it would have alone. All threads
 // store the rest: each claims the candidates in its regions of the index, and then all append them.
 //
+// Before the main thread takes chunks, it does its side work on the states of earlier windows, such
+// as building the graph for liveness. The workers would otherwise wait for that work later.
+//
 // A window ends at the first chunk with an event (see event-monitor.ts), and the work from there on
 // is undone. The main thread then expands that chunk by itself and reports the event as usual.
 
 import type { LoopFilterTask } from "../../../search/loop-filter-task.ts";
+import type { SideWork } from "../../../search/search.ts";
 import { clearCounters, getCounters, withoutCounting } from "../kernel/kernel.ts";
 import type { EdgeBatch } from "../kernel/searched-edges.ts";
 import type { SharedTable, WindowKernel } from "../kernel/window-kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { nextCapacity } from "../state/store/arena-source.ts";
+import { getChangedBitsScan } from "../state/store/changed-bits.ts";
 import { REGIONS } from "../state/store/table-source.ts";
 import {
   CHUNK,
@@ -30,13 +35,14 @@ import { canSendLoopTask, runLoopPhase } from "./loop-phase.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { NO_TAGS } from "./window-edges.ts";
 import type { ExpansionError, WorkerPool } from "./worker-pool.ts";
-import { createModelMismatchError } from "./worker-pool.ts";
+import { createModelMismatchError, WorkerStuck } from "./worker-pool.ts";
 
 /** The search's limits on stored states, and on the bytes of the state table. */
 export interface WindowLimits {
   readonly states: number;
   /** A function, because the allowance shrinks during a window as the memos grow. */
   bytes(): number;
+  readonly sideWork?: SideWork | undefined;
 }
 
 /** While it waits for edges, the main thread pauses this often, to notice limits and lost workers. */
@@ -214,7 +220,9 @@ export class WindowScheduler {
     control[CONTROL.window]++;
     control[CONTROL.keepsEdges] = Number(this.#stepper.batching.batches?.edges !== undefined);
     this.#block.tagSources.fill(NO_TAGS, 0, to - from);
-    yield* this.#runPhase("expand", chunks);
+    this.#startPhase("expand", chunks);
+    this.#runSideWork(limits.sideWork);
+    yield* this.#finishPhase("expand");
     yield* this.#probe(control[CONTROL.firstEvent]);
     yield* this.#claim(Math.min(chunks, control[CONTROL.firstEvent]), limits);
     const storedChunks = this.#assignIndexes(limits);
@@ -229,6 +237,22 @@ export class WindowScheduler {
     control[CONTROL.stored] = kernel.count;
     control[CONTROL.storedEarly] = kernel.count;
     yield* this.#grow(kernel.count, limits);
+  }
+
+  /** Catches up on what only this thread can do, for as long as the workers have chunks to take. */
+  #runSideWork(sideWork: SideWork | undefined): void {
+    const { control } = this.#block;
+    const deadline = performance.now() + this.#pool.tuning.maxWindowMs;
+    const hasTime = (): boolean =>
+      Atomics.load(control, CONTROL.cursor) < Atomics.load(control, CONTROL.firstEvent) &&
+      performance.now() < deadline;
+    try {
+      sideWork?.(hasTime);
+    } catch {
+      throw new WorkerStuck("the work beside a window failed");
+    }
+    const scan = getChangedBitsScan(this.#stepper.kernel);
+    while (!scan.isComplete && hasTime()) scan.advance();
   }
 
   /** Keeps the edges of the chunks that were not stored early. */

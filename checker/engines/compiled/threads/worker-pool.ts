@@ -36,7 +36,7 @@ export interface WarmUpBudget {
 /** A worker exited before the search ended. */
 export class WorkerLost extends SpecError {}
 
-/** A worker cannot finish its work. The main thread repeats it, and reports any error in it. */
+/** A thread cannot finish its work. The main thread repeats it, and reports any error in it. */
 export class WorkerStuck extends SpecError {}
 
 /** After this many pools got stuck, the search continues in one thread. */
