@@ -83,7 +83,7 @@ const ROWS: {
   },
   workers: {
     flag: "--workers <n>",
-    help: "search with up to n threads (default: all cores, once a search is large); the result is the same",
+    help: "search with up to n threads (default: all cores, once a search is large); the result is the same, but n threads need more of the memory limit",
     value: WORKER_COUNT,
   },
   engine: {

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../../../checker/check/check.ts";
+import { resultText } from "../../../../../checker/report/result-text.ts";
 import { two, twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../../../specs/language/index.ts";
 import { uncloneable } from "./workers/grids.ts";
@@ -21,5 +22,17 @@ test.for([
   async ([why, subject, options]) => {
     const { workers } = await checkWithoutAudits(subject, { workers: 2, ...options });
     expect(workers).toEqual({ asked: 2, used: 1, alone: { why } });
+  },
+);
+
+test.for([
+  ["memory", true],
+  ["states", false],
+] as const)(
+  "a stop at the limit on %s suggests fewer workers: %s",
+  async ([stoppedBy, isSuggested]) => {
+    const result = await checkWithoutAudits(two, { states: 5 });
+    const text = resultText({ ...result, stoppedBy, workers: { asked: 3, used: 3 } });
+    expect(text.includes("fewer may get further")).toBe(isSuggested);
   },
 );
