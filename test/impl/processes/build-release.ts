@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path";
 import { top } from "../../build.setup.ts";
 
-export const PREVIOUS_RELEASE = "02165784";
+export const PREVIOUS_RELEASE = "c9d91443";
 
 /** Below node_modules, a release finds today's dependencies. */
 const CACHE = join(top, "node_modules/.cache/releases");
