@@ -4,7 +4,7 @@ import type { NodeId } from "../../runtime/core.ts";
 import { natural } from "../fields.ts";
 import { digestField } from "./comparison.ts";
 
-const gossipMessage = z.object({
+export const gossipMessage = z.object({
   type: z.literal("$gossip"),
   /** Asks for a reply. It is the sender's monotonic time. */
   ping: z.number().optional(),

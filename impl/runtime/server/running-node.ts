@@ -2,6 +2,7 @@
 import type { Core, NodeId, Protocol } from "../core.ts";
 import type { NodeStatus } from "../status.ts";
 import type { Address } from "../tcp/address.ts";
+import type { DowngradeChooser } from "../tcp/downgrade.ts";
 import type { SharedSettings } from "../tcp/hello.ts";
 import type { Limits } from "../tcp/limits.ts";
 import type { TlsCredentials } from "../tcp/tls.ts";
@@ -20,6 +21,8 @@ export interface NodeOptions<P extends Protocol> {
   readonly config: P["config"];
   /** The node raises an alarm if a peer connects that has other values for these. */
   readonly sharedSettings?: SharedSettings;
+  /** Rewrites the messages to peers of an earlier release. */
+  readonly chooseDowngrade?: DowngradeChooser | undefined;
   /** The cluster's name. All of its nodes and clients must use the same one. */
   readonly cluster: string;
   readonly self: NodeId;

@@ -4,6 +4,7 @@ import type { NodeId } from "../core.ts";
 import { type Address, formatAddress } from "./address.ts";
 import type { Connection } from "./connection.ts";
 import { startDialer } from "./dialer.ts";
+import { type Downgrade, type DowngradeChooser, downgradeFrames } from "./downgrade.ts";
 import { encodeFrame, HEADER_BYTES, Malformed } from "./frame.ts";
 import type { NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
@@ -101,6 +102,7 @@ export const openPeerLink = (
   limits: Limits,
   emit: (emit: TransportEvent) => void,
   security?: TlsCredentials,
+  chooseDowngrade?: DowngradeChooser,
 ): PeerLink => {
   const queue = createFrameQueue(limits.queueFrames, limits.queueBytes, limits.repeatBytes);
   /** The current address comes first. */
@@ -112,10 +114,14 @@ export const openPeerLink = (
   /** Whether frames were dropped since the queue was last empty. Only the first is reported. */
   let dropping = false;
   const watch = new PeerWatch(limits.beatMs);
+  let downgrade: Downgrade | undefined;
+
+  const adaptToPeer = (frame: Buffer): Buffer =>
+    downgrade ? downgradeFrames(frame, downgrade, limits.frameBytes) : frame;
 
   const drainQueue = (): void => {
     while (current && writable && queue.length > 0)
-      writable = current.write(queue.shift() as Buffer);
+      writable = current.write(adaptToPeer(queue.shift() as Buffer));
     if (queue.length > 0 || !dropping) return;
     dropping = false;
     if (current) writable = current.write(DROPPED_FRAME);
@@ -126,7 +132,10 @@ export const openPeerLink = (
       addresses: () => [addresses[0]],
       hello,
       security,
-      check,
+      check: (answer) => {
+        downgrade = chooseDowngrade?.(answer.settings ?? {});
+        return check(answer);
+      },
       opened: (connection, reached) => {
         [current, lastConnection, writable] = [connection, connection, true];
         watch.noteConnected();
@@ -173,7 +182,7 @@ export const openPeerLink = (
   return {
     send: (frame) => {
       if (current && writable && queue.length === 0) {
-        writable = current.write(frame);
+        writable = current.write(adaptToPeer(frame));
         return;
       }
       const lost = queue.push(frame);

@@ -1,0 +1,225 @@
+// Whatever a node or client can send must pass the decoders of the last two releases, and the
+// reverse. The samples come from the sender's schemas, so they include messages that runs rarely
+// reach. Messages and replies cross a real connection between the two releases' own code.
+import { describe, expect, onTestFinished, test } from "vitest";
+import { findFeed } from "../../../../impl/kit/feed.ts";
+import { type Tagged, unionOf, type Variants } from "../../../../impl/kit/schema.ts";
+import { gossipMessage } from "../../../../impl/kit/supervisor/gossip.ts";
+import type { Protocol } from "../../../../impl/runtime/core.ts";
+import type { Eviction, NoAnswer } from "../../../../impl/runtime/no-answer.ts";
+import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
+import { REFUSAL_CODES, type Refusal } from "../../../../impl/runtime/tcp/refusal.ts";
+import type { TransportOptions } from "../../../../impl/runtime/tcp/transport.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import {
+  importReleasedModule,
+  LAST_TWO_VERSIONS,
+  listProtocols,
+  loadProtocol,
+  loadRelease,
+  type Version,
+} from "./release.ts";
+import { listSamples } from "./samples.ts";
+
+const ANY_PORT = { host: "127.0.0.1", port: 0 };
+
+const listVariantSamples = (variants: Variants, path: string): Tagged[] =>
+  listSamples(unionOf(variants), path) as Tagged[];
+
+/** Opens a transport with the hello and the decoders of a real node, but with no core behind it. */
+const openEndpoint = async (
+  version: Version,
+  name: string,
+  self: string,
+  overrides: Partial<TransportOptions<Protocol>> = {},
+) => {
+  const release = await loadRelease(version);
+  const protocol = await loadProtocol(version, name);
+  const node = release.buildNodeOptions(protocol, {
+    self,
+    peers: { a: ANY_PORT, b: ANY_PORT },
+    data: temporaryFolder(),
+    config: name === "two-phase-commit" ? { coordinator: "a", participants: ["b"] } : {},
+  });
+  const { cluster, isMessage, isCommand, chooseDowngrade, sharedSettings: settings } = node;
+  const transport = await release.openTransport<Protocol>({
+    cluster,
+    isMessage,
+    isCommand,
+    chooseDowngrade,
+    settings,
+    protocol: protocol.name,
+    version: protocol.version,
+    self,
+    incarnation: `disk of ${self}`,
+    listen: ANY_PORT,
+    peers: {},
+    message: () => undefined,
+    request: () => undefined,
+    ...overrides,
+    limits: { ...node.limits, repeatBytes: Number.POSITIVE_INFINITY, ...overrides.limits },
+  });
+  onTestFinished(transport.close);
+  return { protocol, transport, isMessage };
+};
+
+/** Sends every sample of a message. Rejects with the receiver's reason if it closes the connection. */
+const sendMessages = async (from: Version, to: Version, name: string, limits = {}) => {
+  const { protocol, transport, isMessage } = await openEndpoint(from, name, "a", { limits });
+  const sent = [
+    ...listVariantSamples(protocol.schema.messages, name),
+    ...(listSamples(gossipMessage, "$gossip") as Tagged[]),
+  ]
+    // Not every protocol has a supervisor, and a node sends some messages only to itself.
+    .filter((message) => isMessage(message));
+  const received: Tagged[] = [];
+  let finish: (problem?: string) => void;
+  const finished = new Promise<string | undefined>((resolve) => (finish = resolve));
+  const receiver = await openEndpoint(to, name, "b", {
+    peers: { a: transport.address },
+    limits,
+    message: (_, message) => received.push(message) === sent.length && finish(),
+    event: (event) => event.kind === "closed" && finish(event.why),
+  });
+  transport.joined("b", receiver.transport.address);
+  // These are queued before the sender can know the receiver's release.
+  for (const message of sent) transport.send("b", message);
+  const problem = await finished;
+  if (problem !== undefined) throw new Error(problem);
+  return { sent, received };
+};
+
+const listRejectedCommands = async (from: Version, to: Version, name: string) => {
+  const { schema, checks } = await loadProtocol(to, name);
+  const parse = (await loadRelease(to)).createCommandParser(schema.commands);
+  const sender = await loadProtocol(from, name);
+  return listVariantSamples(sender.schema.commands, name).filter((command) =>
+    checks ? !checks.isCommand(command) : typeof parse(command) === "string",
+  );
+};
+
+/** Answers a client's requests with every sample of a result. */
+const sendResults = async (from: Version, to: Version, name: string) => {
+  let answered = 0;
+  const { protocol, transport } = await openEndpoint(from, name, "a", {
+    request: (session, seq): void => transport.reply(session, seq, sent[answered++]),
+  });
+  const { results, commands } = protocol.schema;
+  const sent: Tagged[] = [results, protocol.otherResults ?? {}].flatMap((variants) =>
+    Object.keys(variants).length === 0 ? [] : listVariantSamples(variants, name),
+  );
+  const { connect } = await loadRelease(to);
+  const client = connect(await loadProtocol(to, name), {
+    at: [transport.address],
+    timeoutMs: 120_000,
+  });
+  onTestFinished(client.close);
+  const [command] = listVariantSamples(commands, name).filter(
+    ({ type }) => !findFeed(commands[type]),
+  );
+  const call = client.commands[command.type] as (fields: object) => Promise<unknown>;
+  return { sent, received: await Promise.all(sent.map(() => call(command).catch(String))) };
+};
+
+// The transport has no schemas. These types make a new field fail the type check until it is here.
+const CLUSTER = { cluster: "quorate", protocol: "raft", version: 2 };
+const NODE_HELLO: Required<NodeHello> = {
+  ...CLUSTER,
+  role: "node",
+  node: "a",
+  incarnation: "1",
+  lsn: 1,
+  starts: [["1", 0]],
+  origin: "1",
+  to: "b",
+  lineage: ["1"],
+  member: { address: "127.0.0.1:7001", since: 1, configurations: [1] },
+  met: [["b", "2"]],
+  settings: { copies: 2 },
+  isWitness: true,
+};
+const CLIENT_HELLO: Required<ClientHello> = {
+  ...CLUSTER,
+  role: "client",
+  session: "1",
+  staleReads: true,
+};
+const REFUSAL_DETAILS: Required<Omit<Refusal, "code">> = {
+  why: "a reason",
+  forgot: true,
+  isOlder: true,
+  since: 1,
+  hasFailed: true,
+};
+const EVICTION: Required<Eviction> = { minBirth: 1, isOnArrival: true, isRead: true };
+const NO_ANSWER: Required<NoAnswer> = {
+  type: "$no-answer",
+  why: "a reason",
+  canRetry: true,
+  evicted: EVICTION,
+};
+
+for (const version of LAST_TWO_VERSIONS) {
+  const names = listProtocols(await loadRelease(version));
+  const directions: [Version, Version][] = [
+    ["the current code", version],
+    [version, "the current code"],
+  ];
+
+  describe.each(directions)("from %s to %s", (from, to) => {
+    test.each(names)("every message, command and result of %s is accepted", async (name) => {
+      const messages = await sendMessages(from, to, name);
+      const lacksMode = name === "leader-follower" && to === "0.6.0";
+      expect(messages.received).toEqual(
+        messages.sent.map((message) => (lacksMode ? { ...message, mode: undefined } : message)),
+      );
+      expect(await listRejectedCommands(from, to, name)).toEqual([]);
+      const results = await sendResults(from, to, name);
+      expect(results.received).toEqual(results.sent);
+    });
+
+    test("a hello with all fields is accepted", async () => {
+      const [{ encodeHello }, { decodeHello }] = [await loadRelease(from), await loadRelease(to)];
+      for (const hello of [NODE_HELLO, { ...NODE_HELLO, origin: null }, CLIENT_HELLO])
+        expect(decodeHello(encodeHello(hello))).toEqual(hello);
+    });
+
+    test("every refusal keeps its code and reason", async () => {
+      const [sender, receiver] = [await loadRelease(from), await loadRelease(to)];
+      for (const code of REFUSAL_CODES) {
+        const payload = sender.encodeRefusal({ code, ...REFUSAL_DETAILS });
+        expect(receiver.decodeRefusal(payload)).toMatchObject({ code, why: REFUSAL_DETAILS.why });
+      }
+    });
+
+    test("an operator's requests for the status and for a backup are recognized", async () => {
+      const [sender, receiver] = [await loadRelease(from), await loadRelease(to)];
+      const { transport } = await openEndpoint(to, "paxos", "a");
+      expect(await sender.requestStatus(transport.address, 120_000)).toMatchObject({ node: "a" });
+      expect(receiver.isBackupRequest(sender.BACKUP_REQUEST)).toBe(true);
+    });
+  });
+
+  test(`a client of ${version} recognizes that a node gives up on a request`, async () => {
+    type Module = typeof import("../../../../impl/runtime/no-answer.ts");
+    const { isNoAnswer } = await importReleasedModule<Module>(version, "runtime/no-answer");
+    expect(isNoAnswer(NO_ANSWER)).toBe(true);
+  });
+}
+
+test("0.6.0 rejects the `Append` of a leader-follower leader of 0.7.0", async () => {
+  await expect(sendMessages("0.7.0", "0.6.0", "leader-follower")).rejects.toThrow(
+    /not a valid message of leader-follower.*"Append"/,
+  );
+});
+
+test("a message that spans several frames also loses its `mode` on the way to 0.6.0", async () => {
+  const limits = { frameBytes: 32, messageBytes: 2 ** 20 };
+  const { sent, received } = await sendMessages(
+    "the current code",
+    "0.6.0",
+    "leader-follower",
+    limits,
+  );
+  expect(received).toEqual(sent.map((message) => ({ ...message, mode: undefined })));
+});

@@ -1,0 +1,95 @@
+// Gives the current code and each earlier release the same interface to their encoders and decoders.
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import * as protocols from "../../../../impl/cli/kit-protocols.ts";
+import * as commit from "../../../../impl/commit/two-phase-commit/commit.ts";
+import * as client from "../../../../impl/kit/client.ts";
+import * as parser from "../../../../impl/kit/command-parser.ts";
+import type { Protocol } from "../../../../impl/kit/protocol.ts";
+import type { Schema } from "../../../../impl/kit/schema.ts";
+import * as start from "../../../../impl/kit/start.ts";
+import * as store from "../../../../impl/replication/quorum-store/store.ts";
+import * as hello from "../../../../impl/runtime/tcp/hello.ts";
+import * as refusal from "../../../../impl/runtime/tcp/refusal.ts";
+import * as status from "../../../../impl/runtime/tcp/request-status.ts";
+import * as transport from "../../../../impl/runtime/tcp/transport.ts";
+import * as keyValue from "../../../../impl/services/key-value/key-value.ts";
+import { buildRelease, PREVIOUS_RELEASE, RELEASES } from "../build-release.ts";
+
+const CURRENT_CODE = {
+  ...protocols,
+  ...commit,
+  ...client,
+  ...parser,
+  ...start,
+  ...store,
+  ...hello,
+  ...refusal,
+  ...status,
+  ...transport,
+  ...keyValue,
+};
+
+/** The paths of the same modules in the earlier releases. */
+const RELEASED_MODULES = [
+  "cli/kit-protocols",
+  "commit/two-phase-commit/commit",
+  "kit/client",
+  "kit/command-parser",
+  "kit/start",
+  "replication/quorum-store/store",
+  "runtime/tcp/hello",
+  "runtime/tcp/refusal",
+  "runtime/tcp/request-status",
+  "runtime/tcp/transport",
+  "services/key-value/key-value",
+];
+
+export type Release = typeof CURRENT_CODE;
+export type Version = keyof typeof RELEASES | "the current code";
+export type AnyProtocol = Protocol<Schema, unknown>;
+
+const previousIndex = Object.values<string>(RELEASES).indexOf(PREVIOUS_RELEASE);
+
+export const LAST_TWO_VERSIONS = Object.keys(RELEASES).slice(
+  previousIndex - 1,
+  previousIndex + 1,
+) as (keyof typeof RELEASES)[];
+
+/** Imports a module of a release, by its path in impl/ without the extension. */
+export const importReleasedModule = <Module>(
+  version: keyof typeof RELEASES,
+  path: string,
+): Promise<Module> =>
+  import(pathToFileURL(join(buildRelease(RELEASES[version]), `dist/impl/${path}.js`)).href);
+
+export const loadRelease = async (version: Version): Promise<Release> => {
+  if (version === "the current code") return CURRENT_CODE;
+  const modules = RELEASED_MODULES.map((path) => importReleasedModule(version, path));
+  return Object.assign({}, ...(await Promise.all(modules)));
+};
+
+/** Lists every protocol that a release's `quorate run` knows. */
+export const listProtocols = ({ kitProtocols }: Release): string[] => [
+  ...Object.keys(kitProtocols),
+  "quorum-store",
+  "two-phase-commit",
+];
+
+const createProtocol = async (release: Release, name: string): Promise<unknown> => {
+  if (name === "quorum-store") return release.store;
+  if (name === "two-phase-commit") return release.commit;
+  return release.kitProtocols[name].load(async () => release.keyValue);
+};
+
+/** Each new protocol object would compile its decoders again. */
+const protocolsByKey = new Map<string, AnyProtocol>();
+
+export const loadProtocol = async (version: Version, name: string): Promise<AnyProtocol> => {
+  const key = `${name} of ${version}`;
+  const protocol =
+    protocolsByKey.get(key) ??
+    ((await createProtocol(await loadRelease(version), name)) as AnyProtocol);
+  protocolsByKey.set(key, protocol);
+  return protocol;
+};
