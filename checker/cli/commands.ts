@@ -132,7 +132,8 @@ export const prove: CommandRow<ProveFlags> = {
   helpText: `${TARGETS_HELP}
 
 It proves invariants and step properties for all values of the instance's whole-number constants.
-It does not cover deadlock, liveness, refinement, database or queue.
+It proves a refinement if --property names it.
+It does not cover deadlock, liveness, database or queue.
 A protocol's name selects its built-in proofs, or its instances with the option proof, if it has any.
 Otherwise, and for a common name such as 2pc, it selects the proof of the spec that the code follows.
 Install the solver first: npm install --save-dev z3-solver

@@ -30,10 +30,22 @@ export interface ProofProgress {
   readonly seconds: number;
 }
 
+/** A refinement whose safety part is proved. */
+export interface ProvedRefinement {
+  /** The name of the property. */
+  readonly name: string;
+  /** The abstract actions that no step of the instance maps to. A constant mapping takes none. */
+  readonly actionsNeverTaken: readonly string[];
+  /** Set if the instance has more states than were searched for those actions. */
+  readonly stoppedAfterStates?: number;
+}
+
 /** The claim of a proof: no run violates the properties, for any values that meet the conditions. */
 export interface Theorem {
-  /** The invariants and step properties. */
+  /** The invariants, step properties and refinements. */
   readonly properties: readonly string[];
+  /** The refinements among them. */
+  readonly provedRefinements?: readonly ProvedRefinement[];
   /** For each property that has a `when`, the condition under which it is claimed. */
   readonly when?: { readonly [property: string]: string };
   /** The constants that may be any whole numbers. */

@@ -22,9 +22,11 @@ const describeLimits = ({ fixed, defaults = {}, fixedDomains }: Theorem): string
 
 const listTheoremRows = (theorem: Theorem): Row[] => {
   const { properties, when = {}, conditions, assumptions, caveats = [], omitted } = theorem;
-  const claims = properties.map((name) =>
-    Object.hasOwn(when, name) ? `${name} (when ${when[name]})` : name,
-  );
+  const claims = properties.map((name) => {
+    const isRefinement = theorem.provedRefinements?.some((one) => one.name === name);
+    const claim = isRefinement ? `the refinement ${name} (safety only)` : name;
+    return Object.hasOwn(when, name) ? `${claim} (when ${when[name]})` : claim;
+  });
   const describeOmitted = (name: string) =>
     theorem.refinements?.includes(name) ? `the refinement ${name}` : name;
   return [
@@ -54,6 +56,16 @@ const listVacuityRows = (check: Result): Row[] => {
     ["premise never held", describe(strength?.premisesNeverHeld)],
   ];
 };
+
+/** A mapping that hides what happens is easy to prove too. */
+const describeUntakenAbstractActions = ({ theorem, target }: ProofResult): string =>
+  (theorem?.provedRefinements ?? [])
+    .filter(({ actionsNeverTaken }) => actionsNeverTaken.length > 0)
+    .map(({ name, actionsNeverTaken, stoppedAfterStates: states }) => {
+      const part = states ? `the first ${states.toLocaleString("en")} states of ` : "";
+      return `${actionsNeverTaken.join(", ")} of the refinement ${name} (in ${part}${target})`;
+    })
+    .join("\n");
 
 /** Gives each fact a line, with the actions for which it has no proof. */
 const describeFailedPairs = ({ failed = [] }: ProofResult): string =>
@@ -123,6 +135,7 @@ export const formatProof = (
     ["compared", theorem && `the formulas with ${compared.map((one) => one.target).join(" and ")}`],
     ["tested", theorem && describeRuns(result)],
     ...passed.slice(0, 1).flatMap(listVacuityRows),
+    ["never taken", describeUntakenAbstractActions(result)],
     // The report of a failed check has its own warnings.
     ["warning", failed ? "" : result.warnings?.join("\n")],
   ];

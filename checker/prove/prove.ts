@@ -12,6 +12,7 @@ import type { ProofResult, ProveOptions } from "./proof-result.ts";
 
 /**
  * Proves an instance's invariants and step properties for every value of its numeric constants.
+ * It proves a refinement if `properties` names it.
  * It is experimental, and needs the package `z3-solver`.
  *
  * ```ts

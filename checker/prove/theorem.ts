@@ -2,7 +2,8 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import * as T from "./logic/terms.ts";
-import type { Theorem } from "./proof-result.ts";
+import type { ProvedRefinement, Theorem } from "./proof-result.ts";
+import { measureRefinement } from "./refinement-coverage.ts";
 import { GeneralInduction } from "./search/general-induction.ts";
 import type { Task } from "./search/proof-search.ts";
 import type { Settings } from "./settings.ts";
@@ -137,6 +138,29 @@ const listAssumptions = (
   ].filter((text) => text !== false);
 };
 
+/** `check` tries all steps of the abstract spec, and the proof only those that it needs. */
+const describeAbstractAssumptions = ({ spec }: Instance<AnySpec>, refinement: string): string => {
+  const { name, state }: AnySpec = (spec.refines as Untyped)[refinement].of.spec;
+  const limited = Object.keys(state).filter((variable) => hasCapacity(state[variable], false));
+  const text = `the abstract spec ${name} has no errors of its own`;
+  return limited.length > 0
+    ? `${text}, and atMost is large enough in its ${limited.join(", ")}`
+    : text;
+};
+
+const listProvedRefinements = async ({
+  instance,
+  system,
+  report,
+}: Task): Promise<ProvedRefinement[]> => {
+  const proved: ProvedRefinement[] = [];
+  for (const { name } of system.goals.filter(({ refinement }) => refinement)) {
+    const pause = () => report(`looking for steps that take the abstract actions of ${name}`);
+    proved.push(await measureRefinement(instance, name, pause));
+  }
+  return proved;
+};
+
 export const stateTheorem = async (
   task: Task,
   settings: Settings,
@@ -146,11 +170,12 @@ export const stateTheorem = async (
   const { instance, system } = task;
   const whens = listWhens(system);
   const defaults = listDefaults(system);
-  const refinements = system.properties.filter((name) =>
-    Object.hasOwn(instance.spec.refines ?? {}, name),
-  );
+  const provedRefinements = await listProvedRefinements(task);
+  const omitted = system.properties.filter((name) => !settings.properties.includes(name));
+  const refinements = omitted.filter((name) => Object.hasOwn(instance.spec.refines ?? {}, name));
   return {
     properties: settings.properties,
+    ...(provedRefinements.length > 0 && { provedRefinements }),
     ...(whens.length > 0 && { when: Object.fromEntries(whens) }),
     varying: Object.keys(system.size),
     conditions: listConditions(system),
@@ -163,10 +188,11 @@ export const stateTheorem = async (
     fixedDomains: system.literalDomains,
     assumptions: [
       ...listAssumptions(instance, system, settings),
+      ...provedRefinements.map(({ name }) => describeAbstractAssumptions(instance, name)),
       ...(await describeCuts(task, facts)),
     ],
     ...(caveats.length > 0 && { caveats }),
-    omitted: system.properties.filter((name) => !settings.properties.includes(name)),
+    omitted,
     ...(refinements.length > 0 && { refinements }),
     ...(settings.notes && { notes: settings.notes }),
   };

@@ -23,7 +23,7 @@ export type Premises<Name extends string = string> = {
 
 /** Settings for the proof of a spec for every size. `check` ignores them. */
 export interface Proof<D extends AnySpec = AnySpec, C = any> {
-  /** The invariants and step properties to prove (default: all). */
+  /** The properties to prove. By default these are all invariants and step properties, but no refinement. */
   readonly properties?: readonly string[];
   /**
    * Invariants that help the proof, and are proved with it. They must fit every size, so take their domains from the arguments:

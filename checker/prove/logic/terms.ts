@@ -378,6 +378,18 @@ export const createRewriter = (
   return visit;
 };
 
+/** Maps the outermost quantifiers. `isSome` is false for a negated `exists`, which is universal. */
+export const mapQuantifiers = (
+  t: Expr,
+  map: (quantifier: Term, isSome: boolean) => Expr,
+  isSome = true,
+): Expr => {
+  if (!isTerm(t)) return t;
+  if (t.op === "not") return not(mapQuantifiers(t.args[0], map, !isSome));
+  if (t.op === "and") return all(t.args.map((arg) => mapQuantifiers(arg, map, isSome)));
+  return t.op === "exists" ? map(t, isSome) : t;
+};
+
 export const listSubterms = (terms: readonly Expr[]): Term[] => {
   const found = new Set(terms.filter(isTerm));
   for (const t of found) for (const arg of t.args) if (isTerm(arg)) found.add(arg);

@@ -57,21 +57,9 @@ export const describeObligation = ({ fact, step }: Obligation): string => {
 export const isSubset = (some: readonly Fact[], all: readonly Fact[]): boolean =>
   some.every((fact) => all.includes(fact));
 
-/** Maps the outermost quantifiers. `isSome` is false for a negated `exists`, which is universal. */
-export const mapQuantifiers = (
-  t: Expr,
-  map: (quantifier: T.Term, isSome: boolean) => Expr,
-  isSome = true,
-): Expr => {
-  if (!T.isTerm(t)) return t;
-  if (t.op === "not") return T.not(mapQuantifiers(t.args[0], map, !isSome));
-  if (t.op === "and") return T.all(t.args.map((arg) => mapQuantifiers(arg, map, isSome)));
-  return t.op === "exists" ? map(t, isSome) : t;
-};
-
 /** Replaces the outer existential variables by free ones. */
 export const nameWitnesses = (term: Expr): Expr =>
-  mapQuantifiers(term, (t, isSome) =>
+  T.mapQuantifiers(term, (t, isSome) =>
     isSome ? nameWitnesses(T.substitute(t.args[0], t.vars, t.vars.map(T.copyVariable))) : t,
   );
 

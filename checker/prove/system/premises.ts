@@ -9,6 +9,7 @@ import { type FactPremises, NO_ERRORS } from "./system.ts";
 interface Names {
   /** The lemmas and invariants. */
   readonly stateFacts: readonly string[];
+  /** These include the refinements. */
   readonly stepProperties: readonly string[];
   readonly actions: readonly string[];
 }

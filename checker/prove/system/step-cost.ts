@@ -3,6 +3,7 @@
 import * as T from "../logic/terms.ts";
 import { type Size, Universe } from "../logic/universe.ts";
 import { findLeaf } from "../state/leaves.ts";
+import { type ListShape, listCases } from "../state/shapes.ts";
 import { listTerms, type System } from "./system.ts";
 
 /** A quantifier over a set or a network visits only its members, of which a short run has few. */
@@ -10,6 +11,8 @@ const TYPICAL_MEMBERS = 10;
 const COST_PER_EFFECT = 1_000;
 const COST_PER_CELL = 10;
 const COST_PER_GUARD = 10;
+/** Less than an effect, because the successors of each abstract state are computed only once. */
+const COST_PER_ABSTRACT_CHOICE = 50;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
@@ -52,5 +55,21 @@ export const estimateStepCost = ({ leaves, steps, goals }: System, size: Size): 
     .map(({ holds, getViolation }) =>
       holds === undefined ? Math.max(0, ...actions.map(getViolation).map(getCost)) : getCost(holds),
     );
-  return COST_PER_EFFECT + COST_PER_CELL * sum(cells) + sum(choices) + sum(properties);
+  const countLists = ({ of, atMost }: ListShape): number => {
+    const items = sum(listCases(of).map(({ vars }) => countRows(vars)));
+    const maxLength = Number(universe.evaluate(atMost));
+    return items === 1 ? maxLength + 1 : (items ** (maxLength + 1) - 1) / (items - 1);
+  };
+  const abstractChoices = goals
+    .flatMap(({ refinement }) => refinement?.choices ?? [])
+    .map(({ vars, isTaken, lists }) =>
+      lists.reduce((count, list) => count * countLists(list), countVisits(vars, isTaken)),
+    );
+  return (
+    COST_PER_EFFECT +
+    COST_PER_CELL * sum(cells) +
+    sum(choices) +
+    sum(properties) +
+    COST_PER_ABSTRACT_CHOICE * sum(abstractChoices)
+  );
 };

@@ -27,23 +27,11 @@ const NOT_PROVED: Readonly<Record<string, Readonly<Record<string, readonly strin
       "the coordinator has waited too long, and counts the votes once more",
     ],
   },
-  "paxos-commit": {
-    // These have one resource manager, which cannot disagree with another.
-    "a resource manager keeps its decision": [
-      "a leader may propose any reported vote",
-      "a leader is content with one acceptor's promise",
-      "an acceptor accepts a ballot below its promise",
-      "the leader takes half of the acceptors for a majority",
-      "a leader proposes to abort, whatever the acceptors report",
-      "a leader proposes two values in one ballot",
-    ],
-  },
   "multi-paxos-on-disk": {
     [EXACTLY_ONCE]: [
       "a leader proposes a command that nobody submitted",
       "a leader proposes a command in a second slot",
     ],
-    "a snapshot has only what was executed": ["a node saves progress that it has not made"],
   },
   "raft-disk": {
     [EXACTLY_ONCE]: [
@@ -129,6 +117,11 @@ const listBrokenSafety = ({ spec, breaks, also }: Mutant<AnySpec>): string[] =>
     (name) => name in { ...spec.invariants, ...spec.steps, ...spec.refines },
   );
 
+/** With `requests`, the refinement `replicatedLog` promises more than the one that is proved. */
+const isProved = (protocol: string, property: string, { constants }: Mutant<AnySpec>): boolean =>
+  PROVED_PROPERTIES[protocol].includes(property) &&
+  !(property === "replicatedLog" && Reflect.get(constants as object, "requests"));
+
 test.for(Object.keys(PROOFS))(
   "each safety mutant of %s breaks a proved property, or is a listed exception",
   async (name) => {
@@ -137,7 +130,7 @@ test.for(Object.keys(PROOFS))(
       .filter((one): one is Mutant<AnySpec> => "mutant" in one)
       .filter((one) => !NOT_LINEARIZABLE.some(({ mutant }) => mutant === one.mutant))
       .filter((one) => listBrokenSafety(one).length > 0)
-      .filter((one) => !listBrokenSafety(one).some((p) => PROVED_PROPERTIES[name].includes(p)))
+      .filter((one) => !listBrokenSafety(one).some((p) => isProved(name, p, one)))
       .map(({ mutant }) => mutant)
       .filter((description) => !SEARCHED.some(({ mutant }) => mutant === description));
     expect(unnoticed.sort()).toEqual(

@@ -78,7 +78,7 @@ const WRAPPED: readonly Wrapped[] = [
     switches: { voters: undefined, freedoms: false, earlyCommits: false },
   },
   primaryBackup,
-  { ...primaryBackup, switches: { stateLoss: false } },
+  { ...primaryBackup, switches: { stateLoss: false, refines: false } },
   {
     name: "quorum-cas",
     plain: quorumCas,
