@@ -9,8 +9,11 @@ export const createBackupHandlers = (
   machine: AnyStateMachine,
 ): BackupHandlers<LeaderFollowerNode, LeaderFollowerState> => ({
   leader: ({ leader }) => leader,
-  progress: ({ role, epoch, log, committed }) =>
-    role === "leader" ? [{ term: epoch, last: lastIndex(log), committed }] : undefined,
+  // A backup must wait for the epoch's first entry, even if that is not appended yet.
+  progress: ({ role, epoch, log, committed, epochStart }) =>
+    role === "leader"
+      ? [{ term: epoch, last: lastIndex(log) + (epochStart ? 1 : 0), committed }]
+      : undefined,
   rank: ({ log }) => ({ "": rankLog(log) }),
   restore: (node) => {
     const { state, config, self } = node;

@@ -63,6 +63,10 @@ export const listEarlierModes = ({
   ...possibleModes.filter((other) => other !== mode).map((other) => `possibly ${other}`),
 ];
 
+/** Returns how many nodes must answer a failover in a cluster that has never had another mode. */
+export const countAnswersInMode = (mode: Mode, nodes: number): number =>
+  mode === "async" ? 1 : nodes - countRequiredCopies(mode, nodes) + 1;
+
 /**
  * Returns how many nodes must answer so that one of them has every acknowledged write. The `async`
  * mode gives no such guarantee, so one node is enough, and its writes need no answers later.
@@ -71,8 +75,7 @@ export const countRequiredAnswers = ({ state, config }: LeaderFollowerNode): num
   const { modes = [], possibleModes = [], copies } = state;
   if (config.mode === "async") return 1;
   const nodes = config.nodes.length;
-  const countAnswers = (mode: Mode): number =>
-    mode === "async" ? 1 : nodes - countRequiredCopies(mode, nodes) + 1;
+  const countAnswers = (mode: Mode): number => countAnswersInMode(mode, nodes);
   return Math.max(
     ...[config.mode, ...modes].map(countAnswers),
     ...possibleModes.map((mode) => Math.min(countAnswers(mode), copies)),

@@ -1,6 +1,6 @@
 // The procedures that restart nodes with other settings.
 import { readFileSync } from "node:fs";
-import { PREVIOUS_RELEASE } from "../processes/build-release.ts";
+import { PREVIOUS_RELEASE, RELEASES } from "../processes/build-release.ts";
 import { importRelease } from "../processes/rolling-upgrade.ts";
 import { createAuthority } from "../runtime/tcp/certificates.ts";
 import {
@@ -68,12 +68,26 @@ const switchMode = (site: Site, mode: string): Step[] => {
   return [...stopEach(site, ids), ...ids.map(startAndPromote), waitForOneMode(site)];
 };
 
+/** Stops all nodes, and starts one. A monitor keeps promoting it, so its epoch becomes the highest. */
+const leadAlone = async (site: Site, id: string, mode: string): Promise<void> => {
+  await site.stop(...NODES);
+  await site.start(id, { config: { mode } });
+  for (let i = 0; i < 4; i++) await site.nodes[id].promote();
+};
+
 const changeMode =
   (from: string, to: string, ids = NODES): Script =>
   async ({ site, begin }) => {
     await begin({ config: { mode: from } }, ids);
     await waitForOneMode(site).run();
     return switchMode(site, to);
+  };
+
+const upgradeToSync =
+  (commit: string): Script =>
+  async ({ site, service, begin }) => {
+    await begin({ release: await importRelease(commit, service) });
+    return switchMode(site, "sync");
   };
 
 export const settingProcedures: readonly Procedure[] = [
@@ -120,7 +134,21 @@ export const settingProcedures: readonly Procedure[] = [
         await site.stop(...NODES);
         for (const id of ["b", "a"]) await site.start(id, { config: { mode: "semi-sync" } });
         await site.until(() => site.write("a"));
-        return switchMode(site, "sync");
+        await leadAlone(site, "c", "sync");
+        return startEach(site, ["b", "a"], { config: { mode: "sync" } });
+      },
+      "a node that led alone in async misses the change": async ({ site, begin }) => {
+        await begin({ config: { mode: "async" } });
+        site.isWriting = false;
+        await leadAlone(site, "c", "async");
+        await site.stop("c");
+        // Only the writes of the new mode are promised to survive.
+        site.acknowledged = new Map();
+        const config = { mode: "majority" };
+        for (const id of ["b", "a"]) await site.start(id, { config });
+        await site.until(() => site.write("a"));
+        await site.stop(...NODES);
+        return startEach(site, NODES.toReversed(), { config });
       },
     },
   },
@@ -132,9 +160,9 @@ export const settingProcedures: readonly Procedure[] = [
     loses: "with `async`, writes that a promoted node lacks",
     services: ["leader-follower"],
     needsRealNodes: true,
-    script: async ({ site, service, begin }) => {
-      await begin({ release: await importRelease(PREVIOUS_RELEASE, service) });
-      return switchMode(site, "sync");
+    script: {
+      "from the previous release": upgradeToSync(PREVIOUS_RELEASE),
+      "from 0.6.0, which records no mode": upgradeToSync(RELEASES["0.6.0"]),
     },
   },
   {

@@ -81,6 +81,39 @@ test("a follower that gets a new mode before its leader does remembers the leade
     expect(await cluster.nodes.c.promote()).toMatchObject({ type: "too-few", needed: 2 });
   }));
 
+test("a leader that ran alone in sync does not erase what a majority wrote without it", () =>
+  withCluster("leaderFollower", async (cluster) => {
+    cluster.options = { config: { mode: "sync" } };
+    await cluster.create(IDS, keyValue);
+    await cluster.nodes.a.put({ key: "k", value: "old" });
+    await restartIn(cluster, "sync", ["c"]);
+    expect(await cluster.nodes.c.promote()).toMatchObject({ type: "leader", id: "c" });
+    await expect(cluster.nodes.c.put({ key: "k", value: "unanswered" })).rejects.toThrow();
+
+    await restartIn(cluster, "majority", ["a", "b"]);
+    expect(await cluster.nodes.a.put({ key: "k", value: "new" })).toMatchObject({ value: "new" });
+    await restartIn(cluster, "majority", IDS);
+    for (const id of IDS)
+      expect(await cluster.nodes[id].get({ key: "k" })).toMatchObject({ value: "new" });
+  }));
+
+test("a leader in sync holds writes back until all nodes follow it, and then runs them in order", () =>
+  withCluster("leaderFollower", async (cluster) => {
+    cluster.options = { config: { mode: "sync" } };
+    await cluster.create(IDS, keyValue);
+    await cluster.nodes.a.put({ key: "k", value: "old" });
+    await cluster.stop("c");
+    const { a, b } = cluster.nodes;
+    expect(await a.promote()).toMatchObject({ type: "leader", id: "a" });
+    await expect(cluster.backUp("a")).rejects.toThrow("cannot commit its log");
+    const writes = Promise.all(["first", "second"].map((value) => b.put({ key: "k", value })));
+    await sleep(2_000);
+    expect(await a.get({ key: "k", readConcern: "local" })).toMatchObject({ value: "old" });
+    await cluster.start("c");
+    await writes;
+    expect(await a.get({ key: "k" })).toMatchObject({ value: "second" });
+  }));
+
 /** Runs `body` with the folder of node c taken from `stored/`. */
 const withStoredLog = (name: string, body: (cluster: Cluster) => Promise<void>) =>
   withCluster("leaderFollower", (cluster) => {
