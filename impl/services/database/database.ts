@@ -38,6 +38,7 @@ import { withDependencies } from "./dependencies.ts";
 import { directory } from "./directory.ts";
 import { MAX_SHARDS } from "./schema.ts";
 import { shard } from "./shard.ts";
+import { withFixedShardCount } from "./shard-count.ts";
 import { withWaiters } from "./waiters.ts";
 
 interface Machines {
@@ -83,7 +84,7 @@ export const createDatabaseProtocol = (machines: Machines) => {
       },
     ],
   });
-  return withWaiters(withConsistentBackups(groups));
+  return withWaiters(withConsistentBackups(withFixedShardCount(groups)));
 };
 
 /** The nodes of the database as a kit protocol. `startDatabase` runs it, and adds the client. */

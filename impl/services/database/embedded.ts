@@ -10,6 +10,7 @@ import { createGroupClient } from "./client/group-client.ts";
 import { type Database, openDatabase } from "./client/open.ts";
 import { database } from "./database.ts";
 import type { Isolation } from "./directory.ts";
+import { ShardCountError } from "./shard-count.ts";
 
 /**
  * Options of `startDatabase`: the node's identity, peers and folder, and the database's settings.
@@ -33,7 +34,14 @@ export const startDatabase = async (options: DatabaseOptions): Promise<RunningDa
   const config = Object.fromEntries(
     fields.flatMap((field) => (options[field] === undefined ? [] : [[field, options[field]]])),
   );
-  const { node, close } = await start(database, { ...pickStartOptions(options), config });
+  const startWith = (changes: object) =>
+    start(database, { ...pickStartOptions(options), config: { ...config, ...changes } });
+  const { node, close } = await startWith({}).catch((error: unknown) => {
+    if (!(error instanceof ShardCountError)) throw error;
+    // Programs may rely on a higher number being accepted, since even the default can be one.
+    if (options.shards !== undefined) warnOfMistakes(options, [error.message]);
+    return startWith({ shards: error.shards });
+  });
   const groups = createGroupClient((command) => node.request(command as never, options.timeoutMs));
   const { host, port } = node.address;
   const client = openDatabase(groups, { close, isolation: options.isolation });
