@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { slotOf } from "../../../impl/partitioning/hash-partitioning/schema.ts";
 import { diskLimit } from "../services/cluster/virtual-disk.ts";
+import { cutLink } from "../services/cluster/virtual-network.ts";
 import { journalV1 } from "./journal.ts";
 import { addMember } from "./members.ts";
 import {
@@ -31,6 +32,48 @@ const removeAndAdd = (site: Site, id: string): Step[] => [
   addMember(site, id),
   expectMembers(site, NODES),
 ];
+
+/** Replaces c by d, which takes over c's address. */
+const replaceUnderNewName = (site: Site): Step[] => {
+  const peers = { a: site.addressOf("a"), b: site.addressOf("b"), d: site.addressOf("c") };
+  site.flags.d = { ...site.flags.c, id: "d", peers, data: site.createPath() };
+  return [
+    ask(site, "a", "remove-member", { id: "c" }),
+    step("start d with --join", () => "d" in site.nodes || site.start("d", {}, { join: true })),
+    addMember(site, "d"),
+    expectMembers(site, ["a", "b", "d"]),
+  ];
+};
+
+/** Node b never meets c's successor. It misses a write, and is then left alone with the old c. */
+const replaceAndReviveOldDisk =
+  (successor: string): Script =>
+  async ({ site, begin }) => {
+    await begin();
+    const old = site.flags.c;
+    await site.crash("c");
+    const endCut = cutLink("b", successor);
+    await site.install([successor], { peers: { a: old.peers.a, b: old.peers.b } });
+    const current = site.flags[successor];
+    await site.until(ask(site, "a", "remove-member", { id: "c" }).run);
+    // Only a can reach the successor, so it must lead.
+    await site.start("b", { config: { election: [4_000, 5_000] } });
+    await site.start(successor, {}, { join: true });
+    await site.until(addMember(site, successor).run);
+
+    const endLag = cutLink("a", "b");
+    await site.until(() => site.write("a"));
+    await site.crash("a", successor);
+    endCut();
+    endLag();
+    site.flags.c = old;
+    await site.start("c");
+    // Without a majority, b must not answer. A wrong answer is noted as a problem.
+    await site.read("b").catch(() => undefined);
+    await site.stop("c");
+    site.flags[successor] = current;
+    return [...startEach(site, ["a", successor]), expectMembers(site, ["a", "b", successor])];
+  };
 
 const waitUntilJoined = (site: Site, id: string): Step =>
   step(`wait until ${id} has caught up`, () =>
@@ -61,8 +104,24 @@ export const diskProcedures: readonly Procedure[] = [
   {
     name: "Replace a disk of Raft",
     page: "how-to/replace-a-disk.md#raft",
+    assumes: "The new node has a name that no member has had, and first starts with `--join`.",
+    services: ["raft", "database"],
+    script: {
+      "at the old address": async ({ site, begin, lag }) => {
+        await begin();
+        await lag("b");
+        await site.crash("c");
+        return replaceUnderNewName(site);
+      },
+      "on another machine, after which the old one returns": replaceAndReviveOldDisk("d"),
+    },
+    mistakes: { "the name is reused, and the old disk returns": replaceAndReviveOldDisk("c") },
+  },
+  {
+    name: "Replace a disk of Raft under its old name",
+    page: "how-to/replace-a-disk.md#keep-the-old-name",
     assumes:
-      "The removal has finished before the node starts with `--join`, and no former leader was suspended throughout it.",
+      "The old folder is destroyed, the removal has finished before the node starts with `--join`, and no former leader was suspended throughout it.",
     services: ["raft", "database"],
     script: async ({ site, begin, lag }) => {
       await begin();
@@ -177,7 +236,7 @@ export const diskProcedures: readonly Procedure[] = [
       await begin({ machine: journalV1 });
       site.nodes.c.node.state.state.machine.keys.push("never written");
       await site.until(async () => (await site.nodes.c.status()).role === "diverged");
-      return [...startEach(site, ["c"]), ...stopEach(site, ["c"]), ...removeAndAdd(site, "c")];
+      return [...startEach(site, ["c"]), ...stopEach(site, ["c"]), ...replaceUnderNewName(site)];
     },
   },
 ];

@@ -52,3 +52,18 @@ export const journalV2 = replicated({
 });
 
 export const journalV2Alone = replicated(secondVersion);
+
+export const renamedJournal = { ...journalV1, name: "diary" };
+
+/** Changed code that claims to be the first version. */
+export const reversedJournal = replicated({
+  ...common,
+  initial: () => ({ keys: [] as string[] }),
+  apply: {
+    put: ({ keys }, { key }) => {
+      keys.unshift(key);
+      return { type: "written" };
+    },
+    list: ({ keys }) => ({ type: "keys", keys }),
+  },
+});

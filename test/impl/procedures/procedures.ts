@@ -9,6 +9,7 @@ import { diskProcedures } from "./disks.ts";
 import { emptyFolderProcedures } from "./empty-folders.ts";
 import { memberProcedures } from "./members.ts";
 import type { Procedure, Script } from "./procedure.ts";
+import { quorumsWithNodeDown } from "./quorums.ts";
 import { raidProcedure } from "./raid.ts";
 import type { ServiceName } from "./services.ts";
 import { settingProcedures } from "./settings.ts";
@@ -23,6 +24,7 @@ export const PROCEDURES: readonly Procedure[] = [
   ...emptyFolderProcedures,
   recoverProcedure,
   raidProcedure,
+  quorumsWithNodeDown,
 ];
 
 export interface Case {

@@ -71,8 +71,8 @@ const defineStore = (entry: Untyped, name: string, others: Partial<Service> = {}
 
 /** Each write is a transaction across both shards, and counts only if both have it. */
 const databaseService: Service = {
-  start: async ({ release = database, machine: _, ...flags }) => {
-    const node = await release.startDatabase({ ...flags, ...TIMING, shards: 2 });
+  start: async ({ release = database, machine: _, config, ...flags }) => {
+    const node = await release.startDatabase({ ...flags, ...TIMING, shards: 2, ...config });
     return {
       ...node,
       members: async () => ({ members: await node.members() }),

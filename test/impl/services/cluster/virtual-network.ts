@@ -15,16 +15,32 @@ const RETRANSMIT_MS = 200;
 export const linkFaults = new Map<string, "slow" | "cut">();
 /** The nodes whose host name is not their id. */
 export const nodesByAddress = new Map<string, string>();
+/** Addresses that lead to others. If nothing listens there, a proxy closes or holds the connection. */
+export const proxies = new Map<string, { target: string; ifDown: "closes" | "holds" }>();
+const cutLinks = new Set<readonly [string, string]>();
 const listeners = new Map<string, (socket: VirtualSocket) => void>();
 const sockets = new Set<VirtualSocket>();
 
 export const resetNetwork = (): void => {
-  for (const collection of [linkFaults, nodesByAddress, listeners, sockets]) collection.clear();
+  for (const collection of [linkFaults, nodesByAddress, proxies, cutLinks, listeners, sockets])
+    collection.clear();
+};
+
+/** Cuts two nodes off from each other, and returns a function that ends the cut. */
+export const cutLink = (...pair: [string, string]): (() => void) => {
+  cutLinks.add(pair);
+  return () => cutLinks.delete(pair);
+};
+
+/** A host's open connections go silent for good, and their other ends are not told. */
+export const loseConnections = (host: string): void => {
+  for (const socket of sockets) socket.isLost ||= socket.host === host;
 };
 
 class VirtualSocket extends EventEmitter {
   host: string | undefined;
   peer: VirtualSocket | undefined;
+  isLost = false;
   writable = true;
   writableLength = 0;
   writableNeedDrain = false;
@@ -68,7 +84,10 @@ class VirtualSocket extends EventEmitter {
   }
 
   #isCut() {
-    return [this.host, this.peer?.host].some((host) => linkFaults.get(host ?? "") === "cut");
+    if (this.isLost || this.peer?.isLost) return true;
+    const hosts = [this.host, this.peer?.host];
+    for (const pair of cutLinks) if (pair.every((host) => hosts.includes(host))) return true;
+    return hosts.some((host) => linkFaults.get(host ?? "") === "cut");
   }
 
   #enqueue(item: Buffer | null) {
@@ -104,11 +123,14 @@ const readCallerName = (hello: Buffer): string =>
 
 export const openSocket = (to: Address): VirtualSocket => {
   const socket = new VirtualSocket();
-  const accept = listeners.get(formatAddress(to));
-  if (accept) {
-    const host = nodesByAddress.get(formatAddress(to)) ?? to.host;
+  const proxy = proxies.get(formatAddress(to));
+  const address = proxy?.target ?? formatAddress(to);
+  const accept = listeners.get(address);
+  if (accept || proxy) {
+    const host = nodesByAddress.get(address) ?? to.host;
     socket.peer = Object.assign(new VirtualSocket(host), { peer: socket });
-    accept(socket.peer);
+    if (accept) accept(socket.peer);
+    else if (proxy?.ifDown === "closes") socket.peer.destroy();
   }
   return socket;
 };
