@@ -12,7 +12,7 @@ import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { until } from "../../support/until.ts";
-import { buildRelease, PREVIOUS_RELEASE } from "./build-release.ts";
+import { buildRelease, PREVIOUS_RELEASE, RELEASES } from "./build-release.ts";
 import { runCommand } from "./quorate-run.ts";
 import { type RaftCluster, startClients, startRaftCluster } from "./raft-cluster.ts";
 import {
@@ -25,7 +25,7 @@ import {
 /** 0.2.0, the last release that refuses new keys at its limit, and does not evict old ones. */
 const RELEASE_WITHOUT_EVICTION = "11b5da1a";
 /** 0.5.0, whose coordinator refuses a transaction that has only work. */
-const RELEASE_WITHOUT_WORK_ALONE = "b25b1219";
+const RELEASE_WITHOUT_WORK_ALONE = RELEASES["0.5.0"];
 const NODES = ["a", "b", "c"];
 
 /** A busy machine must not cause elections. */
