@@ -5,7 +5,14 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { computeDigests, writeDigests } from "../../checker/loader/catalogue-digests.ts";
-import { listChangedPaths, listChangedSpecs, splitAtBudget } from "./changed-specs.ts";
+import { PREVIOUS_RELEASE } from "../impl/processes/build-release.ts";
+import {
+  findBaseCommit,
+  getSelectionSeed,
+  listChangedPaths,
+  listChangedSpecs,
+  splitAtBudget,
+} from "./changed-specs.ts";
 import { estimateCost, listGroups, testGroup } from "./instance-groups.ts";
 
 /** In the unit of `estimateCost`. */
@@ -19,7 +26,12 @@ const groupsBySpec = modules.map((exported) =>
     ({ instance, mutants }) => instance.options.default !== false || mutants.length > 0,
   ),
 );
-const { selected, left } = splitAtBudget(groupsBySpec, estimateCost, BUDGET);
+const { selected, left } = splitAtBudget(
+  groupsBySpec,
+  estimateCost,
+  BUDGET,
+  getSelectionSeed(SPECS),
+);
 
 for (const group of selected) describe(group.instance.target, () => testGroup(group));
 
@@ -43,6 +55,20 @@ test("splitAtBudget gives each spec a turn, and returns what does not fit", () =
   ).toEqual({ selected: [1, 4, 2], left: [50, 3] });
 });
 
+test("splitAtBudget selects each check that fits the budget with some seed", () => {
+  const select = (seed: number) =>
+    splitAtBudget(
+      [
+        [5, 6],
+        [7, 50],
+      ],
+      Number,
+      8,
+      seed,
+    ).selected;
+  expect([0, 1, 2, 3].map(select)).toEqual([[5], [7], [6], [5]]);
+});
+
 test("listChangedSpecs finds the specs that differ from the base, or all without that commit", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-changed-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -62,11 +88,12 @@ test("listChangedSpecs finds the specs that differ from the base, or all without
   commit("c.instances.ts", "");
   commit("helper.ts", "2");
   commit("notes.md", "");
-  expect(listChangedSpecs(folder)).toEqual(["a.instances.ts"]);
+  expect(findBaseCommit(folder)).toBe(PREVIOUS_RELEASE);
+  expect(listChangedSpecs(folder, "HEAD~2")).toEqual(["a.instances.ts"]);
   expect(listChangedSpecs(folder, "HEAD")).toEqual([]);
   expect(listChangedSpecs(folder, "missing")).toHaveLength(3);
   const paths = ["helper.ts", "b.instances.ts"];
-  expect(listChangedPaths(folder, paths)).toEqual(["helper.ts"]);
+  expect(listChangedPaths(folder, paths, "HEAD~2")).toEqual(["helper.ts"]);
   expect(listChangedPaths(folder, paths, "missing")).toEqual(paths);
   git("update-ref", "refs/remotes/origin/main", "HEAD~3");
   expect(listChangedSpecs(folder)).toEqual(["a.instances.ts", "c.instances.ts"]);

@@ -1,6 +1,7 @@
 // Finds the specs that a change has touched, and selects the checks of them that CI has time for.
 import { execFileSync } from "node:child_process";
 import { computeDigests } from "../../checker/loader/catalogue-digests.ts";
+import { PREVIOUS_RELEASE } from "../impl/processes/build-release.ts";
 
 const runGit = (folder: string, ...args: string[]): string | undefined => {
   try {
@@ -10,12 +11,20 @@ const runGit = (folder: string, ...args: string[]): string | undefined => {
   }
 };
 
-/** On a branch, this is where it left main. On main, it is the commit before `paths` last changed. */
-const findBaseCommit = (folder: string, paths = ["digests.json"]): string => {
+/** On a branch, this is where it left main. On main, no later commit than the release is known to be checked. */
+export const findBaseCommit = (folder: string): string => {
   const fork = runGit(folder, "merge-base", "HEAD", "origin/main");
   if (fork !== undefined && fork !== runGit(folder, "rev-parse", "HEAD")) return fork;
-  return `${runGit(folder, "rev-list", "-1", "HEAD", "--", ...paths)}^`;
+  return PREVIOUS_RELEASE;
 };
+
+/** Chooses among the checks that exceed a budget. Without `TEST_SEED`, each commit has its own. */
+export const getSelectionSeed = (folder: string): number =>
+  Math.abs(Number(process.env.TEST_SEED ?? runGit(folder, "rev-list", "--count", "HEAD") ?? 0));
+
+/** Moves the first `count` items to the end, going around as often as needed. */
+export const rotate = <T>(items: readonly T[], count: number): T[] =>
+  items.map((_, i) => items[(i + count) % items.length]);
 
 /**
  * Lists the files of instances in `folder` whose digests differ from those of the base commit.
@@ -32,15 +41,19 @@ export const listChangedSpecs = (folder: string, base = findBaseCommit(folder)):
 export const listChangedPaths = (
   folder: string,
   paths: string[],
-  base = findBaseCommit(folder, paths),
+  base = findBaseCommit(folder),
 ): string[] =>
   paths.filter((path) => runGit(folder, "diff", "--name-only", base, "--", path) !== "");
 
-/** The specs take turns, each with its cheapest remaining check, so that none uses up the budget. */
+/**
+ * The specs take turns, each with its cheapest remaining check, so that none uses up the budget.
+ * The seed chooses the check that comes first, so each one that fits the budget gets its turn.
+ */
 export const splitAtBudget = <T>(
   checksBySpec: readonly (readonly T[])[],
   getCost: (check: T) => number,
   budget: number,
+  seed = 0,
 ): { selected: T[]; left: T[] } => {
   const inTurns = checksBySpec
     .flatMap((checks) => [
@@ -50,7 +63,7 @@ export const splitAtBudget = <T>(
   const selected: T[] = [];
   const left: T[] = [];
   let spent = 0;
-  for (const [, check] of inTurns) {
+  for (const [, check] of rotate(inTurns, seed)) {
     if (spent + getCost(check) > budget) left.push(check);
     else {
       spent += getCost(check);

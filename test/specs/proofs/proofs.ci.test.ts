@@ -16,7 +16,7 @@ import { PROOFS } from "../../../specs/proofs.ts";
 import { isLarge } from "../../large.ts";
 import { SPECS_FOLDER } from "../../record/spec-sources.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
-import { listChangedPaths } from "../changed-specs.ts";
+import { getSelectionSeed, listChangedPaths } from "../changed-specs.ts";
 import { applyMutant, type LargeMutant, MAX_CORRECT_NODES, MUTANTS } from "./mutants.ts";
 import { PROVED_PROPERTIES } from "./proved-properties.ts";
 import { selectProofs } from "./selection.ts";
@@ -50,7 +50,12 @@ const selectForCi = (): string[] => {
     cpuSeconds: PROOFS[name].cpuSeconds + SECONDS_PER_MUTANT * MUTANTS[name].length,
     isEdited: hasChanged(sources),
   }));
-  const { selected, left } = selectProofs(candidates, hasChanged(PROVER), BUDGET_SECONDS);
+  const { selected, left } = selectProofs(
+    candidates,
+    hasChanged(PROVER),
+    BUDGET_SECONDS,
+    getSelectionSeed(SPECS_FOLDER),
+  );
   if (left.length > 0)
     process.stderr.write(
       `These proofs may be affected, and are left to .ci/full: ${left.join(", ")}\n`,

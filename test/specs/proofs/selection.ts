@@ -1,4 +1,5 @@
 // Chooses the proofs that CI has time for.
+import { rotate } from "../changed-specs.ts";
 
 export interface Candidate {
   readonly name: string;
@@ -12,17 +13,19 @@ export const selectProofs = (
   candidates: readonly Candidate[],
   hasProverChanged: boolean,
   budgetSeconds: number,
+  seed = 0,
 ): { selected: string[]; left: string[] } => {
   const affected = candidates
     .filter(({ isEdited }) => isEdited || hasProverChanged)
-    .sort(
-      (one, other) =>
-        Number(other.isEdited) - Number(one.isEdited) || one.cpuSeconds - other.cpuSeconds,
-    );
+    .sort((one, other) => one.cpuSeconds - other.cpuSeconds);
+  // The seed chooses where to start, so that the cheapest proofs do not take every turn.
+  const inTurn = rotate(affected, seed).sort(
+    (one, other) => Number(other.isEdited) - Number(one.isEdited),
+  );
   const selected: string[] = [];
   const left: string[] = [];
   let spentSeconds = 0;
-  for (const { name, cpuSeconds } of affected) {
+  for (const { name, cpuSeconds } of inTurn) {
     if (spentSeconds + cpuSeconds > budgetSeconds) left.push(name);
     else {
       spentSeconds += cpuSeconds;
