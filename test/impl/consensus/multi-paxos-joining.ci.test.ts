@@ -129,3 +129,17 @@ test("a node with a new disk rejoins after hearing from all other nodes", {
   expect(await c.get({ key: "k" })).toMatchObject({ value: "x" });
   await Promise.all([replacement.close(), c.close()]);
 });
+
+test("a Welcome does not overtake a Promise to the lost node, whose ballot its replacement may reuse", () => {
+  const cluster = timedCluster(protocol, ["a", "b", "c"], {}, 50);
+  cluster.stallDisk("a");
+  cluster.fire("c", { type: "election" });
+  cluster.settle();
+  cluster.deliver({ from: "c", to: "a", message: { type: "Rejoin", executed: 0 } });
+  cluster.resumeDisk("a");
+  const sent = cluster.network.map(({ message }) => message.type);
+  expect(sent.filter((type) => type === "Promise" || type === "Welcome")).toEqual([
+    "Promise",
+    "Welcome",
+  ]);
+});
