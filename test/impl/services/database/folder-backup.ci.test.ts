@@ -271,3 +271,36 @@ test("a backup of a restored node includes the write of a client that also used 
   const rows = await node.transaction((tx) => tx.list()).finally(node.close);
   expect(rows.map(({ key }) => key)).toEqual(["ann", "bob", "zed"]);
 });
+
+test("a client that outlives several restores does not cut the next backup short", async () => {
+  const { optionsOf, at } = await planCluster("a");
+  const client = connectDatabase({ at });
+  /** Starts a cluster from a backup, writes the keys, and returns the backup of its folder. */
+  const runCluster = async (from: string | undefined, keys: string[]) => {
+    const [data, file] = [temporaryFolder(), newBackupFile()];
+    if (from !== undefined) await restoreDatabase({ ...optionsOf("a"), file: from, data });
+    const node = await startDatabase({ ...optionsOf("a"), data, election: [5, 10] });
+    for (const key of keys) await client.transaction((tx) => tx.put(key, "1"));
+    await node.close();
+    expect((await backupDatabase({ file, data })).warning).toBeUndefined();
+    return file;
+  };
+  let file = await runCluster(undefined, ["ann"]);
+  // The second round starts from a backup of a cluster that was itself restored a moment ago.
+  for (let round = 0; round < 2; round++) {
+    await runCluster(file, ["tom", "zoe", "zed"]);
+    file = await runCluster(file, ["bob"]);
+  }
+  await client.close();
+});
+
+test("a folder whose leader has evicted sessions is backed up without a warning", async () => {
+  const data = temporaryFolder();
+  const node = await startDatabase({ data, maxSessions: 20, election: [5, 10] });
+  for (let i = 0; i < 10; i++) {
+    const client = connectDatabase({ at: node.at });
+    await client.transaction((tx) => tx.put("order", `${i}`)).finally(client.close);
+  }
+  await node.close();
+  expect((await backupDatabase({ data, file: newBackupFile() })).warning).toBeUndefined();
+});
