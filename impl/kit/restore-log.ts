@@ -77,7 +77,7 @@ export const restoreLog = <W extends Schema, S>(
 
   const { result, skipped } = replayWithSkips(skip, (filter) => {
     const { handlers, memory, position } = replayBackup(protocol, records, target, filter);
-    const ranks = Object.values(protocol.backup?.rank?.(memory.state, source) ?? {});
+    const ranks = Object.values(protocol.backup?.rank?.(memory.state, source, records) ?? {});
     const { nodes } = target;
     const marker: RestoreMarker = { type: "$restored", position, source, nodes, origin };
     const entries = applyRestoreMarker(handlers, memory, marker);
@@ -170,7 +170,7 @@ const chooseLogs = <W extends Schema, S>(
     throw new BackupError(`${protocol.name} cannot compare backups. Pass only one`);
   const copies = backups.flatMap((backup): LogCopy[] => {
     const { state } = replayBackup(protocol, backup.records, target).memory;
-    return Object.entries(rank(state, backup.header)).map(([log, copy]) => ({
+    return Object.entries(rank(state, backup.header, backup.records)).map(([log, copy]) => ({
       ...copy,
       log,
       backup,

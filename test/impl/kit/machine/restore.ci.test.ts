@@ -227,7 +227,39 @@ describe("several survivors", () => {
     expect(keys).toEqual(["a1", "a2", "b1", "b2"]);
   });
 
-  test("a spare of primary-backup is refused", () => {
+  describe("a spare of primary-backup that has served", () => {
+    const protocol = primaryBackup(keyValue);
+    const enter = (number: number, primary: string) => ({
+      type: "View",
+      view: { number, primary, backup: null },
+    });
+    const put = (seq: number, key: string) => ({
+      type: "Operation",
+      request: { session: "s", seq },
+      command: { type: "put", key, value: "1" },
+    });
+    const c = [enter(2, "c"), put(1, "c1"), put(2, "c2"), enter(9, "b")];
+
+    test("gives its data, with a warning", () => {
+      const { state, warnings } = restoreFrom(protocol, { c });
+      expect(Object.keys(state.held)).toEqual(["c1", "c2"]);
+      expect(warnings).toEqual([expect.stringContaining("c was a spare when it stopped")]);
+      expect(protocol.backup?.checkRecords?.(c, "c")).toContain("c was a spare when it stopped");
+    });
+
+    test.for([
+      [1, "c"],
+      [3, "a"],
+    ] as const)(
+      "ranks by its last view as a holder: beside a primary of view %i, %s wins",
+      ([view, winner]) => {
+        const { used } = restoreFrom(protocol, { a: [enter(view, "a"), put(1, "a1")], c });
+        expect(used.map(({ file }) => file)).toEqual([winner]);
+      },
+    );
+  });
+
+  test("a spare of primary-backup without any data is refused", () => {
     const c = [{ type: "View", view: { number: 1, primary: "a", backup: "b" } }];
     expect(() => restoreFrom(primaryBackup(keyValue), { c })).toThrow("node c was a spare");
   });
