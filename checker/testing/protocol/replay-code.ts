@@ -35,7 +35,7 @@ const swarm = natural.optional();
 const replays = z.literal(true).optional();
 const profile = natural.optional();
 const tolerance = z.literal(true).optional();
-const version = z.literal(6).optional();
+const version = z.literal([6, 7]).optional();
 const isCalm = z.literal(true).optional();
 const recordedRun = z.object({
   setup: z.string(),
@@ -56,9 +56,9 @@ const recordedRun = z.object({
  * Format 2 adds swarm runs and lists of steps. Format 3 adds the fault that replays old messages,
  * and format 4 adds profiles, with their graceful stops and lost disks. Format 5 adds the outages
  * that a simulation's `tolerance` allows. Format 6 adds lone requests and runs without faults,
- * and its source holds the version.
+ * and its source holds the version. Format 7 gives supervised nodes a nearly full `admit`.
  */
-const FORMATS = ["1", "2", "3", "4", "5", "6"];
+const FORMATS = ["1", "2", "3", "4", "5", "6", "7"];
 
 /** Returns the oldest format that can hold the run. */
 const chooseFormat = ({ source }: RecordedRun): string => {

@@ -7,12 +7,19 @@ import {
   type PendingRequest,
 } from "../../kit/log/forwarding.ts";
 import { limitToMessageSize } from "../../kit/log/log.ts";
-import { isForgotten, requestKey } from "../../kit/log/sessions.ts";
+import { isForgotten, REFUSES_NEW_SESSIONS, requestKey } from "../../kit/log/sessions.ts";
 import { getObserver } from "../../kit/machine/replica.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { defineLimit } from "../../runtime/limit.ts";
-import { getViewServerState, type ServerNode, type ServerState } from "./schema.ts";
+import { noAnswer } from "../../runtime/no-answer.ts";
+import { toClientReply } from "../../runtime/refused-copies.ts";
+import {
+  getViewServerState,
+  type ServerNode,
+  type ServerState,
+  type WaitingRequest,
+} from "./schema.ts";
 
 /** Sends without waiting for this node's log. */
 const early = { early: true } as const;
@@ -23,14 +30,19 @@ const MAX_RESENT_OPERATIONS = defineLimit("primary-backup.maxResentOperations", 
 // Any node.
 
 export const submitRequest = (node: ServerNode, command: Tagged, request: RequestId): void => {
-  node.state.waiting[requestKey(request)] = { request, command };
-  sendToPrimary(node, { request, command });
+  const { waiting } = node.state;
+  const key = requestKey(request);
+  const timesSent = waiting[key]?.timesSent;
+  waiting[key] = { request, command, ...(timesSent !== undefined && { timesSent }) };
+  sendToPrimary(node, waiting[key]);
 };
 
-const sendToPrimary = (node: ServerNode, { request, command }: PendingRequest): void => {
+const sendToPrimary = (node: ServerNode, pending: WaitingRequest): void => {
   const { view, isAcknowledged } = getViewServerState(node.state);
-  if (isAcknowledged && view.primary !== null)
-    node.send(view.primary, { type: "Ask", request, command }, early);
+  if (!isAcknowledged || view.primary === null) return;
+  const { request, command, timesSent = 0 } = pending;
+  if (getObserver(node.state) !== undefined) pending.timesSent = timesSent + 1;
+  node.send(view.primary, { type: "Ask", request, command }, early);
 };
 
 /** Resends all waiting requests, since a message or the primary may have been lost. */
@@ -49,8 +61,20 @@ export const expireRequests = (node: ServerNode): void => {
 export const deliverResult = (node: ServerNode, request: RequestId, result: Tagged): void => {
   const key = requestKey(request);
   if (!(key in node.state.waiting)) return;
+  const { timesSent = 0 } = node.state.waiting[key];
   delete node.state.waiting[key];
-  node.reply(request, result as never);
+  node.reply(request, qualifyRefusal(result, timesSent) as never);
+};
+
+/**
+ * A primary at its limit of sessions refuses only the copy of a request that it got. Another
+ * primary, with a higher limit, may accept a second copy from this node or from the client.
+ */
+const qualifyRefusal = (result: Tagged & { readonly why?: unknown }, timesSent: number): Tagged => {
+  const { type, why } = result;
+  if (type !== "refused" || typeof why !== "string" || !why.includes(REFUSES_NEW_SESSIONS))
+    return result;
+  return timesSent > 1 ? noAnswer(why, false) : toClientReply({ result, isOnArrival: true });
 };
 
 // The primary.

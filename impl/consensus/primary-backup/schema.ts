@@ -86,7 +86,7 @@ export interface ServerState {
 
   // Volatile.
   /** Unanswered requests of this node's own clients, by request key. */
-  waiting: Record<string, PendingRequest>;
+  waiting: Record<string, WaitingRequest>;
   /** The number of the last acknowledged view that this node has seen. */
   known: number;
 
@@ -110,3 +110,9 @@ export type ServerNode = Node<ReturnType<typeof createPrimaryBackupSchema>, Serv
 /** Returns this node's replica of the view server, which may be out of date. */
 export const getViewServerState = ({ views }: ServerState): ViewServerState =>
   views.machine as ViewServerState;
+
+/** A request of this node's client that has no result yet. */
+export interface WaitingRequest extends PendingRequest {
+  /** How often it was sent to a primary. Only a node that limits its sessions counts this. */
+  timesSent?: number;
+}

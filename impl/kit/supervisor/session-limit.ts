@@ -1,8 +1,10 @@
 // Decides what a node does when its replicas hold too many clients and idempotency keys. It evicts
 // the least recently used (machine/evictions.ts) if all nodes can and want to. Otherwise it refuses
 // the writes of new ones.
+
 import type { NodeId } from "../../runtime/core.ts";
 import { defineLimit } from "../../runtime/limit.ts";
+import { REFUSES_NEW_SESSIONS } from "../log/sessions.ts";
 import { type RetentionLimits, retentionLimits } from "../retention.ts";
 import type { Gossip } from "./gossip.ts";
 
@@ -172,6 +174,6 @@ export class SessionLimit {
       evictSessions === false && maxSessions !== undefined
         ? "raise maxSessions (--max-sessions)"
         : HEAP_ADVICE;
-    return `${name}: this node remembers ${count} clients and idempotency keys, and from ${this.#capacity} on it refuses the writes of new ones. ${obstacle}, or ${advice}.`;
+    return `${name}: this node remembers ${count} clients and idempotency keys, and from ${this.#capacity} on ${REFUSES_NEW_SESSIONS}. ${obstacle}, or ${advice}.`;
   }
 }

@@ -23,6 +23,7 @@ import { MAX_SMALL_RESULT_SIZE } from "../retention.ts";
 import type { Schema } from "../schema.ts";
 import type { SizeLimits } from "../size-limits.ts";
 import { deepCopy } from "../values.ts";
+import { RefusalMonitor, withNearlyFullAdmit } from "./nearly-full.mapping.ts";
 import { isSupervisorSession } from "./session-order.ts";
 import { createSupervisedCore } from "./supervised-core.ts";
 
@@ -40,6 +41,8 @@ export interface SimulatedLimits extends SizeLimits {
   readonly maxCommandsSize: number;
   /** The nodes' clock runs this much faster than their timers, which shortens its timeouts. */
   readonly clockSpeed: number;
+  /** The types of command that `admit` refuses half of the time, as if the state were nearly full. */
+  readonly nearlyFullFor?: readonly string[];
 }
 
 /** The events inside a node in one step of the simulator. */
@@ -74,6 +77,9 @@ export const createSimulatedSupervisedCore = <W extends Schema, S>(
     },
   };
   const nodes = new Map<NodeId, SupervisedProcess>();
+  const { nearlyFullFor, maxSessions } = limits;
+  const refusals = new RefusalMonitor();
+  const limited = nearlyFullFor ? withNearlyFullAdmit(protocol, nearlyFullFor, refusals) : protocol;
   const { stopping, replacing } = coreMetadata(protocol);
   const core: Core<RuntimeProtocol> = {
     name: protocol.name,
@@ -81,7 +87,13 @@ export const createSimulatedSupervisedCore = <W extends Schema, S>(
     ...(stopping && { stopping }),
     ...(replacing && { replacing }),
     boot: (config, self, { lsn, records }) => {
-      const node = new SupervisedProcess(protocol as never, environment, limits.maxSessions, time);
+      const node = new SupervisedProcess(
+        limited as never,
+        environment,
+        maxSessions,
+        time,
+        refusals,
+      );
       nodes.set(self, node);
       return node.boot(config, self, { lsn, records: deepCopy(records) });
     },
@@ -107,6 +119,8 @@ class SupervisedProcess {
   /** The earliest time at which each timer can fire. */
   readonly #deadlines = new Map<string, number>();
   readonly #alarms: string[] = [];
+  readonly #protocol: Protocol<Schema, unknown>;
+  readonly #refusals: RefusalMonitor;
   #memory: Memory | undefined;
   #lastCopy: Memory | undefined;
   /** The protocol's steps within the supervisor's current step. */
@@ -119,8 +133,11 @@ class SupervisedProcess {
     environment: NodeEnvironment,
     maxSessions: number,
     time: { elapsedMs: number },
+    refusals: RefusalMonitor,
   ) {
     this.#time = time;
+    this.#protocol = protocol;
+    this.#refusals = refusals;
     const report = (level: string, text: string): void => {
       if (level === "alarm") this.#alarms.push(text);
     };
@@ -146,8 +163,12 @@ class SupervisedProcess {
     if (input.kind === "choice") return this.#turns.shift() as Step<RuntimeProtocol>;
     if (input.kind === "timer")
       this.#time.elapsedMs = Math.max(this.#time.elapsedMs, this.#deadlines.get(input.timer) ?? 0);
+    if (input.kind === "request") this.#refusals.recordRequest(input);
     // A real node shares no object with the network, and may edit or keep what it gets.
-    return this.#splitIntoTurns(this.#core.step(this.#memory, deepCopy(input)).effects);
+    const { effects } = this.#core.step(this.#memory, deepCopy(input));
+    const views = this.#protocol.replicas?.(this.#memory?.state) ?? [];
+    this.#alarms.push(...this.#refusals.listViolations(views));
+    return this.#splitIntoTurns(effects.map((effect) => this.#refusals.recordEffect(effect)));
   }
 
   #recordSteps<P extends RuntimeProtocol>(core: Core<P>): Core<P> {

@@ -1,9 +1,11 @@
 // The event loop of a running node. It passes inputs to the core, performs the effects, and syncs
 // the log. Effects are validated by the same rules as in the transition system and the simulator.
+
 import { randomInt } from "node:crypto";
 import type { Durable, Effect, Input, NodeId, Protocol, Step } from "../core.ts";
 import type { Driver } from "../driver.ts";
 import type { OutgoingEffect } from "../host.ts";
+import { toClientReply } from "../refused-copies.ts";
 import type { Log } from "../wal/log.ts";
 import { LiveHost } from "./live-host.ts";
 import { createTimers } from "./timers.ts";
@@ -126,7 +128,7 @@ export const startEngine = <P extends Protocol>(
   };
 
   const release = (effect: OutgoingEffect<P>): void => {
-    if (effect.kind === "reply") context.reply(effect.session, effect.seq, effect.result);
+    if (effect.kind === "reply") context.reply(effect.session, effect.seq, toClientReply(effect));
     else if (effect.to !== self) context.send(effect.to, effect.message);
     // A message to this node arrives later, like any other, and never in the middle of a step.
     else

@@ -166,12 +166,14 @@ export class CalmMonitor<P extends Protocol> implements Monitor<P> {
     );
   }
 
-  #checkReply({ session, seq, result }: ReplyEffect<P>): void {
+  #checkReply({ session, seq, result, isOnArrival }: ReplyEffect<P>): void {
     const call = this.#calls.get(`${seq} ${session}`);
     if (call === undefined) return;
     call.result ??= result;
     call.answeredMs ??= this.#world.agenda.now;
     if (!this.#open.delete(call)) return;
+    // The run's own nearly full `admit` has refused it, so the protocol was never tried.
+    if (isOnArrival && isNoAnswer(result) && !result.canRetry) return;
     if (!this.#isAllowed(call, result))
       this.#failCall(call, `failed with ${JSON.stringify(result)}`);
     this.answered++;

@@ -107,6 +107,8 @@ export class World<P extends Protocol> {
   onNoAnswer: (session: string, seq: number) => void = () => {};
   /** The cluster no longer has the result of a request, so no retry can get it. */
   onForgotten: (session: string, seq: number) => void = () => {};
+  /** A node has refused a request on arrival, so its client stops waiting. */
+  onRefused: (session: string, seq: number) => void = () => {};
 
   readonly driver: Driver<P>;
   readonly tape: Tape;
@@ -197,6 +199,7 @@ export class World<P extends Protocol> {
         this.onSend(this.flights.add({ from: node, to: effect.to, message: effect.message }));
       else if (isNoAnswer(effect.result)) {
         if (effect.result.canRetry) this.onNoAnswer(effect.session, effect.seq);
+        else if (effect.isOnArrival) this.onRefused(effect.session, effect.seq);
         else if (effect.result.why === FORGOTTEN_REASON)
           this.onForgotten(effect.session, effect.seq);
       } else {

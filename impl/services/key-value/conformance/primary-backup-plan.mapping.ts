@@ -43,7 +43,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     faults: STORMY,
     gathers: true,
   },
-  supervised: { config: { keep: 2, batch: 3 }, ...SUPERVISED },
+  supervised: { config: { keep: 2, batch: 3 }, ...SUPERVISED, isNearlyFull: true },
 };
 
 /** The next crash is tolerated only once a backup has the primary's state. */

@@ -57,7 +57,11 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     clients: 8,
     seconds: 5,
   },
-  supervised: { config: { keep: 0, batch: 3, synchronisation: [600, 600] }, ...SUPERVISED },
+  supervised: {
+    config: { keep: 0, batch: 3, synchronisation: [600, 600] },
+    ...SUPERVISED,
+    isNearlyFull: true,
+  },
 };
 
 const findLateServer = (states: Record<string, ZabState>): string | undefined => {

@@ -1,0 +1,41 @@
+// The plans of the replicated logs have a nearly full `admit`, and notice if a refused write runs.
+import { expect, test, vi } from "vitest";
+import { conformancePlans } from "../../../checker/cli/conformance-plans.ts";
+import { planText } from "../../../checker/report/plan-text.ts";
+import { PlanRunner } from "../../../checker/testing/protocol/plan-runner.ts";
+import { encodeRun } from "../../../checker/testing/protocol/replay-code.ts";
+import { runPlan } from "../../../checker/testing/protocol/run-plan.ts";
+import { RefusalFilter, toRefusal } from "../../../impl/runtime/refused-copies.ts";
+
+const trustEveryRefusal = () =>
+  vi.spyOn(RefusalFilter.prototype, "filter").mockImplementation(toRefusal as never);
+
+/** The search starts at the run that is known to find the bug. */
+const KNOWN_RUNS = { raft: 4, "multi-paxos": 3, zab: 4, "primary-backup": 2, "leader-follower": 9 };
+
+test.each(Object.entries(KNOWN_RUNS))(
+  "a default run of %s fails if clients trust the refusal of a repeat",
+  async (name, known) => {
+    trustEveryRefusal();
+    const plan = await conformancePlans[name]();
+    const runner = new PlanRunner(plan, {});
+    for (let i = 0; i < runner.maxRuns; i++) {
+      const run = runner.describe((known + i) % runner.maxRuns);
+      if (run.setup !== "supervised") continue;
+      // A replay is not shrunk.
+      const result = await runPlan(plan, { replay: encodeRun(run) });
+      if (result.failed) return expect(planText(result)).toContain("was refused, but has run");
+    }
+    expect.fail("All default runs conform.");
+  },
+);
+
+// Run 4 of Zab's plan.
+const FORMAT_7 =
+  "7.HcoxCoAwDAXQu_w5m4KQ24j9QkGakrRdSu8uur3hTQRbr1BEr_SRgwmCYokB3QRh3S9CJ4JM0F1Q3e788Hezh36WbzTvFAx6ZCvQY60X";
+
+test("a stored code of format 7 keeps its run", async () => {
+  trustEveryRefusal();
+  const result = await runPlan(await conformancePlans.zab(), { replay: FORMAT_7 });
+  expect(result).toMatchObject({ verdict: "diverges", steps: 196 });
+});
