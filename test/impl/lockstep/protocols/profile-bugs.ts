@@ -189,7 +189,7 @@ export const profileBugs: Readonly<Record<string, ProfileBug>> = {
   "a failed transfer of leadership is never abandoned": {
     plan: createRaftPlan(withEndlessTransfers),
     knownSeed: 4,
-    report: /no progress .* crashed .* Nodes that are down: \w\./,
+    report: /with \w down .* the request {"type":"transfer-leadership".* got no reply/,
   },
   "a leader answers a read only when a second one waits": {
     plan: createRaftPlan(withLoneReadsWaiting),
