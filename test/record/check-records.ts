@@ -2,7 +2,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
+import { MAX_FINISH_CHECK_STATES } from "../../checker/check/self-checks.ts";
 import { MAX_TESTED_TRANSITIONS } from "../../checker/cli/check-target.ts";
+import { buildModel } from "../../checker/model/definition/build-model.ts";
+import { getFinishingGoal } from "../../checker/model/semantics/reachability.ts";
 import type { Result } from "../../checker/result.ts";
 import { type AnyInstance, type AnyMutant, isMutant } from "../specs/protocol-of.ts";
 import { isInstance } from "../support/is-instance.ts";
@@ -32,6 +35,10 @@ const measureInstance = ({ target, options }: AnyInstance, result: Result): Numb
   if (breaks)
     throw new Error(
       `${target} breaks ${breaks.found}, but should break ${breaks.expected}. To see why, run: npx quorate check ${target}`,
+    );
+  if (result.stuckRun)
+    throw new Error(
+      `${target} has a run that cannot finish. To see it, run: npx quorate check ${target}`,
     );
   const { states, generated, depth } = result;
   return { states, generated, depth };
@@ -72,4 +79,25 @@ export const checkRecords = async (
     if (!isDeepStrictEqual(found, recorded)) renewals.push({ name, recorded, found });
   }
   return renewals;
+};
+
+/**
+ * Checks what a role can change without changing transitions or fairness: a fault must not be fair,
+ * and it is no way to finish.
+ */
+export const checkRoles = async (
+  exported: Record<string, unknown>,
+  log: (line: string) => void,
+): Promise<void> => {
+  for (const [name, instance] of Object.entries(exported)) {
+    if (!isInstance(instance)) continue;
+    // This rejects a fair fault.
+    const model = buildModel(instance);
+    const { verdict = "verified", states = 0 } = instance.options.expect ?? {};
+    if (isMutant(instance) || verdict !== "verified" || states > MAX_FINISH_CHECK_STATES) continue;
+    const hasFault = model.actions.some(({ name }) => model.spec.actions[name].role === "fault");
+    if (!hasFault || isTooLarge(instance) || getFinishingGoal(model) === undefined) continue;
+    log(`checking that ${name} (${instance.target}) finishes without faults`);
+    measureInstance(instance, await check(instance, { secondOpinion: false }));
+  }
 };

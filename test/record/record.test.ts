@@ -4,9 +4,9 @@ import { catalogue } from "../../specs/index.ts";
 import { instance, mutant, range, spec } from "../../specs/language/index.ts";
 import { readKillRates } from "../docs/kill-rates.ts";
 import { isInstance } from "../support/is-instance.ts";
-import { checkRecords, getRecordedNumbers, isTooLarge } from "./check-records.ts";
+import { checkRecords, checkRoles, getRecordedNumbers, isTooLarge } from "./check-records.ts";
 import { rewriteNumbers } from "./rewrite-numbers.ts";
-import { findEntry, hashCode, SPECS_FOLDER } from "./spec-sources.ts";
+import { findEntry, hashBehavior, hashCode, SPECS_FOLDER } from "./spec-sources.ts";
 
 const counter = ({ limit }: { limit: number }) =>
   spec({
@@ -55,6 +55,31 @@ test.each([
   ["a mutant that survives", jumpsTo(2), "the property still holds"],
 ])("checkRecords rejects %s", async (_, subject, message) => {
   await expect(checkRecords({ subject }, () => {})).rejects.toThrow(message);
+});
+
+test.each([
+  ["an action's role", "spec({ crash: { ROLE guard } })", true],
+  ["a role under assumeProgress", "spec({ crash: { ROLE guard }, assumeProgress: true })", false],
+  ["a role in a program", "program({ crash: { ROLE guard } })", false],
+  ["a variable called role", "spec({ init: { ROLE term: 0 } })", false],
+])("hashBehavior ignores only roles that cannot change a verdict: %s", (_, source, isSame) => {
+  const hashWith = (role: string) => hashBehavior([source.replace("ROLE", role)]);
+  expect(hashWith('role: "fault",') === hashWith("")).toBe(isSame);
+});
+
+test("checkRoles rejects a fault that is fair, or that is the only way to finish", async () => {
+  const checkWith = (role: "fault" | "timeout", fairness?: { count: "weak" }) => {
+    const base = counter({ limit: 3 });
+    const actions = { count: { ...base.actions.count, role } };
+    const subject = instance(
+      () => spec({ ...base, actions, fairness, terminal: (s) => s.n === 2 }),
+      {},
+    );
+    return checkRoles({ subject }, () => {});
+  };
+  await expect(checkWith("timeout", { count: "weak" })).resolves.toBeUndefined();
+  await expect(checkWith("fault", { count: "weak" })).rejects.toThrow("count is a fault");
+  await expect(checkWith("fault")).rejects.toThrow("cannot finish");
 });
 
 test("rewriteNumbers changes only the numbers of the named export", () => {

@@ -15,7 +15,7 @@ import {
 import { catalogue } from "../../specs/index.ts";
 import { KILL_RATES_FILE, readKillRates } from "../docs/kill-rates.ts";
 import { INSTANCES } from "../specs/guard-mutants/instances.ts";
-import { checkRecords } from "./check-records.ts";
+import { checkRecords, checkRoles } from "./check-records.ts";
 import { measureKillRate } from "./measure-kill-rate.ts";
 import { formatNumbers, type Renewal, rewriteNumbers } from "./rewrite-numbers.ts";
 import { findEntry, hashCode, SPECS_FOLDER } from "./spec-sources.ts";
@@ -30,8 +30,11 @@ interface CheckedSpec {
 const sortByKey = <T>(record: Record<string, T>): Record<string, T> =>
   Object.fromEntries(Object.entries(record).sort(([one], [other]) => (one < other ? -1 : 1)));
 
-/** A kill rate is stored only after a check, so the code that it names needs no second one. */
-const hasOnlyNewComments = (protocol: string, entry: string): boolean =>
+/**
+ * Whether only comments or roles have changed. A kill rate is stored only after the instances and
+ * the guard mutants have passed, so the code that it names needs neither again.
+ */
+const hasSameBehavior = (protocol: string, entry: string): boolean =>
   !matchesDigest(SPECS_FOLDER, join(SPECS_FOLDER, entry)) &&
   readKillRates()[protocol]?.source === hashCode(entry);
 
@@ -77,18 +80,20 @@ const record = async (names: readonly string[]): Promise<void> => {
   for (const { protocol, load } of protocols) {
     const exported = await load();
     const entry = findEntry(exported);
-    const renewals = hasOnlyNewComments(protocol, entry)
-      ? []
-      : await checkRecords(exported, console.log);
+    const isSame = hasSameBehavior(protocol, entry);
+    if (isSame) await checkRoles(exported, console.log);
+    const renewals = isSame ? [] : await checkRecords(exported, console.log);
     specs.push({ protocol, entry, renewals });
   }
   for (const spec of specs) renewNumbers(spec);
   // The recorded counts decide which instances are small enough for generated mutants.
   if (specs.some(({ renewals }) => renewals.length > 0)) build();
-  for (const spec of specs) await renewKillRate(spec);
-  const followed = names.filter((name) => name in INSTANCES);
+  const followed = specs
+    .filter(({ protocol, entry }) => protocol in INSTANCES && !hasSameBehavior(protocol, entry))
+    .map(({ protocol }) => protocol);
   if (followed.length > 0)
     updateGoldenFiles("guard-mutants", "-t", `of (${followed.join("|")}) is`);
+  for (const spec of specs) await renewKillRate(spec);
   runNode(["--import", "tsx", "test/docs/protocols/update-pictures.ts"]);
   updateGoldenFiles(
     "test/docs/catalogue.test.ts",

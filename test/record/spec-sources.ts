@@ -4,6 +4,7 @@ import { transformSync } from "esbuild";
 import { classifyExports } from "../../checker/cli/targets/module-exports.ts";
 import { hashTexts, readSources } from "../../checker/loader/catalogue-digests.ts";
 import { memoize } from "../../checker/loader/project/lookups.ts";
+import { ACTION_ROLES } from "../../specs/language/role.ts";
 
 export const SPECS_FOLDER: string = resolve(import.meta.dirname, "../../specs");
 
@@ -16,6 +17,23 @@ const minify = memoize(
   (text) => transformSync(text, { loader: "ts", minifyWhitespace: true }).code,
 );
 
-/** Hashes a spec without its comments, types and layout, which cannot change its kill rate. */
+/** A variable may be called `role` too, so this requires another member of an action after it. */
+const ACTION_ROLE = new RegExp(
+  `(?<=[{,])role:"(${ACTION_ROLES.join("|")})",(?=(environment|params|guard|effect)[:,])`,
+  "g",
+);
+/** Only these derive fairness from roles. */
+const USES_ROLES = /\b(assumeProgress\b|program\()/;
+
+/**
+ * Hashes what decides a spec's transitions and fairness, and so its counts, verdicts and kill rate.
+ * That leaves out comments, types, layout, and roles from which no fairness is derived.
+ */
+export const hashBehavior = (sources: readonly string[]): string => {
+  const texts = sources.map(minify);
+  const usesRoles = texts.some((text) => USES_ROLES.test(text));
+  return hashTexts(usesRoles ? texts : texts.map((text) => text.replace(ACTION_ROLE, "")));
+};
+
 export const hashCode = (entry: string): string =>
-  hashTexts([...readSources(SPECS_FOLDER, entry).values()].map(minify));
+  hashBehavior([...readSources(SPECS_FOLDER, entry).values()]);
