@@ -122,6 +122,7 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
         effect: (s, { store }) => void s.who.acknowledged.add(store),
       },
       loseStore: {
+        role: "fault",
         params: { store: Store, held: boolean },
         environment: true,
         guard: (s, { store, held }) =>
@@ -142,6 +143,7 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
       },
       /** The coordinator is replaced. The old one may only be partitioned, and keep running. */
       loseCoordinator: {
+        role: "fault",
         environment: true,
         guard: (s) => s.next.phase === "none",
         effect: (s) => {

@@ -101,6 +101,7 @@ export const casPaxosReplacement = (constants: CasPaxos) => {
       },
 
       loseDisk: {
+        role: "fault",
         params: { node: Node },
         environment: true,
         guard: (s) => s.lost.phase === "none",

@@ -199,6 +199,7 @@ export const multiPaxosNodes = ({ nodes, commands, slots, ballots, refines = fal
 
       /** With `nodes`: a node comes back with its promise and its votes, and with some of the commands that it had applied. */
       restart: {
+        role: "fault",
         environment: true,
         params: { n: Node, applied: Length },
         guard: { wasApplied: (s, { n, applied }) => applied <= s.node[n].applied },

@@ -94,6 +94,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
 
       crash: {
         when: faults > 0,
+        role: "fault",
         environment: true,
         params: { p: Server },
         guard: (s, { p }) => s.faultsLeft > 0 && s.server[p].up,
@@ -106,6 +107,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
 
       crashViewServer: {
         when: viewFaults > 0,
+        role: "fault",
         environment: true,
         guard: (s) => s.viewFaultsLeft > 0,
         withoutBound: () => true,

@@ -75,6 +75,7 @@ export const failureDetector = ({ detector, delay, late = false }: FailureDetect
       },
 
       suspect: {
+        role: "timeout",
         guard: { silent: (s) => s.watcher.silence > s.watcher.timeout, trusted: (s) => !s.watcher.suspects },
         effect: (s) => {
           s.watcher.suspects = true;
@@ -84,6 +85,7 @@ export const failureDetector = ({ detector, delay, late = false }: FailureDetect
       // The environment.
 
       crash: {
+        role: "fault",
         environment: true,
         guard: (s) => s.process.up,
         effect: (s) => {
@@ -94,6 +96,7 @@ export const failureDetector = ({ detector, delay, late = false }: FailureDetect
       /** The network stabilizes: from now on, no heartbeat exceeds the maximum delay. */
       settle: {
         when: late,
+        role: "recovery",
         environment: true,
         guard: (s) => !s.isTimely,
         effect: (s) => {

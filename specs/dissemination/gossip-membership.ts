@@ -79,6 +79,7 @@ export const gossipMembership = ({ observers, delays, finalDeath = false }: Goss
     actions: {
       /** An observer suspects the member, which does not respond because it has crashed. */
       suspect: {
+        role: "timeout",
         params: { o: Observer },
         by: "o",
         guard: { alive: (s, { o }) => s.observer[o].says === "alive", silent: (s) => !s.member.up },
@@ -89,6 +90,7 @@ export const gossipMembership = ({ observers, delays, finalDeath = false }: Goss
 
       /** The suspicion times out, and the observer declares the member dead. */
       declareDead: {
+        role: "timeout",
         params: { o: Observer },
         by: "o",
         guard: { suspected: (s, { o }) => s.observer[o].says === "suspect" },
@@ -125,6 +127,7 @@ export const gossipMembership = ({ observers, delays, finalDeath = false }: Goss
       // The environment.
 
       crash: {
+        role: "fault",
         environment: true,
         guard: (s) => s.member.up,
         effect: (s) => {
@@ -134,6 +137,7 @@ export const gossipMembership = ({ observers, delays, finalDeath = false }: Goss
 
       /** An observer suspects the member, which is up but responds too late. */
       suspectSlow: {
+        role: "fault",
         environment: true,
         params: { o: Observer },
         guard: (s, { o }) => s.member.up && s.delaysLeft > 0 && s.observer[o].says === "alive",

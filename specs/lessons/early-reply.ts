@@ -60,6 +60,7 @@ export const earlyReply = ({ fixed, entries }: EarlyReply) => {
 
       /** The member restarts with the entries that are on disk, and must apply them again. */
       crash: {
+        role: "fault",
         environment: true,
         effect: (s) => {
           s.log = s.saved;

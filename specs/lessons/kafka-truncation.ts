@@ -121,6 +121,7 @@ export const kafkaTruncation = ({ fixed, fix = "KIP-279", epochs = 3, messages =
       // The environment.
 
       restartFollower: {
+        role: "fault",
         environment: true,
         effect: (s) => {
           s.broker[otherThan(s.leader)].mustTruncate = true;
@@ -129,6 +130,7 @@ export const kafkaTruncation = ({ fixed, fix = "KIP-279", epochs = 3, messages =
 
       /** The leader restarts, and the other broker takes over. */
       failOver: {
+        role: "fault",
         environment: true,
         guard: (s) => s.epoch < epochs,
         withoutBound: () => true,

@@ -62,6 +62,7 @@ export const partialPartition = ({ fixed, outside = 2, leaderCutOff = false, che
 
     actions: {
       timeOut: {
+        role: "timeout",
         params: { i: Server },
         by: "i",
         guard: {

@@ -96,6 +96,7 @@ export const redlock = ({ fixed, servers = 3, clients = 2 }: Redlock) => {
       // The environment.
 
       expire: {
+        role: "timeout",
         environment: true,
         params: { r: Redis },
         guard: (s, { r }) => s.redis[r].key !== null,

@@ -133,6 +133,7 @@ export const consistentHashing = (constants: ConsistentHashing) => {
 
       fail: {
         when: failing.length > 0,
+        role: "fault",
         environment: true,
         params: { n: Node },
         guard: {

@@ -98,6 +98,7 @@ export const slotResending = (constants: SlotResending) => {
       },
 
       loseAnswer: {
+        role: "fault",
         environment: true,
         params: { n: Node },
         guard: { isOnItsWay },

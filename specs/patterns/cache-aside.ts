@@ -75,6 +75,7 @@ export const cacheAside = ({ readers, writes, leases, writerCrashes = false, ent
     actions: {
       entryExpires: {
         when: entriesExpire,
+        role: "timeout",
         environment: true,
         guard: (s) => s.cached !== null,
         effect: (s) => {

@@ -98,6 +98,7 @@ export const cap = (constants: Cap) => {
 
       networkFails: {
         when: constants.partitions,
+        role: "fault",
         environment: true,
         guard: (s) => s.connected,
         effect: (s) => {
@@ -108,6 +109,7 @@ export const cap = (constants: Cap) => {
       /** The network recovers, and the sites immediately exchange what was written during the partition. */
       networkRecovers: {
         when: constants.partitions,
+        role: "recovery",
         environment: true,
         guard: (s) => !s.connected,
         effect: (s) => {

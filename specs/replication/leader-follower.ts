@@ -136,6 +136,7 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
       // Crashes and failover.
 
       replicaCrashes: {
+        role: "fault",
         environment: true,
         params: { r: Replica },
         guard: { up, tolerated: fewerDownThan(constants.down), allowed: (s, { r }) => !leaderStays || s.leader !== r },

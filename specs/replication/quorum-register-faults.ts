@@ -151,6 +151,7 @@ export const quorumRegister = (constants: QuorumRegister) => {
 
       replicaRecovers: {
         when: mayCrash,
+        role: "recovery",
         params: { r: Replica },
         by: "r",
         guard: (s, { r }) => !s.replica[r].up,

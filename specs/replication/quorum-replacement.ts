@@ -80,6 +80,7 @@ export const quorumReplacement = (given: QuorumRegister) => {
       },
 
       replicaLosesDisk: {
+        role: "fault",
         params: { r: Replica },
         environment: true,
         guard: (s) => s.lost.phase === "none",

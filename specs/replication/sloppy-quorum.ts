@@ -150,6 +150,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
 
       fallbackRestarts: {
         when: hintsInMemory,
+        role: "fault",
         environment: true,
         params: { f: Fallback },
         effect: (s, { f }) => {

@@ -130,6 +130,7 @@ export const raid = ({ layout, data, stripes, crashes }: Raid) => {
       // The environment.
 
       fail: {
+        role: "fault",
         environment: true,
         params: { d: Disk },
         guard: { oneAtATime: isWhole },
@@ -141,6 +142,7 @@ export const raid = ({ layout, data, stripes, crashes }: Raid) => {
 
       crash: {
         when: crashes !== undefined,
+        role: "fault",
         environment: true,
         guard: (s) => !isIdle(s),
         effect: (s) => {

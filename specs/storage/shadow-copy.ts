@@ -101,6 +101,7 @@ export const shadowCopy = (constants: { saves: number }) => {
       },
 
       crash: {
+        role: "fault",
         environment: true,
         effect: (s) => {
           for (const f of File) s.file[f].cache.assign(s.file[f].disk);

@@ -181,6 +181,7 @@ export const plainWriteAheadLog = (constants: WriteAheadLog) => {
 
       /** The cache is lost, and a cell being written may be torn. Unless `gaps` is set, the records behind a gap are erased. */
       crash: {
+        role: "fault",
         environment: true,
         params: { torn: optional(Cell) },
         guard: { beingWritten: (s, { torn }) => torn === null || (tears && isDirty(s, torn) && isRecorded(s, torn)) },

@@ -171,6 +171,7 @@ export const deadlockDetection = ({ programs, alternatives, sites, detection, vi
 
       timeOut: {
         when: detection === "timeouts",
+        role: "timeout",
         params: { t: Txn },
         by: "t",
         guard: (s, { t }) => waitsFor(s, t) !== null,

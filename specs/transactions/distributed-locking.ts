@@ -154,6 +154,7 @@ export const distributedLocking = ({ programs, alternatives, sites, crashes = fa
 
       crash: {
         when: crashes,
+        role: "fault",
         environment: true,
         params: { t: Txn },
         guard: (s, { t }) => isRunning(s, t),

@@ -88,6 +88,7 @@ export const lockService = ({ clients, fencing }: LockService) => {
 
       /** The lease expires, regardless of what the holder is doing. */
       leaseEnds: {
+        role: "timeout",
         guard: (s) => s.service.holder !== null,
         effect: (s) => {
           s.service.holder = null;

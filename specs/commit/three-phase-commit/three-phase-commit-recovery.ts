@@ -196,6 +196,7 @@ export const threePhaseCommitRecovery = ({ sites, textbook = false, refines = fa
 
       // Termination. A new coordinator that is told of a decision adopts it with `learn`.
       suspect: {
+        role: "timeout",
         params: { site: Site, other: Site },
         by: "site",
         guard: {
@@ -275,6 +276,7 @@ export const threePhaseCommitRecovery = ({ sites, textbook = false, refines = fa
 
       // The environment.
       crash: {
+        role: "fault",
         params: { site: Site },
         environment: true,
         guard: { isUp },
@@ -284,6 +286,7 @@ export const threePhaseCommitRecovery = ({ sites, textbook = false, refines = fa
         },
       },
       restart: {
+        role: "recovery",
         params: { site: Site },
         environment: true,
         guard: { isDown: (s, at) => !isUp(s, at) },

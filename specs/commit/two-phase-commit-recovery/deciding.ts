@@ -49,6 +49,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
 
     /** The coordinator may stop waiting for votes and abort at any time. */
     coordinatorTimesOut: {
+      role: "timeout",
       guard: (s) => s.coordinator.state === "waiting",
       effect: (s) => {
         s.coordinator.state = "aborted";

@@ -54,6 +54,7 @@ export const failures = ({ constants, Participant, participant, variant }: Model
     ...actions({
       coordinatorCrashes: {
         when: coordinatorToo,
+        role: "fault",
         environment: true,
         guard: (s) => s.coordinator.state !== "down",
         effect: (s) => {
@@ -66,6 +67,7 @@ export const failures = ({ constants, Participant, participant, variant }: Model
 
       coordinatorRestarts: {
         when: coordinatorToo,
+        role: "recovery",
         environment: true,
         guard: (s) => s.coordinator.state === "down",
         effect: (s) => {
@@ -75,6 +77,7 @@ export const failures = ({ constants, Participant, participant, variant }: Model
 
       participantRestarts: {
         when,
+        role: "recovery",
         environment: true,
         params: { p: Participant },
         guard: (s, { p }) => s.participant[p].state === "down",

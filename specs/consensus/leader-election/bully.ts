@@ -155,6 +155,7 @@ export const bullyElection = ({ nodes, faults, partitions = false, majority = fa
       // The environment.
 
       crash: {
+        role: "fault",
         environment: true,
         params: { n: Node },
         guard: (s, { n }) => s.faultsLeft > 0 && isUp(s, n),
@@ -168,6 +169,7 @@ export const bullyElection = ({ nodes, faults, partitions = false, majority = fa
       },
 
       restart: {
+        role: "recovery",
         environment: true,
         params: { n: Node },
         guard: (s, { n }) => !isUp(s, n),

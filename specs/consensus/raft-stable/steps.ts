@@ -82,6 +82,7 @@ export const stableSteps = (model: Model) => {
      * Once the cluster has settled, the lone candidate waits for all replies, because messages are faster than its timeout.
      */
     timeOut: {
+      role: "timeout",
       params: { i: Server, isNew: boolean },
       by: "i",
       guard: {
@@ -199,6 +200,7 @@ export const stableSteps = (model: Model) => {
     // The environment.
 
     restart: {
+      role: "fault",
       environment: true,
       params: { i: Server },
       guard: (s) => !s.isSettled,
@@ -209,6 +211,7 @@ export const stableSteps = (model: Model) => {
 
     /** The cluster may settle at any time, or never. */
     settle: {
+      role: "recovery",
       environment: true,
       guard: (s) => !s.isSettled,
       effect: (s) => {

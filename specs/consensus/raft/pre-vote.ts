@@ -90,6 +90,7 @@ export const withPreVote = (raft: Raft, constants: PlainRaft & Membership) => {
 
       /** The minimum election timeout passes with no message from the leader. */
       silence: {
+        role: "timeout",
         environment: true,
         params: { i: Server },
         guard: (s, { i }) => s.server[i].hearsLeader,
@@ -100,6 +101,7 @@ export const withPreVote = (raft: Raft, constants: PlainRaft & Membership) => {
 
       /** A follower, or a candidate without enough votes, times out and starts seeking pre-votes. */
       askForPreVotes: {
+        role: "timeout",
         params: { i: Server },
         by: "i",
         guard: (s, { i }) => {

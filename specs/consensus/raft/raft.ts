@@ -167,6 +167,7 @@ export const plainRaft = (constants: PlainRaft) => {
 
       /** A server starts a new term as a candidate, and votes for itself. */
       timeout: {
+        role: "timeout",
         params: { i: Server },
         by: "i",
         guard: (s, { i }) => s.server[i].role !== "leader" && s.server[i].currentTerm < constants.terms,

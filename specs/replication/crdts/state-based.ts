@@ -155,6 +155,7 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
 
       replicaForgets: {
         when: constants.forgetsCount ?? false,
+        role: "fault",
         environment: true,
         params: { r: Replica },
         guard: (s, { r }) => s.replica[r].count > 0,
