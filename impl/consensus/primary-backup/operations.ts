@@ -7,13 +7,12 @@ import {
   type PendingRequest,
 } from "../../kit/log/forwarding.ts";
 import { limitToMessageSize } from "../../kit/log/log.ts";
-import { isForgotten, REFUSES_NEW_SESSIONS, requestKey } from "../../kit/log/sessions.ts";
+import { qualifyRefusal } from "../../kit/log/session-refusal.ts";
+import { isForgotten, requestKey } from "../../kit/log/sessions.ts";
 import { getObserver } from "../../kit/machine/replica.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { defineLimit } from "../../runtime/limit.ts";
-import { noAnswer } from "../../runtime/no-answer.ts";
-import { toClientReply } from "../../runtime/refused-copies.ts";
 import {
   getViewServerState,
   type ServerNode,
@@ -64,17 +63,6 @@ export const deliverResult = (node: ServerNode, request: RequestId, result: Tagg
   const { timesSent = 0 } = node.state.waiting[key];
   delete node.state.waiting[key];
   node.reply(request, qualifyRefusal(result, timesSent) as never);
-};
-
-/**
- * A primary at its limit of sessions refuses only the copy of a request that it got. Another
- * primary, with a higher limit, may accept a second copy from this node or from the client.
- */
-const qualifyRefusal = (result: Tagged & { readonly why?: unknown }, timesSent: number): Tagged => {
-  const { type, why } = result;
-  if (type !== "refused" || typeof why !== "string" || !why.includes(REFUSES_NEW_SESSIONS))
-    return result;
-  return timesSent > 1 ? noAnswer(why, false) : toClientReply({ result, isOnArrival: true });
 };
 
 // The primary.

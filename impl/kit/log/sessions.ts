@@ -34,9 +34,6 @@ export const MAX_RESULTS_PER_SESSION = defineLimit("sessions.maxResultsPerSessio
 /** A period ends when the table has grown by this much. Replacing a result is not growth. */
 export const RESULTS_PER_PERIOD = defineLimit("sessions.resultsPerPeriod", 20_000, { tiny: 8 });
 
-/** Peers recognize a refusal at the limit of sessions by this text, so it must not change. */
-export const REFUSES_NEW_SESSIONS = "it refuses the writes of new ones";
-
 type Session = Record<number, Tagged> & {
   /** The highest sequence number so far. */
   latest?: number;

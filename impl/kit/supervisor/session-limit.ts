@@ -4,7 +4,7 @@
 
 import type { NodeId } from "../../runtime/core.ts";
 import { defineLimit } from "../../runtime/limit.ts";
-import { REFUSES_NEW_SESSIONS } from "../log/sessions.ts";
+import { REFUSES_NEW_SESSIONS } from "../log/session-refusal.ts";
 import { type RetentionLimits, retentionLimits } from "../retention.ts";
 import type { Gossip } from "./gossip.ts";
 

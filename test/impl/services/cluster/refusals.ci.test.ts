@@ -4,10 +4,14 @@ import { replicated, z } from "../../../../impl/entries/kit.ts";
 import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
-import { linkFaults } from "./virtual-network.ts";
+import { disconnectClients, linkFaults } from "./virtual-network.ts";
 
 const IDS = ["a", "b", "c"];
 const REFUSED = { type: "refused", why: "the queue is full" };
+const UNKNOWN = {
+  outcome: "unknown",
+  message: expect.stringContaining("a repeat of the write was refused"),
+};
 
 /** The test decides when `admit` refuses, and when the schema does. */
 const startQueue = async (cluster: Cluster) => {
@@ -36,7 +40,8 @@ const startQueue = async (cluster: Cluster) => {
   return { rules, queue, leader, cutOffFollowers };
 };
 
-const toOutcome = (call: Promise<unknown>) => call.catch(({ outcome }) => outcome);
+const toOutcome = (call: Promise<unknown>) =>
+  call.catch(({ outcome, message }) => ({ outcome, message }));
 
 describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
   describe.each(["embedded", "remote"])("with the %s client", (kind) => {
@@ -64,15 +69,28 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
 
     for (const rule of ["isFull", "isInvalid"] as const)
       test(
-        `a write that is resent once ${rule} holds is not refused, and nor is its key`,
+        `a write that is resent once ${rule} holds has an unknown outcome`,
+        withClient(async (client, { rules, cutOffFollowers }) => {
+          cutOffFollowers();
+          const call = toOutcome(client.push({ job: "x" }));
+          await sleep(100);
+          rules[rule] = true;
+          disconnectClients();
+          expect(await call).toEqual(UNKNOWN);
+        }),
+      );
+
+    // In the other logs, a leader that is cut off steps down and dismisses its remote clients.
+    if (kind === "embedded" || log === "leaderFollower")
+      test(
+        "a key whose outcome was unknown is not refused later",
         withClient(async (client, { rules, cutOffFollowers }) => {
           const push = () => toOutcome(client.push({ job: "x" }, { idempotencyKey: "key" }));
           cutOffFollowers();
-          const calls = [push(), toOutcome(client.push({ job: "y" }))];
+          const first = push();
           await sleep(100);
-          rules[rule] = true;
-          expect(await Promise.all(calls)).toEqual(["unknown", "unknown"]);
-          expect(await push()).toMatch(/^(unknown|not-sent)$/);
+          rules.isFull = true;
+          expect([await first, await push()]).toEqual([UNKNOWN, UNKNOWN]);
         }),
       );
 
@@ -123,5 +141,5 @@ test("a spare passes on the primary's refusal of a new session only if it has as
     const call = push(spare, "twice");
     await sleep(400);
     linkFaults.clear();
-    expect(await call).toBe("unknown");
+    expect(await call).toMatchObject({ outcome: "unknown" });
   }));

@@ -150,3 +150,8 @@ export const createListener = ({ accept }: { accept(socket: VirtualSocket): void
     },
   });
 };
+
+/** Closes the connections of all clients, which then reconnect and resend their requests. */
+export const disconnectClients = (): void => {
+  for (const socket of sockets) if (socket.host === "client") socket.destroy();
+};
