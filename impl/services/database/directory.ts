@@ -23,7 +23,7 @@ export interface ShardRange extends OwnedRange {
   readonly source: number | null;
 }
 
-interface Directory {
+export interface Directory {
   isolation: Isolation;
   shards: number;
   /** Empty until the first `found` command. */
