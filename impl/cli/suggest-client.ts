@@ -4,7 +4,7 @@ import { PROTOCOLS as KV_PROTOCOLS } from "./kv-options.ts";
 /** The commands that talk to two-phase commit, which `quorate ask` does not serve. */
 export const COMMIT_CLIENTS = "`quorate transfer`, `quorate account` or `quorate in-doubt`";
 
-/** A refusal names the node's protocol only in its text, which runtime/tcp/refusal.ts writes. */
+/** A refusal names the node's protocol only in its text, which runtime/identity/check-hello.ts writes. */
 const NODE_PROTOCOL = /does not match protocol "([\w.-]+)"; check the address/;
 
 /** A replicated log adds the name of its state machine to its own. */

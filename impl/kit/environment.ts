@@ -17,4 +17,6 @@ export interface NodeEnvironment {
   createId(): string;
   readonly sizes: Readonly<SizeLimits>;
   readonly retention: Readonly<RetentionLimits>;
+  /** The members that are running on a disk that this node refuses. */
+  readonly refusedDisks?: { has(member: string): boolean };
 }

@@ -1,9 +1,9 @@
 // Reads the log of a stopped node. Unlike a start of the node, this repairs and changes nothing.
 
 import { BackupError } from "../backup-error.ts";
-import { listIncarnations } from "../server/lineage.ts";
-import { openLogProgress } from "../server/log-progress.ts";
-import { readOrigin } from "../server/origin.ts";
+import { listIncarnations } from "../identity/lineage.ts";
+import { openLogProgress } from "../identity/log-progress.ts";
+import { readOrigin } from "../identity/origin.ts";
 import { readSavedSettings } from "../server/settings.ts";
 import { type DirectoryListing, listDirectory } from "../wal/directory.ts";
 import { lockDirectory } from "../wal/lock.ts";

@@ -8,7 +8,7 @@ import {
   ORIGIN_FILE,
   UNFINISHED_RESTORE,
   writeOrigin,
-} from "../server/origin.ts";
+} from "../identity/origin.ts";
 import { type FixedSettings, saveSettings } from "../server/settings.ts";
 import type { LogOwner } from "../wal/metadata.ts";
 import { openLog } from "../wal/open-log.ts";

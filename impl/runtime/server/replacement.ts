@@ -46,9 +46,10 @@ class StaleLogError extends Error {}
 
 /** Creates the error that stops a node which a peer has refused for losing its state. */
 export const refusalToError = (
-  { why, isOlder }: Refusal,
+  { why, isOlder, hasAdvice }: Refusal,
   { ifLost, replacing }: Pick<Core<Protocol>, "ifLost" | "replacing">,
 ): Error => {
+  if (hasAdvice) return new Error(`${why}.`);
   const advice = replacing
     ? "If it is lost, start the node on an empty folder with --replace."
     : "If it is lost, follow how-to/replace-a-disk.md in the manual.";

@@ -1,9 +1,10 @@
 // The options of `startNode`, and the handle that it returns.
 import type { Core, NodeId, Protocol } from "../core.ts";
+import type { SharedSettings } from "../identity/hello.ts";
+import type { RefusedDisks } from "../identity/refused-disks.ts";
 import type { NodeStatus } from "../status.ts";
 import type { Address } from "../tcp/address.ts";
 import type { DowngradeChooser } from "../tcp/downgrade.ts";
-import type { SharedSettings } from "../tcp/hello.ts";
 import type { Limits } from "../tcp/limits.ts";
 import type { TlsCredentials } from "../tcp/tls.ts";
 import type { LogOptions } from "../wal/open-log.ts";
@@ -23,6 +24,8 @@ export interface NodeOptions<P extends Protocol> {
   readonly sharedSettings?: SharedSettings;
   /** Rewrites the messages to peers of an earlier release. */
   readonly chooseDowngrade?: DowngradeChooser | undefined;
+  /** The node notes here which members it refuses for their disks, for the core to read. */
+  readonly refusedDisks?: RefusedDisks;
   /** The cluster's name. All of its nodes and clients must use the same one. */
   readonly cluster: string;
   readonly self: NodeId;

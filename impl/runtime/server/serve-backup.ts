@@ -9,10 +9,10 @@
 import { createReadStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BackupSupport, Core, Lsn, NodeId, Protocol } from "../core.ts";
+import { listIncarnations } from "../identity/lineage.ts";
+import { readOrigin } from "../identity/origin.ts";
 import type { Log } from "../wal/log.ts";
 import type { LogOwner } from "../wal/metadata.ts";
-import { listIncarnations } from "./lineage.ts";
-import { readOrigin } from "./origin.ts";
 import { readSavedSettings } from "./settings.ts";
 
 /** A node sends these in this order. The bytes of each segment come before its `segment` message. */

@@ -103,7 +103,8 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
       if (current !== connection) return;
       if (problem) {
         // Omit `forgot`: it describes the other side, and this node would take it to mean itself.
-        refusal = { code: problem.code, why: problem.why };
+        const { code, why, isForeign } = problem;
+        refusal = { code, why, ...(isForeign && { isForeign }) };
         return connection.refuse(problem);
       }
       openedAt = performance.now();

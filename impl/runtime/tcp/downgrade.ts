@@ -1,8 +1,9 @@
 // Rewrites messages for a peer of an earlier release, which closes the connection on a field that it
 // does not know. This happens as a message leaves the queue, because the peer may have restarted
 // with another release since the message was encoded.
+
+import type { SharedSettings } from "../identity/hello.ts";
 import { createFrameDecoder, encodeMultipart, MultipartAssembler } from "./frame.ts";
-import type { SharedSettings } from "./hello.ts";
 import { decodePayload, encodePayload } from "./payload.ts";
 
 /** Turns a message into the form that an earlier release accepts. */

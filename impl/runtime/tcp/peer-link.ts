@@ -1,6 +1,7 @@
 // The outgoing link to one peer: a connection that is redialed when it breaks, and a bounded queue
 // of frames. Each link is one-way, so two nodes have two connections between them.
 import type { NodeId } from "../core.ts";
+import { PeerWatch } from "../identity/peer-watch.ts";
 import { type Address, formatAddress } from "./address.ts";
 import type { Connection } from "./connection.ts";
 import { startDialer } from "./dialer.ts";
@@ -9,7 +10,6 @@ import { encodeFrame, HEADER_BYTES, Malformed } from "./frame.ts";
 import type { NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
 import { encodePayload } from "./payload.ts";
-import { PeerWatch } from "./peer-watch.ts";
 import type { Refusal } from "./refusal.ts";
 import type { TlsCredentials } from "./tls.ts";
 import type { TransportEvent } from "./transport-event.ts";

@@ -8,7 +8,7 @@ import { gossipMessage } from "../../../../impl/kit/supervisor/gossip.ts";
 import type { Protocol } from "../../../../impl/runtime/core.ts";
 import type { Eviction, NoAnswer } from "../../../../impl/runtime/no-answer.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
-import { REFUSAL_CODES, type Refusal } from "../../../../impl/runtime/tcp/refusal.ts";
+import { REFUSAL_CODES, type Refusal } from "../../../../impl/runtime/identity/refusal.ts";
 import type { TransportOptions } from "../../../../impl/runtime/tcp/transport.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import {
@@ -137,6 +137,8 @@ const NODE_HELLO: Required<NodeHello> = {
   met: [["b", "2"]],
   settings: { copies: 2 },
   isWitness: true,
+  hasEntries: true,
+  members: [["a", 1]],
 };
 const CLIENT_HELLO: Required<ClientHello> = {
   ...CLUSTER,
@@ -150,6 +152,9 @@ const REFUSAL_DETAILS: Required<Omit<Refusal, "code">> = {
   isOlder: true,
   since: 1,
   hasFailed: true,
+  isForeign: true,
+  hasAdvice: true,
+  voters: ["a"],
 };
 const EVICTION: Required<Eviction> = { minBirth: 1, isOnArrival: true, isRead: true };
 const NO_ANSWER: Required<NoAnswer> = {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { checkLogProgress } from "../../../../impl/runtime/identity/check-hello.ts";
 import { refusalToError } from "../../../../impl/runtime/server/replacement.ts";
 import type { NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
-import { checkLogProgress } from "../../../../impl/runtime/tcp/refusal.ts";
 
 test("an outdated node suggests --replace only if its protocol has it", () => {
   const refusal = checkLogProgress({ node: "a", lsn: 1 } as NodeHello, 2)!;

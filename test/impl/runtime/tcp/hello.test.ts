@@ -5,11 +5,11 @@
 // An incarnation is the random id of a node's data folder, so it changes when the disk is replaced.
 // `met` holds the known incarnations, and `meets` is called to store a new one.
 import { describe, expect, test } from "vitest";
+import { checkHello } from "../../../../impl/runtime/identity/check-hello.ts";
 import { createIncarnation } from "../../../../impl/runtime/incarnation.ts";
 import { encodeFrame } from "../../../../impl/runtime/tcp/frame.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
-import { checkHello } from "../../../../impl/runtime/tcp/refusal.ts";
 import { until } from "../../../support/until.ts";
 import { loopback, startEchoNode } from "./echo-nodes.ts";
 import { clientHello, connectRaw, helloFrame } from "./raw-connection.ts";

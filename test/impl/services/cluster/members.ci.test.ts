@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { openLineage } from "../../../../impl/runtime/server/lineage.ts";
+import { openLineage } from "../../../../impl/runtime/identity/lineage.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { v1 as bank } from "../../kit/machine/bank.ts";
 import { addressOf, type Cluster, withCluster } from "./cluster.ts";

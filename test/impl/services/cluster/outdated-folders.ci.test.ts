@@ -1,7 +1,7 @@
 // A node must ask its peers whether it has lost data before it does anything else.
 import { cpSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { PeerWatch } from "../../../../impl/runtime/tcp/peer-watch.ts";
+import { PeerWatch } from "../../../../impl/runtime/identity/peer-watch.ts";
 import { textOf } from "../../../docs/pages.ts";
 import { SERVICES, withService } from "./any-service.ts";
 import { sleep } from "./virtual-clock.ts";

@@ -1,7 +1,7 @@
 // Compares the settings that all nodes of a cluster must share with those that a peer announces.
 // A peer that differs is still accepted, so that the settings can be changed one node at a time.
 import type { NodeId } from "../core.ts";
-import type { SharedSettings } from "../tcp/hello.ts";
+import type { SharedSettings } from "./hello.ts";
 
 export class PeerSettings {
   readonly #own: SharedSettings;

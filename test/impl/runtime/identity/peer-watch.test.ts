@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { PeerWatch } from "../../../../impl/runtime/tcp/peer-watch.ts";
+import { PeerWatch } from "../../../../impl/runtime/identity/peer-watch.ts";
 
 /** A number stands for a wait of that many beats. */
 type Event = "Connected" | "Sign" | "Disconnected" | number;

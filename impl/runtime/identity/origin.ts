@@ -4,10 +4,10 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { isMatching, P } from "ts-pattern";
-import type { Origin } from "../tcp/hello.ts";
 import { replaceFile } from "../wal/files.ts";
 import { LogError } from "../wal/log-error.ts";
 import { realFiles } from "../wal/real-files.ts";
+import type { Origin } from "./hello.ts";
 
 /** The name starts with a dot, because the log rejects any other unknown file in its folder. */
 export const ORIGIN_FILE = ".origin.json";
