@@ -211,7 +211,8 @@ export const createGate = (options: GateOptions, connections: Connections): Gate
 
   /** A copy that runs beside its original must not replace it, so `isOlder` is omitted then. */
   const explainStaleLog = (refusal: Refusal, node: NodeId): Refusal => {
-    if (!connections.hasConnectionFrom(node)) return { ...refusal, isOlder: true };
+    const isRunning = connections.hasConnectionFrom(node) || connections.findOpenLink(node);
+    if (!isRunning) return { ...refusal, isOlder: true };
     const why = `${refusal.why}. Another node of this name is still connected. ${COPY_ADVICE}`;
     return { ...refusal, why, hasAdvice: true };
   };

@@ -49,7 +49,11 @@ export const wrongNodeRefusal = (actual: NodeId, expected: NodeId): Refusal =>
 export const unknownNodeRefusal = (node: NodeId): Refusal =>
   createRefusal("unknown-node", `node ${quote(node)} is not a member of the cluster`);
 
-export const lostStateRefusal = (why: string): Refusal => ({ code: "incarnation", why, forgot: true });
+export const lostStateRefusal = (why: string): Refusal => ({
+  code: "incarnation",
+  why,
+  forgot: true,
+});
 
 export const foreignRefusal = (why: string): Refusal => ({ code: "cluster", why, isForeign: true });
 

@@ -6,9 +6,9 @@ import { findFeed } from "../../../../impl/kit/feed.ts";
 import { type Tagged, unionOf, type Variants } from "../../../../impl/kit/schema.ts";
 import { gossipMessage } from "../../../../impl/kit/supervisor/gossip.ts";
 import type { Protocol } from "../../../../impl/runtime/core.ts";
+import { REFUSAL_CODES, type Refusal } from "../../../../impl/runtime/identity/refusal.ts";
 import type { Eviction, NoAnswer } from "../../../../impl/runtime/no-answer.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
-import { REFUSAL_CODES, type Refusal } from "../../../../impl/runtime/identity/refusal.ts";
 import type { TransportOptions } from "../../../../impl/runtime/tcp/transport.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import {
