@@ -109,7 +109,7 @@ const checkDisk = (hello: NodeHello, expected: HelloExpectations): Refusal | und
     );
   return lostStateRefusal(
     `${evidence}: its disk was wiped or replaced, so it has lost data that it acknowledged; ` +
-      "check that its volume is mounted, or restore the original disk",
+      "check the peer addresses and that its volume is mounted, or restore the original disk",
   );
 };
 

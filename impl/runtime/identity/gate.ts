@@ -12,7 +12,7 @@ import {
   type Origin,
   omitIfTooLong,
 } from "./hello.ts";
-import { createRefusal, type Refusal, wrongNodeRefusal } from "./refusal.ts";
+import { createRefusal, quote, type Refusal, wrongNodeRefusal } from "./refusal.ts";
 import { COPY_ADVICE, type OpenLink, Twins } from "./twins.ts";
 
 /** Who a node is, and what it knows about its peers. */
@@ -200,7 +200,7 @@ export const createGate = (options: GateOptions, connections: Connections): Gate
       progress?.of(other.incarnation) ?? 0,
       progress?.writer?.(other.incarnation),
     );
-    if (staleRefusal) return explainStaleLog(staleRefusal, other.node);
+    if (staleRefusal) return explainStaleLog(staleRefusal, other);
     const link = connections.findOpenLink(other.node);
     // Any other refusal says more than that of a twin.
     const twinRefusal = link && !checkIdentity(other) ? await twins.check(other, link) : undefined;
@@ -210,10 +210,11 @@ export const createGate = (options: GateOptions, connections: Connections): Gate
   };
 
   /** A copy that runs beside its original must not replace it, so `isOlder` is omitted then. */
-  const explainStaleLog = (refusal: Refusal, node: NodeId): Refusal => {
-    const isRunning = connections.hasConnectionFrom(node) || connections.findOpenLink(node);
-    if (!isRunning) return { ...refusal, isOlder: true };
-    const why = `${refusal.why}. Another node of this name is still connected. ${COPY_ADVICE}`;
+  const explainStaleLog = (refusal: Refusal, caller: NodeHello): Refusal => {
+    const { node } = caller;
+    const isTwin = connections.findOpenLink(node) !== undefined && twins.isOtherRun(caller);
+    if (!isTwin && !connections.hasConnectionFrom(node)) return { ...refusal, isOlder: true };
+    const why = `another node ${quote(node)} is running, so this one is refused: its folder is an older copy. ${COPY_ADVICE}`;
     return { ...refusal, why, hasAdvice: true };
   };
 

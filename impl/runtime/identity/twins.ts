@@ -41,11 +41,17 @@ export class Twins {
     this.#running.delete(peer);
   }
 
+  /** Whether another run than the caller was the last to answer at its address. */
+  isOtherRun(caller: NodeHello): boolean {
+    const running = this.#running.get(caller.node);
+    return running !== undefined && getRun(running.hello) !== getRun(caller);
+  }
+
   /** Refuses a caller that is not the run at the other end of `link`. */
   async check(caller: NodeHello, link: OpenLink): Promise<Refusal | undefined> {
     const running = this.#running.get(caller.node);
     const run = getRun(caller);
-    if (running === undefined || getRun(running.hello) === run) return undefined;
+    if (running === undefined || !this.isOtherRun(caller)) return undefined;
     const isCopy = caller.incarnation === running.hello.incarnation;
     // The address may lead to the replacement already, while open connections stay with the old host.
     if (!isCopy && (await link.requestIncarnation()) === caller.incarnation) return undefined;

@@ -118,6 +118,7 @@ test("add-member confirms a voter that is down, but not one that runs on another
     await cluster.stop("c");
     expect((await addMember(cluster, "c")).type).toBe("members");
     await startEmpty(cluster, "c", "ab");
+    expect((await addMember(cluster, "c")).why).toContain("another disk");
     await sleep(6_000);
     expect((await addMember(cluster, "c")).why).toContain("another disk");
     expect(await readAlarms(cluster, "c")).toContain("still a member, with another disk");
