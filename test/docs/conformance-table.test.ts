@@ -28,6 +28,7 @@ import {
 import { DRIVEN, FOLLOWED, PROMISES } from "./conformance-rows.ts";
 import { listRefinementChains } from "./conformance-specs.ts";
 import { formatNames } from "./protocols/markdown.ts";
+import { renderSlips } from "./slip-table.ts";
 
 const formatLink = (text: string, row: Row) =>
   `[${text}](../../protocols/${getRowTopic(row)}.md#how-far-it-is-checked)`;
@@ -117,6 +118,7 @@ ${markdownTable(
   ["procedure", "what makes it safe", "may lose", "how it is tested"],
   PROCEDURES.map((one) => formatProcedureRow(one, describeRuns(one))),
 )}
+${renderSlips()}
 ## Terms
 
 - A spec **refines** another if a verified instance of the catalogue checks that. A spec that refines nothing promises only its own properties.

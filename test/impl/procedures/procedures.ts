@@ -2,7 +2,7 @@
 //
 // run.ts follows a procedure under faults, on the machines of site.ts. Its callers are
 // services/cluster/procedures.ci.test.ts, in virtual time, and real-nodes.large.test.ts. The table
-// of conformance is generated from the same list.
+// of conformance is generated from the same list. slips/ has what operators do by mistake.
 import { backupProcedures } from "./backups.ts";
 import { recoverProcedure } from "./coordinator.ts";
 import { diskProcedures } from "./disks.ts";
