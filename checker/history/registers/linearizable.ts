@@ -75,20 +75,20 @@ export const findLinearizabilityViolation = (register: Register, budget: Budget)
   const all = register.accesses;
   if (hasUniqueWrites(register)) {
     const conflict = findZoneConflict(dropUnobservedWrites(all));
-    return (
-      conflict &&
-      (findZoneConflict(dropUnobservedWrites(truncateAt(all, findFirstViolationTime(all)))) ??
-        conflict)
-    );
+    if (conflict === undefined) return undefined;
+    const prefix = truncateAt(all, findFirstViolationTime(all));
+    const first = findZoneConflict(dropUnobservedWrites(prefix)) ?? conflict;
+    return { ...first, operations: restoreOutcomes(first.operations, all) };
   }
   const stale = findStaleRead(all);
   if (stale) return stale;
   const found = searchOrder(dropUnobservedWrites(all), budget);
   if (found.kind !== "none") return found.kind === "unknown" ? "unknown" : undefined;
-  const needed = shrinkViolation(
+  const shrunk = shrinkViolation(
     truncateAt(all, found.stuck.operation.end),
     budget.limitSteps(MAX_SHRINK_STEPS),
   ).map(({ operation }) => operation);
+  const needed = restoreOutcomes(shrunk, all);
   if (needed.length <= MAX_OPERATIONS_REPORTED)
     return { why: "no order of these operations explains their results", operations: needed };
   return {
@@ -121,6 +121,15 @@ const truncateAt = (accesses: readonly Access[], end: number): readonly Access[]
       ? []
       : [{ ...access, operation: { ...operation, outcome: "info", end: Infinity } }];
   });
+
+/** Undoes `truncateAt` for a report. A known outcome allows fewer orders, so the violation stays. */
+const restoreOutcomes = (
+  operations: readonly Operation[],
+  recorded: readonly Access[],
+): Operation[] => {
+  const byId = new Map(recorded.map(({ operation }) => [operation.id, operation]));
+  return operations.map((operation) => byId.get(operation.id) ?? operation);
+};
 
 /** Finds the earliest time at which the history is no longer linearizable. */
 const findFirstViolationTime = (accesses: readonly Access[]): number => {

@@ -304,3 +304,32 @@ test("an operation of unknown outcome may take effect late or never", () => {
     "violated",
   );
 });
+
+test.each([
+  ["each value is written once", [1]],
+  ["a value is written twice", [1, 1]],
+])("a write that is acknowledged after the violation keeps its outcome, if %s", (_, earlier) => {
+  const read = (value: number, start: number) => ({
+    process: "r",
+    f: "read",
+    value,
+    start,
+    end: start + 1,
+  });
+  const result = checkHistory([
+    ...earlier.map((value, i) => ({
+      process: "w",
+      f: "write",
+      value,
+      start: 2 * i,
+      end: 2 * i + 1,
+    })),
+    { process: "w", f: "write", value: 2, start: 10, end: 30 },
+    { process: "v", f: "write", value: 3, start: 11, end: 31 },
+    read(2, 12),
+    read(3, 14),
+    read(2, 16),
+  ]);
+  expect(historyText(result)).toMatch(/write 2 +├─+┤/);
+  expect(historyText(result)).not.toContain("unknown");
+});
