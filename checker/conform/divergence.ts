@@ -138,6 +138,8 @@ export interface Divergence {
   readonly hidden?: { readonly needed: number; readonly path: readonly NamedStep[] };
   /** Steps of the environment or of a part, such as a crash, after which the spec would allow the step. */
   readonly environment?: readonly NamedStep[];
+  /** For `post-mismatch`: a further step of the spec, which changes only the values that differ. */
+  readonly missingStep?: NamedStep;
   /** An earlier hidden step may be missing. With `eager` the run may fit. */
   readonly narrowed?: true;
   /** For `invariant-violated`: a state that matches the run, and the invariants it violates. */

@@ -15,6 +15,7 @@ import type { PlainState } from "../model/state/plain-state.ts";
 import { hasFewArguments } from "./argument-limit.ts";
 import type { Divergence, NamedStep } from "./divergence.ts";
 import { listNamedActions } from "./hints.ts";
+import { findMissingStep } from "./missing-step.ts";
 import { ReferenceState, takeNamedActions } from "./named-steps.ts";
 import { matchesObservation } from "./observation.ts";
 import { toNamedStep } from "./observation-json.ts";
@@ -32,8 +33,11 @@ interface Path {
   readonly steps: readonly NamedStep[];
 }
 
-/** Adds the steps of the environment that would allow the last step from one of these states. */
-export const addEnvironmentSteps = (
+/**
+ * Adds the steps of the environment that would allow the last step from one of these states, or
+ * else a step of the protocol that would complete it.
+ */
+export const addUnreportedSteps = (
   tracker: Tracker,
   divergence: Divergence,
   from: readonly PlainState[],
@@ -42,7 +46,9 @@ export const addEnvironmentSteps = (
   // Inference has already tried the steps of the environment.
   if (observed.does.inference) return divergence;
   const environment = findEnvironmentSteps(tracker, from, observed);
-  return environment === undefined ? divergence : { ...divergence, environment };
+  if (environment !== undefined) return { ...divergence, environment };
+  const missingStep = findMissingStep(tracker.model, divergence, from, observed);
+  return missingStep === undefined ? divergence : { ...divergence, missingStep };
 };
 
 /** Returns the fewest steps of the environment after which the spec allows the observed step. */

@@ -12,7 +12,7 @@ import { getFollowedModel, listUncheckedProperties } from "../conform/followed-m
 import type { Unfinished } from "../conform/unfinished.ts";
 import type { Json, ViolationExplanation } from "../result.ts";
 import type { ConformanceContext } from "./context.ts";
-import { describeEnvironment, formatAttempt, formatSpecStep } from "./divergence-text.ts";
+import { describeUnreportedSteps, formatAttempt, formatSpecStep } from "./divergence-text.ts";
 import { formatCauses } from "./explanation.ts";
 import { buildGapRows } from "./gap-text.ts";
 import { escapeControlCharacters, formatList, indent, type Row } from "./text-layout.ts";
@@ -83,7 +83,7 @@ const explainFailure = (
     return [
       `more than ${cap} states of the spec fit the steps so far. Report more of their arguments, or more of the state.`,
     ];
-  const lines = [...listReasons(divergence, context), ...describeEnvironment(divergence)];
+  const lines = [...listReasons(divergence, context), ...describeUnreportedSteps(divergence)];
   if (!environment && startsWithHigherNumbers(divergence))
     lines.push(
       "If the run starts from existing data, subtract the initial values, such as a snapshot's index and term.",

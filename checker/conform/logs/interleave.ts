@@ -6,7 +6,7 @@
 // still possible. If there is none, it backtracks a limited number of times.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Divergence } from "../divergence.ts";
-import { addEnvironmentSteps } from "../environment-steps.ts";
+import { addUnreportedSteps } from "../environment-steps.ts";
 import { explainDivergence, type LabeledStep } from "../explain-divergence.ts";
 import type { ObservedValues } from "../observation.ts";
 import { MAX_CACHE_ENTRIES } from "../run-follower.ts";
@@ -327,7 +327,7 @@ class InterleavingSearch {
     const from =
       best.found.divergence.closest.length > 0 ? at.states.map(({ state }) => state) : [];
     const { observed } = this.decode(best.logged);
-    const divergence = addEnvironmentSteps(this.tracker, best.found.divergence, from, observed);
+    const divergence = addUnreportedSteps(this.tracker, best.found.divergence, from, observed);
     return { ...best.found, divergence, waiting: others.map(({ logged: entry }) => entry) };
   }
 

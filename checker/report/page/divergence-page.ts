@@ -4,6 +4,7 @@ import { NO_COLORS } from "../colors.ts";
 import type { ConformanceContext } from "../context.ts";
 import {
   CLASS_DESCRIPTIONS,
+  describeUnreportedSteps,
   explainDivergence,
   formatFieldChanges,
   formatObservedStep,
@@ -33,7 +34,10 @@ export const renderDivergencePage = (
   const data = {
     title,
     headline: CLASS_DESCRIPTIONS[divergence.class],
-    reasons: explainDivergence(divergence, { ...context, colors: NO_COLORS }),
+    reasons: [
+      ...explainDivergence(divergence, { ...context, colors: NO_COLORS }),
+      ...describeUnreportedSteps(divergence),
+    ],
     facts,
     command,
     steps,
@@ -45,7 +49,7 @@ export const renderDivergencePage = (
 const locateStep = ({ action, args }: Pick<MatchedStep, "action" | "args">) => {
   if (!isObject(args)) return { node: "", text: formatObservedStep({ action, args }) };
   const { node, ...rest } = args;
-  if (typeof node === "string") return { node, text: formatAction(action, rest) };
+  if (typeof node === "string") return { node, text: formatObservedStep({ action, args: rest }) };
   const { from, to, message } = args;
   if (typeof from === "string" && typeof to === "string" && message !== undefined)
     return { node: to, text: `${action} from ${from}: ${formatValue(message)}` };

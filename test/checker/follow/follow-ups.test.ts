@@ -47,6 +47,22 @@ describe.each(["lockstep", "reference"] as const)("with the engine %s", (engine)
     expect((await acceptShortRequest(3, { commitIndex: 1 }, false)).verdict).toBe("diverges");
   });
 
+  test("a commit past the request's last entry diverges, and names the step to report", async () => {
+    expect(await acceptShortRequest(3, { commitIndex: 3 })).toMatchObject({
+      verdict: "diverges",
+      divergence: { missingStep: { action: "learnCommitIndex", args: { i: "a", index: 3 } } },
+    });
+  });
+
+  test.each([
+    ["commits more than the leader", { commitIndex: 4 }],
+    ["becomes a candidate, which also changes its unobserved term", { role: "candidate" }],
+  ])("no step is suggested for a follower that %s", async (_, state) => {
+    const { divergence } = await acceptShortRequest(3, state);
+    expect(divergence?.class).toBe("post-mismatch");
+    expect(divergence?.missingStep).toBeUndefined();
+  });
+
   test("a follow-up that does not explain a difference adds none to the report", async () => {
     const { divergence } = await acceptShortRequest(3, { commitIndex: 2, log: { length: 1 } });
     expect(divergence?.closest[0]).toMatchObject({

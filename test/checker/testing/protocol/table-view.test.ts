@@ -357,3 +357,32 @@ test("a mapping's unobserved step that stores two records is told of both action
 void ((() => ({ count: () => 0 })) satisfies CounterView);
 // @ts-expect-error A disk has only the protocol's fields.
 void ((({ disks }) => ({ count: (n) => disks[n].cuont, told: unobserved })) satisfies CounterView);
+
+test("of two records in one sync, the report blames the wrong one", async () => {
+  const eitherFlag = () =>
+    spec({
+      name: "either-flag",
+      state: { first: boolean, second: boolean },
+      init: { first: false, second: false },
+      actions: {
+        setFirst: { guard: (s) => !s.second, effect: (s) => void (s.first = true) },
+        setSecond: { guard: (s) => !s.first, effect: (s) => void (s.second = true) },
+      },
+    });
+  const setsBoth: CounterMutation = {
+    serve: {
+      add: (node, _, request) => {
+        for (const count of [1, 2]) node.append(counted(count));
+        node.reply(request, { type: "ok" });
+      },
+    },
+  };
+  const table = defineTable({
+    protocol: mutate(counterTable.protocol, setsBoth),
+    spec: eitherFlag,
+    view: ({ disks }) => ({ first: disks.b.count >= 1, second: disks.b.count >= 2 }),
+  });
+  await expect(run({ ...table, model: counterTable.model, explored: { twoAdds } })).rejects.toThrow(
+    "setSecond() is disabled",
+  );
+});
