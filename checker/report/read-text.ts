@@ -1,34 +1,29 @@
 // Formats the values that a violated property or a false guard read, for the terminal and the page.
 import type { AnySpec } from "../../specs/language/index.ts";
-import type { FailedGuard, Json, StateRead } from "../result.ts";
+import type { FailedGuard, StateRead } from "../result.ts";
+import { keepReadRows } from "./read-rows.ts";
 import type { OriginalTextFinder } from "./source/original-text.ts";
 import { getVariableSchema } from "./state-text.ts";
 import { escapeControlCharacters, indent } from "./text-layout.ts";
-import { formatAction, formatValue, getFieldSchema, isList } from "./value-text.ts";
+import { formatAction, formatValue, getFieldSchema } from "./value-text.ts";
 
 const MAX_LINE_LENGTH = 100;
 
 /** Returns the path as the spec would write it, such as `node[node1].term`, and the value. */
 export const describeRead = (
-  { path: [variable = "", ...names], value, rows }: StateRead,
+  read: StateRead,
   spec: AnySpec | undefined,
 ): { readonly path: string; readonly value: string } => {
+  const [variable = "", ...names] = read.path;
   let schema = getVariableSchema(spec?.state, variable);
   let path = variable;
   for (const name of names) {
     path += schema?.kind === "map" ? `[${name}]` : `.${name}`;
     schema = schema?.kind === "map" ? schema.values : getFieldSchema(schema, name);
   }
-  const shown = rows && isList(value) ? keepRows(value, rows) : value;
+  const shown = keepReadRows(read, schema?.kind === "network");
   return { path: escapeControlCharacters(path), value: formatValue(shown, schema) };
 };
-
-/** Replaces each stretch of other rows by its length. */
-const keepRows = (list: readonly Json[], rows: readonly number[]): Json[] =>
-  [...rows, list.length].flatMap((row, i) => {
-    const skipped = row - (rows[i - 1] ?? -1) - 1;
-    return [...(skipped > 0 ? [`… ${skipped} more`] : []), ...list.slice(row, row + 1)];
-  });
 
 /** A spec can write an entry of a map as `row[a]`, `row["a"]`, `row.a` or `row?.a`. */
 const normalizePath = (path: string): string =>

@@ -57,7 +57,7 @@ describe("an unsafe proposal in paxos", () => {
 
   test("shows only the promises of its own ballot", () => {
     expect(() => propose(["b"], "y")).toThrow(
-      "s.messages is {… 7 more, 1b(bal=2, acc=b, mbal=1, mval=y), … 4 more}",
+      "s.messages is {1b(bal=2, acc=b, mbal=1, mval=y), … 11 more}",
     );
   });
 });

@@ -3,6 +3,7 @@
 
 import { INTERNAL } from "../../../../specs/language/process-metadata.ts";
 import type { Json, StateRead } from "../../../result.ts";
+import { keepReadRows } from "../../read-rows.ts";
 import type { Process, Shape } from "../../state-shape.ts";
 import type { State, TraceData, TraceFacts } from "../page-data.ts";
 import {
@@ -131,7 +132,8 @@ const describeReads = (
     .filter((read) => startsWith(read.path, path))
     .map((read) => {
       const rest = read.path.slice(path.length);
-      const value = formatValue(read.value, getShapeAtPath(shape, rest));
+      const inner = getShapeAtPath(shape, rest);
+      const value = formatValue(keepReadRows(read, inner?.kind === "network"), inner);
       return rest.length === 0 ? value : rest.map(formatMapKey).join(".") + separator + value;
     });
 
