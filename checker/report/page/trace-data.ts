@@ -12,7 +12,8 @@ import { explainViolation, formatReasons } from "../explanation.ts";
 import { describeFairnessAdvice } from "../fairness-text.ts";
 import { formatPartCalls } from "../process-text.ts";
 import { getShownShapes, getShownState } from "../shown-state.ts";
-import { createDefinitionFinder, type DefinitionFinder } from "../source/definitions.ts";
+import type { DefinitionFinder } from "../source/definitions.ts";
+import { createActionFinder } from "../source/mutant-source.ts";
 import { getVariableShapes, isSameJson } from "../state-shape.ts";
 import { findLanes } from "./lanes.ts";
 import type { Patch, TraceData, TraceFacts } from "./page-data.ts";
@@ -124,7 +125,7 @@ export const createPageSources = (instance: Instance<AnySpec>, cwd: string): Pag
   return {
     property: context.findDefinition,
     findOriginal: context.findOriginal,
-    action: createDefinitionFinder(findInstanceModule(instance), instance.spec, cwd, ["actions"]),
+    action: createActionFinder(findInstanceModule(instance), instance, cwd),
     explain: (trace) => (trace.kind === undefined ? { why: [] } : explain(trace, context)),
   };
 };

@@ -30,6 +30,17 @@ export const findOriginalText = (
   return undefined;
 };
 
+/** Finds the function of the source from which a function was compiled. */
+export const findOriginalFunction = (compiled: string, source: string): Node | undefined => {
+  const running = parseFunction(undoRenaming(removeCounters(compiled), source))?.root;
+  if (!running || !isFunction(running) || !mayContain(source, running.body)) return undefined;
+  const root = parseSource(source);
+  return (
+    root &&
+    listDescendants(root).find((node) => node.type === running.type && isSameCode(running, node))
+  );
+};
+
 /** Whether the compiled function is this whole function, and not just a part of its body. */
 export const isWrittenAs = (compiled: string, node: Node): boolean =>
   isFunction(node) &&
