@@ -39,6 +39,7 @@ import { withActions } from "./lost-update.ts";
 import { ring } from "./ring.ts";
 import { sending } from "./sending.ts";
 import { twoClerks } from "./shop.ts";
+import { wideCluster } from "./wide-cluster.ts";
 
 const folder = temporaryFolder("suite");
 const savePage = (name: string, text: string): string => {
@@ -187,6 +188,54 @@ describe("in Chromium", () => {
       expect(overlaps).toBe(0);
     }
     expect(await page.locator(".legend").innerText()).toContain("sent, but not received");
+    expect(problems).toEqual([]);
+    await page.close();
+  });
+
+  const openOnLaptop = async (target: Instance<AnySpec>, trace: Trace) => {
+    const html = renderTracePage(
+      trace,
+      target,
+      createPageSources(target, process.cwd()),
+      "quorate replay",
+    );
+    const opened = await openPage(browser, savePage("laptop.html", html));
+    await opened.page.setViewportSize({ width: 1366, height: 768 });
+    await opened.page.reload();
+    return opened;
+  };
+
+  test.each([
+    [6, ""],
+    [
+      9,
+      "Not drawn, because they take no part: resourceManager7, resourceManager8, resourceManager9.",
+    ],
+  ])("six active lanes of %i and the property's column fit a laptop", async (nodes, note) => {
+    const target = instance(wideCluster, { nodes });
+    const { page, problems } = await openOnLaptop(target, await findTrace(target, "fewRequests"));
+    expect(await page.locator(".run").evaluate((run) => run.scrollWidth - run.clientWidth)).toBe(0);
+    expect(await page.locator(".track:has(.box)").count()).toBe(6);
+    expect(await page.locator(".heads .variable").textContent()).toBe("forwardedRequests");
+    expect(await page.locator(".idle").textContent()).toBe(note);
+    expect(problems).toEqual([]);
+    await page.close();
+  });
+
+  test("the header folds its advice, and takes less than a third of a laptop's height", async () => {
+    const target = instance(wideCluster, { nodes: 6 });
+    const trace = await findTrace(target, "forwards");
+    const explanations = Array.from({ length: 12 }, (_, i) => `reason ${i}`);
+    const { page, problems } = await openOnLaptop(target, {
+      ...trace,
+      why: { ...trace.why!, explanations },
+    });
+    expect((await page.locator("header").boundingBox())!.height).toBeLessThan(768 / 3);
+    expect(await page.locator(".advice").innerText()).toBe("Advice on fairness");
+    await page.locator(".advice summary").click();
+    const advice = await page.locator(".advice").innerText();
+    expect(advice).toContain("assumeProgress: true");
+    expect(advice).not.toMatch(/:[.:]|guarantees that\./);
     expect(problems).toEqual([]);
     await page.close();
   });

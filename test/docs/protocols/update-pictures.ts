@@ -29,7 +29,7 @@ const PICTURE_STYLE = `<style>
 html, body, body.has-columns { display: block; height: auto }
 .step, .again, .facts, .advice, .band, button { display: none !important }
 .run { overflow: visible; padding: 0 !important }
-header { border: 0; padding-bottom: 0 }
+header { max-height: none; overflow: visible; border: 0; padding-bottom: 0 }
 .heads { position: relative }
 .end { font-size: 15px }
 li.faulty { box-sizing: border-box; border: 1px solid var(--wrong); background: #fdecea }

@@ -24,22 +24,29 @@ export const isFault = ({ environment, fault }: StepEvent): boolean =>
 /** With more lanes and columns than this, the processes that take no part give up their lanes. */
 const MAX_LANES_WITH_IDLE = 10;
 
-const listIdleProcesses = (data: TraceData, columnCount: number): string[] => {
+const listIdleProcesses = (data: TraceData, columnCount: number, isCrowded: boolean): string[] => {
   const { processes, messages, steps, transfers = [] } = data.facts;
   // The explore page keeps every lane, so that the lanes stay in place from step to step.
   const keepsAll = data.explore !== undefined || data.annotations?.lanes !== undefined;
-  if (processes.length + columnCount <= MAX_LANES_WITH_IDLE || keepsAll) return [];
+  if (keepsAll || (!isCrowded && processes.length + columnCount <= MAX_LANES_WITH_IDLE)) return [];
   const active = new Set<unknown>([
     ...steps.flatMap(listParticipants),
-    ...[...messages, ...transfers].flatMap(({ from, to }) => [from, to]),
-    ...data.steps.flatMap(({ args }) => Object.values(args).flat()),
+    ...messages.flatMap(({ from, to, received }) => (received.length > 0 ? [from, to] : [from])),
+    ...transfers.flatMap(({ from, to }) => [from, to]),
     ...listCulprits(data),
   ]);
-  return processes
-    .filter(
-      (process) => !active.has(process.name) && describeProcessReads(data, process).length === 0,
-    )
-    .map(({ name }) => name);
+  const mentioned = new Set<unknown>([
+    ...messages.map(({ to }) => to),
+    ...data.steps.flatMap(({ args }) => Object.values(args).flat()),
+    ...processes
+      .filter((one) => describeProcessReads(data, one).length > 0)
+      .map(({ name }) => name),
+  ]);
+  const idle = processes
+    .map(({ name }) => name)
+    .filter((name) => !active.has(name) && (isCrowded || !mentioned.has(name)));
+  // A diagram needs a lane.
+  return isCrowded && idle.length === processes.length ? idle.slice(1) : idle;
 };
 
 /** Lists the processes that have no state, and then those that have. */
@@ -86,11 +93,16 @@ const nameLane = ({ facts, annotations }: TraceData, name: LaneName, isOnly: boo
 /** Leaves out a long row, which would fill the lane. The panel has the whole call. */
 const shortenCall = (call: string): string => call.replace(/\{.{24,}\}/, "{…}");
 
-export const buildContent = (data: TraceData, states: readonly State[]): DiagramContent => {
+/** With `isCrowded`, a process that does nothing gets no lane, even if it is addressed or read. */
+export const buildContent = (
+  data: TraceData,
+  states: readonly State[],
+  isCrowded = false,
+): DiagramContent => {
   const { facts, steps } = data;
   const isRace = facts.messages.length === 0 && (facts.transfers ?? []).length === 0;
   const columns = buildColumns(data, states);
-  const idleProcesses = listIdleProcesses(data, data.annotations ? 0 : columns.length);
+  const idleProcesses = listIdleProcesses(data, data.annotations ? 0 : columns.length, isCrowded);
   const laneNames = listLanes(data, isRace).filter(
     (name) => !idleProcesses.some((idle) => idle === name),
   );

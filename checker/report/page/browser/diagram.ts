@@ -8,13 +8,13 @@ import { isWitnessRun } from "../../witness-run.ts";
 import type { State, TraceData } from "../page-data.ts";
 import { formatAction } from "../values.ts";
 import type { ArrowHandler } from "./arrows.ts";
-import { listCulprits, mergeColumns } from "./captions.ts";
+import { listCulprits } from "./captions.ts";
 import { drawCanvas } from "./diagram-canvas.ts";
 import { buildContent, formatExtraArgs, isFault } from "./diagram-content.ts";
 import { type Attributes, type Child, el, svg } from "./dom.ts";
+import { fitDiagram, layOutInView } from "./fit-diagram.ts";
 import {
   countWrappedLines,
-  type DiagramContent,
   LANE_INSET,
   type Layout,
   LINE_HEIGHT,
@@ -27,6 +27,8 @@ export interface Diagram {
   readonly nodes: readonly HTMLElement[];
   readonly rows: readonly HTMLElement[];
   readonly hasColumns: boolean;
+  /** Whether it has to fold lanes or squeeze texts at this width. */
+  isCrowdedAt(width: number): boolean;
   draw(width: number, freeHeight: number): void;
   highlight(step: number): void;
 }
@@ -112,10 +114,8 @@ const createEnding = (data: TraceData) => {
   );
 };
 
-const createIdleNote = (names: readonly string[]) =>
-  names.length === 0
-    ? []
-    : [el("p", { class: "idle" }, `Not drawn, because they take no part: ${names.join(", ")}.`)];
+const describeIdle = (names: readonly string[]) =>
+  names.length === 0 ? "" : `Not drawn, because they take no part: ${names.join(", ")}.`;
 
 /** Lists the lanes and then the columns, each with the left edge of its texts. */
 const listTracks = (
@@ -142,8 +142,8 @@ const createHeading = (
 ) => {
   const isVariable = kind === "variable";
   const isWrong = isVariable ? reads.length > 0 : culprits.has(name);
-  // A long name may break after a dot or before its number.
-  const words = name.split(/(?<=\.)|(?<=\D)(?=\d+$)/);
+  // A long name may break after a dot, or before a capital or its number.
+  const words = name.split(/(?<=\.)|(?=[A-Z])|(?<=\D)(?=\d+$)/);
   const heading = el(
     "span",
     { title: name, class: isWrong ? `${kind} wrong` : kind },
@@ -228,37 +228,14 @@ const fillReads = (
   place(footer, { height: lines === 0 ? 0 : lines * LINE_HEIGHT + 12 });
 };
 
-/** Merges as few of the last columns as it takes to keep all of them in view, if that is possible. */
-const layOutInView = (content: DiagramContent, width: number, freeHeight: number): Layout => {
-  const separate = layOut(content, width, freeHeight);
-  if (separate.width <= width) return separate;
-  let right = separate.width;
-  for (let kept = content.columns.length - 1; kept >= 0; kept--) {
-    // The merged column is at least as wide as the first one in it.
-    const canFit = right <= width;
-    right -= separate.columns[kept].width;
-    if (!canFit) continue;
-    const merged = mergeColumns(
-      content.columns.slice(kept),
-      kept > 0 ? "other variables" : "variables",
-    );
-    const layout = layOut(
-      { ...content, columns: [...content.columns.slice(0, kept), merged] },
-      width,
-      freeHeight,
-    );
-    if (layout.width <= width) return layout;
-  }
-  return separate;
-};
-
 /** `select(step)` is called when the reader chooses a step. */
 export const createDiagram = (
   data: TraceData,
   states: readonly State[],
   select: (step: number) => void,
 ): Diagram => {
-  const content = buildContent(data, states);
+  const whole = buildContent(data, states);
+  const crowded = buildContent(data, states, true);
   const culprits = listCulprits(data);
   const events = data.facts.steps;
   const rows = data.steps.map((_, step) => createRow(data, step, select));
@@ -268,9 +245,10 @@ export const createDiagram = (
   const texts = el("div", { class: "tracks" });
   const band = el("div", { class: "band" });
   const footer = el("div", { class: "reads" });
+  const idleNote = el("p", { class: "idle" });
   const body = el(
     "div",
-    { class: content.isRace ? "steps race" : "steps" },
+    { class: whole.isRace ? "steps race" : "steps" },
     list,
     canvas,
     texts,
@@ -300,7 +278,14 @@ export const createDiagram = (
     place(band, { top: layout.tops[step], height: layout.heights[step] });
   };
   const draw = (width: number, freeHeight: number) => {
-    layout = (data.annotations ? layOut : layOutInView)(content, width, freeHeight);
+    // A picture is as wide as it needs to be.
+    const fitted = data.annotations
+      ? { content: whole, layout: layOut(whole, width, freeHeight) }
+      : fitDiagram(whole, crowded, width, freeHeight);
+    const { content } = fitted;
+    layout = fitted.layout;
+    idleNote.textContent = describeIdle(content.idleProcesses);
+    idleNote.hidden = content.idleProcesses.length === 0;
     sizeRows(rows, layout);
     for (const node of [heads, band, footer]) place(node, { width: layout.width });
     const tracks = listTracks(layout, content.isRace);
@@ -332,16 +317,10 @@ export const createDiagram = (
     highlight(selected);
   };
   return {
-    nodes: [
-      heads,
-      body,
-      footer,
-      createEnding(data),
-      ...createIdleNote(content.idleProcesses),
-      createLegend(data, content),
-    ],
+    nodes: [heads, body, footer, createEnding(data), idleNote, createLegend(data, whole)],
     rows,
-    hasColumns: content.columns.length > 0,
+    hasColumns: whole.columns.length > 0,
+    isCrowdedAt: (width) => !data.annotations && layOutInView(whole, width, 0).width > width,
     draw,
     highlight,
   };

@@ -131,13 +131,24 @@ const quoteProperty = ({ source }: TraceFacts): Child => {
   return el("p", { class: "facts" }, code(source.at), isShort && code(text));
 };
 
-const describeFairness = ({ summary, literals }: FairnessAdvice) =>
+const describeFairness = ({ summary, literals }: FairnessAdvice): Child => [
   el(
     "p",
-    { class: "advice" },
+    {},
     summary[0].toUpperCase() + summary.slice(1),
-    literals.length === 0 ? "." : ":",
-    literals.map((literal) => [" ", code(literal)]),
+    !/[.:]$/.test(summary) && (literals.length === 0 ? "." : ":"),
+  ),
+  literals.length > 0 && el("pre", {}, literals.join("\n")),
+];
+
+/** Advice is folded, because the reader should first see what went wrong. */
+const foldAdvice = (advice: readonly FairnessAdvice[] = []): Child =>
+  advice.length > 0 &&
+  el(
+    "details",
+    { class: "advice" },
+    el("summary", {}, "Advice on fairness"),
+    advice.map(describeFairness),
   );
 
 const copy = async (command: string, button: Element) => {
@@ -172,7 +183,6 @@ export const createHeader = (data: TraceData, showHelp: () => void): HTMLElement
     describeMeaning(data),
     data.annotations?.outcome === undefined && describeReasons(data),
     quoteProperty(facts),
-    (facts.fairness ?? []).map(describeFairness),
     command !== undefined &&
       el(
         "p",
@@ -185,5 +195,6 @@ export const createHeader = (data: TraceData, showHelp: () => void): HTMLElement
           "Copy",
         ),
       ),
+    foldAdvice(facts.fairness),
   );
 };

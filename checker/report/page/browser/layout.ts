@@ -27,6 +27,24 @@ export interface DiagramContent {
   readonly getLane: (name: unknown) => number;
 }
 
+/** How tightly the texts are set. */
+export interface Density {
+  /** The lengths of lines to try, in characters, until the diagram fits the window. */
+  readonly lineLengths: readonly number[];
+  /** A longer word is broken, so that one value cannot make its lane wider than a window. */
+  readonly maxWordLength: number;
+  readonly minLaneWidth: number;
+  /** Whether a sequence diagram lists its steps on the left, or else names them in their lanes. */
+  readonly listsSteps: boolean;
+}
+
+export const SPACIOUS: Density = {
+  lineLengths: [36, 30, 26, 22, 18],
+  maxWordLength: 40,
+  minLaneWidth: 100,
+  listsSteps: true,
+};
+
 export interface SizedTrack extends Track {
   readonly width: number;
 }
@@ -85,21 +103,17 @@ const FONTS = {
   note: '13px system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", sans-serif',
   heading: "600 14px system-ui",
 };
+/** In a narrower window, a diagram scrolls sideways. */
+export const PHONE_WIDTH = 600;
 export const LINE_HEIGHT = 14;
 const MIN_ROW_HEIGHT = 30;
 const MAX_STRETCHED_ROW_HEIGHT = 46;
 const MAX_STRETCHED_LANE_WIDTH = 240;
-const MIN_LANE_WIDTH = 100;
 /** The list of steps wraps at this width, unless the lanes leave it more. */
 const STEP_LIST_WIDTH = 230;
 const STEP_LINE_HEIGHT = 17;
 /** The space between the boxes of neighbouring lanes, in which arrows can pass them. */
 export const CHANNEL_WIDTH = 32;
-/** A longer word is broken, so that one value cannot make its lane wider than a window. */
-const MAX_WORD_LENGTH = 40;
-
-/** The lengths of lines to try, in characters, until the diagram fits the window. */
-const LINE_LENGTHS = [36, 30, 26, 22, 18];
 const COLUMN_PADDING = 16;
 
 /** The space between a state box's text and its border, on both sides together. */
@@ -114,9 +128,16 @@ export const LANE_INSET = 12;
 
 const context = document.createElement("canvas").getContext("2d")!;
 
+/** A crowded diagram is laid out many times, with the same texts. */
+const measuredWidths = new Map<string, number>();
+
 export const measure = (text: string, font: keyof typeof FONTS): number => {
-  context.font = FONTS[font];
-  return context.measureText(text).width;
+  const key = `${font} ${text}`;
+  if (!measuredWidths.has(key)) {
+    context.font = FONTS[font];
+    measuredWidths.set(key, context.measureText(text).width);
+  }
+  return measuredWidths.get(key)!;
 };
 
 const maxOf = (numbers: readonly number[]) => numbers.reduce((a, b) => Math.max(a, b), 0);
@@ -150,28 +171,34 @@ const accumulate = (sizes: readonly number[]) => {
   return starts;
 };
 
-const wrapTexts = (texts: readonly string[], lineLength: number) =>
-  wrapLines(
-    texts.map((text) => breakLongWords(text, MAX_WORD_LENGTH)),
-    lineLength,
+type Wrapper = (texts: readonly string[]) => string[];
+
+/** Returns a function that wraps texts for each length of lines. */
+const listWrappers = ({ lineLengths, maxWordLength }: Density): Wrapper[] =>
+  lineLengths.map(
+    (lineLength) => (texts) =>
+      wrapLines(
+        texts.map((text) => breakLongWords(text, maxWordLength)),
+        lineLength,
+      ),
   );
 
 /** Wraps the texts of a lane or a column, and measures the width that they need. */
-const fitTexts = ({ name, cells, reads }: Track, lineLength: number): SizedTrack => {
-  const wrap = (texts: readonly string[]) => wrapTexts(texts, lineLength);
+const fitTexts = ({ name, cells, reads }: Track, wrap: Wrapper): SizedTrack => {
   const wrapped = { name, cells: cells.map(wrap), reads: wrap(reads) };
   // A heading can break at a space or after a dot.
-  const heading = maxOf(name.split(/ |(?<=\.)/).map((word) => measure(word, "heading")));
+  const words = wrap([name]).flatMap((line) => line.split(/ |(?<=\.)/));
+  const heading = maxOf(words.map((word) => measure(word, "heading")));
   const text = measureLines([...wrapped.cells.flat(), ...wrapped.reads]);
   const width = Math.max(Math.min(heading, MAX_STRETCHED_LANE_WIDTH), text);
   return { ...wrapped, width: Math.ceil(width) + COLUMN_PADDING };
 };
 
 /** Finds the longest lines with which the lanes or columns fit, or else wraps them the most. */
-const fitAll = (tracks: readonly Track[], room: number) => {
+const fitAll = (tracks: readonly Track[], room: number, density: Density) => {
   let fitted: SizedTrack[] = [];
-  for (const lineLength of LINE_LENGTHS) {
-    fitted = tracks.map((track) => fitTexts(track, lineLength));
+  for (const wrap of listWrappers(density)) {
+    fitted = tracks.map((track) => fitTexts(track, wrap));
     if (sumOf(fitted.map(({ width }) => width)) <= room) break;
   }
   return fitted;
@@ -182,10 +209,11 @@ const layOutRace = (
   { lanes, columns, notes }: DiagramContent,
   gutter: number,
   room: number,
+  density: Density,
 ): HorizontalLayout => {
   const left = gutter + (notes.some(Boolean) ? STEP_LIST_WIDTH : 0);
   const available = room - left - lanes.length * LANE_INSET;
-  const fitted = fitAll([...lanes, ...columns], available);
+  const fitted = fitAll([...lanes, ...columns], available, density);
   const spare = Math.max(0, available - sumOf(fitted.map(({ width }) => width)));
   const extra = Math.floor(Math.min(48, spare / fitted.length));
   const tracks = fitted.map((track) => ({ ...track, width: track.width + extra }));
@@ -210,16 +238,17 @@ const findNeighbour = ({ from, to }: TransferGroup) => from + Math.sign(to[0] - 
 /** Wraps the texts of a sequence diagram's lanes, and makes each lane wide enough for all of them. */
 const fitLanes = (
   { lanes, sendings, transfers }: DiagramContent,
-  lineLength: number,
+  wrap: Wrapper,
+  minWidth: number,
   names: (lane: number, step: number) => readonly string[],
 ): SizedTrack[] => {
-  const measureLabel = (text: string) => measureBox(wrapTexts([text], lineLength));
+  const measureLabel = (text: string) => measureBox(wrap([text]));
   const fitted = lanes.map((track, lane) => {
-    const { cells, width, ...rest } = fitTexts(track, lineLength);
+    const { cells, width, ...rest } = fitTexts(track, wrap);
     const named = cells.map((lines, step) => [...names(lane, step), ...lines]);
     const sent = sendings.flat().filter(({ from }) => from === lane);
     const boxes = [...named.map(measureBox), ...sent.map(({ label }) => measureLabel(label))];
-    const needed = Math.max(MIN_LANE_WIDTH, width, maxOf(boxes) + CHANNEL_WIDTH);
+    const needed = Math.max(minWidth, width, maxOf(boxes) + CHANNEL_WIDTH);
     return { ...rest, cells: named, width: needed };
   });
   for (const transfer of transfers.flat()) {
@@ -235,9 +264,10 @@ const layOutSequence = (
   content: DiagramContent,
   gutter: number,
   room: number,
+  density: Density,
 ): HorizontalLayout => {
   const { stepNames, actorLanes, notes } = content;
-  const isNarrow = room < 600;
+  const isNarrow = room < PHONE_WIDTH || !density.listsSteps;
   const sumWidths = (tracks: readonly SizedTrack[]) => sumOf(tracks.map(({ width }) => width));
   const longest = maxOf([
     ...stepNames.map((name) => measure(name, "name")),
@@ -245,20 +275,20 @@ const layOutSequence = (
   ]);
   const wanted = isNarrow ? 0 : Math.ceil(longest) + COLUMN_PADDING;
   const least = Math.min(wanted, STEP_LIST_WIDTH);
-  const fitWith = (lineLength: number) => {
+  const fitWith = (wrap: Wrapper) => {
     const names = stepNames.map((name, step) =>
-      isNarrow && actorLanes[step] >= 0 ? wrapTexts([name], lineLength) : [],
+      isNarrow && actorLanes[step] >= 0 ? wrap([name]) : [],
     );
-    const lanes = fitLanes(content, lineLength, (lane, step) =>
+    const lanes = fitLanes(content, wrap, density.minLaneWidth, (lane, step) =>
       actorLanes[step] === lane ? names[step] : [],
     );
-    const columns = content.columns.map((column) => fitTexts(column, lineLength));
+    const columns = content.columns.map((column) => fitTexts(column, wrap));
     const spare = room - gutter - least - sumWidths(lanes) - sumWidths(columns);
-    return { lineLength, names, lanes, columns, spare };
+    return { wrap, names, lanes, columns, spare };
   };
-  let fitted = fitWith(LINE_LENGTHS[0]);
-  for (const lineLength of LINE_LENGTHS.slice(1))
-    if (fitted.spare < 0) fitted = fitWith(lineLength);
+  const [widest, ...narrower] = listWrappers(density);
+  let fitted = fitWith(widest);
+  for (const wrap of narrower) if (fitted.spare < 0) fitted = fitWith(wrap);
   // Long step names, such as SQL, get the room that is left, and the lanes get the rest.
   const spare = Math.max(0, fitted.spare);
   const forNames = Math.min(spare, wanted - least);
@@ -271,7 +301,7 @@ const layOutSequence = (
   return {
     gutter,
     left: gutter + least + forNames,
-    wrapLabel: (text) => wrapTexts([text], fitted.lineLength),
+    wrapLabel: (text) => fitted.wrap([text]),
     ...(isNarrow && { nameLines: fitted.names.map(({ length }) => length) }),
     lanes,
     columns: fitted.columns,
@@ -357,11 +387,16 @@ const createBox = (lines: readonly string[], x: number, top: number): Box => {
   return [x - half, top, x + half, top + getBoxHeight(lines.length)];
 };
 
-export const layOut = (content: DiagramContent, width: number, freeHeight: number): Layout => {
+export const layOut = (
+  content: DiagramContent,
+  width: number,
+  freeHeight: number,
+  density: Density = SPACIOUS,
+): Layout => {
   const { isRace, hasLoop, stepNames } = content;
-  const gutter = (width < 600 ? 20 : 32) + String(stepNames.length - 1).length * 8;
+  const gutter = (width < PHONE_WIDTH ? 20 : 32) + String(stepNames.length - 1).length * 8;
   const margin = hasLoop ? 40 : isRace ? 0 : 12;
-  const across = (isRace ? layOutRace : layOutSequence)(content, gutter, width - margin);
+  const across = (isRace ? layOutRace : layOutSequence)(content, gutter, width - margin, density);
   const columnsLeft = across.left + across.lanesWidth + margin;
   const rows = layOutRows(content, across, freeHeight);
   const { x, wrapLabel } = across;

@@ -34,7 +34,15 @@ const run = el(
   diagram.nodes,
   explorer?.panel,
 );
-const draw = () => diagram.draw(run.clientWidth, phone.matches ? 0 : run.clientHeight - 150);
+/** The width for which the diagram was drawn. */
+let drawnWidth = 0;
+const draw = () => {
+  const { classList } = document.body;
+  classList.remove("crowded");
+  classList.toggle("crowded", diagram.isCrowdedAt(run.clientWidth));
+  drawnWidth = run.clientWidth;
+  diagram.draw(drawnWidth, phone.matches ? 0 : run.clientHeight - 150);
+};
 
 // The selected step
 
@@ -93,10 +101,11 @@ const alignTopRow = () => {
   const boxes = diagram.rows.map((row) => row.getBoundingClientRect());
   const cut = boxes.findIndex(({ top, bottom }) => top < edge - 1 && bottom > edge + 1);
   if (cut < 0 || cut >= selected) return;
-  // Showing the initial state is best, if the line below the selected step stays visible.
+  // Showing the whole row is best, if the line below the selected step stays visible.
   const roomBelow = run.getBoundingClientRect().bottom - boxes[selected].bottom - 40;
-  if (cut === 0 && run.scrollTop <= roomBelow) {
-    run.scrollTop = 0;
+  const hiddenHeight = Math.ceil(edge - boxes[cut].top);
+  if (hiddenHeight <= roomBelow) {
+    run.scrollTop -= hiddenHeight;
     return;
   }
   const distance = Math.ceil(boxes[cut].bottom - edge);
@@ -142,13 +151,11 @@ document.body.append(run, stepPanel.element, help);
 arrange();
 phone.addEventListener("change", arrange);
 draw();
-let size = run.clientWidth;
-new ResizeObserver(() => {
-  if (run.clientWidth !== size) {
-    size = run.clientWidth;
-    draw();
-  }
-}).observe(run);
+// The first drawing may have added a scroll bar.
+const redraw = () => run.clientWidth !== drawnWidth && draw();
+redraw();
+// Drawing may resize the observed element, which must not happen in the observer's own callback.
+new ResizeObserver(() => requestAnimationFrame(redraw)).observe(run);
 // On a phone, start at the header and not at the last step.
 let isFirst = fromUrl() === undefined;
 select(Number(fromUrl() ?? last), "keep");

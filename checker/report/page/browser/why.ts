@@ -19,12 +19,14 @@ export const renderWhy = (data: TraceData): Child => {
     ),
   );
   if (groups.length + why.length + fullExplanation.length === 0) return undefined;
+  const values = groups.length > 0 && el("table", {}, groups);
+  const reasons = why.length > 0 && el("pre", {}, why.join("\n"));
   return el(
     "section",
     { class: "why" },
     el("h3", {}, "Why"),
-    groups.length > 0 && el("table", {}, groups),
-    why.length > 0 && el("pre", {}, why.join("\n")),
+    // An infinite run is explained first by what it waits for.
+    data.loop === undefined ? [values, reasons] : [reasons, values],
     fullExplanation.length > 0 &&
       el(
         "details",
