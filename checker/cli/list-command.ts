@@ -27,7 +27,7 @@ import { findProjectSpecFiles } from "./targets/spec-files.ts";
 import { createTargetSources, type TargetSources } from "./targets/target-sources.ts";
 
 const CATALOGUE_FOOTER =
-  "\n`quorate list PROTOCOL` lists its instances, properties and mutants. `quorate check PROTOCOL` checks it.";
+  "\n`quorate list PROTOCOL` lists its instances, properties and mutants.\n`quorate check PROTOCOL` checks it.";
 
 /** Describes each target in detail, except that the whole catalogue gets one line per protocol. */
 export const listCommand = async (

@@ -34,7 +34,7 @@ export interface ListedProtocol {
   readonly implementations?: readonly string[];
 }
 
-const COLUMNS = ["protocol", "specified", "checked", "runs"] as const;
+const COLUMNS = ["protocol", "specified", "checked"] as const;
 
 /** Formats the catalogue as a table, with each protocol's counts, implementation and description. */
 export const formatOverview = (protocols: readonly ListedProtocol[], colors: Colors): string[] => {
@@ -51,9 +51,10 @@ export const formatOverview = (protocols: readonly ListedProtocol[], colors: Col
       family,
       ...[...cellsByProtocol]
         .filter(([listed]) => listed.family === family)
-        .flatMap(([{ description }, cells]) => [
+        .flatMap(([{ description, implementations = [] }, cells]) => [
           formatLine(cells),
           ...(description === undefined ? [] : [colors.dim(`    ${description}`)]),
+          ...(implementations.length === 0 ? [] : [`    runs: ${implementations.join(", ")}`]),
         ]),
     ]),
   ];
@@ -64,12 +65,10 @@ const buildOverviewCells = ({
   instances,
   properties,
   mutants,
-  implementations = [],
 }: ListedProtocol): string[] => [
   protocol,
   pluralize(properties.length, "property", "properties"),
   `${formatInstanceCounts(instances)}, ${pluralize(mutants.length, "mutant")}`,
-  implementations.length === 0 ? "-" : implementations.join(", "),
 ];
 
 const formatInstanceCounts = (instances: ListedProtocol["instances"]): string => {

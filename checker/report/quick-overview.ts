@@ -2,7 +2,9 @@
 import type { Result } from "../result.ts";
 import type { Colors } from "./colors.ts";
 import { isAsExpected, isUnexpected } from "./last-line.ts";
-import { formatCount } from "./text-layout.ts";
+import { formatCount, formatList } from "./text-layout.ts";
+
+const MAX_LINE_LENGTH = 120;
 
 const NEXT_STEPS = [
   ["quorate check redlock/flawed", "shows a known flaw, step by step"],
@@ -51,16 +53,22 @@ export class QuickOverview {
     const { good, bad, unsure } = this.#colors;
     if (isUnexpected(result)) return [bad("FAIL"), `${result.verdict}, which is unexpected`];
     if (result.verdict === "incomplete") return [unsure("?   "), "incomplete"];
-    if (result.verdict === "verified") return [good("ok  "), describeVerified(result)];
+    const room = MAX_LINE_LENGTH - "FAIL ".length - this.#nameWidth - 2;
+    if (result.verdict === "verified") return [good("ok  "), describeVerified(result, room)];
     const broken = result.violations[0]?.property;
     return [good("ok  "), `known flaw, as expected: it breaks ${broken}`];
   }
 }
 
-const describeVerified = ({ properties, cut }: Result): string => {
+/** Names as many properties as fit, and counts the rest. */
+const describeVerified = ({ properties, cut }: Result, maxLength: number): string => {
   const names = Object.entries(properties)
     .filter(([, { kind }]) => kind !== "witness" && kind !== "deadlock")
     .map(([name]) => name);
   const isBounded = Object.values(cut).some((steps) => steps > 0);
-  return `verified${isBounded ? " within bounds" : ""}: ${names.join(", ")}`;
+  const describe = (count: number) =>
+    `verified${isBounded ? " within bounds" : ""}: ${formatList(names, count)}`;
+  let count = names.length;
+  while (count > 1 && describe(count).length > maxLength) count--;
+  return describe(count);
 };

@@ -122,11 +122,12 @@ describe("the catalogue", () => {
     const { status, stdout } = await runCli(cwd, "list");
     expect(status).toBe(0);
     expect(stdout).toMatch(
-      /^commit\n {2}transaction-commit +5 properties +4 instances, 5 mutants +-\n/m,
+      /^commit\n {2}transaction-commit +5 properties +4 instances, 5 mutants\n/m,
     );
     expect(stdout).toMatch(
-      /^ {2}raft +\d+ properties +\d+ instances, \d+ scenarios, \d+ mutants +quorate run raft\n/m,
+      /^ {2}raft +\d+ properties +\d+ instances, \d+ scenarios, \d+ mutants\n.*\n {4}runs: quorate run raft\n/m,
     );
+    expect(stdout.split("\n").filter(({ length }) => length > 100)).toEqual([]);
     const lines = (await runCli(cwd, "list", "--json")).stdout
       .trim()
       .split("\n")

@@ -10,6 +10,7 @@ test("check --quick shows one line for each protocol of the catalogue", async ()
   expect(overview.split("\n").map((line) => line.split(/ +|\//, 2))).toEqual(
     catalogue.map(({ protocol }) => ["ok", protocol]),
   );
+  expect(overview.split("\n").filter(({ length }) => length > 120)).toEqual([]);
   expect(totals).toMatch(/^(\d+) of \1 as expected/);
   expect(status).toBe(0);
 });

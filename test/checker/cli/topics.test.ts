@@ -103,6 +103,12 @@ test("the quick overview names properties, marks known flaws, and gives no advic
   expect(format([good, flawed])).toMatch(
     /^ok +consensus\/3 +verified: agreement, stable\nok +early-reply\/flawed +known flaw, as expected: it breaks acknowledgedIsKept\n\n2 of 2 as expected.*\n\nTry next:/,
   );
+  const properties = Object.fromEntries(
+    Array.from({ length: 30 }, (_, i) => [`property${i}`, good.properties.agreement]),
+  );
+  const [line] = format([{ ...good, properties }]).split("\n");
+  expect(line).toMatch(/property5 and 24 more$/);
+  expect(line.length).toBeLessThanOrEqual(120);
   const failed = format([good, { ...flawed, expected: "verified" }]);
   expect(failed).toMatch(
     /FAIL early-reply\/flawed +violated, which is unexpected\n\n1 of 2 as expected.*\n$/,
