@@ -189,7 +189,11 @@ describe("a job that was started with the server", () => {
     expect([...counts].sort()).toEqual([0, 1, 2].slice(0, firings + 1));
     expect(warnings).toEqual(
       firings === 0
-        ? ["an interval of 100 ms in a never fired. Use world.settled(ms) to run it"]
+        ? [
+            expect.stringMatching(
+              /^an interval of 100 ms in a \(.*main\.\w+:\d+\) never fired\. Use world/,
+            ),
+          ]
         : undefined,
     );
   });
