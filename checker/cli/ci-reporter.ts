@@ -3,7 +3,7 @@ import { appendFileSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { readVersion } from "../loader/version.ts";
-import type { CiFinding, FileLocation } from "../report/ci/findings.ts";
+import type { CiFinding, FileLocation, FindingText } from "../report/ci/findings.ts";
 import { formatGithubAnnotations } from "../report/ci/github.ts";
 import { formatJobSummary, type SummaryEntry } from "../report/ci/job-summary.ts";
 import { formatJunitReport } from "../report/ci/junit.ts";
@@ -31,8 +31,8 @@ interface ResultExtras {
   readonly listWarnings: () => readonly string[];
   /** The result as the user has seen it. */
   readonly printedText?: string;
-  /** Returns the lines of the trace that belongs to a warning, if it has one. */
-  readonly getWarningTrace?: (warning: string) => readonly string[];
+  /** Describes the trace that belongs to a warning, if it has one. */
+  readonly getWarningTrace?: (warning: string, root: string) => FindingText | undefined;
 }
 
 /**
@@ -86,13 +86,13 @@ export class CiReporter {
     if (!isReporting) return;
     const findings = collect(this.#root).map((finding) => ({
       ...finding,
-      traceLines: [...finding.traceLines, ...details],
+      explanation: [...(finding.explanation ?? []), ...details],
     }));
     this.#reported.push({
       result,
       findings: [
         ...findings,
-        ...warnings.map((one) => ({ ...one, traceLines: getWarningTrace?.(one.message) ?? [] })),
+        ...warnings.map((one) => ({ ...one, ...getWarningTrace?.(one.message, this.#root) })),
       ],
       ...(instance && { instance }),
     });
@@ -116,7 +116,7 @@ export class CiReporter {
     const finding = createFinding(target, "error", message, at);
     this.#reported.push({
       result: { ...ERROR_RESULT, target },
-      findings: [{ ...finding, traceLines: [...rest, ...details] }],
+      findings: [{ ...finding, explanation: [...rest, ...details] }],
     });
   }
 

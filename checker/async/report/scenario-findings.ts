@@ -5,8 +5,7 @@ import type { CiFinding, FileLocation } from "../../report/ci/findings.ts";
 import { NO_COLORS } from "../../report/colors.ts";
 import type { ResultSummary } from "../../report/last-line.ts";
 import type { ScenarioResult, SourceLocation } from "../result.ts";
-import { formatSteps } from "./scenario-text.ts";
-import { splitQuery } from "./step-text.ts";
+import { formatFailure, formatSteps } from "./scenario-text.ts";
 
 export const summarizeScenario = ({
   target,
@@ -33,10 +32,10 @@ export const collectScenarioFindings = (
   if (verdict === "verified") return [];
   const at = relocate(counterexample?.at, root) ?? relocate({ file, line: 1 }, root);
   const [headline, ...details] = message.split("\n");
-  const traceLines =
+  const explanation =
     counterexample === undefined
-      ? []
-      : [...formatSteps(counterexample, NO_COLORS), `  replay  ${counterexample.schedule}`];
+      ? details
+      : [...formatFailure(counterexample, NO_COLORS), `  replay  ${counterexample.schedule}`];
   const steps = (counterexample?.steps ?? []).map((step) => {
     const location = relocate(step.at, root);
     return { text: step.text, ...(location && { at: location }) };
@@ -48,7 +47,8 @@ export const collectScenarioFindings = (
       isProperty: false,
       type: verdict,
       message: headline,
-      traceLines: [...details, ...splitQuery(counterexample?.query), ...traceLines],
+      traceLines: counterexample === undefined ? [] : formatSteps(counterexample, NO_COLORS),
+      explanation,
       steps,
       ...(at && { at }),
     },

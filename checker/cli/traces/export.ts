@@ -1,6 +1,6 @@
 // Implements `--format` and `--html`: prints a trace for another tool, or writes an HTML page.
-import { writeFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { accessSync, constants, existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Divergence } from "../../conform/divergence.ts";
 import type { ConformanceContext } from "../../report/context.ts";
@@ -67,12 +67,30 @@ export const saveDivergencePage = (
   process.stderr.write(`${title}: wrote the divergence to ${file}\n`);
 };
 
+/** Creates the folder of a page. Call it before a search, so that a wrong path fails at once. */
+export const preparePageFile = (file: string, cwd: string): void => {
+  const path = resolve(cwd, file);
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    const exists = existsSync(path);
+    if (exists && statSync(path).isDirectory())
+      throw new Error("it is a folder. Name a file in it.");
+    accessSync(exists ? path : dirname(path), constants.W_OK);
+  } catch (error) {
+    throw createWriteError(file, error);
+  }
+};
+
 export const writePage = (file: string, page: string, cwd: string): void => {
+  preparePageFile(file, cwd);
   try {
     writeFileSync(resolve(cwd, file), page);
   } catch (error) {
-    throw new SpecError(
-      `--html: cannot write ${file}: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    throw createWriteError(file, error);
   }
 };
+
+const createWriteError = (file: string, error: unknown): SpecError =>
+  new SpecError(
+    `--html: cannot write ${file}: ${error instanceof Error ? error.message : String(error)}`,
+  );

@@ -1,15 +1,18 @@
 // Formats the Markdown summary of a GitHub Actions job: a table of the targets, and each
-// counterexample with its sequence diagram.
+// failure with its explanation and sequence diagram.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 
 import { formatSequenceDiagram, MAX_MERMAID_LENGTH } from "../formats/mermaid.ts";
-import { formatSummaryLine, isAsExpected, type ResultSummary } from "../last-line.ts";
+import { isAsExpected, type ResultSummary } from "../last-line.ts";
+import { type FindingGroup, formatGroupMessage, groupFindings } from "./finding-groups.ts";
 import type { CiFinding } from "./findings.ts";
 import type { ReportedResult } from "./junit.ts";
+import { shortenFinding } from "./shorten-finding.ts";
 
 /** GitHub allows 1 MiB per step. */
 const MAX_SUMMARY_BYTES = 1_000_000;
 const MAX_FINDINGS = 10;
+const MAX_FINDING_LENGTH = 30_000;
 
 export interface SummaryEntry extends ReportedResult {
   /** Absent for a scenario, which gets no diagram. */
@@ -21,22 +24,23 @@ export const formatJobSummary = (
   warnings: readonly CiFinding[] = [],
 ): string => {
   const results = reported.map(({ result }) => result);
-  const found = reported.flatMap((entry) =>
-    entry.findings
-      .filter(({ type }) => type !== "warning")
-      .map((finding) => ({ ...entry, finding })),
+  const found = groupFindings(
+    reported.flatMap(({ findings }) => findings).filter(({ type }) => type !== "warning"),
   );
   const head = [
-    `### quorate check: ${formatSummaryLine(results, results.length)}`,
+    `### quorate check: ${results.filter(isAsExpected).length} of ${results.length} passed`,
     "",
     "| | target | verdict | states |",
     "|---|---|---|---|",
     ...results.map(formatTableRow),
     "",
+    "",
   ];
   const parts = found
     .slice(0, MAX_FINDINGS)
-    .map(({ finding, result, instance }) => formatDetails(finding, result, instance));
+    .map((group) =>
+      formatDetails(group, reported.find(({ findings }) => findings.includes(group.finding))!),
+    );
   if (found.length > MAX_FINDINGS)
     parts.push(`${found.length - MAX_FINDINGS} more are in the log.\n`);
   if (warnings.length > 0) parts.push("\n", ...warnings.map(formatWarning));
@@ -57,21 +61,19 @@ const formatTableRow = (result: ResultSummary): string => {
 const formatWarning = ({ target, message, at }: CiFinding): string =>
   `- warning: ${escapeMarkdown(`${at === undefined ? target : `${at.file}:${at.line}`}: ${message}`)}\n`;
 
-const formatDetails = (
-  { target, rule, message, traceLines, at }: CiFinding,
-  { violations }: ResultSummary,
-  instance: Instance<AnySpec> | undefined,
-): string => {
-  const trace = violations.find(({ property }) => property === rule);
+const formatDetails = (group: FindingGroup, { result, instance }: SummaryEntry): string => {
+  const { target, rule, at } = group.finding;
+  const lines = shortenFinding(group.finding, MAX_FINDING_LENGTH);
+  const trace = result.violations.find(({ property }) => property === rule);
   const diagram = trace && instance ? formatSequenceDiagram(trace, instance) : "";
   return [
-    `<details><summary>${escapeMarkdown(`${target}: ${message}`)}</summary>`,
+    `<details open><summary>${escapeMarkdown(`${target}: ${formatGroupMessage(group)}`)}</summary>`,
     "",
     ...(at === undefined ? [] : [`${escapeMarkdown(`${at.file}:${at.line}`)}`, ""]),
+    ...(lines.length === 0 ? [] : [`<pre>${lines.map(escapeHtml).join("\n")}</pre>`, ""]),
     ...(diagram === "" || diagram.length > MAX_MERMAID_LENGTH
       ? []
       : ["```mermaid", diagram.trimEnd(), "```", ""]),
-    ...(traceLines.length === 0 ? [] : [`<pre>${traceLines.map(escapeHtml).join("\n")}</pre>`, ""]),
     "</details>",
     "",
     "",

@@ -1,6 +1,6 @@
 // Formats results as a JUnit XML report.
 import type { ResultSummary } from "../last-line.ts";
-import type { CiFinding } from "./findings.ts";
+import { type CiFinding, listFindingLines } from "./findings.ts";
 
 export interface ReportedResult {
   readonly result: ResultSummary;
@@ -96,15 +96,12 @@ const buildOverallCase = ({ seconds }: ResultSummary, findings: readonly CiFindi
     : { name, seconds, ...describeFailure(found) };
 };
 
-const describeFailure = ({
-  type,
-  message,
-  traceLines,
-}: CiFinding): Pick<TestCase, "outcome" | "body"> => {
+const describeFailure = (finding: CiFinding): Pick<TestCase, "outcome" | "body"> => {
+  const { type, message } = finding;
   const outcome = type === "error" || type === "incomplete" ? "error" : "failure";
   return {
     outcome,
-    body: `<${outcome} message="${escapeXml(message).replaceAll("\n", "&#10;")}" type="${type}">${escapeXml([message, ...traceLines].join("\n"))}</${outcome}>`,
+    body: `<${outcome} message="${escapeXml(message).replaceAll("\n", "&#10;")}" type="${type}">${escapeXml([message, ...listFindingLines(finding)].join("\n"))}</${outcome}>`,
   };
 };
 

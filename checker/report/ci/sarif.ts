@@ -2,7 +2,8 @@
 //
 // The log has no category (`automationDetails`) and no fingerprints. GitHub's uploader adds both, and
 // with a fixed category, the packages of a repository would replace each other's alerts.
-import { type CiFinding, type FileLocation, getLevel } from "./findings.ts";
+import { type FindingGroup, formatGroupMessage, groupFindings } from "./finding-groups.ts";
+import { type CiFinding, type FileLocation, getLevel, listFindingLines } from "./findings.ts";
 
 /** GitHub shows at most this many steps of a code flow. */
 const MAX_STEPS = 1000;
@@ -47,13 +48,14 @@ const RULE_TEXTS: Record<CiFinding["type"], readonly [description: string, help:
 /** Returns the number of characters in a line, or 0 if it is unknown. */
 type LineMeasurer = (at: FileLocation) => number;
 
-/** Each finding becomes a result, with its counterexample as the code flow. */
+/** Each group of findings becomes a result, with its counterexample as the code flow. */
 export const formatSarifReport = (
   findings: readonly CiFinding[],
   version: string,
   getLineLength: LineMeasurer = () => 0,
 ): string => {
-  const rules = new Map(findings.map((finding) => [getRuleId(finding), finding]));
+  const groups = groupFindings(findings);
+  const rules = new Map(groups.map(({ finding }) => [getRuleId(finding), finding]));
   const log = {
     $schema: "https://json.schemastore.org/sarif-2.1.0.json",
     version: "2.1.0",
@@ -66,7 +68,7 @@ export const formatSarifReport = (
             rules: [...rules.values()].map(toSarifRule),
           },
         },
-        results: findings.map((finding) => toSarifResult(finding, getLineLength)),
+        results: groups.map((group) => toSarifResult(group, getLineLength)),
       },
     ],
   };
@@ -87,8 +89,9 @@ const toSarifRule = (finding: CiFinding) => {
   };
 };
 
-const toSarifResult = (finding: CiFinding, getLineLength: LineMeasurer) => {
-  const { target, message, traceLines, steps, at = FALLBACK_LOCATION } = finding;
+const toSarifResult = (group: FindingGroup, getLineLength: LineMeasurer) => {
+  const { finding } = group;
+  const { target, steps, at = FALLBACK_LOCATION } = finding;
   const locate = (location: FileLocation) => toPhysicalLocation(location, getLineLength(location));
   const flow = steps.slice(-MAX_STEPS).map((step) => ({
     location: { message: toMessage(step.text), ...locate(step.at ?? at) },
@@ -96,7 +99,9 @@ const toSarifResult = (finding: CiFinding, getLineLength: LineMeasurer) => {
   return {
     ruleId: getRuleId(finding),
     level: getLevel(finding),
-    message: toMessage([`${target}: ${message}`, ...traceLines].join("\n")),
+    message: toMessage(
+      [`${target}: ${formatGroupMessage(group)}`, ...listFindingLines(finding)].join("\n"),
+    ),
     locations: [locate(at)],
     ...(flow.length > 0 && { codeFlows: [{ threadFlows: [{ locations: flow }] }] }),
   };

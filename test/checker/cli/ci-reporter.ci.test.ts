@@ -40,7 +40,7 @@ test("check writes annotations and a summary on GitHub Actions, and not elsewher
   const folder = temporaryFolder();
   const summary = join(folder, "summary.md");
   const { status, stdout } = await check({ ...github, GITHUB_STEP_SUMMARY: summary });
-  expect(readFileSync(summary, "utf8")).toMatch(/^### quorate check: 0 of 1 as recorded\n/);
+  expect(readFileSync(summary, "utf8")).toMatch(/^### quorate check: 0 of 1 passed\n/);
   expect(status).toBe(1);
   expect(stdout).toMatch(lastLine);
   expect(stdout).toMatch(annotation);
@@ -72,5 +72,16 @@ test("check rejects an unknown reporter, and a reporter together with --json", a
   expect(await check({}, "--reporter", "junit", "--json")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("Use only one of them"),
+  });
+});
+
+test("--html creates a missing folder, and rejects an impossible path before the search", async () => {
+  const page = join(temporaryFolder(), "reports", "trace.html");
+  expect((await check({}, "--html", page)).status).toBe(1);
+  expect(readFileSync(page, "utf8")).toContain("counters/violated");
+  expect(await check({}, "--html", join(page, "trace.html"))).toMatchObject({
+    status: 2,
+    stdout: "",
+    stderr: expect.stringContaining("--html: cannot write"),
   });
 });

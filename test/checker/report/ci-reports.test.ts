@@ -115,7 +115,7 @@ test("a SARIF log has the counterexample as its code flow", async () => {
 
 test("the job summary has a table, and each counterexample with its diagram", async () => {
   const text = formatJobSummary([await reportOn(three), await reportOn(nine)]);
-  expect(text).toMatch(/^### quorate check: 1 of 2 as recorded\n/);
+  expect(text).toMatch(/^### quorate check: 1 of 2 passed\n/);
   expect(text).toContain(
     "| ✓ | lamp/3 | verified | 4 |\n| ✗ | lamp/9 | violated, expected verified | ",
   );
