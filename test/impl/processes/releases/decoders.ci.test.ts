@@ -8,6 +8,7 @@ import { gossipMessage } from "../../../../impl/kit/supervisor/gossip.ts";
 import type { Protocol } from "../../../../impl/runtime/core.ts";
 import { REFUSAL_CODES, type Refusal } from "../../../../impl/runtime/identity/refusal.ts";
 import type { Eviction, NoAnswer } from "../../../../impl/runtime/no-answer.ts";
+import { toClientReply } from "../../../../impl/runtime/refused-copies.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
 import type { TransportOptions } from "../../../../impl/runtime/tcp/transport.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
@@ -145,6 +146,7 @@ const CLIENT_HELLO: Required<ClientHello> = {
   role: "client",
   session: "1",
   staleReads: true,
+  countsCopies: true,
 };
 const REFUSAL_DETAILS: Required<Omit<Refusal, "code">> = {
   why: "a reason",
@@ -162,6 +164,7 @@ const NO_ANSWER: Required<NoAnswer> = {
   why: "a reason",
   canRetry: true,
   evicted: EVICTION,
+  isOnArrival: true,
 };
 
 for (const version of LAST_TWO_VERSIONS) {
@@ -209,6 +212,19 @@ for (const version of LAST_TWO_VERSIONS) {
     type Module = typeof import("../../../../impl/runtime/no-answer.ts");
     const { isNoAnswer } = await importReleasedModule<Module>(version, "runtime/no-answer");
     expect(isNoAnswer(NO_ANSWER)).toBe(true);
+  });
+
+  test(`a client of ${version} gets \`refused\` for a write that is refused on arrival`, async () => {
+    const result = { type: "refused", why: "the queue is full" };
+    const { transport } = await openEndpoint("the current code", "raft", "a", {
+      request: (session, seq): void =>
+        transport.reply(session, seq, toClientReply({ result, isOnArrival: true })),
+    });
+    const { connect } = await loadRelease(version);
+    const client = connect(await loadProtocol(version, "raft"), { at: [transport.address] });
+    onTestFinished(client.close);
+    const put = client.commands.put as (fields: object) => Promise<unknown>;
+    expect(await put({ key: "k", value: "v" })).toEqual(result);
   });
 }
 

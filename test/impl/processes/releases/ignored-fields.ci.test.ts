@@ -1,6 +1,8 @@
 // docs/compatibility.md says that earlier releases ignore some fields. Each test here makes the
 // current code write or send one, and hands it to a real node of the last release that lacks it.
+// decoders.ci.test.ts also passes every field of hellos and refusals to that release's decoders.
 import { expect, onTestFinished, test } from "vitest";
+import { connect, keyValue, raft } from "../../../../impl/entries/raft.ts";
 import { createRealWorld } from "../../procedures/real-world.ts";
 import type { ServiceName } from "../../procedures/services.ts";
 import { Site } from "../../procedures/site.ts";
@@ -20,6 +22,31 @@ const expectNoLoss = async (site: Site, id: string): Promise<void> => {
   await site.until(() => site.read(id));
   expect(site.problems).toEqual([]);
 };
+
+test("0.7.0 ignores `voters` in a refusal, and `hasEntries` and `members` in a hello", async () => {
+  const site = createSite("raft");
+  await site.install(["a"]);
+  await site.start("a");
+  await site.until(() => site.write("a"));
+  await site.install(["b"], { peers: site.flags.a.peers });
+  const release = await importRelease(RELEASES["0.7.0"], "raft");
+  await site.start("b", { release }, { join: true });
+  await site.until(async () =>
+    expect(JSON.stringify((await site.nodes.b.status()).peers.a)).toContain("is not a member"),
+  );
+  const member = { id: "b", address: site.addressOf("b") };
+  await site.until(async () => (await site.nodes.a["add-member"](member)).type === "members");
+  await expectNoLoss(site, "b");
+});
+
+test("0.7.0 ignores `countsCopies` in a client's hello", async () => {
+  const site = createSite("raft");
+  await site.install(["a"], { release: await importRelease(RELEASES["0.7.0"], "raft") });
+  await site.start("a");
+  const client = connect(raft(keyValue), { at: site.addressOf("a"), timeoutMs: 120_000 });
+  onTestFinished(client.close);
+  expect(await client.put({ key: "k", value: "v" })).toMatchObject({ value: "v" });
+});
 
 test("0.6.0 ignores `joinedAt` in Raft's log", async () => {
   const site = createSite("raft");
