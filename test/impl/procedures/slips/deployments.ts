@@ -98,10 +98,11 @@ const founding: readonly Deployment[] = [
     services: ON_RAFT,
     founders: "",
     run: async (hosts) => {
-      await Promise.all([hosts.start("a", { peers: "ab" }), hosts.start("bc")]);
-      // Nodes a and c refuse each other, so only b is sure to reach the leader.
-      assert.equal(await hosts.use("b"), "");
-      await hosts.stop("c");
+      await hosts.start("a", { peers: "ab" });
+      // Node a refuses c. But a has no majority without b, so c may still found the cluster.
+      await hosts.start("c");
+      await hosts.stop("a");
+      await hosts.start("b");
     },
     mayAlarm: true,
   },
