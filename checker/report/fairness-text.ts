@@ -4,13 +4,12 @@ import { isGeneratedFairness, isPartEffect, SELF } from "../../specs/language/pr
 import { getActionRole } from "../../specs/language/role.ts";
 import { EARLY, formatOutcome } from "../model/definition/fairness.ts";
 import { FAULT_WHEN_ADVICE, ROLE_CHOICES } from "../model/definition/roles.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import type { FairnessSuggestion, Json, ViolationExplanation } from "../result.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
 export interface FairnessAdvice {
   readonly summary: string;
-  /** Each is a member to paste into the spec. */
+  /** Lines to paste into the spec. */
   readonly literals: readonly string[];
 }
 
@@ -98,10 +97,11 @@ const describeNeededFaults = ({
 /** No fairness is offered for a request, because the next caller would cover up a lost wake-up. */
 const describeEnabledRequests = ({
   enabledRequests = [],
+  neverTaken = [],
 }: ViolationExplanation): FairnessAdvice[] =>
-  enabledRequests.map((name) =>
-    createRemark(`${name} is enabled, but it is a request, which may never come`),
-  );
+  enabledRequests
+    .filter((name) => !neverTaken.some(({ action }) => action === name))
+    .map((name) => createRemark(`${name} is enabled, but it is a request, which may never come`));
 
 /** The author has said that a request may come forever, so no line is offered that ends it. */
 const describeStarvation = (
@@ -155,7 +155,7 @@ const describeAssumptions = (
     ...(finitelyOften
       ? [escapeControlCharacters(`finitelyOften: ${formatNames(finitelyOften.actions)},`)]
       : []),
-    ...(fairness.length > 0 ? [formatFairness(fairness, spec)] : []),
+    ...formatFairness(fairness, spec),
   ];
   const isPlain = (one: FairnessSuggestion) => one.fairness === "weak" && !one.values;
   const plain = fairness.filter(isPlain).map(formatSteps);
@@ -172,11 +172,11 @@ const describeAssumptions = (
     describeEndingLoad(why),
     describeNewlyFair(fairness, spec),
     ...describeReplacedFilters(fairness, spec),
-    createRemark("if the real system guarantees that"),
+    createRemark("if the real system guarantees that:"),
     ...guarantees.map((guarantee) => createRemark(`- ${guarantee}`)),
     {
       summary: escapeControlCharacters(
-        `then ${formatClaim(why)} with ${literals.length > 1 ? "all of this" : "this"} in the spec`,
+        `then ${formatClaim(why)} with ${finitelyOften && fairness.length > 0 ? "all of this" : "this"} in the spec:`,
       ),
       literals,
     },
@@ -247,30 +247,26 @@ const describeGuarantee = (suggestion: FairnessSuggestion): string => {
   return `${steps} eventually happens with ${outcomes.join(" and with ")}, if that ${condition}${caution}`;
 };
 
-/** Formats the spec's whole `fairness`, so that pasting it loses none of the author's entries. */
+/**
+ * Formats only the entries to change. If the author has written others, there is no whole `fairness`,
+ * because pasting one would lose them.
+ */
 const formatFairness = (
   suggestions: readonly FairnessSuggestion[],
   spec: AnySpec | undefined,
-): string => {
-  const kept = Object.entries(spec?.fairness ?? {})
-    .filter(
-      ([name, fair]) =>
-        !isGeneratedFairness(fair) && !suggestions.some(({ action }) => action === name),
-    )
-    .map(([name, fair]) => `${formatKey(name)}: ${formatWrittenEntry(fair)}`);
-  return escapeControlCharacters(
-    `fairness: { ${[...kept, ...suggestions.map(formatEntry)].join(", ")} },`,
+): string[] => {
+  if (suggestions.length === 0) return [];
+  const entries = suggestions.map(formatEntry).map(escapeControlCharacters);
+  const hasOthers = Object.entries(spec?.fairness ?? {}).some(
+    ([name, fair]) =>
+      !isGeneratedFairness(fair) && !suggestions.some(({ action }) => action === name),
   );
-};
-
-const formatWrittenEntry = (fair: Untyped): string => {
-  if (typeof fair !== "object") return String(JSON.stringify(fair));
-  const kind = "weak" in fair ? "weak" : "strong";
-  const by = `${kind}: ${formatNames(fair[kind])}`;
-  if (fair.where === undefined) return `{ ${by} }`;
-  const source = String(fair.where).replace(/\s*\n\s*/g, " ");
-  const isMethod = /^where\s*\(/.test(source);
-  return `{ ${by}, ${isMethod ? "" : "where: "}${source} }`;
+  return hasOthers
+    ? [
+        "// Set these entries of fairness, and keep its others.",
+        ...entries.map((entry) => `${entry},`),
+      ]
+    : [`fairness: { ${entries.join(", ")} },`];
 };
 
 const formatNames = (names: readonly string[]): string =>

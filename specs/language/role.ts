@@ -3,7 +3,8 @@
 /**
  * The kind of an action that is not one of the protocol's own steps. `assumeProgress` assumes of each:
  * - `"fault"`: it happens any number of times, and then stops.
- * - `"timeout"`: it fires where the design waits, and eventually stops firing too soon.
+ * - `"timeout"`: it gives up a wait. It fires where the design waits, and eventually stops firing too soon. A sleep, a
+ *   backoff or a periodic job takes no role.
  * - `"request"`: nothing. It may come forever, or never again.
  * - `"recovery"`: the environment eventually does it, as when an outage ends.
  */

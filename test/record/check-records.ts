@@ -7,6 +7,7 @@ import { MAX_TESTED_TRANSITIONS } from "../../checker/cli/check-target.ts";
 import { buildModel } from "../../checker/model/definition/build-model.ts";
 import { getFinishingGoal } from "../../checker/model/semantics/reachability.ts";
 import type { Result } from "../../checker/result.ts";
+import { describeFairFaults } from "../../checker/search/liveness/stated-assumptions.ts";
 import { type AnyInstance, type AnyMutant, isMutant } from "../specs/protocol-of.ts";
 import { isInstance } from "../support/is-instance.ts";
 import { COUNTS, type Numbers, type Renewal } from "./rewrite-numbers.ts";
@@ -91,8 +92,10 @@ export const checkRoles = async (
 ): Promise<void> => {
   for (const [name, instance] of Object.entries(exported)) {
     if (!isInstance(instance)) continue;
-    // This rejects a fair fault.
     const model = buildModel(instance);
+    const [forced] = describeFairFaults(model);
+    if (forced)
+      throw new Error(`${instance.target}: ${forced}. Remove its fairness, or change its role.`);
     const { verdict = "verified", states = 0 } = instance.options.expect ?? {};
     if (isMutant(instance) || verdict !== "verified" || states > MAX_FINISH_CHECK_STATES) continue;
     const hasFault = model.actions.some(({ name }) => model.spec.actions[name].role === "fault");

@@ -68,7 +68,7 @@ test.each([
 });
 
 test("checkRoles rejects a fault that is fair, or that is the only way to finish", async () => {
-  const checkWith = (role: "fault" | "timeout", fairness?: { count: "weak" }) => {
+  const checkWith = (role: "fault" | "timeout", fairness: { count?: "weak" } = {}) => {
     const base = counter({ limit: 3 });
     const actions = { count: { ...base.actions.count, role } };
     const subject = instance(
@@ -78,7 +78,7 @@ test("checkRoles rejects a fault that is fair, or that is the only way to finish
     return checkRoles({ subject }, () => {});
   };
   await expect(checkWith("timeout", { count: "weak" })).resolves.toBeUndefined();
-  await expect(checkWith("fault", { count: "weak" })).rejects.toThrow("count is a fault");
+  await expect(checkWith("fault", { count: "weak" })).rejects.toThrow("forces a fault");
   await expect(checkWith("fault")).rejects.toThrow("cannot finish");
 });
 

@@ -19,7 +19,7 @@ const minify = memoize(
 
 /** A variable may be called `role` too, so this requires another member of an action after it. */
 const ACTION_ROLE = new RegExp(
-  `(?<=[{,])role:"(${ACTION_ROLES.join("|")})",(?=(environment|params|guard|effect)[:,])`,
+  `(?<=[{,])role:"(${ACTION_ROLES.join("|")})",(?=(environment|params|guard|effect)[:,}])`,
   "g",
 );
 /** Only these derive fairness from roles. */

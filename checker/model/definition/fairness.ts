@@ -1,7 +1,7 @@
 // Validates `fairness` and `fairTogether`, and converts both to a list of constraints. It also
 // resolves `finitelyOften`. Both include what `assumeProgress` derives (roles.ts).
 import { requireBoolean } from "../../../specs/language/predicate.ts";
-import { isPartEffect } from "../../../specs/language/process-metadata.ts";
+import { getProcessAction, isPartEffect } from "../../../specs/language/process-metadata.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { callSpec } from "../call-spec.ts";
@@ -37,9 +37,12 @@ export const buildFairness = (
   ),
 ];
 
-/** A spec that does not use roles may still make a built-in fault fair. */
+/**
+ * Without `assumeProgress`, an action's role may not be the author's choice: it can come with a
+ * built-in fault, or with a spec of the catalogue. So only a step of a process is rejected then.
+ */
 const rejectFairFault = (location: string, spec: AnySpec, { name, role }: ModelAction): void => {
-  if (role === "fault" && (spec.assumeProgress || spec.actions[name].role !== undefined))
+  if (role === "fault" && (spec.assumeProgress || getProcessAction(spec.actions[name])?.step))
     throw new SpecError(
       `${location}: ${name} is a fault, and fairness would force it to happen. Remove its fairness. If the design may wait for it, give it the role "timeout" or "recovery".`,
     );

@@ -86,8 +86,10 @@ export const createEntry = (
   const isTimeout = roles[action] === "timeout" || model.earlyActions.includes(action);
   const wanted = isTimeout ? "weak" : strength.kind;
   const kind = declared?.kind === "strong" ? "strong" : wanted;
+  // `faultWhen` says which outcomes end. Forcing one of the others would hide an endless retry.
+  const byChoice = strength.byChoice && model.actions[action].faultWhen === undefined;
   const by = [...model.actions[action].parameters.keys()].filter(
-    (at) => strength.byChoice || declaredBy.includes(at) || !checker.isChoice(action, at),
+    (at) => byChoice || declaredBy.includes(at) || !checker.isChoice(action, at),
   );
   if (kind === declared?.kind && by.length === declaredBy.length && !declared.where)
     return undefined;

@@ -82,7 +82,9 @@ test("the advice names a step that needs more than its process has", async () =>
 });
 
 test("a stuck trace shows the blocking guard", async () => {
-  expect(await reportStore("weak", [1, 2])).toMatch(/blocked by\n +get +s\.stored\.has\(2\)/);
+  expect(await reportStore("weak", [1, 2])).toMatch(
+    /blocked by\n +get\(\) is disabled: s\.stored\.has\(2\)/,
+  );
 });
 
 test("a trace names the choice of a step, and says that a number was added to a set", async () => {

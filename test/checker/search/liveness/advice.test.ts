@@ -64,6 +64,8 @@ test("fairness is never suggested for an environment action", async () => {
     ],
     sufficient: [],
     fullyFair: true,
+    neverTaken: [{ action: "clientDies", args: {}, cause: "unfair" }],
+    blocked: [expect.objectContaining({ action: "answer" })],
     refused: [expect.objectContaining({ action: "answer" })],
   });
   expect(resultText(result)).toContain(
@@ -141,6 +143,7 @@ test("a suggestion covers every value of a forEach", async () => {
     because: [],
     reads: [{ path: ["done", "1"], value: false }],
     choice: [1],
+    neverTaken: ["first", "second job"].map((action) => ({ action, args: {}, cause: "idle" })),
     sufficient: [],
     fullyFair: true,
   });

@@ -82,6 +82,7 @@ describe("a liveness counterexample", () => {
 
   test("suggests the fairness that would rule it out", async () => {
     expect((await findCounterexample("someoneEnters")).why).toEqual({
+      neverTaken: [{ action: "enter", args: { p: "process1" }, cause: "unfair" }],
       because: [],
       reads: [
         { path: ["at", "process1"], value: "waiting" },
@@ -93,12 +94,16 @@ describe("a liveness counterexample", () => {
     const sufficient = [{ action: "enter", fairness: "strong", by: ["p"] }];
     for (const fair of [weak, weakForEach])
       expect((await findCounterexample("firstEnters", fair)).why).toEqual({
+        neverTaken: [
+          expect.objectContaining({ cause: fair === weak ? "alternative" : "interrupted" }),
+        ],
         because: [],
         reads: expect.any(Array),
         sufficient,
       });
     // No process has to ask, so `ask` must be fair for each process.
     expect((await findCounterexample("entered", strongForEach)).why).toEqual({
+      neverTaken: [{ action: "ask", args: { p: "process1" }, cause: "unfair" }],
       because: [],
       reads: expect.any(Array),
       sufficient: [{ action: "ask", fairness: "weak", by: ["p"] }],

@@ -145,7 +145,7 @@ test.for<[string[], AnySpec]>([
 test("the report does not offer to remove fairness if adding some is enough", async () => {
   const result = await checkWith(retrying({ isAnswerFair: false }), ["timeout", "lose"]);
   expect(resultText(result)).toMatch(
-    /with this in the spec\n +fairness: { request: "weak", timeout: "weak", answer: "weak" }/,
+    /with this in the spec:\n.*keep its others.\n +answer: "weak",\n\n/,
   );
   expect(resultText(result)).not.toContain("timeout: undefined");
 });

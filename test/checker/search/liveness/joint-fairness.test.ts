@@ -104,6 +104,7 @@ const toFairness = (suggestions: readonly FairnessSuggestion[]): Fairness =>
 test("the suggested set of fair actions is sufficient and minimal", async () => {
   const { why: explanation } = await explain("read", {});
   expect(explanation).toEqual({
+    neverTaken: [{ action: "send", args: { to: "house2" }, cause: "unfair" }],
     because: [],
     reads: expect.any(Array),
     sufficient: [],
@@ -131,11 +132,14 @@ test("a suggestion omits fairness that the spec already declares", async () => {
 
 test("no set is suggested if one action is enough, or if no fairness helps", async () => {
   expect((await explain("arrivedIsRead", {})).why).toEqual({
+    neverTaken: [{ action: "read", args: { h: "house2" }, cause: "unfair" }],
     because: [],
     reads: expect.any(Array),
     sufficient: [{ action: "read", fairness: "weak" }],
   });
   expect((await explain("never", {})).why).toEqual({
+    blocked: expect.any(Array),
+    missingMessages: [{ action: "receive", types: ["Letter"] }],
     because: [],
     sufficient: [],
     fullyFair: true,

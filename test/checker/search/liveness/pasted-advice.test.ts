@@ -32,7 +32,13 @@ const paste = (design: AnySpec, report: string): AnySpec => {
   const kept = Object.entries(design.fairness ?? {}).filter(
     ([, entry]) => isGeneratedFairness(entry) || Object.keys(fairness).length === 0,
   );
-  return { ...design, ...others, fairness: { ...Object.fromEntries(kept), ...fairness } };
+  const [, entries = ""] = /Set these entries of fairness.*\n((?: +.*,\n)+)/.exec(report) ?? [];
+  const changed = new Function(`return { ${entries} }`)();
+  return {
+    ...design,
+    ...others,
+    fairness: { ...Object.fromEntries(kept), ...fairness, ...changed },
+  };
 };
 
 const followAdvice = async (design: AnySpec) => {
@@ -127,10 +133,11 @@ const createSleeper = (caller: string): AnySpec =>
     liveness: { ends: eventually((s) => s.at === "done") },
   });
 
-test("advice keeps the spec's entries, and warns that a newly fair step may be a request", async () => {
+test("advice names only the entries to change, and warns that a newly fair step may be a request", async () => {
   const { report, verdict } = await followAdvice(createSleeper("call"));
   expect(report).toContain("the lines below force call to happen. For a request or a fault");
-  expect(report).toMatch(/fairness: { work: { weak: \["n"\], where: .*, call: "weak" },/);
+  expect(report).toMatch(/keep its others.\n +call: "weak",\n/);
+  expect(report).not.toMatch(/fairness: {|work:/);
   expect(verdict).toBe("verified");
 });
 

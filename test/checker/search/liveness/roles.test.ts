@@ -54,9 +54,9 @@ test.for(DESIGN_PAIRS)(
   },
 );
 
-test("the assumes line names the faults, the timeouts and the fair actions of the start", async () => {
+test("the assumes line names the faults, the timeouts and the actions without a role", async () => {
   expect((await checkRoles(resending({}))).assumptions).toEqual([
-    "fair steps keep happening (from the start: send); faults end (lose); timeouts stop firing too soon (timeout)",
+    "steps without a role must happen (send, store, finish); faults end (lose); timeouts stop firing too soon (timeout)",
   ]);
 });
 
@@ -269,6 +269,16 @@ test.for(["readCommitted", "snapshotIsolation", "serializable"] as const)(
   },
 );
 
+test("without assumeProgress a fault may be fair, and a pass says so", async () => {
+  const changes = { assumeProgress: false, fairness: { open: "weak" } };
+  expect(await checkRoles(createDoor({ role: "fault" }), changes)).toMatchObject({
+    verdict: "verified",
+    assumptions: expect.arrayContaining([
+      expect.stringContaining("forces a fault to happen (open)"),
+    ]),
+  });
+});
+
 test("a run that stops before a request does not call that request blocked", async () => {
   const guard = (_: never, { breaks }: { breaks: boolean }) => breaks;
   const result = await checkRoles(createDoor({ role: "request", guard }));
@@ -279,7 +289,7 @@ test("a run that stops names an enabled request, and offers no fairness for it",
   const report = async (members: object, changes?: object) =>
     resultText(await checkRoles(createDoor({ role: "request", ...members }), changes));
   const enabled = await report({});
-  expect(enabled).toContain("open is enabled, but it is a request, which may never come");
+  expect(enabled).toContain("open(n=node1, breaks=true) is a request, which may never come");
   expect(enabled).not.toContain("fairness: {");
   expect(await report({ guard: () => false })).not.toContain("may never come");
   expect(await report({ effect: () => {} }, { fairness: { open: "weak" } })).not.toContain(

@@ -1,0 +1,46 @@
+// Words what an infinite run is waiting for. The reasons of a liveness violation start with this.
+import type { Trace, UntakenStep } from "../result.ts";
+import type { ReportContext } from "./context.ts";
+import { formatFailedGuard } from "./read-text.ts";
+import { escapeControlCharacters, formatList, indent } from "./text-layout.ts";
+import { formatStepTitle } from "./value-text.ts";
+
+const MAX_UNTAKEN_STEPS = 4;
+
+const CAUSES: Readonly<Record<UntakenStep["cause"], string>> = {
+  unfair: "has no fairness, so it need not happen",
+  request: "is a request, which may never come",
+  interrupted: "is possible only now and then, and weak fairness does not force such a step",
+  alternative: "is one of several alternatives, and the loop always takes another",
+  mistimed: "would help at one point of the loop, but is taken only at another",
+  idle: "changes nothing",
+};
+
+const formatSection = (heading: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [heading, ...indent(lines, 2)];
+
+/** Returns no lines unless the trace is an infinite run. */
+export const formatWaiting = (
+  { why, loop }: Trace,
+  context: Pick<ReportContext, "spec" | "findOriginal">,
+): string[] => {
+  if (why === undefined || loop === undefined) return [];
+  const { neverTaken = [], blocked = [], missingMessages = [] } = why;
+  const untaken = neverTaken
+    .slice(0, MAX_UNTAKEN_STEPS)
+    .map(
+      ({ action, args, cause }) =>
+        `${formatStepTitle(action, args, context.spec)} ${CAUSES[cause]}`,
+    );
+  const others = neverTaken.slice(MAX_UNTAKEN_STEPS).map(({ action }) => action);
+  if (others.length > 0) untaken.push(`also ${formatList(others)}`);
+  const guards = blocked.flatMap((step) => formatFailedGuard(step.action, step, context));
+  const missing = missingMessages.map(
+    ({ action, types }) => `no ${types.join(" or ") || "message"} for ${action}`,
+  );
+  if (missing.length > 0) guards.push(`nothing to receive: ${formatList(missing)}`);
+  return [
+    ...formatSection("enabled, but never taken", untaken),
+    ...formatSection("the run is blocked by", guards),
+  ].map(escapeControlCharacters);
+};

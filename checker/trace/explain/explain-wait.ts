@@ -1,0 +1,204 @@
+// Finds what an infinite run is waiting for: the steps that are enabled in its loop but never taken,
+// or else the guards that block its goal.
+import {
+  AT,
+  getGuardDescription,
+  getProcessAction,
+} from "../../../specs/language/process-metadata.ts";
+import { callSpec, ignoreSpecErrors } from "../../model/call-spec.ts";
+import { buildAction } from "../../model/definition/actions.ts";
+import type { FairnessConstraint, LivenessProperty, Model } from "../../model/definition/model.ts";
+import { argumentsToJson } from "../../model/semantics/json.ts";
+import { findFailedCondition, formatStep } from "../../model/semantics/step.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getStateKey } from "../../model/state/state-key.ts";
+import type {
+  BlockedStep,
+  MissingMessage,
+  UntakenStep,
+  ViolationExplanation,
+} from "../../result.ts";
+import { describeCondition, explainCondition } from "./failed-guard.ts";
+import {
+  forceStep,
+  isEnabled,
+  listFaultlessSteps,
+  type Step,
+  selectStepsToGoal,
+} from "./steps-to-goal.ts";
+
+const MAX_BLOCKED_STEPS = 3;
+
+type GoalTest = (state: PlainState) => boolean;
+
+/** `loop` leads from `last` back to it, and is empty if the run stops. A refinement has no `property`. */
+export const explainWait = (
+  model: Model,
+  loop: readonly Step[],
+  last: PlainState,
+  property: LivenessProperty | undefined,
+): Pick<ViolationExplanation, "neverTaken" | "blocked" | "missingMessages"> => {
+  const isGoal: GoalTest = (state) =>
+    property !== undefined &&
+    callSpec(
+      () => `liveness property ${property.name}`,
+      "predicate",
+      () => property.of(state).met,
+    );
+  const identify = ({ action, args }: Step) => formatStep(model, action, args);
+  const taken = new Set(loop.map(identify));
+  const states = (loop.length === 0 ? [last] : loop.map(({ before }) => before)).filter(
+    (state) => !isGoal(state),
+  );
+  const steps = states.flatMap((state) => listFaultlessSteps(model, state));
+  const enabled = steps.filter((step) => isEnabled(model, step));
+  const moving = enabled.filter((step) => !changesNothing(model, step));
+  const isUntaken = (step: Step) => !taken.has(identify(step));
+  const isOutsideLoop = (step: Step) =>
+    !loop.some((other) => other.before === step.before && identify(other) === identify(step));
+  // A loop that never reaches the goal may also take the right step, but at the wrong time.
+  const exits = moving.filter(states.length === loop.length ? isOutsideLoop : isUntaken);
+  const toGoal = property ? selectStepsToGoal(model, exits, isGoal) : [];
+  const helpful = toGoal.some(isUntaken) ? toGoal.filter(isUntaken) : toGoal;
+
+  // A request or the environment may only cover up what the design itself fails to do.
+  const isExplained = helpful.some(isOwnStep);
+  const shown = isExplained ? helpful : [...helpful, ...[...moving, ...enabled].filter(isUntaken)];
+  const neverTaken = keepFirstOfEachAction(shown).map(
+    (step): UntakenStep => ({
+      action: step.action.name,
+      args: argumentsToJson(step.action, step.args),
+      cause: isUntaken(step) ? findCause(model, step, loop) : "mistimed",
+    }),
+  );
+  const everEnabled = new Set(enabled.map(identify));
+  const disabled = steps.filter((step) => isUntaken(step) && !everEnabled.has(identify(step)));
+  const blocked = [
+    ...listOmittedSteps(model, states, toGoal, isGoal),
+    ...(isExplained ? [] : listBlockedSteps(model, disabled, isGoal)),
+  ].slice(0, MAX_BLOCKED_STEPS);
+  const missingMessages = isExplained ? [] : listMissingMessages(model, [...steps, ...loop]);
+  return {
+    ...(neverTaken.length > 0 && { neverTaken }),
+    ...(blocked.length > 0 && { blocked }),
+    ...(missingMessages.length > 0 && { missingMessages }),
+  };
+};
+
+/** An action that has no message to receive has none of the `steps`, and so no guard to quote. */
+const listMissingMessages = ({ actions }: Model, steps: readonly Step[]): MissingMessage[] =>
+  actions.flatMap((action) => {
+    if (
+      action.environment ||
+      action.role === "fault" ||
+      steps.some((step) => step.action === action)
+    )
+      return [];
+    const sources = action.parameters
+      .map(({ source }) => source)
+      .filter(({ kind }) => kind !== "domain");
+    // With several such parameters, any of them may be the one without a value.
+    if (sources.length !== 1 || sources[0].kind !== "drawn") return [];
+    return [{ action: action.name, types: sources[0].tags ?? [] }];
+  });
+
+const isOwnStep = ({ action: { role, environment } }: Step): boolean =>
+  role === "timeout" || (role !== "request" && !environment);
+
+const keepFirstOfEachAction = <T extends Step>(steps: readonly T[]): T[] =>
+  [...new Set(steps.map(({ action }) => action))].map(
+    (action) => steps.find((step) => step.action === action)!,
+  );
+
+const changesNothing = (model: Model, step: Step): boolean => {
+  const { variables } = model;
+  const after = forceStep(model, step);
+  return (
+    after !== undefined && getStateKey(variables, after) === getStateKey(variables, step.before)
+  );
+};
+
+/** Says why a fair run can pass over an enabled step. */
+const findCause = (model: Model, step: Step, loop: readonly Step[]): UntakenStep["cause"] => {
+  const constraints = model.fairness.filter((fair) => findFairGroup(fair, step) !== undefined);
+  if (constraints.length === 0 && step.action.role === "request") return "request";
+  if (changesNothing(model, step)) return "idle";
+  if (constraints.length === 0) return "unfair";
+  const isSatisfied = (fair: FairnessConstraint) =>
+    loop.some((other) => findFairGroup(fair, other) === findFairGroup(fair, step));
+  return constraints.every(isSatisfied) ? "alternative" : "interrupted";
+};
+
+/** Any step of a group satisfies the constraint for all of them. Undefined if it does not apply. */
+const findFairGroup = (
+  { actions, where }: FairnessConstraint,
+  { action, args }: Step,
+): string | undefined => {
+  const member = actions.find((one) => one.action === action.index);
+  if (member === undefined || where?.(action.index, args) === false) return undefined;
+  const values = argumentsToJson(action, args);
+  return JSON.stringify(member.by.map(({ name }) => values[name]));
+};
+
+/** Prefers the steps that would lead to the goal, and among them those that are nearly enabled. */
+const listBlockedSteps = (
+  model: Model,
+  disabled: readonly Step[],
+  isGoal: GoalTest,
+): BlockedStep[] => {
+  const candidates = disabled.flatMap((step) => {
+    const { action, args, before } = step;
+    if (!isOwnStep(step)) return [];
+    const condition = findFailedCondition(model, action, before, args)!;
+    const declared = model.spec.actions[action.name];
+    // A process does not wait at a step that it has not reached.
+    if (getProcessAction(declared) && condition.name === AT) return [];
+    const description = getGuardDescription(declared);
+    const guard: BlockedStep = {
+      action: action.name,
+      args: argumentsToJson(action, args),
+      ...(description
+        ? { text: description }
+        : {
+            ...describeCondition(condition),
+            ...explainCondition(model, action, args, condition, before),
+          }),
+    };
+    // A guard stops at its first false part, so one that has read more has got further.
+    const progress = action.conditions.indexOf(condition) + (guard.reads?.length ?? 0);
+    return [{ ...step, guard, progress, otherFalse: guard.alsoFalse?.length ?? 0 }];
+  });
+  const sortByNearness = (steps: typeof candidates) =>
+    steps.toSorted((a, b) => a.otherFalse - b.otherFalse || b.progress - a.progress);
+  const nearest = sortByNearness(candidates);
+  const helpful = sortByNearness(selectStepsToGoal(model, nearest, isGoal));
+  return keepFirstOfEachAction(helpful.length > 0 ? helpful : nearest).map(({ guard }) => guard);
+};
+
+/** Lists the steps that would lead to the goal if `when: false` did not leave their actions out. */
+const listOmittedSteps = (
+  model: Model,
+  states: readonly PlainState[],
+  toGoal: readonly Step[],
+  isGoal: GoalTest,
+): BlockedStep[] => {
+  const { spec, variables } = model;
+  const listEnabledSteps = (name: string): Step[] => {
+    const actions = [buildAction(name, name, model.actions.length, spec.actions[name], variables)];
+    return states
+      .flatMap((state) => listFaultlessSteps({ ...model, actions }, state))
+      .filter((step) => isOwnStep(step) && isEnabled(model, step));
+  };
+  const candidates = Object.keys(spec.actions)
+    .filter((name) => spec.actions[name].when === false)
+    // Such an action may use variables or messages that this instance lacks.
+    .flatMap((name) => ignoreSpecErrors(() => listEnabledSteps(name)) ?? []);
+  // A step is only a detour if the run still needs one that leads to the goal without it.
+  const others = model.actions.filter((action) => !toGoal.some((step) => step.action === action));
+  const helpful = selectStepsToGoal({ ...model, actions: others }, candidates, isGoal);
+  return keepFirstOfEachAction(helpful).map(({ action, args }) => ({
+    action: action.name,
+    args: argumentsToJson(action, args),
+    text: "when: false",
+  }));
+};

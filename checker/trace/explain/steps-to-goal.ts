@@ -1,0 +1,80 @@
+// Picks the steps that matter to a liveness report: those after which the goal can be reached soon.
+import { ignoreSpecErrors } from "../../model/call-spec.ts";
+import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getStateKey } from "../../model/state/state-key.ts";
+
+/** The search is limited by its work, since a limit on time would make reports differ between runs. */
+const MAX_GUARD_CALLS = 50_000;
+const GUARD_CALLS_PER_EFFECT = 20;
+
+export interface Step {
+  readonly action: ModelAction;
+  readonly args: Arguments;
+  readonly before: PlainState;
+}
+
+/** A run that starts with `origin`, and goes on with `actions` to `state`. */
+interface Path<Candidate> {
+  readonly origin: Candidate;
+  readonly actions: readonly ModelAction[];
+  readonly state: PlainState;
+}
+
+/** Lists the steps to try in a state, enabled or not. Nobody waits for a fault, so it has none. */
+export const listFaultlessSteps = (model: Model, before: PlainState): Step[] =>
+  model.actions
+    .filter(({ role }) => role !== "fault")
+    .flatMap((action) =>
+      listArguments(model, action, before)
+        .filter((args) => !action.faultWhen?.(args))
+        .map((args) => ({ action, args, before })),
+    );
+
+export const isEnabled = (model: Model, { action, args, before }: Step): boolean =>
+  isActionEnabled(model, action, before, args);
+
+/** Runs the effect even if the guard is false. Returns undefined if the spec then throws. */
+export const forceStep = (model: Model, { action, args, before }: Step): PlainState | undefined =>
+  ignoreSpecErrors(() => applyAction(model, action, before, args));
+
+/**
+ * Returns candidates that lead to the goal, the nearest first. It may miss some: one limited
+ * breadth-first search serves them all, and each state counts for the first that reaches it.
+ */
+export const selectStepsToGoal = <Candidate extends Step>(
+  model: Model,
+  candidates: readonly Candidate[],
+  isGoal: (state: PlainState) => boolean,
+): Candidate[] => {
+  const getKey = (state: PlainState) => getStateKey(model.variables, state);
+  const visited = new Set([...new Set(candidates.map(({ before }) => before))].map(getKey));
+  const queue: Path<Candidate>[] = [];
+  const found = new Set<Candidate>();
+  let callsLeft = MAX_GUARD_CALLS;
+  const take = (origin: Candidate, actions: readonly ModelAction[], step: Step): void => {
+    // A path that needs the action of a nearer, enabled candidate is only a detour.
+    if ([...found].some((one) => actions.includes(one.action) && isEnabled(model, one))) return;
+    callsLeft -= GUARD_CALLS_PER_EFFECT;
+    const state = callsLeft > 0 ? forceStep(model, step) : undefined;
+    if (state === undefined) return;
+    const key = getKey(state);
+    if (ignoreSpecErrors(() => isGoal(state))) found.add(origin);
+    else if (!visited.has(key)) queue.push({ origin, actions, state });
+    visited.add(key);
+  };
+  for (const candidate of candidates) take(candidate, [], candidate);
+  for (const { origin, actions, state } of queue) {
+    if (callsLeft <= 0) break;
+    if (found.has(origin)) continue;
+    // A forced step can lead to a state that no run reaches, and in which a guard throws.
+    ignoreSpecErrors(() => {
+      for (const step of listFaultlessSteps(model, state)) {
+        callsLeft--;
+        if (isEnabled(model, step)) take(origin, [...actions, step.action], step);
+      }
+    });
+  }
+  return [...found];
+};

@@ -1,0 +1,127 @@
+// A liveness report starts its reasons with what the run is waiting for.
+import { expect, test } from "vitest";
+import { resultText } from "../../../checker/report/result-text.ts";
+import {
+  type AnySpec,
+  boolean,
+  eventually,
+  ids,
+  instance,
+  spec,
+  unordered,
+} from "../../../specs/language/index.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
+
+const server = spec({
+  name: "server",
+  state: { isUp: boolean, isAnswered: boolean, isLit: boolean },
+  init: { isUp: false, isAnswered: false, isLit: false },
+  actions: {
+    dim: { guard: (s) => s.isLit, effect: (s) => void (s.isLit = false) },
+    light: { when: false, effect: (s) => void (s.isLit = true) },
+    answer: { guard: { up: (s) => s.isUp }, effect: (s) => void (s.isAnswered = true) },
+    restart: { role: "recovery", effect: (s) => void (s.isUp = true) },
+    glitch: { role: "fault", effect: (s) => void (s.isAnswered = true) },
+  },
+  fairness: { answer: "weak", restart: "weak" },
+  terminal: () => true,
+  liveness: { answered: eventually((s) => s.isAnswered) },
+});
+
+const checkServer = async (changes: Record<string, object>, fairness: object = {}) => {
+  const actions = Object.entries(server.actions).map(([name, action]) => [
+    name,
+    { ...action, ...changes[name] },
+  ]);
+  const design: AnySpec = {
+    ...server,
+    actions: Object.fromEntries(actions),
+    fairness: { ...server.fairness, ...fairness },
+  };
+  const result = await checkQuickly(
+    instance(() => design, {}),
+    { engine: "reference" },
+  );
+  return { result, why: result.violations[0].why!, text: resultText(result) };
+};
+
+test("a report names the enabled step that would end the wait, and no fault or guard", async () => {
+  const { why, text } = await checkServer({}, { restart: undefined });
+  expect(why.neverTaken).toEqual([{ action: "restart", args: {}, cause: "unfair" }]);
+  expect(text).toMatch(/never taken\n +restart\(\) has no fairness.*because.*would hold/s);
+  expect(text).not.toContain("blocked by");
+});
+
+test("a report leaves out an enabled step that is only a detour", async () => {
+  const { why } = await checkServer({ light: { when: true } }, { restart: undefined });
+  expect(why.neverTaken?.map(({ action }) => action)).toEqual(["restart"]);
+});
+
+test("a report names the message that never comes", async () => {
+  const net = unordered({ between: ids("node", 2), messages: { Ack: {} }, atMost: 1 });
+  const client = spec({
+    name: "client",
+    state: { net, isDone: boolean },
+    init: { net: [], isDone: false },
+    actions: { finish: { params: { m: net.any("Ack") }, effect: (s) => void (s.isDone = true) } },
+    terminal: () => true,
+    liveness: { ends: eventually((s) => s.isDone) },
+  });
+  expect(resultText(await checkQuickly(instance(() => client, {})))).toContain("no Ack for finish");
+});
+
+test("a report names an action that is turned off only if it would end the wait", async () => {
+  const { text } = await checkServer({ restart: { when: false } });
+  expect(text).toMatch(/blocked by\n +restart\(\) is disabled: when: false/);
+  expect(text).not.toContain("light");
+  const { why } = await checkServer({}, { restart: undefined });
+  expect(why.blocked).toBeUndefined();
+});
+
+test("a broken effect does not read as missing fairness", async () => {
+  const { text } = await checkServer({ restart: { effect: () => {} } });
+  expect(text).toContain("restart() changes nothing");
+});
+
+test("a step that the loop keeps disabling is said to be possible only now and then", async () => {
+  const guard = (s: { isLit: boolean }) => s.isLit;
+  const { why } = await checkServer(
+    { light: { when: true }, restart: { guard } },
+    { light: "weak" },
+  );
+  expect(why.neverTaken).toEqual([{ action: "restart", args: {}, cause: "interrupted" }]);
+});
+
+test("a report names a step that the loop takes only when it does not help", async () => {
+  const effect = (s: { isLit: boolean; isUp: boolean }) => {
+    s.isUp = s.isLit;
+    s.isLit = true;
+  };
+  const { why } = await checkServer({
+    restart: { effect, guard: (s: { isUp: boolean }) => !s.isUp },
+  });
+  expect(why.neverTaken).toEqual([{ action: "restart", args: {}, cause: "mistimed" }]);
+});
+
+test("a report quotes only the guards that block the goal, with their values", async () => {
+  const { why, text } = await checkServer({ restart: { guard: () => false } });
+  expect(why.blocked?.map(({ action }) => action)).toEqual(["answer", "restart"]);
+  expect(text).toMatch(/blocked by\n +answer\(\) is disabled: up: .*\n +s.isUp is false/);
+  expect(text).not.toContain("dim");
+  expect(why.refused).toHaveLength(3);
+});
+
+test("an effect that throws without its guard does not spoil the report", async () => {
+  const effect = () => {
+    throw new Error("the guard rules this out");
+  };
+  const { why } = await checkServer({ restart: { guard: () => false, effect } });
+  expect(why.blocked?.map(({ action }) => action)).toEqual(["answer"]);
+});
+
+test("a trace of an earlier release still shows its guards", async () => {
+  const { result, why } = await checkServer({ restart: { guard: () => false } });
+  const { blocked: _, ...earlier } = why;
+  const violations = [{ ...result.violations[0], why: earlier }];
+  expect(resultText({ ...result, violations })).toMatch(/blocked by\n +dim/);
+});
