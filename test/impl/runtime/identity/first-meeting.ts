@@ -214,7 +214,11 @@ export const firstMeeting = ({ rule, ...deployment }: Deployment & { readonly ru
         guard: ({ nodes }, { x }) =>
           mayFound(nodes, x) && hasMajority(nodes, x, (y) => mayFound(nodes, y)),
         effect: ({ nodes }, { x }) => {
-          nodes[x].cluster = haveDisjointMajorities([...first[x]], [...members[0]]) ? 2 : 1;
+          // The cluster is a second one if a majority of a's founders has no part in it.
+          const isSecond = majorities[0].some((group) =>
+            hasMajority(nodes, x, (y) => mayFound(nodes, y) && !group.includes(y)),
+          );
+          nodes[x].cluster = isSecond ? 2 : 1;
         },
       },
 
