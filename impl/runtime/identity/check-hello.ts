@@ -64,8 +64,9 @@ const checkNodeIdentity = (hello: NodeHello, expected: HelloExpectations): Refus
   if (self && to !== undefined && to !== self.node) return wrongNodeRefusal(self.node, to);
   if (self && origin !== self.origin && origin !== null && self.origin !== null)
     return foreignRefusal(
-      `node ${quote(node)} belongs to ${describeOrigin(origin)}, but node ${quote(self.node)} to ${describeOrigin(self.origin)}; ` +
-        "stop the old nodes, and restore all new ones from the same backup with the same peers",
+      `node ${quote(node)} belongs to ${describeOrigin(origin)}, but node ${quote(self.node)} to ${describeOrigin(self.origin)}. ` +
+        "To repair one node, do not restore it, but follow how-to/replace-a-disk.md in the manual. " +
+        "To return to a backup, which drops all later writes, stop the old nodes, and restore all new ones from the same backup with the same peers",
     );
   if (self === undefined || knowsSameDisk(hello, expected))
     return checkMembership(hello, expected) ?? checkDisk(hello, expected);

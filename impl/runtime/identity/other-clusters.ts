@@ -63,7 +63,12 @@ export class OtherClusters {
     if (conflicts.length === 0) return undefined;
     const peers = conflicts.map(([peer]) => peer).sort();
     const [[, refusal]] = conflicts;
-    return `this node is refused by ${peers.join(", ")}: ${refusal.why}. ${this.#advise(refusal)}`;
+    const alarm = `this node is refused by ${peers.join(", ")}: ${refusal.why}. ${this.#advise(refusal)}`;
+    // Only members are called again, so this node cannot notice that any other peer has stopped.
+    const isRechecked = peers.every((peer) => this.#own.isMember(peer));
+    return isRechecked
+      ? alarm
+      : `${alarm}. Even if the other cluster stops, this alarm stays until this node restarts`;
   }
 
   #listConflicts(): [NodeId, Refusal][] {

@@ -94,7 +94,8 @@ export const copySlips: readonly Slip[] = [
       await hosts.start("a");
       await hosts.start("c", RESTORED);
     },
-    cause: OTHER_ORIGIN,
+    // The healthy nodes report this too, and restoring all of them would drop their later writes.
+    cause: /To repair one node, .*replace-a-disk.*drops all later writes/,
     unaffected: "ab",
   },
   {

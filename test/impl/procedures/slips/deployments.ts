@@ -204,6 +204,18 @@ const memberChanges: readonly Deployment[] = [
     run: (hosts) => joinAndAdd(hosts, "d", { peers: "cd" }),
   },
   {
+    name: "a joining node restarts without a removed member in its list",
+    services: ON_RAFT,
+    run: async (hosts) => {
+      await hosts.start("d", { peers: "abcd", join: true });
+      await hosts.stop("c");
+      await hosts.ask("a", "remove-member", { id: "c" });
+      await hosts.start("d", { peers: "abd", join: true });
+      await sleep(6_000);
+      await hosts.addMember("d");
+    },
+  },
+  {
     name: "nodes without join are added to a single one, in turn",
     services: ON_RAFT,
     usual: { peers: "a" },

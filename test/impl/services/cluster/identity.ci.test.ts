@@ -191,3 +191,19 @@ test("a node alarms if it has no address for a member, but not for a removed one
     await sleep(5_000);
     expect(await readAlarms(cluster, "b")).toBe("");
   }));
+
+test("an alarm about a peer that is no longer called says how to clear it", () =>
+  withCluster("raft", async (cluster) => {
+    await createBank(cluster, "a");
+    await cluster.stop("a");
+    await createBank(cluster, "bc", "abc");
+    await restartWithPeers(cluster, "a", "abc");
+    await sleep(3_000);
+    expect(await readAlarms(cluster, "b")).toMatch(/two clusters.*has your data$/);
+    for (const id of "bc") await cluster.stop(id);
+    await sleep(3_000);
+    expect(await readAlarms(cluster, "a")).toContain("stays until this node restarts");
+    await cluster.start("a");
+    await sleep(3_000);
+    expect(await readAlarms(cluster, "a")).toBe("");
+  }));
