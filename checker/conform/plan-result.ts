@@ -76,7 +76,9 @@ export interface ConformanceChain {
     readonly spec: string;
     /** Describes the proved properties. */
     readonly proved: string;
-    /** Describes what the proof leaves out, besides liveness and refinements. */
+    /** The spec that it is proved to refine, if any. */
+    readonly refines?: string;
+    /** Describes what the proof leaves out, besides liveness and other refinements. */
     readonly notProved?: string;
     /** The setups that the proof covers, unless it covers all. */
     readonly setups?: readonly string[];

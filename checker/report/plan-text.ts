@@ -58,11 +58,13 @@ export const formatPlanResult = (
 const buildProofRows = ({ proof, verified }: ConformanceChain): Row[] => {
   if (proof === undefined)
     return verified.length > 0 ? [["not proved", "the spec at any other size"]] : [];
-  const { spec, proved, notProved = [], setups } = proof;
+  const { spec, proved, refines, notProved = [], setups } = proof;
   const scope = setups ? `\nThis covers only the runs of "${setups.join('", "')}".` : "";
-  const omitted = [notProved, "liveness", "refinements"].flat().join(", ");
+  const omitted = [notProved, "liveness", refines ? "other refinements" : "refinements"]
+    .flat()
+    .join(", ");
   return [
-    ["spec proved", `for every size: ${proved}${scope}`],
+    ["spec proved", `for every size: ${proved}${refines ? `; it refines ${refines}` : ""}${scope}`],
     ["to prove", `quorate prove catalogue/${spec}`],
     ["not proved", `${omitted}; that the code follows the spec is tested`],
   ];

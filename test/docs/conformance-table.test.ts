@@ -15,6 +15,7 @@ import { PROOFS } from "../../specs/proofs.ts";
 import { COVERAGE_RUNS } from "../branches/branches.ts";
 import type { Description, Procedure } from "../impl/procedures/procedure.ts";
 import { PROCEDURES } from "../impl/procedures/procedures.ts";
+import { GUARANTEE_NAMES, GUARANTEES } from "../specs/proofs/guarantees.ts";
 import { expectTable, markdownTable } from "../tables.ts";
 import {
   buildRows,
@@ -53,9 +54,17 @@ const formatOtherRow = (row: Row) => [
 ];
 
 const formatProofRow = (spec: string) => {
-  const { proved, notProved = "" } = PROOFS[spec];
-  return [`\`${spec}\``, proved, notProved];
+  const { proved, refines, notProved = "" } = PROOFS[spec];
+  return [`\`${spec}\``, proved, refines ? `\`${refines}\`` : "", notProved];
 };
+
+const formatGuaranteeRow = (spec: string) => [
+  `\`${spec}\``,
+  ...GUARANTEE_NAMES.map((guarantee) => {
+    const properties = GUARANTEES[spec][guarantee];
+    return properties ? formatNames(properties) || "**not proved**" : "";
+  }),
+];
 
 const formatProcedureRow = ({ name, page, assumes, loses }: Description, tested: string) => [
   `[${name}](../../${page})`,
@@ -70,7 +79,7 @@ const describeRuns = ({ needsRealNodes, services }: Procedure) =>
 const renderPage = async (rows: readonly Row[]) => {
   const lockstep = rows.filter(({ runs }) => runs === "lockstep");
   const others = rows.filter(({ runs, spec }) => runs !== "lockstep" && spec !== undefined);
-  const proved = Object.keys(PROOFS).filter((name) => lockstep.some(({ spec }) => spec === name));
+  const proved = Object.keys(PROOFS);
   const notCompared = rows.filter(({ spec }) => spec === undefined);
   return `# Conformance of the implementations
 
@@ -90,9 +99,19 @@ ${markdownTable(
 )}
 ### Specs that are proved
 
-\`quorate prove SPEC\` [proves](../../how-to/prove.md) these for every size. No proof covers liveness, refinements or the other specs above. That the code follows a spec remains a test.
+\`quorate prove SPEC\` [proves](../../how-to/prove.md) these for every size. No proof covers liveness or the other specs above. That the code follows a spec remains a test.
 
-${markdownTable(["spec", "proved", "also not proved"], proved.map(formatProofRow))}
+The first table names the proved properties that state four guarantees. A cell is empty if the spec does not promise that one.
+
+- **Agreement:** no two nodes decide differently.
+- **Validity:** what is decided or returned was proposed or written. A transaction commits only if all have voted for it.
+- **Atomicity:** a transaction takes effect everywhere or nowhere, for good. No write comes between the two halves of a compare-and-set.
+- **Quorum overlap:** a later quorum cannot miss what an earlier one has accepted. The table names the property that rests on this.
+
+${markdownTable(["spec", ...GUARANTEE_NAMES], proved.map(formatGuaranteeRow))}
+The second table gives the scope of each theorem. [Generated mutants](../../how-to/mutants.md) of guards and effects test its strength on small instances: one that breaks a safety property or a refinement of the spec must also break the theorem, or be listed under a promise in the last column. \`SEED_FACTOR=10 npm run conformance -- proofs/strength\` runs them all.
+
+${markdownTable(["spec", "proved", "proved to refine", "also not proved"], proved.map(formatProofRow))}
 ## Other comparisons
 
 - "All" and "random" runs explore every interleaving, or some random ones, of a few requests and faults. A variable counts as compared if the mapping gives its value in some states; the others are inferred. In the tests of libraries, some values come from the test's own bookkeeping. An action counts as taken if a step may have been that action.

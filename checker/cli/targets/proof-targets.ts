@@ -29,6 +29,16 @@ const chooseProvedSpec = (name: string): string | undefined => {
   return spec && (findFullerProof(spec) ?? spec);
 };
 
+/** A built-in proof may have several theorems. Keeps those that argue what the flags name. */
+const selectTheorems = (declared: AnyInstance[], flags: ProveFlags): AnyInstance[] => {
+  const names = [flags.property ?? [], flags.only ?? []].flat().map((name) => name.split(":")[0]);
+  const relevant = declared.filter((instance) => {
+    const { premises } = instance.options.proof!;
+    return !isBuiltInProof(instance) || !premises || names.every((name) => name in premises);
+  });
+  return relevant.length > 0 ? relevant : declared;
+};
+
 /** The name of a protocol selects the instances that declare a proof, if there are any. */
 const selectProofs = async (
   target: string,
@@ -42,7 +52,7 @@ const selectProofs = async (
   const isBuiltIn =
     findSpecName(name) === name && found.every((instance) => isFromCatalogue({ instance }));
   const fuller = isBuiltIn && findFullerProof(name);
-  const selected = declared.length > 0 ? declared : found;
+  const selected = declared.length > 0 ? selectTheorems(declared, flags) : found;
   if (!fuller) return selected;
   // With these flags, a part of the named spec may be provable although it declares no proof.
   if (declared.length > 0 || flags.property || flags.fixed || flags.assumeNoErrors) {

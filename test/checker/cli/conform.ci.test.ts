@@ -184,7 +184,7 @@ test("--simulate names the spec, its promise, and the command that verifies them
   expect(stdout).toMatch(/spec +paxos-commit\n +refines +transaction-commit\n/);
   expect(stdout).toMatch(/spec proved +for every size: atomicity/);
   expect(stdout).toMatch(
-    /not proved +liveness, refinements; that the code follows the spec is tested/,
+    /not proved +that it is two-phase commit[^;]+liveness,\s+other\s+refinements;\s+that\s+the\s+code/,
   );
   expect(stdout).toMatch(/verified at +resourceManagers=2 acceptors=3 ballots=1 \(545 states\)/);
   const [, target] = /to check +quorate check (\S+)/.exec(stdout) ?? [];

@@ -11,10 +11,10 @@ import { Failure, SharedGraph, type Successors } from "./shared-graph.ts";
 /** For a mutant that multiplies the states of a small instance. */
 const FALLBACK_RUNS = 400;
 
-type Guard = (...args: Untyped[]) => Untyped;
+export type Guard = (...args: Untyped[]) => Untyped;
 
 /** Replaces each condition and each `from` function of an action. */
-const mapGuards = (
+export const mapGuards = (
   action: ModelAction,
   replace: (guard: Guard, name: string) => Guard,
 ): ModelAction => ({

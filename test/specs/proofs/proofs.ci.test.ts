@@ -95,12 +95,14 @@ describe.for(isLarge ? Object.keys(PROOFS) : selectForCi())("the proof of %s", (
   test.for(SEEDS)("holds for all its numeric constants, with seed %i", async (seed) => {
     const properties = new Set<string>();
     for (const proved of (await PROOFS[name].load()).proofs) {
-      const result = await prove(proved, { seed, assumeNoErrors: false });
+      // Only a log's validity may leave the errors to another theorem.
+      const assumeNoErrors = proved.name.startsWith("proof-validity");
+      const result = await prove(proved, { seed, assumeNoErrors });
       expect(result.verdict, proofText(result)).toBe("proved");
       expect(Object.values(result.theorem!.fixed).filter(Number.isInteger)).toEqual([]);
       for (const property of result.theorem!.properties) properties.add(property);
     }
-    expect([...properties]).toEqual(PROVED_PROPERTIES[name]);
+    expect(properties).toEqual(new Set(PROVED_PROPERTIES[name]));
   });
 
   test.for(MUTANTS[name])(

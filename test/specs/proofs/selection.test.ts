@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { findProofTargets } from "../../../checker/cli/targets/proof-targets.ts";
 import { selectProofs } from "./selection.ts";
 
 const COSTS = { huge: 200, large: 70, medium: 30, small: 10 };
@@ -19,3 +20,13 @@ test.for([
     expect(selectProofs(candidates, prover, 90)).toEqual(expected);
   },
 );
+
+test.for([
+  [{}, ["proof", "proof-validity"]],
+  [{ property: ["singleCopy"] }, ["proof"]],
+  [{ only: ["backupHasLog:accept"] }, ["proof"]],
+  [{ property: ["validity"] }, ["proof-validity"]],
+])("with the flags %j, a protocol's name selects the theorems %j", async ([flags, names]) => {
+  const found = await findProofTargets(["primary-backup-on-disk"], flags as never, process.cwd());
+  expect(found.map(({ name }) => name)).toEqual(names);
+});

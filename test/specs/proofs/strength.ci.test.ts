@@ -1,7 +1,9 @@
 // A theorem must be strong enough: each safety mutant of its spec must break a proved property. The
 // catalogue's tests confirm that a mutant breaks exactly the properties that it declares.
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { listInstances } from "../../../checker/loader/exported-instances.ts";
+import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import * as casPaxos from "../../../specs/consensus/cas-paxos-open.instances.ts";
 import { addChains } from "../../../specs/consensus/cas-paxos-open.proof.ts";
 import { catalogue } from "../../../specs/index.ts";
@@ -9,12 +11,14 @@ import { type AnySpec, instance, type Mutant, mutant } from "../../../specs/lang
 import { PROOFS } from "../../../specs/proofs.ts";
 import * as cas from "../../../specs/replication/quorum-cas.instances.ts";
 import { addTables } from "../../../specs/replication/quorum-cas.proof.ts";
-import type { QuorumCas } from "../../../specs/replication/quorum-cas.ts";
+import { type QuorumCas, quorumCas } from "../../../specs/replication/quorum-cas.ts";
 import { isLarge } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
+import { GUARANTEES } from "./guarantees.ts";
 import { PROVED_PROPERTIES } from "./proved-properties.ts";
+import { SUBJECTS } from "./subjects.ts";
 
-const EXACTLY_ONCE = "a log has only submitted commands, each once, and acknowledges only commits";
+const EXACTLY_ONCE = "each request is committed only once";
 
 /** These break `linearizable`, in whose place the proof has invariants of its own. */
 const NOT_LINEARIZABLE = [casPaxos.reusesBallot, casPaxos.asksMinority, casPaxos.retriesChange];
@@ -28,36 +32,18 @@ const NOT_PROVED: Readonly<Record<string, Readonly<Record<string, readonly strin
     ],
   },
   "multi-paxos-on-disk": {
-    [EXACTLY_ONCE]: [
-      "a leader proposes a command that nobody submitted",
-      "a leader proposes a command in a second slot",
-    ],
+    [EXACTLY_ONCE]: ["a leader proposes a command in a second slot"],
   },
   "raft-disk": {
-    [EXACTLY_ONCE]: [
-      "a command is acknowledged as soon as it is in a log",
-      "a leader logs another command than the one that it was sent",
-      "a leader looks for a retried command only among the entries of its own term",
-    ],
-    "changes of members are applied in order": ["a server goes back to earlier voters"],
+    [EXACTLY_ONCE]: ["a leader looks for a retried command only among the entries of its own term"],
   },
   "zab-on-disk": {
-    [EXACTLY_ONCE]: [
-      "a leader proposes another command than the one that it was sent",
-      "a leader looks for a retried command only among those that it has delivered",
-    ],
-    "a server keeps what it has acknowledged": [
-      "a late part of a history removes an acknowledged transaction",
-    ],
-    "a snapshot has only what was delivered": [
-      "a server saves a snapshot of more than it has delivered",
-    ],
+    [EXACTLY_ONCE]: ["a leader looks for a retried command only among those that it has delivered"],
   },
   "primary-backup-on-disk": {
     [EXACTLY_ONCE]: [
       "a primary executes a retried operation again",
       "a primary looks for a retried operation only among those that it has executed",
-      "a primary forwards another operation than the one that it was sent",
     ],
   },
   "quorum-cas": {
@@ -70,10 +56,7 @@ const NOT_PROVED: Readonly<Record<string, Readonly<Record<string, readonly strin
     "requests are granted in causal order": ["a process ignores the clock of an acknowledgement"],
   },
   "leader-follower-epochs": {
-    [EXACTLY_ONCE]: [
-      "a leader logs another command than the one that it was sent",
-      "a leader logs a retried command again",
-    ],
+    [EXACTLY_ONCE]: ["a leader logs a retried command again"],
     "an asynchronous replica applies only what some leader has committed": [
       "a follower overwrites entries that it has applied",
     ],
@@ -112,6 +95,34 @@ const SEARCHED = [
   cas.acceptsWithoutLineage,
 ];
 
+/** The same for the logs: each spec, a mutant of it, and the proved property that this breaks. */
+const SEARCHED_IN_LOGS = [
+  ["multi-paxos-on-disk", "a leader proposes a command that nobody submitted", "validity"],
+  ["raft-disk", "a command is acknowledged as soon as it is in a log", "acknowledgedIsCommitted"],
+  ["raft-disk", "a leader logs another command than the one that it was sent", "commandIsLogged"],
+  [
+    "zab-on-disk",
+    "a leader proposes another command than the one that it was sent",
+    "commandIsLogged",
+  ],
+  ["zab-on-disk", "a late part of a history removes an acknowledged transaction", "storedIsKept"],
+  [
+    "primary-backup-on-disk",
+    "a primary forwards another operation than the one that it was sent",
+    "commandIsLogged",
+  ],
+  [
+    "leader-follower-epochs",
+    "a leader logs another command than the one that it was sent",
+    "commandIsLogged",
+  ],
+];
+
+const loadMutants = async (name: string): Promise<Mutant<AnySpec>[]> => {
+  const exported = await catalogue.find(({ protocol }) => protocol === name)!.load();
+  return listInstances(exported).filter((one): one is Mutant<AnySpec> => "mutant" in one);
+};
+
 const listBrokenSafety = ({ spec, breaks, also }: Mutant<AnySpec>): string[] =>
   [breaks, ...also].filter(
     (name) => name in { ...spec.invariants, ...spec.steps, ...spec.refines },
@@ -125,9 +136,8 @@ const isProved = (protocol: string, property: string, { constants }: Mutant<AnyS
 test.for(Object.keys(PROOFS))(
   "each safety mutant of %s breaks a proved property, or is a listed exception",
   async (name) => {
-    const exported = await catalogue.find(({ protocol }) => protocol === name)!.load();
-    const unnoticed = listInstances(exported)
-      .filter((one): one is Mutant<AnySpec> => "mutant" in one)
+    const unnoticed = (await loadMutants(name))
+      .filter((one) => !SEARCHED_IN_LOGS.some(([log, text]) => log === name && text === one.mutant))
       .filter((one) => !NOT_LINEARIZABLE.some(({ mutant }) => mutant === one.mutant))
       .filter((one) => listBrokenSafety(one).length > 0)
       .filter((one) => !listBrokenSafety(one).some((p) => isProved(name, p, one)))
@@ -140,6 +150,59 @@ test.for(Object.keys(PROOFS))(
     );
   },
 );
+
+test.for(SEARCHED_IN_LOGS)(
+  "in %s, if %s, the proved property %s fails",
+  async ([name, description, property]) => {
+    const broken = (await loadMutants(name)).find(({ mutant }) => mutant === description)!;
+    const { expect: _expected, ...options } = broken.options;
+    const extended = instance(() => SUBJECTS[name].extend!(broken), {}, options);
+    const result = await checkQuickly(extended, { properties: [property] });
+    expect(result.verdict, result.message).toBe("violated");
+    expect(PROVED_PROPERTIES[name]).toContain(property);
+  },
+);
+
+test.for(Object.keys(PROOFS))(
+  "the table of proofs claims only proved properties of %s",
+  async (name) => {
+    expect(PROVED_PROPERTIES[name]).toEqual(
+      expect.arrayContaining(Object.values(GUARANTEES[name]).flat()),
+    );
+    const refined = (await PROOFS[name].load()).proofs.flatMap(({ spec, options }) =>
+      (options.proof?.properties ?? []).flatMap(
+        (one) => (spec.refines as Untyped)?.[one]?.of.spec.name ?? [],
+      ),
+    );
+    expect(refined[0]).toBe(PROOFS[name].refines);
+  },
+);
+
+/** For each property that a generated mutant breaks unnoticed, its promise in the table of proofs. */
+const UNPROVED_PROMISES: Readonly<Record<string, string>> = {
+  "replicatedLog with requests": "that each request is committed and acknowledged only once",
+  comesToAnEnd: "that runs end",
+  twoPhaseCommit: "that it is two-phase commit",
+  paxos: "that it refines `paxos`",
+  linearizable: "linearizability",
+  linearizableRegister: "linearizab(le|ility)",
+  readsReturnWrites: "that replies are for written copies",
+  repliesAreDurable: "that a reply's copy is on W different disks",
+  causalOrder: "causal order",
+  versionsDiffer: "the order of versions",
+  laterWritesAreNewer: "the order of versions",
+  readYourWrites: "its other properties",
+};
+
+test.for(Object.keys(PROOFS))("the table of proofs admits each recorded gap of %s", (name) => {
+  const record = new URL(`../../golden/proof-gaps/${name}.txt`, import.meta.url);
+  const [_totals, ...gaps] = readFileSync(record, "utf8").trimEnd().split("\n");
+  for (const gap of gaps)
+    for (const property of gap.split("\t")[0].split(", ")) {
+      expect(Object.keys(UNPROVED_PROMISES), gap).toContain(property);
+      expect(PROOFS[name].notProved, gap).toMatch(new RegExp(UNPROVED_PROMISES[property]));
+    }
+});
 
 test.for(NOT_LINEARIZABLE)(
   "a proved property of cas-paxos-open fails if $mutant",
@@ -205,3 +268,17 @@ test("the proof's form of copiesWereSent fails if a replica invents a copy", asy
   const result = await checkWithTables(broken, ["copiesWereSent"]);
   expect(result.verdict, result.message).toBe("violated");
 });
+
+test.for(["fresh", "sent"])(
+  "repliesHaveCopy fails if a reply of quorum-cas need not be %s",
+  async (condition) => {
+    const constants = { replicas: 1, read: 1, write: 1, versions: 2, values: 1, lineage: true };
+    const base = instance(quorumCas, { ...constants, operations: ["put", "get"] });
+    const broken = mutant(base, "a reply is for a copy that the operation has not seen or sent", {
+      actions: { coordinatorReplies: { guard: { [condition]: () => true } } },
+      breaks: "realTimeOrder",
+    });
+    const result = await checkWithTables(broken, ["repliesHaveCopy"]);
+    expect(result.verdict, result.message).toBe("violated");
+  },
+);

@@ -18,6 +18,7 @@ import { casPaxosOpen, casPaxosWithValues } from "../../../specs/consensus/cas-p
 import { multiPaxosOnDisk } from "../../../specs/consensus/multi-paxos-on-disk.ts";
 import { primaryBackupOnDisk } from "../../../specs/consensus/primary-backup-on-disk.ts";
 import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
+import { zabOnDisk } from "../../../specs/consensus/zab-on-disk.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { type AnySpec, instance } from "../../../specs/language/index.ts";
 import { getSpecFunction } from "../../../specs/language/instance.ts";
@@ -77,6 +78,8 @@ const WRAPPED: readonly Wrapped[] = [
     sizes: { ...raftSizes, voters: 3 },
     switches: { voters: undefined, freedoms: false, earlyCommits: false },
   },
+  { ...raft, theorem: 3, sizes: raftSizes, rare: ["truncateLog", "changeVoters"] },
+  { name: "zab-on-disk", plain: zabOnDisk, sizes: { epochs: 2, transactions: 2 } },
   primaryBackup,
   { ...primaryBackup, switches: { stateLoss: false, refines: false } },
   {
