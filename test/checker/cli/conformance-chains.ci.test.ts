@@ -76,7 +76,9 @@ const isWithinTheorem = (followed: Instance<AnySpec>, proved: Instance<AnySpec>)
       ? Number(given[name]) >= Math.min(1, own[name])
       : given[name] === own[name];
   const hasSameStart = followed.options.init === proved.options.init;
-  return hasSameStart && Object.keys({ ...own, ...given }).every(fits) && assuming(given);
+  // `refines` adds only properties and ghosts, so it changes no run.
+  const names = Object.keys({ ...own, ...given }).filter((name) => name !== "refines");
+  return hasSameStart && names.every(fits) && assuming(given);
 };
 
 describe.for(Object.keys(conformancePlans))("the plan of %s", (name) => {
