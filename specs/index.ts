@@ -75,6 +75,8 @@ export const catalogue: readonly Protocol[] = [
     family: "consensus",
     load: () => import("./consensus/byzantine-broadcast.instances.ts"),
   },
+  { protocol: "client-sessions", family: "consensus", load: () => import("./consensus/client-sessions.instances.ts") },
+  { protocol: "raft-rejoin", family: "consensus", load: () => import("./consensus/raft-rejoin.instances.ts") },
 
   { protocol: "quorum-overlap", family: "replication", load: () => import("./replication/quorum-overlap.instances.ts") },
   { protocol: "quorum-register", family: "replication", load: () => import("./replication/quorum-register.instances.ts") },
@@ -140,6 +142,7 @@ export const catalogue: readonly Protocol[] = [
     load: () => import("./replication/operational-transform/operational-transform-server.instances.ts"),
   },
   { protocol: "cap", family: "replication", load: () => import("./replication/cap.instances.ts") },
+  { protocol: "mode-change", family: "replication", load: () => import("./replication/mode-change.instances.ts") },
 
   {
     protocol: "range-partitioning",
@@ -223,6 +226,7 @@ export const catalogue: readonly Protocol[] = [
 
   { protocol: "lamport-mutex", family: "clocks", load: () => import("./clocks/lamport-mutex.instances.ts") },
   { protocol: "logical-clocks", family: "clocks", load: () => import("./clocks/logical-clocks.instances.ts") },
+  { protocol: "consistent-cut", family: "clocks", load: () => import("./clocks/consistent-cut.instances.ts") },
 
   // Everyday backend patterns, written with processes.
   { protocol: "outbox", family: "patterns", load: () => import("./patterns/outbox.instances.ts") },

@@ -109,6 +109,12 @@ export const topics: readonly Topic[] = [
       { name: "raft-stable", quick: "2-2", description: "Raft's liveness once the network is stable" },
       { name: "replicated-log", quick: "two", description: "what a replicated log promises its clients, without an algorithm" },
       {
+        name: "client-sessions",
+        quick: "two-requests",
+        description: "a request runs at most once, although old results and sessions are dropped",
+      },
+      { name: "raft-rejoin", quick: "two", description: "a server that has lost its disk joins Raft again under its old name" },
+      {
         name: "single-server-change",
         quick: "flawed",
         description: "Raft's single-server membership change loses a committed entry",
@@ -215,6 +221,11 @@ export const topics: readonly Topic[] = [
         name: "leader-follower-epochs",
         quick: "refined",
         description: "leader-follower replication in which replaced leaders keep running",
+      },
+      {
+        name: "mode-change",
+        quick: "three-epochs",
+        description: "the replicas restart, and a write then needs another number of copies",
       },
       {
         name: "kafka-truncation",
@@ -518,6 +529,11 @@ export const topics: readonly Topic[] = [
         name: "logical-clocks",
         quick: "vector",
         description: "Lamport, vector and hybrid clocks order events by cause and effect",
+      },
+      {
+        name: "consistent-cut",
+        quick: "two-terms",
+        description: "a backup of two replicated logs holds no effect without its cause",
       },
     ],
   },

@@ -44,6 +44,7 @@ const createCluster = <W extends Schema, S>(
   const replies = new Map<string, Types["result"][]>();
   /** For each node whose disk is stalled, the effects that wait for it. */
   const stalled = new Map<string, Step<Types>["effects"][number][]>();
+  const replyListeners: ((effect: Untyped) => void)[] = [];
   let now = 0;
   let lastSeq = 0;
   const startedAt = Date.now();
@@ -65,9 +66,10 @@ const createCluster = <W extends Schema, S>(
       if (stalled.has(node) && "after" in effect && effect.after > state.durable)
         stalled.get(node)?.push(effect);
       else if (effect.kind === "send") send(node, effect.to, effect.message);
-      else if (effect.kind === "reply")
+      else if (effect.kind === "reply") {
         replies.get(`${effect.seq} ${effect.session}`)?.push(effect.result);
-      else if (effect.kind === "append") disks[node].push(...effect.records);
+        for (const listener of replyListeners) listener(effect);
+      } else if (effect.kind === "append") disks[node].push(...effect.records);
       else if (effect.kind === "cancelTimer") deadlines[node].delete(effect.timer);
       else if (effect.kind === "setTimer") {
         const [min, max] = effect.milliseconds;
@@ -144,6 +146,8 @@ const createCluster = <W extends Schema, S>(
       handle(node, { kind: "request", session, seq, command });
       return results;
     },
+    /** Passes on the whole effect of each reply, as a real client needs it. */
+    onReply: (listener: (effect: Untyped) => void): void => void replyListeners.push(listener),
     stallDisk: (node: string): void => void stalled.set(node, []),
     resumeDisk: (node: string): void => {
       const [running, effects = []] = [up.get(node), stalled.get(node)];
