@@ -7,7 +7,7 @@ import {
   type PendingRequest,
 } from "../../kit/log/forwarding.ts";
 import { limitToMessageSize } from "../../kit/log/log.ts";
-import { qualifyRefusal } from "../../kit/log/session-refusal.ts";
+import { collectRefusal } from "../../kit/log/session-refusal.ts";
 import { isForgotten, requestKey } from "../../kit/log/sessions.ts";
 import { getObserver } from "../../kit/machine/replica.ts";
 import type { RequestId } from "../../kit/protocol.ts";
@@ -31,16 +31,17 @@ const MAX_RESENT_OPERATIONS = defineLimit("primary-backup.maxResentOperations", 
 export const submitRequest = (node: ServerNode, command: Tagged, request: RequestId): void => {
   const { waiting } = node.state;
   const key = requestKey(request);
-  const timesSent = waiting[key]?.timesSent;
-  waiting[key] = { request, command, ...(timesSent !== undefined && { timesSent }) };
+  const copies = waiting[key]?.copies;
+  waiting[key] = { request, command, ...(copies !== undefined && { copies }) };
   sendToPrimary(node, waiting[key]);
 };
 
 const sendToPrimary = (node: ServerNode, pending: WaitingRequest): void => {
   const { view, isAcknowledged } = getViewServerState(node.state);
   if (!isAcknowledged || view.primary === null) return;
-  const { request, command, timesSent = 0 } = pending;
-  if (getObserver(node.state) !== undefined) pending.timesSent = timesSent + 1;
+  const { request, command, copies = 0 } = pending;
+  const machine = getObserver(node.state)?.machine;
+  if (machine !== undefined && !machine.reads.includes(command.type)) pending.copies = copies + 1;
   node.send(view.primary, { type: "Ask", request, command }, early);
 };
 
@@ -60,9 +61,10 @@ export const expireRequests = (node: ServerNode): void => {
 export const deliverResult = (node: ServerNode, request: RequestId, result: Tagged): void => {
   const key = requestKey(request);
   if (!(key in node.state.waiting)) return;
-  const { timesSent = 0 } = node.state.waiting[key];
+  const reply = collectRefusal(node.state.waiting[key], result);
+  if (reply === undefined) return;
   delete node.state.waiting[key];
-  node.reply(request, qualifyRefusal(result, timesSent) as never);
+  node.reply(request, reply as never);
 };
 
 // The primary.

@@ -113,6 +113,6 @@ export const getViewServerState = ({ views }: ServerState): ViewServerState =>
 
 /** A request of this node's client that has no result yet. */
 export interface WaitingRequest extends PendingRequest {
-  /** How often it was sent to a primary. Only a node that limits its sessions counts this. */
-  timesSent?: number;
+  /** The copies of a write that no primary has refused. Only a supervised node counts them. */
+  copies?: number;
 }

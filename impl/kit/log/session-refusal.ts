@@ -5,17 +5,19 @@ import type { Tagged } from "../schema.ts";
 export const REFUSES_NEW_SESSIONS = "it refuses the writes of new ones";
 
 /**
- * Returns the reply for a client, given the primary's result and how often this node sent the
- * request. A primary refuses only the copy that it got, and its successor may accept another. So a
- * refusal stands only if neither this node nor the client has sent two (runtime/refused-copies.ts).
+ * Returns the reply for a client, given a primary's result, or undefined if the node must wait.
+ * A primary refuses only the copy that it got, and its successor may accept another. So a refusal
+ * goes on only once all of this node's copies are refused. The client then counts its own copies
+ * (runtime/refused-copies.ts).
  */
-export const qualifyRefusal = (
+export const collectRefusal = (
+  pending: { copies?: number },
   result: Tagged & { readonly why?: unknown },
-  timesSent: number,
-): Tagged => {
+): Tagged | undefined => {
   const { type, why } = result;
   if (type !== "refused" || typeof why !== "string" || !why.includes(REFUSES_NEW_SESSIONS))
     return result;
-  const unknown = { type: "$no-answer", why, canRetry: false };
-  return { ...unknown, ...(timesSent <= 1 && { isOnArrival: true }) };
+  if (pending.copies === undefined) return result;
+  if (--pending.copies > 0) return undefined;
+  return { type: "$no-answer", why, canRetry: false, isOnArrival: true } as Tagged;
 };

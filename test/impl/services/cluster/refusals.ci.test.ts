@@ -127,7 +127,7 @@ test("copies that a restarted node turned away do not make a refusal unknown", (
     expect(await call).toEqual(REFUSED);
   }));
 
-test("a spare passes on the primary's refusal of a new session only if it has asked once", () =>
+test("a spare passes on the primary's refusal of a new session even if it has asked twice", () =>
   withCluster("primaryBackup", async (cluster) => {
     cluster.options = { maxSessions: 3, evictSessions: false } as Untyped;
     const { leader } = await startQueue(cluster);
@@ -141,5 +141,5 @@ test("a spare passes on the primary's refusal of a new session only if it has as
     const call = push(spare, "twice");
     await sleep(400);
     linkFaults.clear();
-    expect(await call).toMatchObject({ outcome: "unknown" });
+    expect(await call).toMatchObject({ type: "refused" });
   }));
