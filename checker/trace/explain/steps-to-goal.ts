@@ -4,10 +4,13 @@ import type { Arguments, Model, ModelAction } from "../../model/definition/model
 import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
+import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/watchdog.ts";
 
 /** The search is limited by its work, since a limit on time would make reports differ between runs. */
 const MAX_GUARD_CALLS = 50_000;
 const GUARD_CALLS_PER_EFFECT = 20;
+/** This only ends an effect that loops forever when its guard is false. */
+const MAX_SEARCH_MS = 5_000;
 
 export interface Step {
   readonly action: ModelAction;
@@ -44,6 +47,19 @@ export const forceStep = (model: Model, { action, args, before }: Step): PlainSt
  * breadth-first search serves them all, and each state counts for the first that reaches it.
  */
 export const selectStepsToGoal = <Candidate extends Step>(
+  model: Model,
+  candidates: readonly Candidate[],
+  isGoal: (state: PlainState) => boolean,
+): Candidate[] => {
+  try {
+    return runWithWatchdog(() => searchForGoal(model, candidates, isGoal), MAX_SEARCH_MS);
+  } catch (error) {
+    if (error instanceof WatchdogTimeout || error instanceof Suspended) return [];
+    throw error;
+  }
+};
+
+const searchForGoal = <Candidate extends Step>(
   model: Model,
   candidates: readonly Candidate[],
   isGoal: (state: PlainState) => boolean,

@@ -125,3 +125,11 @@ test("a trace of an earlier release still shows its guards", async () => {
   const violations = [{ ...result.violations[0], why: earlier }];
   expect(resultText({ ...result, violations })).toMatch(/blocked by\n +dim/);
 });
+
+test("a report names a guard even if its effect would loop forever without it", async () => {
+  const effect = (s: { isUp: boolean; isAnswered: boolean }) => {
+    while (!s.isAnswered) s.isAnswered = s.isUp;
+  };
+  const { why } = await checkServer({ answer: { effect }, restart: { guard: () => false } });
+  expect(why.blocked?.map(({ action }) => action)).toContain("answer");
+});
