@@ -8,14 +8,14 @@ export const acknowledgesTooSoon = mutant(abort1, "a commit is acknowledged befo
   actions: { participantAcknowledges: atOnce },
   breaks: "neverUndone",
   after: 17,
-  also: ["answersAreRight", "forgetsAfterAcknowledgements"],
+  also: ["answersAreRight", "forgetsAfterAcknowledgements", "transactionCommit"],
 });
 
 export const acknowledgesAbortTooSoon = mutant(commit1, "an abort is acknowledged before it is on disk, and commit presumed", {
   actions: { participantAcknowledges: atOnce },
   breaks: "neverUndone",
   after: 16,
-  also: ["answersAreRight", "forgetsAfterAcknowledgements"],
+  also: ["answersAreRight", "forgetsAfterAcknowledgements", "transactionCommit"],
 });
 
 export const sendsTooSoon = mutant(abortCoordinator, "a commit is sent before it is on disk", {
@@ -64,7 +64,7 @@ export const presumesCommit = mutant(abort1, "abort is presumed, and the answer 
   },
   breaks: "answersAreRight",
   after: 8,
-  also: ["neverUndone", "replyIsKept", "commitNeedsEveryVote"],
+  also: ["neverUndone", "replyIsKept", "commitNeedsEveryVote", "transactionCommit"],
 });
 
 export const forgetsTooSoon = mutant(noCrashes, "the coordinator forgets a commit when one has acknowledged it", {

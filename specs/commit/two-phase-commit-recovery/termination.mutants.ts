@@ -25,7 +25,7 @@ export const abortsOnRestart = mutant(abort1, "who was in doubt aborts when it i
   },
   breaks: "nobodyDecidesAlone",
   after: 5,
-  also: ["neverUndone", "replyIsKept", "answersAreRight"],
+  also: ["neverUndone", "replyIsKept", "answersAreRight", "transactionCommit"],
 });
 
 /**

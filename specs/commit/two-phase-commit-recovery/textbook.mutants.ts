@@ -63,7 +63,7 @@ export const resumesAfterAbort = mutant(
     },
     breaks: "replyIsKept",
     after: 12,
-    also: ["neverUndone", "answersAreRight"],
+    also: ["neverUndone", "answersAreRight", "transactionCommit"],
   },
 );
 
