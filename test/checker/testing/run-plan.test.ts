@@ -96,11 +96,11 @@ test.each([
   expect(await runPlan(right, { replay: code })).toMatchObject({ steps, faults: { replay } });
 });
 
-test("the code of a new swarm run has format 6, and shrinking keeps its failure", async () => {
+test("the code of a new swarm run has format 7, and shrinking keeps its failure", async () => {
   const codes: (string | undefined)[] = [];
   const onProgress = ({ failed }: PlanProgress) => codes.push(failed?.replay);
   const { verdict } = await runPlan({ ...throws, swarm: true }, { seed: 1, onProgress });
-  expect([verdict, codes[0]?.slice(0, 2)]).toEqual(["diverges", "6."]);
+  expect([verdict, codes[0]?.slice(0, 2)]).toEqual(["diverges", "7."]);
 });
 
 test("a report has one name for a node, and the values that the false condition read", async () => {
