@@ -11,7 +11,7 @@ export const GUARANTEES: Readonly<Record<string, Guarantees>> = {
   "two-phase-commit-recovery": {
     agreement: ["atomicity"],
     validity: ["commitNeedsEveryVote"],
-    atomicity: ["atomicity", "neverUndone"],
+    atomicity: ["atomicity", "neverUndone", "forgetsAfterAcknowledgements"],
   },
   "three-phase-commit-recovery": {
     agreement: ["consistent"],
@@ -62,7 +62,7 @@ export const GUARANTEES: Readonly<Record<string, Guarantees>> = {
     "quorum overlap": ["agreement"],
   },
   "quorum-cas": {
-    validity: ["repliesHaveCopy", "valuesFollowRequests"],
+    validity: ["repliesHaveCopy", "valuesFollowRequests", "requestsAreKept", "copiesAreKept"],
     atomicity: ["swapsAreAtomic", "swapsWinOnce"],
     "quorum overlap": ["realTimeOrder"],
   },
@@ -72,7 +72,7 @@ export const GUARANTEES: Readonly<Record<string, Guarantees>> = {
     validity,
     "quorum overlap": ["committedSurvives"],
   },
-  "hinted-handoff": { validity: [], "quorum overlap": ["realTimeOrder"] },
+  "hinted-handoff": { validity: [], "quorum overlap": ["realTimeOrder", "repliesEndStoring"] },
   "slot-migration": { validity: ["readsReturnLatest"] },
   "lamport-mutex": {},
   gossip: { validity: ["nothingInvented"] },

@@ -7,6 +7,7 @@ import * as primaryBackup from "../../../specs/consensus/primary-backup-on-disk.
 import * as raft from "../../../specs/consensus/raft-disk.proof.ts";
 import * as zab from "../../../specs/consensus/zab-on-disk.proof.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
+import * as handoff from "../../../specs/replication/hinted-handoff.proof.ts";
 import * as leaderFollower from "../../../specs/replication/leader-follower-epochs.proof.ts";
 import { addTables } from "../../../specs/replication/quorum-cas.proof.ts";
 
@@ -121,7 +122,10 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     ],
     extend: extendLog(leaderFollower),
   },
-  "hinted-handoff": { instances: ["replica-hints", "strict-hints", "sloppy-replies", "refined"] },
+  "hinted-handoff": {
+    instances: ["replica-hints", "strict-hints", "sloppy-replies", "refined"],
+    extend: ({ spec }: Untyped) => handoff.strengthen(spec),
+  },
   "slot-migration": { instances: ["three-moves", "two-keys"] },
   "lamport-mutex": { instances: ["2", "all-stamped"] },
   gossip: { instances: ["push-pull", "rumour-backed-up"] },
