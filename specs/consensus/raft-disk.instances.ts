@@ -612,6 +612,33 @@ export const earlyChange = instance(
   },
 );
 
+/** The only voter adds a second, and may commit that as soon as its own disk has it. */
+export const secondVoter = instance(
+  "second-voter",
+  { servers: 2, terms: 2, entries: 2, lag: 1, voters: 1, soleVoterCommits: true, ...early },
+  {
+    init: stateAfter({ leader: s1, votes: [s1], log: logOf([s1], 1), commitIndex: 1 }),
+    allow: {
+      candidate: onlyCandidate(s2),
+      fewSteps: (_before, _after, { name }) => !["appendEntry", "stepDown", "recordLeader"].includes(name),
+    },
+    outOfReach: ["twoChangesCommitted", "logTruncated"],
+    expect: { states: 7_436, generated: 61_955, depth: 23 },
+  },
+);
+
+/** A leader that is one of three voters may not commit alone. */
+export const noSoleVoter = instance(
+  "no-sole-voter",
+  { servers: 3, terms: 2, entries: 1, lag: 0, soleVoterCommits: true, ...early },
+  {
+    init: elected,
+    allow: { candidate: onlyCandidate(s2), noCrashes },
+    outOfReach: ["voteReplaced"],
+    expect: { states: 462, generated: 6_941, depth: 15 },
+  },
+);
+
 // Mutants.
 
 const always = () => true;
@@ -956,4 +983,16 @@ export const needsOwnEntry = mutant(earlyOldEntry, "a leader never commits an ol
     },
   },
   breaks: "oldEntryCommitted",
+});
+
+export const waitsForSecondVoter = mutant(secondVoter, "the only voter waits for the server that it adds", {
+  actions: {
+    advanceCommitIndex: {
+      guard: {
+        acknowledged: (s, { i, index }) => [s1, s2].every((j) => s.sent[s.server[i].currentTerm].acknowledged[j] >= index),
+      },
+    },
+  },
+  breaks: "secondVoterCommitted",
+  also: ["oldEntryCommitted"],
 });

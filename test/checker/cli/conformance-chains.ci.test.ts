@@ -53,7 +53,13 @@ const TO_THEOREM: Record<string, (given: Constants) => Constants> = {
     const [near, far = 0, third] = centres as number[];
     return { ...given, near, far, third };
   },
-  "raft-disk": (given) => ({ voters: given.servers, ...given, freedoms: true, earlyCommits: true }),
+  "raft-disk": (given) => ({
+    voters: given.servers,
+    ...given,
+    freedoms: true,
+    earlyCommits: true,
+    soleVoterCommits: true,
+  }),
   "primary-backup-on-disk": (given) => ({ ...given, stateLoss: true }),
   "quorum-cas": ({ lineage, writeBack = true, ...given }) => ({
     ...given,

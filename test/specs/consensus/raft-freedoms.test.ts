@@ -80,3 +80,29 @@ test("a change of two voters says that joint consensus is not supported", () => 
     "Joint consensus is not supported",
   );
 });
+
+/** The first server leads the founders, and has appended the entry that adds the next server. */
+const addVoter = (founders: number, constants?: object): Run => {
+  const run = followRaft(three, { voters: founders, ...constants });
+  elect(run, 1, three.slice(0, founders));
+  run.appendEntry({ i: "a", value: 0 });
+  acknowledge(run, three.slice(1, founders));
+  run.advanceCommitIndex({ i: "a", index: 1 });
+  run.changeVoters({ i: "a", value: 0, voters: three.slice(0, founders + 1) });
+  return run;
+};
+
+test("the only voter may commit the entry that adds a second by itself, but no later entry", () => {
+  const run = addVoter(1);
+  run.appendEntry({ i: "a", value: 1 });
+  run.advanceCommitIndex({ i: "a", index: 2 });
+  expect(() => run.advanceCommitIndex({ i: "a", index: 3 })).toThrow("acknowledged");
+});
+
+test.each([
+  ["as one of two voters", 2, {}],
+  ["without soleVoterCommits", 1, { soleVoterCommits: false }],
+])("a leader may not commit a new voter by itself %s", (_, founders, constants) => {
+  const run = addVoter(founders, constants);
+  expect(() => run.advanceCommitIndex({ i: "a", index: 2 })).toThrow("acknowledged");
+});

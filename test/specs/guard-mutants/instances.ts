@@ -74,6 +74,8 @@ export const INSTANCES: Readonly<Record<string, Selection>> = {
       "free-votes",
       "free-suffix",
       "lagging-term",
+      "no-sole-voter",
+      "second-voter",
     ],
     randomRuns: { "changes-on-apply": 400, "competing-changes": 400, "early-change": 400 },
   },
