@@ -1,6 +1,6 @@
 // Bundles the libraries of bundled-packages.js into `dist/`, points the compiled modules at the
 // bundles, and collects the licences. The sources import these libraries by name, as any other.
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, relative, sep } from "node:path";
 import { build } from "esbuild";
@@ -60,10 +60,15 @@ const writeBundle = async (name, isImported) => {
     alias: { "@babel/core": "./.build/babel-core.js" },
     plugins: [useOtherBundles],
     footer: { js: isImported ? formatExportNames(name) : "" },
+    // Names stay and lines are short, so that a stack trace is still readable.
+    minifyWhitespace: true,
+    lineLimit: 200,
     metafile: true,
     logLevel: "error",
   });
-  return Object.keys(metafile.inputs);
+  const inputs = Object.keys(metafile.inputs);
+  appendFileSync(outfile, inputs.map((path) => `// ${path}\n`).join(""));
+  return inputs;
 };
 
 const formatLicense = (folder) => {

@@ -1,6 +1,6 @@
 // Compares the named entry points with the committed report. After a deliberate change, `npm run api` rewrites the report.
 
-import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Extractor, ExtractorConfig } from "@microsoft/api-extractor";
 import { beforeAll, expect, test } from "vitest";
@@ -28,8 +28,21 @@ const combinedEntry = entries
   })
   .join("\n");
 
+/** The package indents with tabs, which API Extractor would mix with its own spaces. */
+const expandTabs = (dist: string): void => {
+  for (const name of readdirSync(dist, { recursive: true, encoding: "utf8" })) {
+    if (!name.endsWith(".d.ts")) continue;
+    const file = join(dist, name);
+    const text = readFileSync(file, "utf8").replaceAll("\t", "    ");
+    // The copy may be a link to a file that other tests read.
+    rmSync(file);
+    writeFileSync(file, text);
+  }
+};
+
 beforeAll(() => {
   copyFolder(packageDist(), join(folder, "dist"));
+  expandTabs(join(folder, "dist"));
   copyFileSync(join(top, "package.json"), join(folder, "package.json"));
   symlinkSync(join(top, "node_modules"), join(folder, "node_modules"), "dir");
   writeFileSync(join(folder, "api.d.ts"), combinedEntry);
