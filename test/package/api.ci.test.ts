@@ -34,8 +34,6 @@ const expandTabs = (dist: string): void => {
     if (!name.endsWith(".d.ts")) continue;
     const file = join(dist, name);
     const text = readFileSync(file, "utf8").replaceAll("\t", "    ");
-    // The copy may be a link to a file that other tests read.
-    rmSync(file);
     writeFileSync(file, text);
   }
 };
