@@ -73,9 +73,12 @@ const findInstanceImport = async (
 /** A catalogue module is imported from the package, and any other by its relative path. */
 const getModuleSpecifier = (module: string, cwd: string): string => {
   const catalogue = new URL("../../../specs/", import.meta.url).href;
-  if (module.startsWith(catalogue))
-    return `quorate/specs/${module.slice(catalogue.length).replace(/\.[jt]s$/, "")}`;
-  return toImportSpecifier(cwd, fileURLToPath(module));
+  if (!module.startsWith(catalogue)) return toImportSpecifier(cwd, fileURLToPath(module));
+  const [family, ...rest] = module
+    .slice(catalogue.length)
+    .replace(/\.[jt]s$/, "")
+    .split("/");
+  return `quorate/specs/${family}/${rest.at(-1)}`;
 };
 
 const usesVitest = (folder: string): boolean => {

@@ -32,6 +32,8 @@ const CURRENT_CODE = {
 
 /** The paths of the same modules in the earlier releases. */
 const RELEASED_MODULES = [
+  // This gives `keyValue`, whose own file is not in the same folder in every release.
+  "entries/raft",
   "cli/kit-protocols",
   "commit/two-phase-commit/commit",
   "kit/client",
@@ -42,7 +44,6 @@ const RELEASED_MODULES = [
   "runtime/tcp/refusal",
   "runtime/tcp/request-status",
   "runtime/tcp/transport",
-  "services/key-value/key-value",
 ];
 
 export type Release = typeof CURRENT_CODE;
