@@ -20,9 +20,9 @@ const SHARED_FILE = "expect-one-of.ts";
 export interface CatalogueSources {
   /** The path of the file that exports the instances and mutants. */
   readonly entry: string;
-  /** The folder below `specs/` that the paths start from. */
-  readonly root: string;
-  /** The text of each file, by its path below the deepest folder that contains them all. */
+  /** Maps the path of each file below `specs/` to its path in the copy. */
+  readonly layout: ReadonlyMap<string, string>;
+  /** The text of each file, by its path in the copy. */
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -36,31 +36,49 @@ export const readCatalogueSources = (
   const pending = new Set([entry, ...furtherFiles]);
   for (const file of pending) {
     const text = readFileSync(join(SPECS_FOLDER, file), "utf8").replace(RELATIVE_IMPORT, (path) => {
-      const imported = posix.join(posix.dirname(file), path);
+      const imported = resolveImport(file, path);
       if (imported.startsWith("language/")) return "quorate";
       pending.add(imported);
       return path;
     });
     texts.set(file, removeImportMeta(text));
   }
-  let root = posix.dirname(entry);
-  const ownFiles = [...pending].filter((file) => file !== SHARED_FILE);
-  while (root !== "." && ownFiles.some((file) => !file.startsWith(`${root}/`)))
-    root = posix.dirname(root);
-  const files = [...texts].map(([file, text]) => {
-    const path = file === SHARED_FILE ? file : posix.relative(root, file);
-    return [path, redirectSharedImport(path, text)];
-  });
-  return { entry: posix.relative(root, entry), root, files: Object.fromEntries(files) };
+  const layout = placeFiles([...pending]);
+  const locate = (file: string) => layout.get(file) as string;
+  const files = [...texts].map(([file, text]) => [
+    locate(file),
+    text.replace(RELATIVE_IMPORT, (path) =>
+      toSpecifier(locate(file), locate(resolveImport(file, path))),
+    ),
+  ]);
+  return { entry: locate(entry), layout, files: Object.fromEntries(files) };
 };
 
-/** Points a copied file's import of the shared file at the top folder of the copy. */
-const redirectSharedImport = (file: string, text: string): string =>
-  text.replace(RELATIVE_IMPORT, (path) => {
-    if (posix.basename(path) !== SHARED_FILE) return path;
-    const depth = file.split("/").length - 1;
-    return `${depth === 0 ? "./" : "../".repeat(depth)}${SHARED_FILE}`;
-  });
+const resolveImport = (importer: string, path: string): string =>
+  posix.join(posix.dirname(importer), path);
+
+/** Returns the relative path by which one file of a copy imports another. */
+export const toSpecifier = (importer: string, file: string): string => {
+  const path = posix.relative(posix.dirname(importer), file);
+  return path.startsWith("../") ? path : `./${path}`;
+};
+
+/** A copy is already in a folder of its protocol, so `FAMILY/PROTOCOL/FILE` becomes `FAMILY/FILE`. */
+const dropProtocolFolder = (file: string): string => file.replace(/^([^/]+)\/[^/]+\//, "$1/");
+
+/** Gives each file its path below the deepest folder that contains them all. */
+const placeFiles = (files: readonly string[]): Map<string, string> => {
+  const paths = files.filter((file) => file !== SHARED_FILE).map(dropProtocolFolder);
+  let root = posix.dirname(paths[0]);
+  while (root !== "." && paths.some((path) => !path.startsWith(`${root}/`)))
+    root = posix.dirname(root);
+  return new Map(
+    files.map((file) => [
+      file,
+      file === SHARED_FILE ? file : posix.relative(root, dropProtocolFolder(file)),
+    ]),
+  );
+};
 
 /** Returns what a built-in spec leaves out of its protocol, as its opening comment says. */
 export const readSimplifications = (family: string, protocol: string): string | undefined => {

@@ -9,7 +9,7 @@
 //
 // Only the import statements of a copied file differ from the original.
 import { posix } from "node:path";
-import { readCatalogueSources } from "../catalogue-sources.ts";
+import { readCatalogueSources, toSpecifier } from "../catalogue-sources.ts";
 import { CORE_PROTOCOLS, type CoreProtocol } from "./core-protocols.ts";
 import {
   type PublicNameFinder,
@@ -40,9 +40,7 @@ export const copySources = (protocol: CoreProtocol): Files => {
   const spec = readCatalogueSources(protocol.spec, listImportedSpecs(sources));
   const layout: Layout = new Map([
     ...[...sources.keys()].map((file) => [file, placeFile(file, protocol)] as const),
-    ...Object.keys(spec.files).map(
-      (file) => [posix.join("specs", spec.root, file), `spec/${file}`] as const,
-    ),
+    ...[...spec.layout].map(([file, copy]) => [`specs/${file}`, `spec/${copy}`] as const),
   ]);
   const findPublicName = readPublicNames();
   const copied = [...sources].map(([file, text]) => [
@@ -104,11 +102,6 @@ const rewriteImports = (
     if (statement.keyword === "export") return edited.replace(statement.text, rewrite([statement]));
     return edited.replace(statement.text, statement === imports[0] ? rewrite(imports) : "");
   }, text);
-};
-
-const toSpecifier = (importer: string, file: string): string => {
-  const path = posix.relative(posix.dirname(importer), file);
-  return path.startsWith("../") ? path : `./${path}`;
 };
 
 /** Packages come before files. */
