@@ -4,7 +4,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { computeDigests, writeDigests } from "../../checker/loader/catalogue-digests.ts";
 import { PREVIOUS_RELEASE } from "../impl/processes/build-release.ts";
 import {
   findBaseCommit,
@@ -77,7 +76,6 @@ test("listChangedSpecs finds the specs that differ from the base, or all without
     execFileSync("git", [...identity, ...args], { cwd: folder, stdio: "pipe" });
   const commit = (file: string, text: string) => {
     writeFileSync(join(folder, file), text);
-    writeDigests(folder, computeDigests(folder));
     git("add", ".");
     git("commit", "--no-gpg-sign", "-m", file);
   };
@@ -97,4 +95,12 @@ test("listChangedSpecs finds the specs that differ from the base, or all without
   expect(listChangedPaths(folder, paths, "missing")).toEqual(paths);
   git("update-ref", "refs/remotes/origin/main", "HEAD~3");
   expect(listChangedSpecs(folder)).toEqual(["a.instances.ts", "c.instances.ts"]);
+
+  // A move is no change, but an edit after it is, and so is a file that Git does not know yet.
+  git("mv", "helper.ts", "moved.ts");
+  commit("a.instances.ts", 'import "./moved.ts";');
+  expect(listChangedSpecs(folder, "HEAD~1")).toEqual([]);
+  writeFileSync(join(folder, "moved.ts"), "3");
+  writeFileSync(join(folder, "d.instances.ts"), "");
+  expect(listChangedSpecs(folder, "HEAD~1")).toEqual(["a.instances.ts", "d.instances.ts"]);
 });

@@ -1,15 +1,7 @@
 // Finds the specs that a change has touched, and selects the checks of them that CI has time for.
-import { execFileSync } from "node:child_process";
-import { computeDigests } from "../../checker/loader/catalogue-digests.ts";
+import { computeDigests, readSources } from "../../checker/loader/catalogue-digests.ts";
 import { PREVIOUS_RELEASE } from "../impl/processes/build-release.ts";
-
-const runGit = (folder: string, ...args: string[]): string | undefined => {
-  try {
-    return execFileSync("git", args, { cwd: folder, encoding: "utf8", stdio: "pipe" }).trim();
-  } catch {
-    return undefined;
-  }
-};
+import { listChangedSince, runGit } from "./changed-files.ts";
 
 /** On a branch, this is where it left main. On main, no later commit than the release is known to be checked. */
 export const findBaseCommit = (folder: string): string => {
@@ -26,24 +18,20 @@ export const getSelectionSeed = (folder: string): number =>
 export const rotate = <T>(items: readonly T[], count: number): T[] =>
   items.map((_, i) => items[(i + count) % items.length]);
 
-/**
- * Lists the files of instances in `folder` whose digests differ from those of the base commit.
- * If Git does not have that commit, as in a shallow clone, all count as changed.
- */
-export const listChangedSpecs = (folder: string, base = findBaseCommit(folder)): string[] => {
-  const recorded = JSON.parse(runGit(folder, "show", `${base}:./digests.json`) ?? "{}");
-  return Object.entries(computeDigests(folder))
-    .filter(([key, digest]) => recorded[key] !== digest)
-    .map(([key]) => `${key}.ts`);
-};
-
-/** Lists those of the files and folders that differ from the base commit, or all without it. */
+/** Lists those of the files and folders whose code differs from the base commit. */
 export const listChangedPaths = (
   folder: string,
   paths: string[],
   base = findBaseCommit(folder),
-): string[] =>
-  paths.filter((path) => runGit(folder, "diff", "--name-only", base, "--", path) !== "");
+): string[] => listChangedSince(base, folder, paths);
+
+/** Lists the files of instances in `folder` that have changed, or that import a changed file. */
+export const listChangedSpecs = (folder: string, base?: string): string[] => {
+  const entries = Object.keys(computeDigests(folder)).map((key) => `${key}.ts`);
+  const listSources = (entry: string) => [...readSources(folder, entry).keys()];
+  const changed = listChangedPaths(folder, [...new Set(entries.flatMap(listSources))], base);
+  return entries.filter((entry) => listSources(entry).some((file) => changed.includes(file)));
+};
 
 /**
  * The specs take turns, each with its cheapest remaining check, so that none uses up the budget.
