@@ -1,7 +1,7 @@
 // `walk`: the typed public interface for stepping through a spec by hand. `Walker` implements it.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
-import type { Read } from "../../specs/language/type.ts";
+import type { Read } from "../../specs/language/types/type.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Json, Trace } from "../result.ts";
 import { Walker } from "../trace/walker.ts";

@@ -1,6 +1,6 @@
 // The implementations that `quorate conform NAME --simulate` can check, by name.
 // `npm run docs` adds the line of a new plan.
-import type { ConformancePlan } from "../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformancePlan } from "../../impl/kit/conformance/conformance-plan.mapping.ts";
 import type { ChainEntry } from "./conformance-chains.ts";
 
 interface ShippedPlan {
@@ -19,7 +19,7 @@ const fromModule = <Name extends string>(
 const PLANS: Readonly<Record<string, ShippedPlan>> = {
   raft: fromModule(
     "createRaftPlan",
-    () => import("../../impl/services/key-value/conformance/raft-plan.mapping.ts"),
+    () => import("../../impl/consensus/raft/conformance/raft-plan.mapping.ts"),
   ),
   "two-phase-commit": fromModule(
     "createTwoPhaseCommitPlan",
@@ -32,23 +32,23 @@ const PLANS: Readonly<Record<string, ShippedPlan>> = {
   ),
   "paxos-commit": fromModule(
     "createPaxosCommitPlan",
-    () => import("../../impl/commit/paxos-commit-plan.mapping.ts"),
+    () => import("../../impl/commit/paxos-commit/conformance/paxos-commit-plan.mapping.ts"),
   ),
   "cas-paxos": fromModule(
     "createCasPaxosPlan",
-    () => import("../../impl/consensus/cas-paxos-plan.mapping.ts"),
+    () => import("../../impl/consensus/cas-paxos/conformance/cas-paxos-plan.mapping.ts"),
   ),
   "multi-paxos": fromModule(
     "createMultiPaxosPlan",
-    () => import("../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts"),
+    () => import("../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts"),
   ),
   zab: fromModule(
     "createZabPlan",
-    () => import("../../impl/services/key-value/conformance/zab-plan.mapping.ts"),
+    () => import("../../impl/consensus/zab/conformance/zab-plan.mapping.ts"),
   ),
   "primary-backup": fromModule(
     "createPrimaryBackupPlan",
-    () => import("../../impl/services/key-value/conformance/primary-backup-plan.mapping.ts"),
+    () => import("../../impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts"),
   ),
   "quorum-store": fromModule(
     "createQuorumStorePlan",
@@ -63,10 +63,13 @@ const PLANS: Readonly<Record<string, ShippedPlan>> = {
     () =>
       import("../../impl/replication/leader-follower/conformance/leader-follower-plan.mapping.ts"),
   ),
-  paxos: fromModule("createPaxosPlan", () => import("../../impl/consensus/paxos-plan.mapping.ts")),
+  paxos: fromModule(
+    "createPaxosPlan",
+    () => import("../../impl/consensus/paxos/conformance/paxos-plan.mapping.ts"),
+  ),
   "multi-leader": fromModule(
     "createMultiLeaderPlan",
-    () => import("../../impl/replication/multi-leader-plan.mapping.ts"),
+    () => import("../../impl/replication/multi-leader/conformance/multi-leader-plan.mapping.ts"),
   ),
   "hash-partitioning": fromModule(
     "createHashPartitioningPlan",
@@ -77,23 +80,29 @@ const PLANS: Readonly<Record<string, ShippedPlan>> = {
   ),
   "lamport-mutex": fromModule(
     "createLamportMutexPlan",
-    () => import("../../impl/clocks/lamport-mutex-plan.mapping.ts"),
+    () => import("../../impl/clocks/lamport-mutex/conformance/lamport-mutex-plan.mapping.ts"),
   ),
   gossip: fromModule(
     "createGossipPlan",
-    () => import("../../impl/dissemination/gossip-plan.mapping.ts"),
+    () => import("../../impl/dissemination/gossip/conformance/gossip-plan.mapping.ts"),
   ),
   "byzantine-broadcast": fromModule(
     "createByzantineBroadcastPlan",
-    () => import("../../impl/consensus/byzantine-broadcast-plan.mapping.ts"),
+    () =>
+      import(
+        "../../impl/consensus/byzantine-broadcast/conformance/byzantine-broadcast-plan.mapping.ts"
+      ),
   ),
   "deadlock-detection": fromModule(
     "createDeadlockDetectionPlan",
-    () => import("../../impl/transactions/deadlock-detection-plan.mapping.ts"),
+    () =>
+      import(
+        "../../impl/transactions/deadlock-detection/conformance/deadlock-detection-plan.mapping.ts"
+      ),
   ),
   "lock-service": fromModule(
     "createLockServicePlan",
-    () => import("../../impl/services/lock-service/conformance/lock-service-plan.mapping.ts"),
+    () => import("../../impl/transactions/lock-service/conformance/lock-service-plan.mapping.ts"),
   ),
   database: fromModule(
     "createDatabasePlan",

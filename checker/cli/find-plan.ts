@@ -1,5 +1,5 @@
 // Loads the plan that the target of `quorate conform --simulate` names.
-import type { ConformancePlan } from "../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformancePlan } from "../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { conformancePlans } from "./conformance-plans.ts";

@@ -1,7 +1,7 @@
 // Finds the instances and mutants that a module exports, directly or inside arrays, objects, maps
 // and sets.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { isInterned } from "../../specs/language/intern.ts";
+import { isInterned } from "../../specs/language/types/intern.ts";
 
 export interface ExportedInstance {
   readonly instance: Instance<AnySpec>;

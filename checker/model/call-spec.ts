@@ -2,11 +2,12 @@
 //
 // report/source/error-location.ts knows this file by its path: in a stack trace, the spec's own
 // frames are the ones above `callSpec`.
-import { UnknownFieldError } from "../../specs/language/intern.ts";
+
 import { formatNonBooleanError, PredicateError } from "../../specs/language/predicate.ts";
+import { StepError } from "../../specs/language/processes/step-error.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { StepError } from "../../specs/language/step-error.ts";
 import { ignorePromise } from "../../specs/language/synchronous.ts";
+import { UnknownFieldError } from "../../specs/language/types/intern.ts";
 import { COLLECTION_METHODS_HINT, StateReadError } from "./state/read-errors.ts";
 
 const FROZEN_WRITE_MESSAGE =

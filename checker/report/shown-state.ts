@@ -1,9 +1,10 @@
 // For each state, a trace shows the variables that are not hidden, and the derived values.
-import { getDerivedTypes } from "../../specs/language/derived.ts";
+
 import type { AnySpec } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { INTERNAL } from "../../specs/language/process-metadata.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { getDerivedTypes } from "../../specs/language/types/derived.ts";
 import type { Model } from "../model/definition/model.ts";
 import { listPartsWithInternals } from "../model/definition/part-internals.ts";
 import { asSchema } from "../model/schema/schema.ts";

@@ -1,10 +1,10 @@
 // Computes the derived values of a spec for the states of a trace.
 
-import { getDerivedTypes } from "../../specs/language/derived.ts";
 import { hasMembers } from "../../specs/language/iterable.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
+import { getDerivedTypes } from "../../specs/language/types/derived.ts";
 import { callSpec } from "../model/call-spec.ts";
 import type { Model } from "../model/definition/model.ts";
 import { addInternals } from "../model/definition/part-internals.ts";

@@ -1,7 +1,7 @@
 // Lists the operations of parts that a step of a program calls, such as its database statements.
 import type { Part, PartCall } from "../../specs/language/part.ts";
 import { getProcessAction, getProgramParts } from "../../specs/language/process-metadata.ts";
-import type { AnyType } from "../../specs/language/type.ts";
+import type { AnyType } from "../../specs/language/types/type.ts";
 import { ignoreSpecErrors } from "../model/call-spec.ts";
 import type { Model, ModelAction } from "../model/definition/model.ts";
 import { asSchema, type Untyped } from "../model/schema/schema.ts";

@@ -25,7 +25,7 @@ export const loadStateMachine = async (
   path: string | undefined,
   loadModule: LoadModule,
 ): Promise<AnyStateMachine> => {
-  if (path === undefined) return (await import("../services/key-value/key-value.ts")).keyValue;
+  if (path === undefined) return (await import("../storage/key-value/key-value.ts")).keyValue;
   const machines = Object.values(await loadModule(resolve(path), process.cwd())).filter(
     isStateMachine,
   );
@@ -46,7 +46,7 @@ const isStateMachine = (value: unknown): value is AnyStateMachine => {
 export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   "cas-paxos": {
     description: "leaderless compare-and-set registers",
-    load: async () => (await import("../consensus/cas-paxos.ts")).casPaxos,
+    load: async () => (await import("../consensus/cas-paxos/cas-paxos.ts")).casPaxos,
   },
   raft: {
     description:
@@ -86,18 +86,18 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   },
   "multi-leader": {
     description: "a key-value store in which every node accepts writes, and conflicts are kept",
-    load: async () => (await import("../replication/multi-leader.ts")).multiLeader,
+    load: async () => (await import("../replication/multi-leader/multi-leader.ts")).multiLeader,
   },
   "lock-service": {
     description: "locks with leases and fencing tokens, replicated by Raft",
     load: async () => {
-      const { lockService } = await import("../transactions/lock-service.ts");
+      const { lockService } = await import("../transactions/lock-service/lock-service.ts");
       return (await import("../consensus/raft/raft.ts")).raft(lockService);
     },
   },
   "paxos-commit": {
     description: "atomic commit that tolerates crashes, using Paxos",
-    load: async () => (await import("../commit/paxos-commit.ts")).paxosCommit,
+    load: async () => (await import("../commit/paxos-commit/paxos-commit.ts")).paxosCommit,
   },
   "three-phase-commit": {
     description:
@@ -107,7 +107,8 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   },
   "byzantine-broadcast": {
     description: "reliable broadcast, provided that fewer than a third of the nodes are Byzantine",
-    load: async () => (await import("../consensus/byzantine-broadcast.ts")).byzantineBroadcast,
+    load: async () =>
+      (await import("../consensus/byzantine-broadcast/byzantine-broadcast.ts")).byzantineBroadcast,
   },
   "bully-election": {
     description: "leader election: the highest node that can reach a majority wins",
@@ -121,7 +122,8 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   },
   "gossip-membership": {
     description: "cluster membership and crash detection by gossip",
-    load: async () => (await import("../dissemination/gossip-membership.ts")).gossipMembership,
+    load: async () =>
+      (await import("../dissemination/gossip/gossip-membership.ts")).gossipMembership,
   },
   "failure-detector": {
     description: "a failure detector: each node reports which peers it suspects have crashed",
@@ -129,20 +131,21 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   },
   gossip: {
     description: "dissemination of items by rumour mongering and anti-entropy",
-    load: async () => (await import("../dissemination/gossip.ts")).gossip,
+    load: async () => (await import("../dissemination/gossip/gossip.ts")).gossip,
   },
   paxos: {
     description: "single-decree Paxos: chooses one permanent value for each name",
     of: ["paxos", "paxos-roles"],
-    load: async () => (await import("../consensus/paxos.ts")).paxos,
+    load: async () => (await import("../consensus/paxos/paxos.ts")).paxos,
   },
   "lamport-mutex": {
     description: "a decentralised lock that is granted in timestamp order",
-    load: async () => (await import("../clocks/lamport-mutex.ts")).lamportMutex,
+    load: async () => (await import("../clocks/lamport-mutex/lamport-mutex.ts")).lamportMutex,
   },
   "deadlock-detection": {
     description: "lock managers that detect deadlocks across nodes",
-    load: async () => (await import("../transactions/deadlock-detection.ts")).deadlockDetection,
+    load: async () =>
+      (await import("../transactions/deadlock-detection/deadlock-detection.ts")).deadlockDetection,
   },
   "hash-partitioning": {
     description: "a key-value store partitioned into hash slots, which can move between nodes",

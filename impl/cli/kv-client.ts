@@ -9,10 +9,10 @@ import type { Address } from "../runtime/tcp/address.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
 import { requestStatus } from "../runtime/tcp/request-status.ts";
 import type { TlsCredentials } from "../runtime/tcp/tls.ts";
-import { isText, textToBytes } from "../services/key-value/binary-text.ts";
-import type { Change } from "../services/key-value/change-history.ts";
-import { keyValue } from "../services/key-value/key-value.ts";
-import { WatchCompacted } from "../services/key-value/watch.ts";
+import { isText, textToBytes } from "../storage/key-value/binary-text.ts";
+import type { Change } from "../storage/key-value/change-history.ts";
+import { keyValue } from "../storage/key-value/key-value.ts";
+import { WatchCompacted } from "../storage/key-value/watch.ts";
 import {
   type KvCasFlags,
   type KvFlags,

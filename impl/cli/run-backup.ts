@@ -9,7 +9,7 @@ import { readBackupHeader } from "../runtime/backup/backup-file.ts";
 import { BackupError } from "../runtime/backup-error.ts";
 import { describeNoBackups } from "../runtime/server/serve-backup.ts";
 import { LogError } from "../runtime/wal/log-error.ts";
-import { keyValue } from "../services/key-value/key-value.ts";
+import { keyValue } from "../storage/key-value/key-value.ts";
 import type { LoadModule } from "./command-table.ts";
 import { kitProtocols, loadStateMachine } from "./kit-protocols.ts";
 import type { BackupFlags, RestoreFlags } from "./node-options.ts";

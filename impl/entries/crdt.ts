@@ -24,4 +24,4 @@ export {
   textServer,
   textSite,
   type Update as TextUpdate,
-} from "../replication/operational-transform.ts";
+} from "../replication/operational-transform/operational-transform.ts";

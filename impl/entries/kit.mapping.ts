@@ -4,34 +4,34 @@
 /** The actions of a spec, by name. */
 export type ActionsOf<D> = import("../../specs/language/instance.ts").ActionsOf<D>;
 export type { ActionHint } from "../../specs/language/mapping.ts";
-// The records and messages that a step has stored and sent.
-export { findCheckpointStart, listOwnRecords } from "../kit/checkpoints.mapping.ts";
 // Random runs.
 export { resolveConfig } from "../kit/config.ts";
-export { nameIds } from "../kit/conformance-plan.mapping.ts";
-// A simulated cluster and its steps.
-export type { RuntimeTypes } from "../kit/create-core.ts";
+// The records and messages that a step has stored and sent.
+export { findCheckpointStart, listOwnRecords } from "../kit/conformance/checkpoints.mapping.ts";
+export { nameIds } from "../kit/conformance/conformance-plan.mapping.ts";
 export {
   isResult,
   listOutgoing,
   mapDurableActions,
   type NodeStep,
-} from "../kit/durable-actions.mapping.ts";
+} from "../kit/conformance/durable-actions.mapping.ts";
+export {
+  listOwnMessages,
+  type OwnMessage,
+  recordOwnMessages,
+} from "../kit/conformance/own-messages.mapping.ts";
 // The meaning of a replicated log.
 export {
   compareAsJson,
   EntryNumbers,
   type MachineModel,
   ReferenceMachine,
-} from "../kit/log/reference-machine.mapping.ts";
-export { isStreamed, unwrapTransfer } from "../kit/log/snapshot-transfer.mapping.ts";
-export {
-  listOwnMessages,
-  type OwnMessage,
-  recordOwnMessages,
-} from "../kit/own-messages.mapping.ts";
+} from "../kit/conformance/reference-machine.mapping.ts";
 // Runs whose nodes have the supervisor of a real node, which streams snapshots and evicts sessions.
-export type { SimulatedLimits } from "../kit/supervisor/simulated-core.mapping.ts";
+export type { SimulatedLimits } from "../kit/conformance/simulated-core.mapping.ts";
+export { isStreamed, unwrapTransfer } from "../kit/conformance/snapshot-transfer.mapping.ts";
+// A simulated cluster and its steps.
+export type { RuntimeTypes } from "../kit/create-core.ts";
 export type { Cluster, ClusterEvent, Reply } from "../runtime/cluster.ts";
 export type { Effect } from "../runtime/core.ts";
 export {
@@ -54,4 +54,4 @@ export {
   superviseSimulation,
   TINY_SUPERVISOR_LIMITS,
   UNCHECKED_SUPERVISION,
-} from "../services/key-value/conformance/supervised-runs.mapping.ts";
+} from "../storage/key-value/conformance/supervised-runs.mapping.ts";

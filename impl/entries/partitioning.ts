@@ -5,6 +5,10 @@ export {
   hashRing,
   type RingMove,
   type RingRange,
-} from "../partitioning/consistent-hashing.ts";
-export { type OwnedRanges, ownedRanges } from "../partitioning/owned-ranges.ts";
-export { type OwnedRange, type RangeTable, rangeTable } from "../partitioning/range-table.ts";
+} from "../partitioning/consistent-hashing/consistent-hashing.ts";
+export { type OwnedRanges, ownedRanges } from "../partitioning/range-partitioning/owned-ranges.ts";
+export {
+  type OwnedRange,
+  type RangeTable,
+  rangeTable,
+} from "../partitioning/range-partitioning/range-table.ts";

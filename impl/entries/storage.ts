@@ -14,6 +14,6 @@ export {
   RaidError,
   type RaidFiles,
   type RaidOptions,
-} from "../storage/raid.ts";
-export type { RaidLevel } from "../storage/raid-format.ts";
+} from "../storage/raid/raid.ts";
+export type { RaidLevel } from "../storage/raid/raid-format.ts";
 export { replaceFile } from "../storage/shadow-copy.ts";

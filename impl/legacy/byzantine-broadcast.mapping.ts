@@ -1,13 +1,13 @@
-// Maps the durable state of the correct nodes to specs/consensus/byzantine-broadcast.ts, for
+// Maps the durable state of the correct nodes to specs/consensus/byzantine-broadcast/byzantine-broadcast.ts, for
 // conformance tests. Correct nodes are listed first. There is one broadcast, of "0" or "1".
-import type { byzantineBroadcast as specOf } from "../../specs/consensus/byzantine-broadcast.ts";
+import type { byzantineBroadcast as specOf } from "../../specs/consensus/byzantine-broadcast/byzantine-broadcast.ts";
 import { type Instance, ids as idsOf, type Mapping } from "../../specs/language/index.ts";
 import {
   type ByzantineBroadcastState,
   byzantineBroadcast,
-} from "../consensus/byzantine-broadcast.ts";
+} from "../consensus/byzantine-broadcast/byzantine-broadcast.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 
 type Spec = ReturnType<typeof specOf>;

@@ -1,7 +1,7 @@
 // Keeps the names that CASPaxos's joining module exported. The logic is in `kit/rejoining.ts`.
-import { rejoin } from "../consensus/cas-paxos.ts";
+import { rejoin } from "../consensus/cas-paxos/cas-paxos.ts";
 
-export { rejectIfFenced as isBarred } from "../consensus/cas-paxos.ts";
+export { rejectIfFenced as isBarred } from "../consensus/cas-paxos/cas-paxos.ts";
 export const {
   Fence: onFence,
   Fenced: onFenced,

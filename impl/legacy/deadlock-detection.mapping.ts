@@ -1,16 +1,16 @@
-// Maps the sites' durable state to specs/transactions/deadlock-detection.ts, for conformance tests.
+// Maps the sites' durable state to specs/transactions/deadlock-detection/deadlock-detection.ts, for conformance tests.
 // Clients use the spec's names. The spec ends a transaction at all sites in one step, which here is
 // when the first site has logged the end.
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { deadlockDetection as specOf } from "../../specs/transactions/deadlock-detection.ts";
+import type { deadlockDetection as specOf } from "../../specs/transactions/deadlock-detection/deadlock-detection.ts";
 import type { Txn } from "../../specs/transactions/programs.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import {
   type DeadlockDetectionState,
   deadlockDetection,
-} from "../transactions/deadlock-detection.ts";
+} from "../transactions/deadlock-detection/deadlock-detection.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof deadlockDetection.schema, DeadlockDetectionState>;

@@ -1,10 +1,10 @@
-// Maps the nodes' durable state for one key to specs/dissemination/gossip.ts, for conformance
+// Maps the nodes' durable state for one key to specs/dissemination/gossip/gossip.ts, for conformance
 // tests. Clients write at times 1, 2, 3 and so on, which are the spec's versions.
-import type { gossip as specOf } from "../../specs/dissemination/gossip.ts";
+import type { gossip as specOf } from "../../specs/dissemination/gossip/gossip.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import { type GossipState, getItem, gossip } from "../dissemination/gossip.ts";
+import { type GossipState, getItem, gossip } from "../dissemination/gossip/gossip.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 
 type Spec = ReturnType<typeof specOf>;

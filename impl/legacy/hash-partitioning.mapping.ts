@@ -1,4 +1,4 @@
-// Maps the nodes' durable state to specs/partitioning/hash-partitioning.ts, for conformance tests.
+// Maps the nodes' durable state to specs/partitioning/hash-partitioning/hash-partitioning.ts, for conformance tests.
 // A key counts as moved once the new owner has it on disk.
 import {
   type Instance,
@@ -6,9 +6,9 @@ import {
   type Mapping,
   unobserved,
 } from "../../specs/language/index.ts";
-import type { hashPartitioning as specOf } from "../../specs/partitioning/hash-partitioning.ts";
+import type { hashPartitioning as specOf } from "../../specs/partitioning/hash-partitioning/hash-partitioning.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import { hashPartitioning } from "../partitioning/hash-partitioning/hash-partitioning.ts";
 import {
   getRows,

@@ -2,8 +2,8 @@
 // use and then kept up to date by `updateIndexes`. The store itself uses `KeyTable`.
 
 import { EmptyBTree } from "sorted-btree";
-import type { ExpiryTime } from "../services/key-value/integers.ts";
-import { formatSortableTime, hashKey } from "../services/key-value/key-table.ts";
+import type { ExpiryTime } from "../storage/key-value/integers.ts";
+import { formatSortableTime, hashKey } from "../storage/key-value/key-table.ts";
 
 export { formatSortableTime, hashKey };
 

@@ -1,10 +1,10 @@
-// Maps the nodes' durable state to specs/clocks/lamport-mutex.ts, for conformance tests. A message
+// Maps the nodes' durable state to specs/clocks/lamport-mutex/lamport-mutex.ts, for conformance tests. A message
 // counts as in flight until its receiver has it on disk.
-import type { lamportMutex as specOf } from "../../specs/clocks/lamport-mutex.ts";
+import type { lamportMutex as specOf } from "../../specs/clocks/lamport-mutex/lamport-mutex.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import { type LamportMutexState, lamportMutex } from "../clocks/lamport-mutex.ts";
+import { type LamportMutexState, lamportMutex } from "../clocks/lamport-mutex/lamport-mutex.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 
 type Spec = ReturnType<typeof specOf>;

@@ -1,15 +1,15 @@
-// Maps the nodes' disks and the clients' replies to specs/replication/high-water-mark.ts, for runs
+// Maps the nodes' disks and the clients' replies to specs/replication/leader-follower/high-water-mark.ts, for runs
 // in which the first leader stays. Writes are numbered by their order in its log.
 
 import type { Instance, Mapping } from "../../specs/language/index.ts";
-import type { leaderFollower as specOf } from "../../specs/replication/high-water-mark.ts";
+import type { leaderFollower as specOf } from "../../specs/replication/leader-follower/high-water-mark.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
 import { requestKey } from "../kit/log/sessions.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import { leaderFollower } from "../replication/leader-follower/leader-follower.ts";
 import type { LeaderFollowerState } from "../replication/leader-follower/schema.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { keyValue } from "../services/key-value/key-value.ts";
+import { keyValue } from "../storage/key-value/key-value.ts";
 
 const store = leaderFollower(keyValue);
 

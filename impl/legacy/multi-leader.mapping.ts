@@ -1,11 +1,11 @@
-// Maps the nodes' disks to specs/replication/multi-leader.ts, for one key. Clients must write at
+// Maps the nodes' disks to specs/replication/multi-leader/multi-leader.ts, for one key. Clients must write at
 // the times 1, 2, …, in that order.
 
 import type { Instance, Mapping } from "../../specs/language/index.ts";
-import type { multiLeader as specOf } from "../../specs/replication/multi-leader.ts";
+import type { multiLeader as specOf } from "../../specs/replication/multi-leader/multi-leader.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
-import { type MultiLeaderState, multiLeader } from "../replication/multi-leader.ts";
+import { type MultiLeaderState, multiLeader } from "../replication/multi-leader/multi-leader.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 
 type Spec = ReturnType<typeof specOf>;

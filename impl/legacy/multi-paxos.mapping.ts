@@ -1,9 +1,9 @@
 /**
- * Maps a Multi-Paxos cluster to specs/consensus/multi-paxos.ts, for conformance tests. Each node is
+ * Maps a Multi-Paxos cluster to specs/consensus/multi-paxos/multi-paxos.ts, for conformance tests. Each node is
  * both an acceptor and a replica. Only durable promises and votes count, since no others have been
  * sent. Messages are not observed.
  */
-import type { multiPaxos as specOf } from "../../specs/consensus/multi-paxos.ts";
+import type { multiPaxos as specOf } from "../../specs/consensus/multi-paxos/multi-paxos.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { Ballot } from "../consensus/ballot.ts";
 import type { Entry, MultiPaxosState } from "../consensus/multi-paxos/schema.ts";

@@ -1,11 +1,11 @@
-// Maps the sites' durable state for one transaction to specs/commit/paxos-commit-faults.ts, for
+// Maps the sites' durable state for one transaction to specs/commit/paxos-commit/paxos-commit-faults.ts, for
 // conformance tests. Leaders are not observed.
-import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit-faults.ts";
+import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit/paxos-commit-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import { type PaxosCommitState, paxosCommit } from "../commit/paxos-commit.ts";
+import { type PaxosCommitState, paxosCommit } from "../commit/paxos-commit/paxos-commit.ts";
 import { type Ballot, ZERO_BALLOT } from "../consensus/ballot.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 
 type Spec = ReturnType<typeof specOf>;

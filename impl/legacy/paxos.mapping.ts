@@ -1,6 +1,6 @@
-// Maps the acceptors' durable state for one name to specs/consensus/paxos.ts, for conformance
+// Maps the acceptors' durable state for one name to specs/consensus/paxos/paxos.ts, for conformance
 // tests. Proposers are not observed.
-import type { paxos as specOf } from "../../specs/consensus/paxos-learners.ts";
+import type { paxos as specOf } from "../../specs/consensus/paxos/paxos-learners.ts";
 import {
   type Instance,
   ids as idsOf,
@@ -8,9 +8,9 @@ import {
   unobserved,
 } from "../../specs/language/index.ts";
 import { type Ballot, ZERO_BALLOT } from "../consensus/ballot.ts";
-import { type PaxosState, paxos } from "../consensus/paxos.ts";
+import { type PaxosState, paxos } from "../consensus/paxos/paxos.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 
 type Spec = ReturnType<typeof specOf>;

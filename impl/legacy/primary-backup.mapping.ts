@@ -1,16 +1,16 @@
 // Maps the servers' disks, the view server and one client's replies to
-// specs/consensus/primary-backup-faults.ts. The spec starts in view 1, with the first two nodes. A
+// specs/consensus/primary-backup/primary-backup-faults.ts. The spec starts in view 1, with the first two nodes. A
 // server that is down maps to one that takes no steps.
-import type { primaryBackup as primaryBackupSpec } from "../../specs/consensus/primary-backup-faults.ts";
+import type { primaryBackup as primaryBackupSpec } from "../../specs/consensus/primary-backup/primary-backup-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { primaryBackup } from "../consensus/primary-backup/primary-backup.ts";
 import { getViewServerState, type ServerState } from "../consensus/primary-backup/schema.ts";
 import type { View, ViewServerState } from "../consensus/primary-backup/view-server.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { RequestId } from "../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { keyValue } from "../services/key-value/key-value.ts";
+import { keyValue } from "../storage/key-value/key-value.ts";
 
 const store = primaryBackup(keyValue);
 

@@ -8,7 +8,7 @@
  * describe a leader that crashes, or that is replaced while others still hear from it. The mapping
  * in consensus/raft/conformance/raft-disk.mapping.ts has no such limits.
  */
-import type { raft as specOf } from "../../specs/consensus/raft/raft-variants.ts";
+import type { raft as specOf } from "../../specs/consensus/raft/variants/raft-variants.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { RaftState } from "../consensus/raft/state.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";

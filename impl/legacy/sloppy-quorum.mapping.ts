@@ -1,11 +1,11 @@
-// Maps the nodes' disks and the client's reply to specs/replication/sloppy-quorum.ts, for one
+// Maps the nodes' disks and the client's reply to specs/replication/sloppy-quorum/sloppy-quorum.ts, for one
 // write. The key's replicas must be the first nodes. A slow replica counts as down, and a hint
 // counts as handed off once its replica has the copy.
 
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { sloppyQuorum as specOf } from "../../specs/replication/sloppy-quorum.ts";
+import type { sloppyQuorum as specOf } from "../../specs/replication/sloppy-quorum/sloppy-quorum.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { SloppyQuorumState, sloppyQuorumSchema } from "../replication/sloppy-quorum/schema.ts";
 import { sloppyQuorum } from "../replication/sloppy-quorum/sloppy-quorum.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";

@@ -10,8 +10,8 @@ import type {
   threePhaseCommitSchema,
 } from "../commit/three-phase-commit/schema.ts";
 import { threePhaseCommit } from "../commit/three-phase-commit/three-phase-commit.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 
 type Spec = ReturnType<typeof specOf>;

@@ -1,15 +1,15 @@
-// Maps the nodes' disks to specs/consensus/zab-recovery.ts, for runs without snapshots. Deliveries
+// Maps the nodes' disks to specs/consensus/zab/zab-recovery.ts, for runs without snapshots. Deliveries
 // are not on disk, so they are left out. An epoch of the spec is a round here, so each round must
 // have only one leader.
-import type { zab as specOf } from "../../specs/consensus/zab-recovery.ts";
+import type { zab as specOf } from "../../specs/consensus/zab/zab-recovery.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { isSame } from "../consensus/ballot.ts";
 import type { ZabState } from "../consensus/zab/schema.ts";
 import { zab } from "../consensus/zab/zab.ts";
+import { diskSteps, durableStates } from "../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
-import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
-import { keyValue } from "../services/key-value/key-value.ts";
+import { keyValue } from "../storage/key-value/key-value.ts";
 
 const store = zab(keyValue);
 

@@ -5,11 +5,11 @@
  *
  * Rows are never edited in place, so they can be shared with snapshots and log entries.
  *
- * Spec: specs/transactions/snapshot-isolation.ts
+ * Spec: specs/transactions/snapshot-isolation/snapshot-isolation.ts
  */
 import { EmptyBTree, type ISortedMap } from "sorted-btree";
-import type { Span } from "./lock-manager.ts";
-import type { Row, Version } from "./versioned-store.ts";
+import type { Row, Version } from "./snapshot-isolation/versioned-store.ts";
+import type { Span } from "./two-phase-locking/lock-manager.ts";
 
 interface SortedMap<V> extends ISortedMap<string, V> {
   /** Returns a copy that shares its nodes until either map changes them. */

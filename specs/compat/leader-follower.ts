@@ -1,2 +1,2 @@
-export * from "../replication/high-water-mark.ts";
-export * from "../replication/leader-follower.ts";
+export * from "../replication/leader-follower/high-water-mark.ts";
+export * from "../replication/leader-follower/leader-follower.ts";

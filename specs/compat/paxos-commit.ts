@@ -1,2 +1,2 @@
-export * from "../commit/paxos-commit.ts";
-export * from "../commit/paxos-commit-faults.ts";
+export * from "../commit/paxos-commit/paxos-commit.ts";
+export * from "../commit/paxos-commit/paxos-commit-faults.ts";

@@ -1,2 +1,2 @@
-export * from "../consensus/primary-backup.ts";
-export * from "../consensus/primary-backup-faults.ts";
+export * from "../consensus/primary-backup/primary-backup.ts";
+export * from "../consensus/primary-backup/primary-backup-faults.ts";

@@ -18,8 +18,8 @@ import {
   variants,
   type Write,
 } from "../language/index.ts";
-import type { QuorumRegister } from "../replication/quorum-register-faults.ts";
-import { versioned } from "../replication/version.ts";
+import type { QuorumRegister } from "../replication/quorum-store/quorum-register-faults.ts";
+import { versioned } from "../replication/quorum-store/version.ts";
 
 export type { QuorumRegister };
 

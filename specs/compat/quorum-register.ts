@@ -1,2 +1,2 @@
-export * from "../replication/quorum-register.ts";
-export * from "../replication/quorum-register-faults.ts";
+export * from "../replication/quorum-store/quorum-register.ts";
+export * from "../replication/quorum-store/quorum-register-faults.ts";

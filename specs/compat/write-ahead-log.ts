@@ -1,2 +1,2 @@
-export * from "../storage/log-truncation.ts";
-export * from "../storage/write-ahead-log.ts";
+export * from "../storage/write-ahead-log/log-truncation.ts";
+export * from "../storage/write-ahead-log/write-ahead-log.ts";

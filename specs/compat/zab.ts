@@ -1,2 +1,2 @@
-export * from "../consensus/zab.ts";
-export * from "../consensus/zab-recovery.ts";
+export * from "../consensus/zab/zab.ts";
+export * from "../consensus/zab/zab-recovery.ts";

@@ -1,5 +1,5 @@
 import { INSPECT } from "./inspect.ts";
-import { isOwnSetPrototype } from "./value-set.ts";
+import { isOwnSetPrototype } from "./types/value-set.ts";
 
 /** Copies objects, arrays and sets deeply. Parts use it, so that a later edit cannot change a written row or a sent message. */
 export const copyLiteral = <T>(value: T): T => {

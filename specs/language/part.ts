@@ -1,8 +1,9 @@
 // The interface between processes and ready-made parts, such as a database.
-import type { Domain } from "./domain.ts";
+
 import type { ActionRole } from "./role.ts";
 import { SpecError } from "./spec-error.ts";
-import type { AnyType, Fields, Nothing } from "./type.ts";
+import type { Domain } from "./types/domain.ts";
+import type { AnyType, Fields, Nothing } from "./types/type.ts";
 
 /** The process that uses a part. */
 export interface Client {

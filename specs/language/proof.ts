@@ -1,6 +1,6 @@
 // What an instance declares for `quorate prove`.
 import type { AnySpec } from "./spec.ts";
-import type { Read } from "./type.ts";
+import type { Read } from "./types/type.ts";
 
 /**
  * For each lemma or property, the others that its proof may assume. The list under `"*"` is added to all lists, and

@@ -1,8 +1,9 @@
 // Helpers for properties that are more than a predicate: implications, optional properties and liveness.
 //
 // Each helper returns a bare function, because only then does the compiler defer inference until it knows the spec's state.
-import type { ParameterValues } from "./domain.ts";
+
 import { PredicateError, requireBoolean } from "./predicate.ts";
+import type { ParameterValues } from "./types/domain.ts";
 
 /** A predicate on states. */
 export type Holds<S> = (state: S) => boolean;

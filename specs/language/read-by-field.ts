@@ -2,7 +2,7 @@
 //
 // An optional record is stored as one number, so code that looks at one field seems to depend on all of them. The checker
 // cannot assume otherwise by itself, because a spec may also compare two records with ===.
-import type { AnyType } from "./type.ts";
+import type { AnyType } from "./types/type.ts";
 
 const readByField = new WeakSet<object>();
 

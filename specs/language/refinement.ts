@@ -2,7 +2,7 @@
 import type { Instance } from "./instance.ts";
 import type { Abstract } from "./property.ts";
 import type { AnySpec } from "./spec.ts";
-import type { Initial } from "./type.ts";
+import type { Initial } from "./types/type.ts";
 
 /**
  * States that this spec implements an abstract one: under the mapping, each step is a step of the abstract spec or leaves its

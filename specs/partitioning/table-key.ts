@@ -1,6 +1,6 @@
 // Table keys, which determine the node that stores a row and the nodes that a query has to contact.
 import { bySlots, hashOf } from "./hash.ts";
-import { rangeOf } from "./ranges.ts";
+import { rangeOf } from "./range-partitioning/ranges.ts";
 
 export type Row = Readonly<Record<string, number>>;
 

@@ -68,7 +68,7 @@ test("a cycle of folders is found although the files have none", () => {
 // An import that each rule forbids. It is tried in a temporary project, to show that the rule can
 // fail.
 const forbiddenImports: Record<string, [from: string, to: string, text?: string]> = {
-  "the-language-stands-alone": ["specs/language/type.ts", "specs/commit/commit.ts"],
+  "the-language-stands-alone": ["specs/language/types/type.ts", "specs/commit/commit.ts"],
   "specs-know-only-specs": ["specs/commit/commit.ts", "checker/check/check.ts"],
   "the-checker-knows-only-the-language": ["checker/check/check.ts", "specs/commit/commit.ts"],
   "the-command-line-knows-the-catalogue-and-implementations": [
@@ -78,7 +78,7 @@ const forbiddenImports: Record<string, [from: string, to: string, text?: string]
   "the-checker-does-not-know-its-command-line": ["checker/check/check.ts", "checker/cli/main.ts"],
   "tests-of-the-kit-know-no-protocol": [
     "checker/testing/protocol/rows.ts",
-    "impl/consensus/cas-paxos.ts",
+    "impl/consensus/cas-paxos/cas-paxos.ts",
   ],
   "implementations-know-no-checker": ["impl/runtime/core.ts", "checker/check/check.ts"],
   "only-mappings-know-specs": ["impl/commit/two-phase/participant.ts", "specs/commit/commit.ts"],

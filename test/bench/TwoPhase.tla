@@ -1,5 +1,5 @@
 ------------------------------ MODULE TwoPhase ------------------------------
-(* Two-phase commit as specs/commit/two-phase-commit.ts has it, action by action, for TLC to be timed on. It was checked   *)
+(* Two-phase commit as specs/commit/two-phase-commit/two-phase-commit.ts has it, action by action, for TLC to be timed on. It was checked   *)
 (* by eye alone: where this was written there was no TLC. Its counts must be those of our own search, and bench says so.   *)
 CONSTANT RM
 

@@ -2,7 +2,7 @@
 // run than early.
 import { conformancePlans } from "../../checker/cli/conformance-plans.ts";
 import { Matcher, watchConformance } from "../../checker/conform/watch.ts";
-import type { ConformanceSetup } from "../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformanceSetup } from "../../impl/kit/conformance/conformance-plan.mapping.ts";
 import type { Protocol } from "../../impl/runtime/core.ts";
 import { simulate } from "../../impl/runtime/simulator/simulate.ts";
 import type { ObservedStep } from "../../impl/runtime/simulator/simulation.ts";

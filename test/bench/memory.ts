@@ -15,8 +15,8 @@ const { createLiveCore } =
 const { resolveConfig } = await built<typeof import("../../impl/kit/config.ts")>("kit/config.js");
 const { raft } =
   await built<typeof import("../../impl/consensus/raft/raft.ts")>("consensus/raft/raft.js");
-const { keyValue } = await built<typeof import("../../impl/services/key-value/key-value.ts")>(
-  "services/key-value/key-value.js",
+const { keyValue } = await built<typeof import("../../impl/storage/key-value/key-value.ts")>(
+  "storage/key-value/key-value.js",
 );
 
 const PUTS = Number(process.env.PUTS ?? 50_000);

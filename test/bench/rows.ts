@@ -1,5 +1,5 @@
 // The searches that the benchmark measures, and their targets.
-import { three } from "../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
+import { three } from "../../specs/commit/two-phase-commit/recovery/two-phase-commit-recovery.instances.ts";
 import { DEPLOYMENTS } from "../checker/engines/symbolic/deployments.ts";
 import * as styles from "./styles.specs.ts";
 

@@ -1,7 +1,7 @@
 /*
  * The ceiling: two-phase commit searched breadth first by a program that was written for nothing else.
  *
- * It visits the state space of specs/commit/two-phase-commit.ts and counts it the same way, so that its speed and ours are
+ * It visits the state space of specs/commit/two-phase-commit/two-phase-commit.ts and counts it the same way, so that its speed and ours are
  * of the same work. What a general checker does beside that (properties, deadlock, actions taken) is left out here.
  *
  *   cc -O3 -march=native -DN=8 two-phase-native.c && ./a.out      prints: states generated seconds

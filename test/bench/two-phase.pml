@@ -1,5 +1,5 @@
 /*
- * Two-phase commit as specs/commit/two-phase-commit.ts has it, action by action, for SPIN to be timed on.
+ * Two-phase commit as specs/commit/two-phase-commit/two-phase-commit.ts has it, action by action, for SPIN to be timed on.
  *
  * One process whose steps are the actions, each of them one transition, so that states and transitions count as ours do. RMs
  * are bits: those that are prepared, committed, aborted (of one that works none is set), whose Prepared was sent, and whom the

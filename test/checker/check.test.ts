@@ -8,7 +8,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";
-import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import {
   ids,
   implies,

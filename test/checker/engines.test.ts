@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { checkTrustingCatalogue as check } from "../../checker/check/check.ts";
 import type { Result } from "../../checker/result.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";
-import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance, range, spec } from "../../specs/language/index.ts";
 import { counting } from "./counter.ts";
 

@@ -5,10 +5,10 @@ import { describe, expect, test } from "vitest";
 import { checkTrustingCatalogue as check, checkWithoutAudits } from "../../checker/check/check.ts";
 import type { PropertyResult } from "../../checker/result.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";
-import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
-import * as voting from "../../specs/consensus/voting.instances.ts";
+import * as twoPhaseCommit from "../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
+import * as voting from "../../specs/consensus/paxos/voting.instances.ts";
 import { instance, range, spec } from "../../specs/language/index.ts";
-import * as quorumOverlap from "../../specs/replication/quorum-overlap.instances.ts";
+import * as quorumOverlap from "../../specs/replication/quorum-store/quorum-overlap.instances.ts";
 import { type AnyMutant, protocolOf } from "../specs/protocol-of.ts";
 
 /** The largest base instance to use. The tests of the catalogue cover the mutants of larger ones. */

@@ -8,7 +8,7 @@ import { formatProgress } from "../../checker/report/progress-text.ts";
 import { resultText } from "../../checker/report/result-text.ts";
 import { buildProgress } from "../../checker/search/run-search.ts";
 import type { SearchSummary } from "../../checker/search/search.ts";
-import { twoPhaseCommit } from "../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { ids, instance, mapOf, range, spec } from "../../specs/language/index.ts";
 import { queues } from "../bench/styles.specs.ts";
 

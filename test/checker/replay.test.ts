@@ -10,7 +10,7 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { replay } from "../../checker/check/replay.ts";
 import type { Trace } from "../../checker/result.ts";
-import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { eventually, instance, range, refinement, spec } from "../../specs/language/index.ts";
 import { counter, counting } from "./counter.ts";

@@ -4,7 +4,10 @@
 import { expect, test } from "vitest";
 import { replay } from "../../checker/check/replay.ts";
 import { walk } from "../../checker/check/walk.ts";
-import { commitsEarly, two } from "../../specs/commit/two-phase-commit.instances.ts";
+import {
+  commitsEarly,
+  two,
+} from "../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance } from "../../specs/language/index.ts";
 import { sending } from "./report/sending.ts";
 

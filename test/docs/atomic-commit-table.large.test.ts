@@ -3,9 +3,9 @@
 // `answer` checks a property of an instance, and returns a table cell with "yes" or "no". `runs`
 // collects the commands that print the counterexamples.
 import { expect, test } from "vitest";
-import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
+import * as paxosCommit from "../../specs/commit/paxos-commit/paxos-commit.instances.ts";
 import * as threePhase from "../../specs/commit/three-phase-commit/three-phase-commit.instances.ts";
-import * as twoPhase from "../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
+import * as twoPhase from "../../specs/commit/two-phase-commit/recovery/two-phase-commit-recovery.instances.ts";
 import {
   type CommitCosts,
   paxosCosts,

@@ -48,7 +48,7 @@ export const PROMISES: Readonly<Record<string, string>> = {
 };
 
 const STORE_MODEL =
-  "every reply and replica, with [a model of the key-value store](../../impl/services/key-value/conformance/store-model.mapping.ts)";
+  "every reply and replica, with [a model of the key-value store](../../impl/storage/key-value/conformance/store-model.mapping.ts)";
 
 /** The data that a plan compares with a model of its state machine, beside the spec's variables. */
 export const MODELS: Readonly<Record<string, string>> = {
@@ -58,7 +58,7 @@ export const MODELS: Readonly<Record<string, string>> = {
   "primary-backup": STORE_MODEL,
   "leader-follower": STORE_MODEL,
   "lock-service":
-    "every reply and replica, with [a model of the locks](../../impl/services/lock-service/conformance/lock-model.mapping.ts)",
+    "every reply and replica, with [a model of the locks](../../impl/transactions/lock-service/conformance/lock-model.mapping.ts)",
   database:
     "every reply and replica, with [models of the shards and the directory](../../impl/services/database/conformance/database.mapping.ts); snapshot reads, locking reads and commits, with a list of all commits",
 };
@@ -116,7 +116,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["cas-paxos"],
     part: "lost disks",
-    test: "impl/consensus/cas-paxos-replacement.ci.test.ts",
+    test: "impl/consensus/cas-paxos/cas-paxos-replacement.ci.test.ts",
     record: "cas-paxos-replacement",
     runs: "random",
     size: "3",
@@ -147,7 +147,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["bully-election"],
     part: "exact timeouts",
-    test: "impl/consensus/bully-conformance.ci.test.ts",
+    test: "impl/consensus/leader-election/bully-conformance.ci.test.ts",
     spec: "leader-election",
     runs: "all sequences of faults of `bully-majority`",
     size: "3",
@@ -159,7 +159,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["gossip-membership"],
-    test: "impl/dissemination/gossip-membership-conformance.test.ts",
+    test: "impl/dissemination/gossip/gossip-membership-conformance.test.ts",
     record: "gossip-membership",
     runs: "every step of the spec",
     size: "3, 4",
@@ -183,7 +183,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["lock-service"],
     part: "fencing",
-    test: "impl/transactions/lock-service-conformance.test.ts",
+    test: "impl/transactions/lock-service/lock-service-conformance.test.ts",
     record: "lock-service",
     runs: ALL_RUNS,
     size: "the state machine and its model, with up to 3 clients",
@@ -198,7 +198,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["commit-coordinator"],
-    test: "impl/commit/replicated-coordinator.test.ts",
+    test: "impl/commit/replicated-coordinator/replicated-coordinator.test.ts",
     record: "commit-coordinator",
     runs: "random",
     size: "the state machine and its client, with 2 resource managers",
@@ -348,7 +348,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["textServer", "textSite"],
-    test: "impl/replication/operational-transform-conformance.test.ts",
+    test: "impl/replication/operational-transform/operational-transform-conformance.test.ts",
     spec: "operational-transform-server",
     runs: "random",
     size: "3 to 5 sites, 6 edits each",
@@ -367,7 +367,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   ...(["lamport", "vector", "hybrid"] as const).map((kind) => ({
     names: [`${kind}Clock`],
-    test: "impl/clocks/clocks.test.ts",
+    test: "impl/clocks/logical-clocks/clocks.test.ts",
     record: `${kind}-clock`,
     runs: ALL_RUNS,
     size: "2 nodes, 2 events each",
@@ -392,7 +392,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["lockManager"],
-    test: "impl/transactions/lock-manager-conformance.test.ts",
+    test: "impl/transactions/two-phase-locking/lock-manager-conformance.test.ts",
     record: "lock-manager",
     runs: ALL_RUNS,
     size: "up to 3 transactions",
@@ -402,7 +402,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["versionedStore"],
-    test: "impl/transactions/versioned-store-conformance.test.ts",
+    test: "impl/transactions/snapshot-isolation/versioned-store-conformance.test.ts",
     record: "versioned-store",
     runs: ALL_RUNS,
     size: "up to 3 transactions",
@@ -423,7 +423,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["hashRing"],
-    test: "impl/partitioning/ring-moves.test.ts",
+    test: "impl/partitioning/consistent-hashing/ring-moves.test.ts",
     spec: "consistent-hashing",
     runs: "each node leaves and joins",
     size: "4 nodes, up to 3 replicas",
@@ -439,7 +439,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["rangeTable"],
-    test: "impl/partitioning/ranges.test.ts",
+    test: "impl/partitioning/range-partitioning/ranges.test.ts",
     spec: "range-partitioning",
     runs: "random splits, merges and moves",
     size: "6 keys, 3 owners",
@@ -451,7 +451,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["createRaid", "openRaid"],
-    test: "impl/storage/raid-conformance.test.ts",
+    test: "impl/storage/raid/raid-conformance.test.ts",
     record: "raid",
     runs: "random, sync by sync",
     size: "levels 1, 4 and 5, up to 4 blocks",

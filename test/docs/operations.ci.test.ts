@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { raft } from "../../impl/consensus/raft/raft.ts";
 import { backup } from "../../impl/kit/backup.ts";
-import { keyValue } from "../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../impl/storage/key-value/key-value.ts";
 import { newBackupFile, startNode } from "../impl/runtime/backup/clusters.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { blocksOf, textOf } from "./pages.ts";

@@ -1,8 +1,11 @@
 // Generates the pages on partitioning and joins from the functions in specs/partitioning/.
 // `npm run docs` writes them.
 import { test } from "vitest";
-import { type StrategyName, strategies } from "../../specs/partitioning/join-strategies.ts";
-import { runJoin } from "../../specs/partitioning/run-join.ts";
+import {
+  type StrategyName,
+  strategies,
+} from "../../specs/partitioning/distributed-query/join-strategies.ts";
+import { runJoin } from "../../specs/partitioning/distributed-query/run-join.ts";
 import { nodesFor, rowsRead } from "../../specs/partitioning/table-key.ts";
 import { ADDED, ASKED, compare, KEYS, NODES } from "../specs/partitioning/comparison.ts";
 import {
@@ -11,7 +14,7 @@ import {
   query,
   sites,
   sizes,
-} from "../specs/partitioning/customers-and-orders.ts";
+} from "../specs/partitioning/distributed-query/customers-and-orders.ts";
 import { keys, load, newest, posts, queries } from "../specs/partitioning/posts.ts";
 import { expectTable } from "../tables.ts";
 

@@ -3,9 +3,9 @@
 // `answer` checks a property of an instance, and returns a table cell with "yes" or "no". `runs`
 // collects the commands that print the counterexamples.
 import { expect, test } from "vitest";
-import * as multiPaxos from "../../specs/consensus/multi-paxos.instances.ts";
+import * as multiPaxos from "../../specs/consensus/multi-paxos/multi-paxos.instances.ts";
 import * as raft from "../../specs/consensus/raft/raft.instances.ts";
-import * as zab from "../../specs/consensus/zab.instances.ts";
+import * as zab from "../../specs/consensus/zab/zab.instances.ts";
 import { instance, type Read } from "../../specs/language/index.ts";
 import { multiPaxosCosts, raftCosts, zabCosts } from "../specs/consensus/costs.ts";
 import type { Costs } from "../specs/costs.ts";

@@ -2,26 +2,26 @@
 // seeded bugs that are found quickly. legacy-mappings.ci.test.ts has the other mappings, and
 // explains the tables.
 import { describe } from "vitest";
-import { paxosCommit } from "../../impl/commit/paxos-commit.ts";
+import { paxosCommit } from "../../impl/commit/paxos-commit/paxos-commit.ts";
 import { threePhaseCommit } from "../../impl/commit/three-phase-commit/three-phase-commit.ts";
 import type { Ballot } from "../../impl/consensus/ballot.ts";
-import { paxos } from "../../impl/consensus/paxos.ts";
+import { paxos } from "../../impl/consensus/paxos/paxos.ts";
 import { primaryBackup } from "../../impl/consensus/primary-backup/primary-backup.ts";
 import { zab } from "../../impl/consensus/zab/zab.ts";
-import { gossip } from "../../impl/dissemination/gossip.ts";
+import { gossip } from "../../impl/dissemination/gossip/gossip.ts";
 import { gossipMapping } from "../../impl/legacy/gossip.mapping.ts";
 import { paxosMapping } from "../../impl/legacy/paxos.mapping.ts";
 import { paxosCommitMapping } from "../../impl/legacy/paxos-commit.mapping.ts";
 import { getViewServer, primaryBackupMapping } from "../../impl/legacy/primary-backup.mapping.ts";
 import { threePhaseCommitMapping } from "../../impl/legacy/three-phase-commit.mapping.ts";
 import { zabMapping } from "../../impl/legacy/zab.mapping.ts";
-import { keyValue } from "../../impl/services/key-value/key-value.ts";
-import { paxosCommit as paxosCommitSpec } from "../../specs/commit/paxos-commit-faults.ts";
+import { keyValue } from "../../impl/storage/key-value/key-value.ts";
+import { paxosCommit as paxosCommitSpec } from "../../specs/commit/paxos-commit/paxos-commit-faults.ts";
 import { threePhaseCommit as threePhaseCommitSpec } from "../../specs/commit/three-phase-commit/non-blocking.ts";
-import { paxos as paxosSpec } from "../../specs/consensus/paxos-learners.ts";
-import { primaryBackup as primaryBackupSpec } from "../../specs/consensus/primary-backup-faults.ts";
-import { zab as zabSpec } from "../../specs/consensus/zab-recovery.ts";
-import { gossip as gossipSpec } from "../../specs/dissemination/gossip.ts";
+import { paxos as paxosSpec } from "../../specs/consensus/paxos/paxos-learners.ts";
+import { primaryBackup as primaryBackupSpec } from "../../specs/consensus/primary-backup/primary-backup-faults.ts";
+import { zab as zabSpec } from "../../specs/consensus/zab/zab-recovery.ts";
+import { gossip as gossipSpec } from "../../specs/dissemination/gossip/gossip.ts";
 import { isLarge } from "../large.ts";
 import { testTable } from "./kit/conformance.ts";
 import { recordByRecord } from "./kit/record-by-record.ts";

@@ -1,6 +1,5 @@
 // A domain is a finite set of values, which a spec uses as the type of a variable or a parameter.
 import { describe, expect, test } from "vitest";
-import { formatTypeName } from "../../specs/language/domain.ts";
 import {
   boolean,
   ids,
@@ -13,6 +12,7 @@ import {
   subsets,
   subsetsOfSize,
 } from "../../specs/language/index.ts";
+import { formatTypeName } from "../../specs/language/types/domain.ts";
 
 describe("domains hold their values in the declared order", () => {
   const cases: [

@@ -1,6 +1,6 @@
 // Type tests: instances and mutants are typed by their spec's state, actions and properties.
-import { twoPhaseCommit } from "../../specs/commit/two-phase-commit.ts";
-import { paxos } from "../../specs/consensus/paxos-learners.ts";
+import { twoPhaseCommit } from "../../specs/commit/two-phase-commit/two-phase-commit.ts";
+import { paxos } from "../../specs/consensus/paxos/paxos-learners.ts";
 import {
   type Id,
   type Instance,

@@ -36,7 +36,7 @@ import {
   setOf,
   timers,
 } from "../../specs/language/index.ts";
-import { lockService } from "../../specs/transactions/lock-service.ts";
+import { lockService } from "../../specs/transactions/lock-service/lock-service.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
 
 /** Returns the names of the properties that do not hold. */

@@ -25,7 +25,7 @@ import {
   type Write,
   type WriteSet,
 } from "../../specs/language/index.ts";
-import type { SetView } from "../../specs/language/set-types.ts";
+import type { SetView } from "../../specs/language/types/set-types.ts";
 import { assertType, type Equal, expectType } from "./type-assertions.ts";
 
 const Node = ids("node", 3);

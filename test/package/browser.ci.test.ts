@@ -5,7 +5,7 @@ import { constants, createContext, runInContext } from "node:vm";
 import { build, createLogger, type Rollup } from "vite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import * as inNode from "../../checker/index.ts";
-import { twoPhaseCommit } from "../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { createProject } from "../docs/project.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
 import { brokenSpec } from "./user-project.ts";

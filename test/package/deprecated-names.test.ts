@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { explore, exploreSystem, watch, watchConformance } from "../../checker/index.ts";
 import { alone, modelOfMachine } from "../../checker/testing/protocol/conformance.ts";
 import { buildTableTests } from "../../checker/testing/protocol/table-tests.ts";
-import { casPaxos } from "../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../impl/consensus/cas-paxos/cas-paxos.ts";
 import {
   mutate,
   protocol,

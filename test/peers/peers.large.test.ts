@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { top } from "../build.setup.ts";
-import { realServer, startRealServer } from "../impl/services/key-value/redis/real-server.ts";
+import { realServer, startRealServer } from "../impl/services/redis/real-server.ts";
 import { pack, run, tsc } from "../package/install.ts";
 import { mySpec, tsconfig } from "../package/user-project.ts";
 import { sampleEvenly } from "../support/sample-evenly.ts";

@@ -3,12 +3,12 @@
 // night checks a share of them.
 import { expect, test } from "vitest";
 import { checkTrustingCatalogue as check } from "../../checker/check/check.ts";
-import * as multiPaxos from "../../specs/consensus/multi-paxos-on-disk.instances.ts";
-import * as primaryBackup from "../../specs/consensus/primary-backup-on-disk.instances.ts";
-import * as raft from "../../specs/consensus/raft-disk.instances.ts";
-import * as zab from "../../specs/consensus/zab-on-disk.instances.ts";
+import * as multiPaxos from "../../specs/consensus/multi-paxos/multi-paxos-on-disk.instances.ts";
+import * as primaryBackup from "../../specs/consensus/primary-backup/primary-backup-on-disk.instances.ts";
+import * as raft from "../../specs/consensus/raft/raft-disk.instances.ts";
+import * as zab from "../../specs/consensus/zab/zab-on-disk.instances.ts";
 import { instance } from "../../specs/language/index.ts";
-import * as leaderFollower from "../../specs/replication/leader-follower-epochs.instances.ts";
+import * as leaderFollower from "../../specs/replication/leader-follower/leader-follower-epochs.instances.ts";
 import { protocolOf } from "./protocol-of.ts";
 import { sampleByCost } from "./sample-by-cost.ts";
 

@@ -13,9 +13,9 @@ const commit: Results = {
   },
   "two-phase-commit-recovery": {
     "a transfer of money: both vote yes, one votes no, or the coordinator is gone":
-      "test/specs/commit/two-phase-commit-recovery-exercise.test.ts",
+      "test/specs/commit/two-phase-commit/two-phase-commit-recovery-exercise.test.ts",
     "the participants are blocked exactly when all reachable participants are ready":
-      "test/specs/commit/two-phase-commit-recovery-exercise.test.ts",
+      "test/specs/commit/two-phase-commit/two-phase-commit-recovery-exercise.test.ts",
     "what each variant costs in messages and forced writes":
       "test/golden/two-phase-commit-recovery-costs.txt",
     "the sites can disagree if an in-doubt participant aborts alone":
@@ -49,7 +49,7 @@ const consensus: Results = {
     "an entry of an older term must not be committed by counting (figure 8)":
       "an entry of an older term is committed by counting",
     "five servers, an entry on three of them, and the leader crashes":
-      "test/specs/consensus/raft-exercise.large.test.ts",
+      "test/specs/consensus/raft/raft-exercise.large.test.ts",
     "a server must not return with an empty disk":
       "a server starts again with an empty disk, under the same name",
     "the length of a follower's log must not count as an acknowledgement":
@@ -92,7 +92,7 @@ const replication: Results = {
   "multi-leader": {
     "version vectors keep both carts": "version-vectors",
     "two replicas change a document's title concurrently, at the times 100 and 101: last writer wins loses the first title, and version vectors keep both":
-      "test/specs/replication/multi-leader-exercise.test.ts",
+      "test/specs/replication/multi-leader/multi-leader-exercise.test.ts",
   },
 };
 
@@ -120,11 +120,11 @@ const others: Results = {
   },
   "consistent-hashing": {
     "a ring of four nodes, with one added, with one removed, and with virtual nodes":
-      "test/specs/partitioning/ring.test.ts",
+      "test/specs/partitioning/consistent-hashing/ring.test.ts",
   },
   fragmentation: {
     "employees and departments over London, New York and Tokyo":
-      "test/specs/partitioning/fragments.test.ts",
+      "test/specs/partitioning/fragmentation/fragments.test.ts",
   },
   "distributed-query": {
     "the bytes that each kind of join sends": "docs/explanation/tables/joins.md",
@@ -132,7 +132,7 @@ const others: Results = {
   "fragmented-query": { "columns at different sites are joined by their keys": "whole" },
   raid: {
     "a crash between data and parity (the write hole)": "write-hole",
-    "disks needed, and writes to each disk": "test/specs/storage/raid-layout.test.ts",
+    "disks needed, and writes to each disk": "test/specs/storage/raid/raid-layout.test.ts",
   },
 };
 

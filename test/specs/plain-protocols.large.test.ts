@@ -3,14 +3,14 @@
 // A variant is a spec that extends a plain one, for example with crashes.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
-import { plainPaxosCommit } from "../../specs/commit/paxos-commit.ts";
+import { plainPaxosCommit } from "../../specs/commit/paxos-commit/paxos-commit.ts";
 import { plainThreePhaseCommit } from "../../specs/commit/three-phase-commit/three-phase-commit.ts";
-import { plainPrimaryBackup } from "../../specs/consensus/primary-backup.ts";
+import { plainPrimaryBackup } from "../../specs/consensus/primary-backup/primary-backup.ts";
 import { plainRaft } from "../../specs/consensus/raft/raft.ts";
-import { plainZab } from "../../specs/consensus/zab.ts";
+import { plainZab } from "../../specs/consensus/zab/zab.ts";
 import { instance } from "../../specs/language/index.ts";
-import { plainLeaderFollower } from "../../specs/replication/leader-follower.ts";
-import { plainWriteAheadLog } from "../../specs/storage/write-ahead-log.ts";
+import { plainLeaderFollower } from "../../specs/replication/leader-follower/leader-follower.ts";
+import { plainWriteAheadLog } from "../../specs/storage/write-ahead-log/write-ahead-log.ts";
 import type { AnyInstance } from "./protocol-of.ts";
 
 /** If a variant adds no step for these constants, the expected counts are the variant's. */

@@ -4,13 +4,13 @@
 //
 // TLC is the model checker of TLA+, and Stateright one for Rust.
 import { expect, test } from "vitest";
-import * as lamportMutex from "../../specs/clocks/lamport-mutex.instances.ts";
-import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
+import * as lamportMutex from "../../specs/clocks/lamport-mutex/lamport-mutex.instances.ts";
+import * as paxosCommit from "../../specs/commit/paxos-commit/paxos-commit.instances.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";
-import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import * as consensus from "../../specs/consensus/consensus.instances.ts";
-import * as paxos from "../../specs/consensus/paxos.instances.ts";
-import * as voting from "../../specs/consensus/voting.instances.ts";
+import * as paxos from "../../specs/consensus/paxos/paxos.instances.ts";
+import * as voting from "../../specs/consensus/paxos/voting.instances.ts";
 import { protocolOf } from "./protocol-of.ts";
 
 const recorded = new Map(

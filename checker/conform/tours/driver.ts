@@ -6,7 +6,7 @@ import type { ActionsOf } from "../../../specs/language/instance.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
-import type { Nothing, Read } from "../../../specs/language/type.ts";
+import type { Nothing, Read } from "../../../specs/language/types/type.ts";
 import type { Arguments, Model } from "../../model/definition/model.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { getVariableSchemas } from "../../model/schema/variables.ts";

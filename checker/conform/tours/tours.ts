@@ -7,7 +7,7 @@
 import type { AnySpec, Instance, Step } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Read } from "../../../specs/language/type.ts";
+import type { Read } from "../../../specs/language/types/type.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Arguments } from "../../model/definition/model.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";

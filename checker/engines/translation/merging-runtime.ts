@@ -4,7 +4,7 @@
 // paths of `a && b` thus add up instead of multiplying. Wherever this file throws `UNKNOWN`, the
 // diagram has no answer, and the search runs the spec's own function.
 import { isDeepStrictEqual } from "node:util";
-import { isInterned } from "../../../specs/language/intern.ts";
+import { isInterned } from "../../../specs/language/types/intern.ts";
 import type { SpecFunction } from "../../loader/captures/closures.ts";
 import { isNative } from "../../loader/digest/built-ins.ts";
 import type { Untyped } from "../../model/schema/schema.ts";

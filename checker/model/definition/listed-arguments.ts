@@ -12,15 +12,15 @@
 //
 // Either way, the spec may still hold an equal object that is not the model's. identity-check.ts
 // reports a function that compares a value with it.
-import { isDomainValue } from "../../../specs/language/domain.ts";
+import { isDomainValue } from "../../../specs/language/types/domain.ts";
 import {
   adoptAsInterned,
   createRecordInterner,
   internArray,
   internSet,
   isInterned,
-} from "../../../specs/language/intern.ts";
-import { SET_NAME } from "../../../specs/language/value-set.ts";
+} from "../../../specs/language/types/intern.ts";
+import { SET_NAME } from "../../../specs/language/types/value-set.ts";
 import { createSchemaBinder, type InternScope } from "../schema/intern-scope.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import { isScalar, listChildSchemas, type Schema, type Untyped } from "../schema/schema.ts";

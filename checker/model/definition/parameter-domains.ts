@@ -1,10 +1,11 @@
 // Lists the values of a parameter that does not depend on the state. Actions, `init` and `forEach`
 // all have such parameters.
-import { listAllValues } from "../../../specs/language/domain.ts";
-import { isInterned } from "../../../specs/language/intern.ts";
+
 import { toChosenMap } from "../../../specs/language/map-literal.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { ValueType } from "../../../specs/language/type.ts";
+import { listAllValues } from "../../../specs/language/types/domain.ts";
+import { isInterned } from "../../../specs/language/types/intern.ts";
+import type { ValueType } from "../../../specs/language/types/type.ts";
 import { formatSchema, formatUnknown } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import {

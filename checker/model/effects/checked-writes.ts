@@ -1,10 +1,10 @@
 // Makes sure that no write of an effect is lost in silence. All engines call effects through this
 // file, and use it to copy the records that an effect stores.
 
-import { isInterned } from "../../../specs/language/intern.ts";
 import { REJECTED_WRITE, rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { isOwnSetPrototype } from "../../../specs/language/value-set.ts";
+import { isInterned } from "../../../specs/language/types/intern.ts";
+import { isOwnSetPrototype } from "../../../specs/language/types/value-set.ts";
 import type { Arguments, ModelAction } from "../definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
 import type { Schema, Untyped } from "../schema/schema.ts";

@@ -1,8 +1,8 @@
 // The sets and networks of a working copy. Their methods act on the engine's draft at once. A set
 // that the effect assigns is a new plain set, so a variable that holds the old one stays valid.
 import { createProxyTarget, INSPECT } from "../../../specs/language/inspect.ts";
-import { isSetMethod, SET_METHODS } from "../../../specs/language/set-methods.ts";
 import { isProbedName } from "../../../specs/language/strict.ts";
+import { isSetMethod, SET_METHODS } from "../../../specs/language/types/set-methods.ts";
 import type { SetSchema, Untyped } from "../schema/schema.ts";
 import { createPlainSet, PlainSet } from "../state/collections.ts";
 import type { StateLocation } from "./state-location.ts";

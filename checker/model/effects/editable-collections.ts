@@ -4,7 +4,7 @@
 // Reading one adds nothing to the log, because reading the shared value that it replaces does not.
 import { equal } from "../../../specs/language/equal.ts";
 import { createProxyTarget, makePrintable } from "../../../specs/language/inspect.ts";
-import { ContentSet, getSetName, SET_NAME } from "../../../specs/language/value-set.ts";
+import { ContentSet, getSetName, SET_NAME } from "../../../specs/language/types/value-set.ts";
 import type { SetSchema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { DRAFT_ARRAYS, SEARCH_METHODS } from "./checked-writes.ts";

@@ -12,8 +12,8 @@
 // A replay should take the real run's path, so the fields of a stand-in are redirected to its record:
 // `a.n` is 0 before the edit in every replay. But `s.b` may be the same object, so fields are
 // redirected only at those points of the log at which the real run used the record.
-import { isInterned } from "../../../specs/language/intern.ts";
-import { SET_NAME, ValueSet } from "../../../specs/language/value-set.ts";
+import { isInterned } from "../../../specs/language/types/intern.ts";
+import { SET_NAME, ValueSet } from "../../../specs/language/types/value-set.ts";
 import { mapParts } from "../definition/rival-objects.ts";
 
 /** The data of the real run that a replay uses. Editable records are numbered as they are created. */

@@ -4,7 +4,6 @@
 // That includes the editable records. One looks like a shared record, but its fields are redirected
 // (see specs/language/rejected-write.ts) to plain data that can change.
 
-import { getRecordPrototype, isInterned } from "../../../specs/language/intern.ts";
 import { hasMembers } from "../../../specs/language/iterable.ts";
 import {
   defineReadOnlyFields,
@@ -12,6 +11,7 @@ import {
   type RecordFields,
   rejectWrite,
 } from "../../../specs/language/rejected-write.ts";
+import { getRecordPrototype, isInterned } from "../../../specs/language/types/intern.ts";
 import type { Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { copyOnStore, isLiteral, isObject, noteStored } from "./checked-writes.ts";

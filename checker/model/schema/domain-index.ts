@@ -1,6 +1,6 @@
 // Finds the index of a value in its domain. The index defines the order of values and their keys.
 
-import { markAsDomainValue } from "../../../specs/language/domain.ts";
+import { markAsDomainValue } from "../../../specs/language/types/domain.ts";
 import { memoizeByObject } from "./memoize.ts";
 import {
   countValues,

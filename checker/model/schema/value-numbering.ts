@@ -1,12 +1,13 @@
 // Converts between a composite value and its position in the list of all values of its type, without
 // making that list. The order is that of `listAllValues`: a record is a number whose digits are its
 // fields, and the variants of a union, like the lengths of a list, follow one another.
+
+import { SpecError } from "../../../specs/language/spec-error.ts";
 import {
   createRecordInterner,
   createVariantInterner,
   internArray,
-} from "../../../specs/language/intern.ts";
-import { SpecError } from "../../../specs/language/spec-error.ts";
+} from "../../../specs/language/types/intern.ts";
 import { isScalar, type ScalarSchema, type Schema, type Untyped } from "./schema.ts";
 
 export interface Numbering {

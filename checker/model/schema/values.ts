@@ -1,13 +1,14 @@
 // Orders and interns immutable values. It works on their structure, whereas the compiled engine
 // works on their numbers, so each implementation is a check on the other.
+
+import { SpecError } from "../../../specs/language/spec-error.ts";
 import {
   createRecordInterner,
   createVariantInterner,
   internArray,
   internSet,
-} from "../../../specs/language/intern.ts";
-import { SpecError } from "../../../specs/language/spec-error.ts";
-import { getSetName } from "../../../specs/language/value-set.ts";
+} from "../../../specs/language/types/intern.ts";
+import { getSetName } from "../../../specs/language/types/value-set.ts";
 import { getDomainValue, indexInDomain } from "./domain-index.ts";
 import { substitute } from "./intern-scope.ts";
 import { memoizeByObject } from "./memoize.ts";

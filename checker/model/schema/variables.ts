@@ -1,7 +1,7 @@
 // The variables of a spec: their names and schemas.
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { AnyType } from "../../../specs/language/type.ts";
+import type { AnyType } from "../../../specs/language/types/type.ts";
 import { memoizeByObject } from "./memoize.ts";
 import { asSchema, type Schema } from "./schema.ts";
 import { rejectReservedName, validateSchema } from "./validate-schema.ts";

@@ -2,14 +2,14 @@
 // collection keeps its members in an immutable sorted array, which each write replaces.
 import { COLLECTION_KIND, type CollectionKind, equal } from "../../../specs/language/equal.ts";
 import { count, every, filter, some } from "../../../specs/language/quantify.ts";
-import { addSetMethods } from "../../../specs/language/set-methods.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { ReadSet } from "../../../specs/language/state.ts";
 import {
   createStrictPrototype,
   declareFields,
   IMMER_DRAFTABLE,
 } from "../../../specs/language/strict.ts";
+import { addSetMethods } from "../../../specs/language/types/set-methods.ts";
+import type { ReadSet } from "../../../specs/language/types/state.ts";
 import {
   admitOverflow,
   admitValue,

@@ -1,5 +1,5 @@
 // Encodes plain states as strings that identify them, and hashes sets of such keys.
-import { isInterned } from "../../../specs/language/intern.ts";
+import { isInterned } from "../../../specs/language/types/intern.ts";
 import { indexInDomain } from "../schema/domain-index.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import { getMessageSchema, isScalar, type Schema, type Untyped } from "../schema/schema.ts";

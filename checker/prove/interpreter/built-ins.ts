@@ -1,7 +1,7 @@
 // JavaScript's built-in functions. Some have a symbolic version. Those of a few pure families run
 // as they are on concrete arguments. All others are refused.
 import assert from "node:assert";
-import { isInterned } from "../../../specs/language/intern.ts";
+import { isInterned } from "../../../specs/language/types/intern.ts";
 import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 import { ListView, MapView, RecordView } from "../state/views.ts";

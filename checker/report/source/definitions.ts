@@ -62,7 +62,7 @@ const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/
 
 /** The source of a property or action. */
 export interface Definition {
-  /** The location, such as `specs/commit/two-phase-commit.ts:97`. */
+  /** The location, such as `specs/commit/two-phase-commit/two-phase-commit.ts:97`. */
   readonly at: string;
   readonly text: string;
   /** The comment above the definition. */

@@ -1,7 +1,7 @@
 // Carries out a conformance plan: takes random runs until one fails, and shrinks that one.
 
 import { setImmediate } from "node:timers/promises";
-import type { ConformancePlan } from "../../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformancePlan } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import { summarizeAmong } from "../../conform/coverage-gaps.ts";
 import type { FailedRun, PlanResult, RunSize } from "../../conform/plan-result.ts";

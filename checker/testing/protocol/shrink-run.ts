@@ -1,5 +1,5 @@
 // Shrinks a failed run of a conformance plan: first its random decisions, and then its steps.
-import type { ConformanceSetup } from "../../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformanceSetup } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { resolveFaults } from "../../../impl/runtime/simulator/faults.ts";
 import { ScheduleRecorder } from "../../../impl/runtime/simulator/schedule.ts";
 import { shrink } from "../../../impl/runtime/simulator/shrink.ts";

@@ -10,7 +10,7 @@
  * Source: Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3;
  *         Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, section
  *         2.1, for a coordinator whose state is replicated.
- * Spec:   specs/commit/two-phase-commit.ts, of which this is the transaction manager.
+ * Spec:   specs/commit/two-phase-commit/two-phase-commit.ts, of which this is the transaction manager.
  */
 
 import { trustBuiltInReads } from "../../kit/built-in-machines.ts";

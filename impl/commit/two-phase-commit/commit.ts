@@ -14,7 +14,7 @@
  *
  * schema.ts and state.ts declare the data, and embedded.ts is the API for programs.
  *
- * Spec:   specs/commit/two-phase-commit-recovery/, for one transaction. It names the sources.
+ * Spec:   specs/commit/two-phase-commit/recovery/, for one transaction. It names the sources.
  * Beyond: Many transactions, whose ids are never reused (the `started` record) and which stores
  *         eventually forget (`low` in Prepare). Account data, with no-wait locks that rule out
  *         deadlock. Redo values in the log, checkpoints, and retried client requests. The work

@@ -6,7 +6,7 @@
  * outcome the reports prove. The rest stay in doubt until an operator resolves them, because a
  * client may have been told either outcome.
  *
- * Spec: specs/commit/two-phase-commit-replacement.ts.
+ * Spec: specs/commit/two-phase-commit/two-phase-commit-replacement.ts.
  */
 import { getValue } from "../../runtime/buckets.ts";
 import type { NodeId } from "../../runtime/core.ts";

@@ -5,7 +5,7 @@
 // coordinator for the next transaction id, and votes in no earlier transaction. It acknowledges
 // their decisions, and is in doubt about those that its resource manager has prepared.
 //
-// Spec: specs/commit/two-phase-commit-replacement.ts.
+// Spec: specs/commit/two-phase-commit/two-phase-commit-replacement.ts.
 import type { NodeId } from "../../runtime/core.ts";
 import { raiseFence } from "./coordinator-replacement.ts";
 import {

@@ -10,14 +10,14 @@
  *
  * Source:     Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach", in Mullender
  *             (ed.), "Distributed Systems", 2nd edition, 1993.
- * Spec:       specs/consensus/primary-backup.ts. The spec's view server waits until a view is
+ * Spec:       specs/consensus/primary-backup/primary-backup.ts. The spec's view server waits until a view is
  *             acknowledged. This one remembers who had the state before, so it can replace a new
  *             backup that fails at once, and the primary waits for the acknowledgement instead.
  *             primary-backup-on-disk.ts specifies that, and runs are checked against it.
  * Simplified: The nodes are fixed. Reads are treated like all other operations.
  *
  * conformance/ maps the code to the spec. The plan of random runs lies with the store that they
- * replicate: impl/services/key-value/conformance/primary-backup-plan.mapping.ts.
+ * replicate: impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts.
  */
 
 import { dictionary } from "../../kit/fields.ts";

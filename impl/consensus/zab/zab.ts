@@ -12,12 +12,12 @@
  *
  * Source:     Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup
  *             systems", DSN 2011.
- * Spec:       specs/consensus/zab.ts and zab-recovery.ts, with the same names. The specs send a
+ * Spec:       specs/consensus/zab/zab.ts and zab-recovery.ts, with the same names. The specs send a
  *             whole history in one message. Runs are checked against zab-on-disk.ts.
  * Simplified: The membership is fixed. Reads are transactions too.
  *
  * conformance/ maps the code to the spec. The plan of random runs lies with the store that they
- * replicate: impl/services/key-value/conformance/zab-plan.mapping.ts.
+ * replicate: impl/consensus/zab/conformance/zab-plan.mapping.ts.
  */
 
 import { dictionary } from "../../kit/fields.ts";

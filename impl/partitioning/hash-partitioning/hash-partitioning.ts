@@ -10,7 +10,7 @@
  * redirections, and schema.ts declares messages and state.
  *
  * Source:     Redis Cluster Specification, on live reconfiguration and MOVED and ASK redirection.
- * Spec:       specs/partitioning/slot-migration.ts, for one slot.
+ * Spec:       specs/partitioning/hash-partitioning/slot-migration.ts, for one slot.
  * Simplified: The nodes are fixed. Rows are not replicated.
  */
 import { dictionary } from "../../kit/fields.ts";

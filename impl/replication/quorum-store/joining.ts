@@ -4,7 +4,7 @@
 // 2. Catch-up: it pulls the peers' copies. Every write acknowledged before the fence reached W
 // replicas, so any N - W + 1 intact peers include one that has it.
 //
-// Spec: specs/replication/quorum-replacement.ts.
+// Spec: specs/replication/quorum-store/quorum-replacement.ts.
 import type { NodeId } from "../../runtime/core.ts";
 import type { StoreNode } from "./protocol.ts";
 import type { CatchUp, Replica } from "./state.ts";

@@ -9,7 +9,7 @@
 // replaced that copy. Wherever a claim may have gone unrecorded, the lineage starts anew and says
 // so. That happens at a restart, and at each claim that involves a node of an earlier release.
 //
-// Spec: specs/replication/quorum-cas.ts, with `lineage`.
+// Spec: specs/replication/quorum-store/quorum-cas.ts, with `lineage`.
 import {
   ABSENT,
   compareVersions,

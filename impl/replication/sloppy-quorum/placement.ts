@@ -1,6 +1,9 @@
 // Decides which nodes store a key. Each data centre has its own hash ring, and holds `copies`
 // copies.
-import { type HashRing, hashRing } from "../../partitioning/consistent-hashing.ts";
+import {
+  type HashRing,
+  hashRing,
+} from "../../partitioning/consistent-hashing/consistent-hashing.ts";
 
 export interface Placement {
   readonly centreOf: (node: string) => string;

@@ -12,7 +12,7 @@
  * Source:     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007,
  *             sections 4.3 to 4.6. The levels are from Apache Cassandra's documentation, "Dynamo",
  *             section "Tunable Consistency".
- * Spec:       specs/replication/hinted-handoff.ts, which random runs follow step by step. Beside
+ * Spec:       specs/replication/sloppy-quorum/hinted-handoff.ts, which random runs follow step by step. Beside
  *             it, sloppy-quorum.ts has the liveness of handoff, and consistency-levels.ts the
  *             guarantees of each pair of levels.
  * Simplified: The last of two concurrent writes wins; `multi-leader.ts` keeps both. If a

@@ -1,10 +1,10 @@
 /**
  * Finds deadlocks in the lock tables of all shards, and chooses the transactions to abort.
  *
- * Spec: specs/transactions/deadlock-detection.ts with a central detector, a role that each node
+ * Spec: specs/transactions/deadlock-detection/deadlock-detection.ts with a central detector, a role that each node
  *       with waiting requests plays.
  */
-import type { IndexedLocks } from "../../transactions/indexed-locks.ts";
+import type { IndexedLocks } from "../../transactions/two-phase-locking/indexed-locks.ts";
 
 /** The transactions that each transaction waits for. */
 export type WaitGraph = ReadonlyMap<string, readonly string[]>;

@@ -2,14 +2,14 @@
  * The database's directory, a state machine replicated by Raft. It holds the isolation level, the
  * owner of each key range, and the counter that numbers commits.
  *
- * Spec: the directory of specs/partitioning/range-partitioning.ts. That one sees immediately when a
+ * Spec: the directory of specs/partitioning/range-partitioning/range-partitioning.ts. That one sees immediately when a
  *       range is taken. This one must be told, and until then the range has a `source`.
  */
 import { z } from "zod";
 import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { natural } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
-import { type OwnedRange, rangeTable } from "../../partitioning/range-table.ts";
+import { type OwnedRange, rangeTable } from "../../partitioning/range-partitioning/range-table.ts";
 import { epoch, key, MAX_SHARDS } from "./schema.ts";
 
 /** The isolation level of all transactions in a database. */

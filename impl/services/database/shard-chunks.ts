@@ -1,8 +1,8 @@
 // Streams a shard's state in small chunks, for snapshots and digests that do not pause the node.
 
 import { defineLimit } from "../../runtime/limit.ts";
-import type { LockTable } from "../../transactions/lock-manager.ts";
-import type { Row } from "../../transactions/versioned-store.ts";
+import type { Row } from "../../transactions/snapshot-isolation/versioned-store.ts";
+import type { LockTable } from "../../transactions/two-phase-locking/lock-manager.ts";
 import type { KeyValue } from "./schema.ts";
 import { getTables, type Shard } from "./shard-tables.ts";
 

@@ -2,11 +2,11 @@
 // `ShardTables` are the indexed structures that commands work on. Once they are built, the large
 // fields of the `Shard` become getters that list them.
 import { dictionary } from "../../kit/fields.ts";
-import type { OwnedRanges } from "../../partitioning/owned-ranges.ts";
-import { IndexedLocks } from "../../transactions/indexed-locks.ts";
+import type { OwnedRanges } from "../../partitioning/range-partitioning/owned-ranges.ts";
 import { IndexedRows } from "../../transactions/indexed-rows.ts";
-import type { LockTable, Span } from "../../transactions/lock-manager.ts";
-import type { VersionedStore } from "../../transactions/versioned-store.ts";
+import type { VersionedStore } from "../../transactions/snapshot-isolation/versioned-store.ts";
+import { IndexedLocks } from "../../transactions/two-phase-locking/indexed-locks.ts";
+import type { LockTable, Span } from "../../transactions/two-phase-locking/lock-manager.ts";
 import type { HasDependencies } from "./dependencies.ts";
 import type { KeyValue } from "./schema.ts";
 

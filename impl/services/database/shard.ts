@@ -3,17 +3,17 @@
  * transactions, and the decisions of the transactions whose home it is. It has no clock: clients
  * decide that a transaction was abandoned, from the heartbeat count in the `open` result.
  *
- * Spec: specs/transactions/two-phase-locking.ts for locks, which are held to the end;
- *       snapshot-isolation.ts for snapshots; specs/commit/two-phase-commit-recovery/ for the
+ * Spec: specs/transactions/two-phase-locking/two-phase-locking.ts for locks, which are held to the end;
+ *       snapshot-isolation.ts for snapshots; specs/commit/two-phase-commit/recovery/ for the
  *       commit, with presumed abort.
  */
 import { z } from "zod";
 import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { dictionary, natural } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
-import { ownedRanges } from "../../partitioning/owned-ranges.ts";
+import { ownedRanges } from "../../partitioning/range-partitioning/owned-ranges.ts";
 import { defineLimit } from "../../runtime/limit.ts";
-import type { Row } from "../../transactions/versioned-store.ts";
+import type { Row } from "../../transactions/snapshot-isolation/versioned-store.ts";
 import { epoch, row, span, transaction, waitFields } from "./schema.ts";
 import { shardChunks } from "./shard-chunks.ts";
 import {

@@ -3,7 +3,7 @@
  * the transactions that did not commit, and redo those that did. Calls must not overlap.
  *
  * Source: Saltzer and Kaashoek, "Principles of Computer System Design", 2009, section 9.3.
- * Spec:   specs/storage/log-truncation.ts
+ * Spec:   specs/storage/write-ahead-log/log-truncation.ts
  */
 import type { Protocol } from "../../runtime/core.ts";
 import type { Log } from "../../runtime/wal/log.ts";

@@ -1,6 +1,6 @@
 // Why Raft has at most one leader in a term, for any number of servers and terms.
 import type { Proof, Read } from "../../language/index.ts";
-import type { raft } from "./raft-variants.ts";
+import type { raft } from "./variants/raft-variants.ts";
 
 export const electionProof: Proof<ReturnType<typeof raft>> = {
   properties: ["electionSafety"],

@@ -12,7 +12,7 @@ import { instancesOf, type Read, spec } from "../../language/index.ts";
 import { isSame } from "./log.ts";
 import type { ServerId } from "./raft.ts";
 import { s1 as a, s2 as b, s3 as c, s4 as d, s5 as e, log, situation } from "./raft-instance.ts";
-import { type Constants, raft } from "./raft-variants.ts";
+import { type Constants, raft } from "./variants/raft-variants.ts";
 
 const [entry] = log(3);
 

@@ -14,7 +14,7 @@ import {
   type Spec,
 } from "../../language/index.ts";
 import { durable, volatile } from "./raft.ts";
-import { type Actions, type Constants, type Property, raft, type Schema } from "./raft-variants.ts";
+import { type Actions, type Constants, type Property, raft, type Schema } from "./variants/raft-variants.ts";
 
 type Raft = ReturnType<typeof raft>;
 type Options = InstanceOptions<Raft>;

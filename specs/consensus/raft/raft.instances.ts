@@ -2,21 +2,21 @@
 // No count from another checker is known. The tests compare those of Quorate's two engines.
 import { electionProof } from "./election-proof.ts";
 import { instance, s1, situation } from "./raft-instance.ts";
-import { noSnapshot } from "./snapshots.ts";
+import { noSnapshot } from "./variants/snapshots.ts";
 
-export * from "./clients.mutants.ts";
-export * from "./commitment.mutants.ts";
-export * from "./election.mutants.ts";
-export * from "./membership.mutants.ts";
+export * from "./mutants/clients.mutants.ts";
+export * from "./mutants/commitment.mutants.ts";
+export * from "./mutants/election.mutants.ts";
+export * from "./mutants/membership.mutants.ts";
+export * from "./mutants/pipelining.mutants.ts";
+export * from "./mutants/pre-vote.mutants.ts";
+export * from "./mutants/reads.mutants.ts";
+export * from "./mutants/replication.mutants.ts";
+export * from "./mutants/silence.mutants.ts";
+export * from "./mutants/snapshots.mutants.ts";
+export * from "./mutants/strict.mutants.ts";
 export * from "./nightly.ts";
-export * from "./pipelining.mutants.ts";
-export * from "./pre-vote.mutants.ts";
-export { raft } from "./raft-variants.ts";
-export * from "./reads.mutants.ts";
-export * from "./replication.mutants.ts";
-export * from "./silence.mutants.ts";
-export * from "./snapshots.mutants.ts";
-export * from "./strict.mutants.ts";
+export { raft } from "./variants/raft-variants.ts";
 
 /**
  * Unreachable witnesses. `olderTermCommitted` needs two entries. `truncation` needs three servers, because with two, the

@@ -23,7 +23,7 @@ import {
   spec,
   subsets,
 } from "../../language/index.ts";
-import type { ValueType } from "../../language/type.ts";
+import type { ValueType } from "../../language/types/type.ts";
 
 /** An update, with the updates that its replica had seen when it was made. */
 export interface Made<U> {

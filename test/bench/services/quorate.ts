@@ -15,8 +15,8 @@ const { casPaxos } =
   await built<typeof import("../../../impl/entries/cas-paxos.ts")>("entries/cas-paxos.js");
 const { connectStore } =
   await built<typeof import("../../../impl/entries/quorum-store.ts")>("entries/quorum-store.js");
-const { keyValue } = await built<typeof import("../../../impl/services/key-value/key-value.ts")>(
-  "services/key-value/key-value.js",
+const { keyValue } = await built<typeof import("../../../impl/storage/key-value/key-value.ts")>(
+  "storage/key-value/key-value.js",
 );
 
 interface Client {

@@ -12,7 +12,7 @@ import {
   recordHistory,
   type Scenario,
 } from "../../../checker/async/index.ts";
-import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import { two } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 
 describe("followSpec", () => {
   type Decision = "committed" | "aborted";

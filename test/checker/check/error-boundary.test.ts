@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { twoPhaseCommit } from "../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 

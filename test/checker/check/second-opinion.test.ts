@@ -9,7 +9,7 @@ import { SpotCheck } from "../../../checker/engines/compiled/cross-check/spot-ch
 import { ReferenceSearch } from "../../../checker/engines/reference/reference-search.ts";
 import { listInstances } from "../../../checker/loader/exported-instances.ts";
 import type { CheckOptions } from "../../../checker/result.ts";
-import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { eventually, ids, instance, mapOf, range, spec } from "../../../specs/language/index.ts";
 
 afterEach(() => vi.restoreAllMocks());

@@ -9,7 +9,7 @@ import { listInstances } from "../../../checker/loader/exported-instances.ts";
 import { FunctionAudit } from "../../../checker/model/audit/function-audit.ts";
 import { formatResultJson } from "../../../checker/report/json-output.ts";
 import type { Result } from "../../../checker/result.ts";
-import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import * as redlock from "../../../specs/lessons/redlock.instances.ts";
 
 // These tests must pass while one of the specs is being edited.

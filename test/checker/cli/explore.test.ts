@@ -19,7 +19,10 @@ import {
 } from "../../../checker/cli/explore/explore-server.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { buildRoute } from "../../../checker/trace/route.ts";
-import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import {
+  commitsEarly,
+  two,
+} from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "../report/sending.ts";
 

@@ -1,6 +1,6 @@
 // Plans for parallel-runs.ci.test.ts. A worker announces when it starts the third run of one.
 import { BroadcastChannel, isMainThread } from "node:worker_threads";
-import type { ConformancePlan } from "../../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformancePlan } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { right, throws, votesTwice } from "../testing/vote-plan.ts";
 
 export const CHANNEL = "third run";

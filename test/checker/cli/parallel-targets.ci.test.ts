@@ -8,7 +8,7 @@ import type * as Check from "../../../checker/check/check.ts";
 import type * as ParallelTargets from "../../../checker/cli/parallel-targets.ts";
 import type * as ResultText from "../../../checker/report/result-text.ts";
 import type { Result } from "../../../checker/result.ts";
-import type * as TwoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
+import type * as TwoPhaseCommit from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import type * as Language from "../../../specs/language/index.ts";
 import { importBuilt } from "../../build.setup.ts";
 import { createProject } from "./create-project.ts";
@@ -20,7 +20,7 @@ const { checkInParallel } = await importBuilt<typeof ParallelTargets>(
 );
 const { instance } = await importBuilt<typeof Language>("specs/language/index.ts");
 const { commitsEarly, two, three } = await importBuilt<typeof TwoPhaseCommit>(
-  "specs/commit/two-phase-commit.instances.ts",
+  "specs/commit/two-phase-commit/two-phase-commit.instances.ts",
 );
 
 // A worker imports an instance from its module. This one records no module, so no worker can take

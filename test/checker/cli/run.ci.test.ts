@@ -117,7 +117,7 @@ describe("help and usage errors of run and its clients", () => {
       expectGolden(`cli/run-${name}`, `${text}\n--- exit ${status}\n`);
     });
   test("--machine selects the commands, with or without an equals sign", async () => {
-    const locks = built("impl/transactions/lock-service.ts");
+    const locks = built("impl/transactions/lock-service/lock-service.ts");
     for (const machine of [["--machine", locks], [`--machine=${locks}`]])
       expect((await runCommand("ask", "raft", ...machine, "--help"))[1]).toMatch(/^ {2}acquire /m);
   });

@@ -3,7 +3,7 @@
 // possible states of the spec (candidates).
 import { expect, test } from "vitest";
 import { conforms, instance } from "../../../checker/index.ts";
-import { quorumRegister } from "../../../specs/replication/quorum-register-faults.ts";
+import { quorumRegister } from "../../../specs/replication/quorum-store/quorum-register-faults.ts";
 import { constants, mapping as createStoreMapping, store } from "./quorum-store.ts";
 
 const register = instance(quorumRegister, constants, { name: "two-writes" });

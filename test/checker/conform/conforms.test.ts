@@ -15,8 +15,8 @@ import {
 } from "../../../checker/index.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { createTransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
-import { three } from "../../../specs/commit/two-phase-commit.instances.ts";
-import { quorumRegister } from "../../../specs/replication/quorum-register-faults.ts";
+import { three } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
+import { quorumRegister } from "../../../specs/replication/quorum-store/quorum-register-faults.ts";
 import { light, lightView, runWithRepair } from "./light.ts";
 import { constants, mapping as createStoreMapping, store } from "./quorum-store.ts";
 import { script } from "./script.ts";

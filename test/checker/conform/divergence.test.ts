@@ -25,8 +25,11 @@ import { formatConformResult, formatRunReport } from "../../../checker/report/co
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
 import { createOriginalTextFinder } from "../../../checker/report/source/original-text.ts";
-import { commitsUnasked, two } from "../../../specs/commit/two-phase-commit.instances.ts";
-import { twoBallots } from "../../../specs/consensus/paxos.instances.ts";
+import {
+  commitsUnasked,
+  two,
+} from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
+import { twoBallots } from "../../../specs/consensus/paxos/paxos.instances.ts";
 import { expectGolden } from "../../golden.ts";
 import { script } from "./script.ts";
 

@@ -2,8 +2,8 @@
 // bound must not excuse a run that is wrong in every instance.
 import { describe, expect, test } from "vitest";
 import { instance, Matcher } from "../../../checker/index.ts";
-import { raft } from "../../../specs/consensus/raft/raft-variants.ts";
-import { gossip } from "../../../specs/dissemination/gossip.ts";
+import { raft } from "../../../specs/consensus/raft/variants/raft-variants.ts";
+import { gossip } from "../../../specs/dissemination/gossip/gossip.ts";
 import {
   type AnySpec,
   duplicates,

@@ -6,7 +6,7 @@
 // coordinator (tm) and two participants (rm).
 import { describe, expect, test } from "vitest";
 import { conforms, Matcher, unobserved, watchConformance } from "../../../checker/index.ts";
-import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import { two } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance, range, spec } from "../../../specs/language/index.ts";
 import { script } from "./script.ts";
 

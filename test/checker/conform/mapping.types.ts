@@ -11,8 +11,8 @@ import {
   unobserved,
   watchConformance,
 } from "../../../checker/index.ts";
-import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
-import { oneAcceptor } from "../../../specs/consensus/paxos.instances.ts";
+import { two } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
+import { oneAcceptor } from "../../../specs/consensus/paxos/paxos.instances.ts";
 import type { Id } from "../../../specs/language/index.ts";
 import { expectType } from "../../language/type-assertions.ts";
 

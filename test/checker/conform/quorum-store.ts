@@ -6,7 +6,7 @@ import {
   type Mapping,
   unobserved,
 } from "../../../checker/index.ts";
-import type { quorumRegister } from "../../../specs/replication/quorum-register-faults.ts";
+import type { quorumRegister } from "../../../specs/replication/quorum-store/quorum-register-faults.ts";
 
 interface Copy {
   readonly counter: number;

@@ -6,9 +6,9 @@ import { expect, test } from "vitest";
 import { type Driver, replayTours, tours } from "../../../checker/index.ts";
 import { formatToursResult } from "../../../checker/report/conformance-text.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
-import { three, two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import { three, two } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
-import { quorumRegister } from "../../../specs/replication/quorum-register-faults.ts";
+import { quorumRegister } from "../../../specs/replication/quorum-store/quorum-register-faults.ts";
 import { expectGolden } from "../../golden.ts";
 
 type TwoPhase = typeof two.spec;

@@ -17,7 +17,7 @@ import {
 } from "../../../checker/index.ts";
 import { formatRunReport } from "../../../checker/report/conformance-text.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
-import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import { two } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { expectGolden } from "../../golden.ts";
 import { lock, mapping, server } from "./example/lock.ts";
 import { light, lightView, runWithRepair } from "./light.ts";

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { followLog } from "../../../checker/conform/logs/follow-log.ts";
 import type { LogEvent } from "../../../checker/conform/logs/read-log.ts";
 import { instantiate } from "../../../checker/follow/instantiate.ts";
-import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
+import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
 import { inBatches, toLogEntries } from "../conform/logs/logs.ts";
 import { generateRaftLog, NODES } from "./long-runs.ts";
 

@@ -12,11 +12,11 @@ import {
   spec,
   unobserved,
 } from "../../../checker/index.ts";
-import { paxosCommit } from "../../../specs/commit/paxos-commit-faults.ts";
-import { casPaxosOpen } from "../../../specs/consensus/cas-paxos-open.ts";
-import { multiPaxosOnDisk } from "../../../specs/consensus/multi-paxos-on-disk.ts";
-import { twoTerms } from "../../../specs/consensus/raft-disk.instances.ts";
-import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
+import { paxosCommit } from "../../../specs/commit/paxos-commit/paxos-commit-faults.ts";
+import { casPaxosOpen } from "../../../specs/consensus/cas-paxos/cas-paxos-open.ts";
+import { multiPaxosOnDisk } from "../../../specs/consensus/multi-paxos/multi-paxos-on-disk.ts";
+import { twoTerms } from "../../../specs/consensus/raft/raft-disk.instances.ts";
+import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
 
 const servers = ["a", "b", "c"];
 /** These tests expect failures, which would otherwise also fail the test file. */
@@ -87,7 +87,7 @@ describe("follow in a plain test", () => {
   test("a caught divergence fails the process, although $finish is never called", () => {
     const script = `
       import { follow } from "./dist/checker/index.js";
-      import { raftDisk } from "./dist/specs/consensus/raft-disk.js";
+      import { raftDisk } from "./dist/specs/consensus/raft/raft-disk.js";
       try { follow(raftDisk, { servers: ["a"] }).becomeLeader({ i: "a" }); } catch {}`;
     const { status, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", script], {
       encoding: "utf8",

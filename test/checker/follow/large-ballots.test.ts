@@ -4,9 +4,9 @@ import { followLog } from "../../../checker/conform/logs/follow-log.ts";
 import type { LogEvent } from "../../../checker/conform/logs/read-log.ts";
 import { instantiate } from "../../../checker/follow/instantiate.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { multiPaxos } from "../../../specs/consensus/multi-paxos.ts";
-import { paxos } from "../../../specs/consensus/paxos-learners.ts";
-import { quorumCas } from "../../../specs/replication/quorum-cas.ts";
+import { multiPaxos } from "../../../specs/consensus/multi-paxos/multi-paxos.ts";
+import { paxos } from "../../../specs/consensus/paxos/paxos-learners.ts";
+import { quorumCas } from "../../../specs/replication/quorum-store/quorum-cas.ts";
 import { inBatches, toLogEntries } from "../conform/logs/logs.ts";
 import { generateMultiPaxosLog, generatePaxosLog, generateQuorumLog, NODES } from "./long-runs.ts";
 

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { follow } from "../../../checker/follow/follow.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
+import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
 import { generateRaftLog, NODES } from "./long-runs.ts";
 
 test("follow takes 5,000 terms of Raft with the spec's own defaults", () => {

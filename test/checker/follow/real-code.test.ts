@@ -3,8 +3,8 @@
 import { describe, expect, test } from "vitest";
 import { explore } from "../../../checker/async/index.ts";
 import { follow, ids, lease, program, range, spec } from "../../../checker/index.ts";
-import { twoPhaseCommit } from "../../../specs/commit/two-phase-commit.ts";
-import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
+import { twoPhaseCommit } from "../../../specs/commit/two-phase-commit/two-phase-commit.ts";
+import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
 
 const expectingFailure = { onFailure: () => {} };
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { follow } from "../../../checker/follow/follow.ts";
-import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
+import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
 
 test("raft-disk with requests has the clients' methods, and takes a submitted no-op", () => {
   const raft = follow(raftDisk, { servers: ["a"], requests: true });

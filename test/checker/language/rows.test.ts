@@ -4,7 +4,6 @@ import { createCodec } from "../../../checker/engines/compiled/state/encoding/co
 import { check, follow, replay, simulate } from "../../../checker/index.ts";
 import { asSchema, countValues, type Untyped } from "../../../checker/model/schema/schema.ts";
 import { canonicalize, compareValues } from "../../../checker/model/schema/values.ts";
-import { listAllValues } from "../../../specs/language/domain.ts";
 import {
   boolean,
   database,
@@ -22,6 +21,7 @@ import {
   setOf,
   spec,
 } from "../../../specs/language/index.ts";
+import { listAllValues } from "../../../specs/language/types/domain.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { QUICK_SYMBOLIC } from "../quick-symbolic.ts";
 

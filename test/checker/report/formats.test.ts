@@ -13,7 +13,10 @@ import { exportTrace } from "../../../checker/report/formats/export-trace.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { importItfRun } from "../../../checker/trace/itf-import.ts";
-import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import {
+  commitsEarly,
+  two,
+} from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "./sending.ts";
 

@@ -1,7 +1,7 @@
 // The page of a mutant quotes the code that ran.
 import { expect, test } from "vitest";
 import { createPageSources } from "../../../checker/report/page/trace-data.ts";
-import { asksHalf, forgetsPromise } from "../../../specs/consensus/paxos.instances.ts";
+import { asksHalf, forgetsPromise } from "../../../specs/consensus/paxos/paxos.instances.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { type AnySpec, type Instance, instance, mutant } from "../../../specs/language/index.ts";
 import { tickets } from "./failures.ts";

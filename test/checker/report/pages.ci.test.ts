@@ -26,9 +26,12 @@ import { createPageSources, NO_SOURCES } from "../../../checker/report/page/trac
 import { renderTracePage } from "../../../checker/report/page/trace-page.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { Walker } from "../../../checker/trace/walker.ts";
-import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
-import { ownValue } from "../../../specs/consensus/paxos.instances.ts";
-import { olderTermCounted } from "../../../specs/consensus/raft/commitment.mutants.ts";
+import {
+  commitsEarly,
+  two,
+} from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
+import { ownValue } from "../../../specs/consensus/paxos/paxos.instances.ts";
+import { olderTermCounted } from "../../../specs/consensus/raft/mutants/commitment.mutants.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";

@@ -6,7 +6,7 @@ import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
 import { buildStateGraph, layOutGraph } from "../../../checker/report/page/state-graph.ts";
-import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import { two } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "./sending.ts";
 

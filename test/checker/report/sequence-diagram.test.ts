@@ -5,7 +5,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { formatSequenceDiagram } from "../../../checker/report/formats/mermaid.ts";
-import { commitsEarly } from "../../../specs/commit/two-phase-commit.instances.ts";
+import { commitsEarly } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { nine } from "../testing/lamp.ts";
 import { sending } from "./sending.ts";

@@ -14,7 +14,7 @@ import { resultText } from "../../../checker/report/result-text.ts";
 import { findProcesses, getVariableShapes } from "../../../checker/report/state-shape.ts";
 import { TraceEvents } from "../../../checker/report/trace-events.ts";
 import type { Trace } from "../../../checker/result.ts";
-import { commitsEarly } from "../../../specs/commit/two-phase-commit.instances.ts";
+import { commitsEarly } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
 import { sticks } from "../testing/lamp.ts";
 import { sending } from "./sending.ts";

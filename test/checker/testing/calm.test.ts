@@ -12,7 +12,7 @@ import {
   protocol,
   schema,
 } from "../../../impl/entries/kit.ts";
-import type { ConformancePlan } from "../../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformancePlan } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import type { RequestId } from "../../../impl/kit/protocol.ts";
 import { noFaults } from "../../../impl/runtime/simulator/faults.ts";
 import { instance, range, spec } from "../../../specs/language/index.ts";

@@ -7,7 +7,10 @@
 import { expect, test } from "vitest";
 import "../../../checker/testing/vitest.ts";
 import { assertHolds, assertKilled } from "../../../checker/testing/assertions.ts";
-import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import {
+  commitsEarly,
+  two,
+} from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { DECLARED } from "../../../specs/language/spec.ts";
 import { harmless, nine, sticks, three } from "./lamp.ts";
 

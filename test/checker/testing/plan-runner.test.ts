@@ -9,7 +9,7 @@ import {
   type ConformanceSetup,
   DEFAULTS_SETUP,
   defineDefaultsSetup,
-} from "../../../impl/kit/conformance-plan.mapping.ts";
+} from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { defineLimit } from "../../../impl/runtime/limit.ts";
 import { right, votesTwice } from "./vote-plan.ts";
 

@@ -10,7 +10,10 @@ import {
   assertBreaks,
   type WrittenRun,
 } from "../../../checker/testing/run-assertions.ts";
-import { commitsUnasked, two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import {
+  commitsUnasked,
+  two,
+} from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
 import { mutex } from "../search/liveness/mutex.ts";
 import { sticks } from "./lamp.ts";

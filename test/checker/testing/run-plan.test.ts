@@ -8,7 +8,7 @@ import {
   planText,
   runPlan,
 } from "../../../checker/testing/protocol/conformance.ts";
-import { createPaxosPlan } from "../../../impl/consensus/paxos-plan.mapping.ts";
+import { createPaxosPlan } from "../../../impl/consensus/paxos/conformance/paxos-plan.mapping.ts";
 import { checkingInvariants, hasty, right, throws, tooSmall, votesTwice } from "./vote-plan.ts";
 
 test("a correct protocol conforms, and the result counts steps, faults and actions", async () => {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
 import { shrinkRun } from "../../../checker/testing/protocol/shrink-run.ts";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
-import { createCasPaxosPlan } from "../../../impl/consensus/cas-paxos-plan.mapping.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
+import { createCasPaxosPlan } from "../../../impl/consensus/cas-paxos/conformance/cas-paxos-plan.mapping.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 

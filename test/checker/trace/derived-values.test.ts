@@ -8,7 +8,7 @@ import { omitHiddenVariables } from "../../../checker/report/shown-state.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import { refreshDerivedValues } from "../../../checker/trace/derived-values.ts";
-import { paxos } from "../../../specs/consensus/paxos-learners.ts";
+import { paxos } from "../../../specs/consensus/paxos/paxos-learners.ts";
 import {
   boolean,
   type DerivedValue,

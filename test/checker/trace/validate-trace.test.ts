@@ -8,7 +8,7 @@ import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { formatReplayResult } from "../../../checker/report/replay-text.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { findFormatError } from "../../../checker/trace/validate-trace.ts";
-import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { counting } from "../counter.ts";
 

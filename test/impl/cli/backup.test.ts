@@ -5,11 +5,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { run } from "../../../checker/cli/program.ts";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { lockService } from "../../../impl/transactions/lock-service.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
+import { lockService } from "../../../impl/transactions/lock-service/lock-service.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { newBackupFile, planCluster, startNode } from "../runtime/backup/clusters.ts";
 

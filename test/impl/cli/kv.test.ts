@@ -7,8 +7,8 @@ import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { type StartedNode, start } from "../../../impl/kit/start.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { bytesToText } from "../../../impl/services/key-value/binary-text.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { bytesToText } from "../../../impl/storage/key-value/binary-text.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { runCli } from "../../checker/cli/run-cli.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 

@@ -14,7 +14,7 @@ import type { Schema } from "../../../impl/kit/schema.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import { createSystem } from "../../../impl/runtime/system/system.ts";
 import { database } from "../../../impl/services/database/database.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
 
 const put = { type: "put", key: "k", value: "v" };

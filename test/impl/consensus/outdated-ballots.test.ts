@@ -1,7 +1,7 @@
 // A proposer backs off for a rival, but not for a ballot that has ended long ago.
 import { describe, expect, test } from "vitest";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
-import { paxos } from "../../../impl/consensus/paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
+import { paxos } from "../../../impl/consensus/paxos/paxos.ts";
 import type { Untyped } from "../kit/machine/logs.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
 

@@ -3,15 +3,15 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { paxosCommit } from "../../../impl/commit/paxos-commit.ts";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
+import { paxosCommit } from "../../../impl/commit/paxos-commit/paxos-commit.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { lockService } from "../../../impl/transactions/lock-service.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
+import { lockService } from "../../../impl/transactions/lock-service/lock-service.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 type NodeClient = Readonly<Record<string, (command?: object) => Promise<unknown>>>;

@@ -8,7 +8,7 @@ import { createGroupClient } from "../../../impl/services/database/client/group-
 import { database } from "../../../impl/services/database/database.ts";
 import { withDependencies } from "../../../impl/services/database/dependencies.ts";
 import { shard as shardMachine } from "../../../impl/services/database/shard.ts";
-import * as spec from "../../../specs/clocks/consistent-cut.instances.ts";
+import * as spec from "../../../specs/clocks/logical-clocks/consistent-cut.instances.ts";
 import type { Untyped } from "../kit/machine/logs.ts";
 import { type Driver, testCounterexamples } from "./replay.ts";
 import { scriptedRaft } from "./scripted-raft.ts";

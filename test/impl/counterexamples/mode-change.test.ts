@@ -1,8 +1,8 @@
 // Replays the counterexamples of `mode-change` on the cores of leader-follower replication.
 import { expect } from "vitest";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import * as spec from "../../../specs/replication/mode-change.instances.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
+import * as spec from "../../../specs/replication/leader-follower/mode-change.instances.ts";
 import type { Untyped } from "../kit/machine/logs.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
 import { type Driver, testCounterexamples } from "./replay.ts";

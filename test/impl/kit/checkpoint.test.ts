@@ -2,8 +2,8 @@
 // test drives one node by hand, with `records` as its disk and `lsn` as the last log position. A
 // low `slack` makes checkpoints frequent.
 import { expect, test } from "vitest";
-import type { CasPaxosState } from "../../../impl/consensus/cas-paxos.ts";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
+import type { CasPaxosState } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Effect } from "../../../impl/runtime/core.ts";

@@ -16,7 +16,7 @@ import { replicated } from "../../../impl/kit/state-machine.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import { noAnswer } from "../../../impl/runtime/no-answer.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const machine = replicated({

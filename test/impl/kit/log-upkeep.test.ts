@@ -6,7 +6,7 @@ import { createLogUpkeep, findAbandonedRecords } from "../../../impl/kit/log-upk
 import { toReplayOrder } from "../../../impl/kit/restore-log.ts";
 import type { Tagged } from "../../../impl/kit/schema.ts";
 import { wrapCheckpoint } from "../../../impl/kit/streamed-checkpoint.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 
 const MIB = 2 ** 20;
 const text = "x".repeat(2 * MIB);

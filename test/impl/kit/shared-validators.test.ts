@@ -1,7 +1,7 @@
 // Validators are cached by the identity of their fields, so a copy of those gets a new one.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { resolveConfig } from "../../../impl/kit/config.ts";
 import { compiledUnionOf, unionOf, type Variants } from "../../../impl/kit/schema.ts";
 

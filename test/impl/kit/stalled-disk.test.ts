@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { buildNodeOptions, resolveStartOptions } from "../../../impl/kit/start.ts";
 import { startNode } from "../../../impl/runtime/server/start-node.ts";
 import { lockDirectory } from "../../../impl/runtime/wal/lock.ts";

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 test("an embedded node serves direct calls and keeps its data across a restart", async () => {

@@ -5,7 +5,7 @@ import { startCommitNode } from "../../../impl/commit/two-phase-commit/embedded.
 import { coordinator, raft, start } from "../../../impl/entries/commit-coordinator.ts";
 import { startStore } from "../../../impl/replication/quorum-store/embedded.ts";
 import { startDatabase } from "../../../impl/services/database/embedded.ts";
-import { startRedis } from "../../../impl/services/key-value/redis/start-redis.ts";
+import { startRedis } from "../../../impl/services/redis/start-redis.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 type Options = { data: string };

@@ -6,11 +6,11 @@ import { createSimulation, createSwarmSource } from "../../../checker/testing/pr
 import { PlanRunner } from "../../../checker/testing/protocol/plan-runner.ts";
 import { encodeRun } from "../../../checker/testing/protocol/replay-code.ts";
 import { runPlan } from "../../../checker/testing/protocol/run-plan.ts";
-import type { ConformancePlan } from "../../../impl/kit/conformance-plan.mapping.ts";
+import { createMultiPaxosPlan } from "../../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts";
+import { createRaftPlan } from "../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
+import type { ConformancePlan } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import { runWithTinyLimits } from "../../../impl/runtime/simulator/tiny-limits.ts";
-import { createMultiPaxosPlan } from "../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
-import { createRaftPlan } from "../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
 import { profileBugs } from "./protocols/profile-bugs.ts";
 import { skipAudits } from "./runs.ts";
 

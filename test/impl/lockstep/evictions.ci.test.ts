@@ -2,15 +2,15 @@
 // "supervised", the leader submits that command. Here clients do, with any round and any sessions.
 import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
-import type { ConformanceSetup } from "../../../impl/kit/conformance-plan.mapping.ts";
+import { createMultiPaxosPlan } from "../../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts";
+import { createPrimaryBackupPlan } from "../../../impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts";
+import { createRaftPlan } from "../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
+import { createZabPlan } from "../../../impl/consensus/zab/conformance/zab-plan.mapping.ts";
+import type { ConformanceSetup } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { evictCommands, getEvictions } from "../../../impl/kit/machine/evictions.ts";
 import { createLeaderFollowerPlan } from "../../../impl/replication/leader-follower/conformance/leader-follower-plan.mapping.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
-import { createMultiPaxosPlan } from "../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
-import { createPrimaryBackupPlan } from "../../../impl/services/key-value/conformance/primary-backup-plan.mapping.ts";
-import { createRaftPlan } from "../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
-import { createZabPlan } from "../../../impl/services/key-value/conformance/zab-plan.mapping.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { type LogName, logs, type Untyped } from "../kit/machine/clusters.ts";
 import { expectConformingRun, listMixedRuns, skipAudits } from "./runs.ts";

@@ -8,8 +8,9 @@ import { PlanRunner } from "../../../checker/testing/protocol/plan-runner.ts";
 import { createThreePhaseCommitPlan } from "../../../impl/commit/three-phase-commit/conformance/three-phase-commit-plan.mapping.ts";
 import { recordDecision } from "../../../impl/commit/three-phase-commit/coordinator.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
+import { createRaftPlan } from "../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
-import type { ConformancePlan } from "../../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformancePlan } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { latestConfiguration } from "../../../impl/kit/log/configuration.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { createLeaderFollowerPlan } from "../../../impl/replication/leader-follower/conformance/leader-follower-plan.mapping.ts";
@@ -17,8 +18,7 @@ import { leaderFollower } from "../../../impl/replication/leader-follower/leader
 import { createQuorumStorePlan } from "../../../impl/replication/quorum-store/conformance/quorum-store-plan.mapping.ts";
 import { finishOperation } from "../../../impl/replication/quorum-store/operations.ts";
 import { store } from "../../../impl/replication/quorum-store/store.ts";
-import { createRaftPlan } from "../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 
 const correctRaft = raft(keyValue);
 const droppingReads = (

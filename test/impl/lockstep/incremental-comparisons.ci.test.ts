@@ -5,18 +5,21 @@ import { produce } from "immer";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
 import { findLastSlot } from "../../../impl/consensus/multi-paxos/conformance/compare.mapping.ts";
+import { createMultiPaxosPlan } from "../../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
+import { createRaftPlan } from "../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
 import { RaftView } from "../../../impl/consensus/raft/conformance/raft-view.mapping.ts";
+import { createZabPlan } from "../../../impl/consensus/zab/conformance/zab-plan.mapping.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
-import { EntryNumbers, ReferenceMachine } from "../../../impl/kit/log/reference-machine.mapping.ts";
-import { DiskReplay } from "../../../impl/kit/write-queue.mapping.ts";
+import {
+  EntryNumbers,
+  ReferenceMachine,
+} from "../../../impl/kit/conformance/reference-machine.mapping.ts";
+import { DiskReplay } from "../../../impl/kit/conformance/write-queue.mapping.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import type { ObservedStep } from "../../../impl/runtime/simulator/simulation.ts";
-import { createMultiPaxosPlan } from "../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
-import { createRaftPlan } from "../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
-import { createZabPlan } from "../../../impl/services/key-value/conformance/zab-plan.mapping.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 
 type Result = { type: string; count: number };
 type Table = Record<string, Record<number, Result>>;

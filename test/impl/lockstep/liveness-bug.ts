@@ -1,7 +1,7 @@
 // Helpers for the seeded bugs in liveness-bugs/, which has a file for each plan. Each bug breaks a
 // liveness property that its protocol's page promises. Most take no wrong step, so only a plan's
 // conditions for the end of a run can find them.
-import type { ConformancePlan } from "../../../impl/kit/conformance-plan.mapping.ts";
+import type { ConformancePlan } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import type { Untyped } from "../kit/machine/clusters.ts";
 

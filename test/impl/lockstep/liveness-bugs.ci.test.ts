@@ -8,7 +8,7 @@ import { buildSetup } from "../../../checker/testing/protocol/plan-runner.ts";
 import type {
   ConformancePlan,
   ConformanceSetup,
-} from "../../../impl/kit/conformance-plan.mapping.ts";
+} from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import { isLarge } from "../../large.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";

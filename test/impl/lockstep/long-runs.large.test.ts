@@ -15,7 +15,7 @@ import { runPlan } from "../../../checker/testing/protocol/run-plan.ts";
 import type {
   ConformancePlan,
   ConformanceSetup,
-} from "../../../impl/kit/conformance-plan.mapping.ts";
+} from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { expectGolden } from "../../golden.ts";
 import { listSeeds } from "../../large.ts";

@@ -9,17 +9,17 @@ import { PlanRunner } from "../../../checker/testing/protocol/plan-runner.ts";
 import { decodeRun, encodeRun } from "../../../checker/testing/protocol/replay-code.ts";
 import { createTwoPhaseCommitPlan } from "../../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts";
 import { LateWorkFinder } from "../../../impl/commit/two-phase-commit/late-work.ts";
+import { createMultiPaxosPlan } from "../../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
+import { createRaftPlan } from "../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import type {
   ConformancePlan,
   ConformanceSetup,
-} from "../../../impl/kit/conformance-plan.mapping.ts";
+} from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { ScheduleRecorder } from "../../../impl/runtime/simulator/schedule.ts";
-import { createMultiPaxosPlan } from "../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
-import { createRaftPlan } from "../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { replacementBugs } from "./protocols/raft.mutants.ts";
 import { expectConformingRun, skipAudits } from "./runs.ts";
 

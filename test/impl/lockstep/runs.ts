@@ -11,7 +11,7 @@ import {
   type ConformancePlan,
   type ConformanceSetup,
   DEFAULTS_SETUP,
-} from "../../../impl/kit/conformance-plan.mapping.ts";
+} from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
 
 export interface LockstepCase {
   readonly plan: ConformancePlan;

@@ -10,8 +10,8 @@ import {
   compareAsJson,
   EntryNumbers,
   ReferenceMachine,
-} from "../../../impl/kit/log/reference-machine.mapping.ts";
-import { copyChanges } from "../../../impl/kit/supervisor/simulated-core.mapping.ts";
+} from "../../../impl/kit/conformance/reference-machine.mapping.ts";
+import { copyChanges } from "../../../impl/kit/conformance/simulated-core.mapping.ts";
 import { fingerprintText, fnv1a } from "../../../impl/runtime/fnv1a.ts";
 
 const anyLeaf = fc.constantFrom(0, 1, undefined);

@@ -3,7 +3,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { conformancePlans } from "../../../checker/cli/conformance-plans.ts";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { listRuns } from "./runs.ts";
 
 const MAX_RUNS = 10;

@@ -3,9 +3,9 @@
 // protocols/supervised-bugs.ts.
 import { expect, test } from "vitest";
 import { runSetup } from "../../../checker/testing/protocol/plan-run.ts";
-import { listAppended } from "../../../impl/kit/checkpoints.mapping.ts";
+import { listAppended } from "../../../impl/kit/conformance/checkpoints.mapping.ts";
+import { findSupervisedStep } from "../../../impl/kit/conformance/simulated-core.mapping.ts";
 import { getEvictions } from "../../../impl/kit/machine/evictions.ts";
-import { findSupervisedStep } from "../../../impl/kit/supervisor/simulated-core.mapping.ts";
 import { ScheduleRecorder } from "../../../impl/runtime/simulator/schedule.ts";
 import { isLarge, listSeeds } from "../../large.ts";
 import { logs, type Untyped } from "../kit/machine/clusters.ts";

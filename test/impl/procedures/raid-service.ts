@@ -1,8 +1,8 @@
 // A RAID array as a service. Its one "node" is the process that has the array open.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Disk, Disks } from "../../../impl/storage/disks.ts";
-import { createRaid, openRaid } from "../../../impl/storage/raid.ts";
-import type { RaidLevel } from "../../../impl/storage/raid-format.ts";
+import { createRaid, openRaid } from "../../../impl/storage/raid/raid.ts";
+import type { RaidLevel } from "../../../impl/storage/raid/raid-format.ts";
 import { FakeDisks } from "../storage/fake-disks.ts";
 import type { Service } from "./service.ts";
 

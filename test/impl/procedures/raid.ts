@@ -1,6 +1,6 @@
 // The rebuild of a RAID array.
 import assert from "node:assert/strict";
-import type { RaidLevel } from "../../../impl/storage/raid-format.ts";
+import type { RaidLevel } from "../../../impl/storage/raid/raid-format.ts";
 import { type Procedure, type Script, step } from "./procedure.ts";
 import { FILES } from "./raid-service.ts";
 import type { Site } from "./site.ts";

@@ -1,7 +1,7 @@
 // Runs three `quorate run cas-paxos` processes under concurrent clients, and checks their history.
 // `injectFault` causes one fault, requires the clients to make progress, and repairs it.
 import { expect, test } from "vitest";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { injectFault } from "./faults.ts";
 import { startProxiedCluster } from "./proxied-cluster.ts";

@@ -9,7 +9,7 @@ import { runCommand, startCliCluster } from "./quorate-run.ts";
 const NAMES = ["a", "b", "c"] as const;
 const machine = [
   "--machine",
-  resolve(import.meta.dirname, "../../../impl/transactions/lock-service.ts"),
+  resolve(import.meta.dirname, "../../../impl/transactions/lock-service/lock-service.ts"),
 ];
 
 test.for(sampleEvenly(["zab", "primary-backup"], 1))(

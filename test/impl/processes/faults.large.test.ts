@@ -2,13 +2,13 @@
 // are cut and frozen, again and again. A cut closes a link's connections, and a freeze silently
 // drops its traffic.
 import { expect, test } from "vitest";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connectStore } from "../../../impl/entries/quorum-store.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { listSeeds, seedCount } from "../../large.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { until } from "../../support/until.ts";

@@ -8,7 +8,7 @@ import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-ba
 import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { sampleEvenly } from "../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { kill } from "./processes.ts";

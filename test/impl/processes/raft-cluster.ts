@@ -7,7 +7,7 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";

@@ -10,7 +10,7 @@ import * as commitEntry from "../../../impl/entries/two-phase-commit.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { until } from "../../support/until.ts";
 import { buildRelease, PREVIOUS_RELEASE, RELEASES } from "./build-release.ts";
 import { runCommand } from "./quorate-run.ts";

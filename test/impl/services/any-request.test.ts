@@ -9,10 +9,10 @@ import { type AnyStateMachine, applyCommand } from "../../../impl/kit/state-mach
 import { withDependencies } from "../../../impl/services/database/dependencies.ts";
 import { directory } from "../../../impl/services/database/directory.ts";
 import { shard } from "../../../impl/services/database/shard.ts";
-import { MAX_STORE_BYTES } from "../../../impl/services/key-value/admission.ts";
-import { storeCommandNames } from "../../../impl/services/key-value/execute.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { lockService } from "../../../impl/transactions/lock-service.ts";
+import { MAX_STORE_BYTES } from "../../../impl/storage/key-value/admission.ts";
+import { storeCommandNames } from "../../../impl/storage/key-value/execute.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
+import { lockService } from "../../../impl/transactions/lock-service/lock-service.ts";
 import { seedCount } from "../../large.ts";
 import type { Untyped } from "../kit/machine/logs.ts";
 

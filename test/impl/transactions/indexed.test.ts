@@ -3,15 +3,18 @@
 // compare with the specs. A `Tape` is a seeded source of random choices. A span is a range of keys.
 import { expect, test } from "vitest";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
-import { IndexedLocks } from "../../../impl/transactions/indexed-locks.ts";
 import { IndexedRows, readRow } from "../../../impl/transactions/indexed-rows.ts";
+import {
+  type VersionedStore,
+  versionedStore,
+} from "../../../impl/transactions/snapshot-isolation/versioned-store.ts";
+import { IndexedLocks } from "../../../impl/transactions/two-phase-locking/indexed-locks.ts";
 import {
   type LockTable,
   lockManager,
   onKey,
   type Span,
-} from "../../../impl/transactions/lock-manager.ts";
-import { type VersionedStore, versionedStore } from "../../../impl/transactions/versioned-store.ts";
+} from "../../../impl/transactions/two-phase-locking/lock-manager.ts";
 import { isLarge, listSeeds, seedCount } from "../../large.ts";
 
 const KEYS = ["", "a", "a\0", "b", "c", "d", "e", "f"];

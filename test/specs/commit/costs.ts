@@ -1,9 +1,9 @@
 // Measures a failure-free commit in each protocol, from the prepare requests to the participants'
 // acknowledgements.
-import { paxosCommit } from "../../../specs/commit/paxos-commit-faults.ts";
+import { paxosCommit } from "../../../specs/commit/paxos-commit/paxos-commit-faults.ts";
 import { threePhaseCommit } from "../../../specs/commit/three-phase-commit/non-blocking.ts";
 import { type Costs, costsOf } from "../costs.ts";
-import { costRow } from "./two-phase-commit-recovery-costs.ts";
+import { costRow } from "./two-phase-commit/two-phase-commit-recovery-costs.ts";
 
 export type CommitCosts = Omit<Costs, "roundTrips">;
 

@@ -1,8 +1,8 @@
 // Measures the cost of committing commands in sequence on three servers without failures, until the
 // leader knows of each commit. Followers learn of it from the next message.
-import { multiPaxos } from "../../../specs/consensus/multi-paxos.ts";
-import { raft } from "../../../specs/consensus/raft/raft-variants.ts";
-import { zab } from "../../../specs/consensus/zab-recovery.ts";
+import { multiPaxos } from "../../../specs/consensus/multi-paxos/multi-paxos.ts";
+import { raft } from "../../../specs/consensus/raft/variants/raft-variants.ts";
+import { zab } from "../../../specs/consensus/zab/zab-recovery.ts";
 import { type Costs, costsOf } from "../costs.ts";
 
 const SERVERS = 3;

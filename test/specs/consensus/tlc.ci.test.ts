@@ -8,8 +8,8 @@
 import { expect, test } from "vitest";
 import { createSearch } from "../../../checker/check/engine.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import * as paxos from "../../../specs/consensus/paxos.instances.ts";
-import * as voting from "../../../specs/consensus/voting.instances.ts";
+import * as paxos from "../../../specs/consensus/paxos/paxos.instances.ts";
+import * as voting from "../../../specs/consensus/paxos/voting.instances.ts";
 import type { AnyInstance } from "../protocol-of.ts";
 
 interface Vote {

@@ -2,8 +2,8 @@
 // Consensus with One Faulty Process", JACM 32(2), 1985): for any bound on ballots, some run uses
 // them all without deciding.
 import { describe, expect, test } from "vitest";
-import { paxos } from "../../../specs/consensus/paxos-learners.ts";
-import { voting } from "../../../specs/consensus/voting.ts";
+import { paxos } from "../../../specs/consensus/paxos/paxos-learners.ts";
+import { voting } from "../../../specs/consensus/paxos/voting.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 

@@ -2,11 +2,17 @@
 // checks all small ones in turn in the long suite, and a seeded sample otherwise.
 import { expect, test } from "vitest";
 import { instance } from "../../../specs/language/index.ts";
-import { consistentHashing } from "../../../specs/partitioning/consistent-hashing.ts";
-import { distributedQuery } from "../../../specs/partitioning/distributed-query.ts";
-import { type Fragment, fragmentation } from "../../../specs/partitioning/fragmentation.ts";
-import { fragmentedQuery } from "../../../specs/partitioning/fragmented-query.ts";
-import { type StrategyName, strategies } from "../../../specs/partitioning/join-strategies.ts";
+import { consistentHashing } from "../../../specs/partitioning/consistent-hashing/consistent-hashing.ts";
+import { distributedQuery } from "../../../specs/partitioning/distributed-query/distributed-query.ts";
+import { fragmentedQuery } from "../../../specs/partitioning/distributed-query/fragmented-query.ts";
+import {
+  type StrategyName,
+  strategies,
+} from "../../../specs/partitioning/distributed-query/join-strategies.ts";
+import {
+  type Fragment,
+  fragmentation,
+} from "../../../specs/partitioning/fragmentation/fragmentation.ts";
 import { isLarge, listSeeds } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 import { seededRandom } from "../../support/seeded-random.ts";

@@ -2,7 +2,7 @@
 // fifth node joins, `asked` the nodes that a range query contacts, and `hottest` the most of 1,000
 // new consecutive keys that go to one node.
 import { expect, test } from "vitest";
-import { addNode } from "../../../specs/partitioning/slots.ts";
+import { addNode } from "../../../specs/partitioning/hash-partitioning/slots.ts";
 import { compare, KEYS, NODES } from "./comparison.ts";
 
 const results = Object.fromEntries(compare().map(({ way, ...measured }) => [way, measured]));

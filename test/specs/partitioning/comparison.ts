@@ -1,9 +1,15 @@
 // Compares ranges, hashes and rings on the same keys: the keys that move when a node joins, the nodes that a range query asks, and
 // the nodes that receive the newest keys.
+
+import { ownerOf, ringOf } from "../../../specs/partitioning/consistent-hashing/ring.ts";
 import { byRemainder, bySlots, hashOf, toDegrees } from "../../../specs/partitioning/hash.ts";
-import { move, type RangeTable, rangeOf, split } from "../../../specs/partitioning/ranges.ts";
-import { ownerOf, ringOf } from "../../../specs/partitioning/ring.ts";
-import { addNode } from "../../../specs/partitioning/slots.ts";
+import { addNode } from "../../../specs/partitioning/hash-partitioning/slots.ts";
+import {
+  move,
+  type RangeTable,
+  rangeOf,
+  split,
+} from "../../../specs/partitioning/range-partitioning/ranges.ts";
 
 export const KEYS = 10_000;
 export const NODES = 4;

@@ -3,11 +3,11 @@
 import { expect, test } from "vitest";
 import type { AnyInstance } from "../../../checker/cli/targets/module-exports.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { twoPhaseCommitRecovery } from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
-import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
+import { twoPhaseCommitRecovery } from "../../../specs/commit/two-phase-commit/recovery/two-phase-commit-recovery.ts";
+import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
 import { instance } from "../../../specs/language/index.ts";
-import { hintedHandoff } from "../../../specs/replication/hinted-handoff.ts";
-import { quorumCas } from "../../../specs/replication/quorum-cas.ts";
+import { quorumCas } from "../../../specs/replication/quorum-store/quorum-cas.ts";
+import { hintedHandoff } from "../../../specs/replication/sloppy-quorum/hinted-handoff.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 import { PROVED_PROPERTIES } from "./proved-properties.ts";
 import { SUBJECTS } from "./subjects.ts";

@@ -2,8 +2,8 @@
 // conflict, so this compares them with the spec's on all pairs of short logs.
 import { expect, test } from "vitest";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { proofs } from "../../../specs/replication/leader-follower-epochs.proof.ts";
-import { leaderFollowerEpochs } from "../../../specs/replication/leader-follower-epochs.ts";
+import { proofs } from "../../../specs/replication/leader-follower/leader-follower-epochs.proof.ts";
+import { leaderFollowerEpochs } from "../../../specs/replication/leader-follower/leader-follower-epochs.ts";
 
 const EPOCHS = [1, 2, 3];
 const MAX_ENTRIES = 3;

@@ -3,8 +3,8 @@
 // members, so this compares them on arbitrary states.
 import { expect, test } from "vitest";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { proofs } from "../../../specs/consensus/raft-disk.proof.ts";
-import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
+import { proofs } from "../../../specs/consensus/raft/raft-disk.proof.ts";
+import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
 import { getSpecFunction } from "../../../specs/language/instance.ts";
 import { listSeeds } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";

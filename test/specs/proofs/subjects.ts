@@ -1,15 +1,15 @@
 // The instances on which generated mutants test the strength of each proof.
 import type { AnyInstance } from "../../../checker/cli/targets/module-exports.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { addChains } from "../../../specs/consensus/cas-paxos-open.proof.ts";
-import * as multiPaxos from "../../../specs/consensus/multi-paxos-on-disk.proof.ts";
-import * as primaryBackup from "../../../specs/consensus/primary-backup-on-disk.proof.ts";
-import * as raft from "../../../specs/consensus/raft-disk.proof.ts";
-import * as zab from "../../../specs/consensus/zab-on-disk.proof.ts";
+import { addChains } from "../../../specs/consensus/cas-paxos/cas-paxos-open.proof.ts";
+import * as multiPaxos from "../../../specs/consensus/multi-paxos/multi-paxos-on-disk.proof.ts";
+import * as primaryBackup from "../../../specs/consensus/primary-backup/primary-backup-on-disk.proof.ts";
+import * as raft from "../../../specs/consensus/raft/raft-disk.proof.ts";
+import * as zab from "../../../specs/consensus/zab/zab-on-disk.proof.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
-import * as handoff from "../../../specs/replication/hinted-handoff.proof.ts";
-import * as leaderFollower from "../../../specs/replication/leader-follower-epochs.proof.ts";
-import { addTables } from "../../../specs/replication/quorum-cas.proof.ts";
+import * as leaderFollower from "../../../specs/replication/leader-follower/leader-follower-epochs.proof.ts";
+import { addTables } from "../../../specs/replication/quorum-store/quorum-cas.proof.ts";
+import * as handoff from "../../../specs/replication/sloppy-quorum/hinted-handoff.proof.ts";
 
 interface Subject {
   /** Names of the catalogue's instances, or constants. The cheapest come first. */

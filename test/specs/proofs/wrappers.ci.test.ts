@@ -13,20 +13,23 @@ import { buildState } from "../../../checker/model/state/build-state.ts";
 import type { PlainState } from "../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../checker/model/state/state-key.ts";
 import { createRandom } from "../../../checker/simulate/random.ts";
-import { lamportMutex } from "../../../specs/clocks/lamport-mutex.ts";
-import { casPaxosOpen, casPaxosWithValues } from "../../../specs/consensus/cas-paxos-open.ts";
-import { multiPaxosOnDisk } from "../../../specs/consensus/multi-paxos-on-disk.ts";
-import { primaryBackupOnDisk } from "../../../specs/consensus/primary-backup-on-disk.ts";
-import { raftDisk } from "../../../specs/consensus/raft-disk.ts";
-import { zabOnDisk } from "../../../specs/consensus/zab-on-disk.ts";
+import { lamportMutex } from "../../../specs/clocks/lamport-mutex/lamport-mutex.ts";
+import {
+  casPaxosOpen,
+  casPaxosWithValues,
+} from "../../../specs/consensus/cas-paxos/cas-paxos-open.ts";
+import { multiPaxosOnDisk } from "../../../specs/consensus/multi-paxos/multi-paxos-on-disk.ts";
+import { primaryBackupOnDisk } from "../../../specs/consensus/primary-backup/primary-backup-on-disk.ts";
+import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
+import { zabOnDisk } from "../../../specs/consensus/zab/zab-on-disk.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { type AnySpec, instance } from "../../../specs/language/index.ts";
 import { getSpecFunction } from "../../../specs/language/instance.ts";
-import { slotMigration } from "../../../specs/partitioning/slot-migration.ts";
+import { slotMigration } from "../../../specs/partitioning/hash-partitioning/slot-migration.ts";
 import { PROOFS } from "../../../specs/proofs.ts";
-import { hintedHandoff } from "../../../specs/replication/hinted-handoff.ts";
-import { leaderFollowerEpochs } from "../../../specs/replication/leader-follower-epochs.ts";
-import { quorumCas } from "../../../specs/replication/quorum-cas.ts";
+import { leaderFollowerEpochs } from "../../../specs/replication/leader-follower/leader-follower-epochs.ts";
+import { quorumCas } from "../../../specs/replication/quorum-store/quorum-cas.ts";
+import { hintedHandoff } from "../../../specs/replication/sloppy-quorum/hinted-handoff.ts";
 import { isLarge, listSeedsUntil, seedCount } from "../../large.ts";
 
 const RUNS = isLarge ? seedCount(50) : 2;

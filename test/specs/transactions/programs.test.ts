@@ -2,13 +2,13 @@
 import { expect, test } from "vitest";
 import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
-import { deadlockDetection } from "../../../specs/transactions/deadlock-detection.ts";
-import { distributedLocking } from "../../../specs/transactions/distributed-locking.ts";
-import { parallelSnapshotStore } from "../../../specs/transactions/parallel-snapshot-isolation.ts";
-import { snapshotIsolationStore } from "../../../specs/transactions/snapshot-isolation.ts";
+import { deadlockDetection } from "../../../specs/transactions/deadlock-detection/deadlock-detection.ts";
+import { parallelSnapshotStore } from "../../../specs/transactions/snapshot-isolation/parallel-snapshot-isolation.ts";
+import { snapshotIsolationStore } from "../../../specs/transactions/snapshot-isolation/snapshot-isolation.ts";
 import { timestampOrdering } from "../../../specs/transactions/timestamp-ordering.ts";
-import { dirtyRead } from "../../../specs/transactions/two-phase-locking.instances.ts";
-import { twoPhaseLocking } from "../../../specs/transactions/two-phase-locking.ts";
+import { distributedLocking } from "../../../specs/transactions/two-phase-locking/distributed-locking.ts";
+import { dirtyRead } from "../../../specs/transactions/two-phase-locking/two-phase-locking.instances.ts";
+import { twoPhaseLocking } from "../../../specs/transactions/two-phase-locking/two-phase-locking.ts";
 
 const checkProperty = async (target: Instance<AnySpec>, property: string) =>
   (await check(target, { engine: "reference", properties: [property] })).verdict;

@@ -3,12 +3,12 @@
 import { describe, expect, test } from "vitest";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
-import { deadlockDetection } from "../../../specs/transactions/deadlock-detection.ts";
-import { distributedLocking } from "../../../specs/transactions/distributed-locking.ts";
-import { parallelSnapshotStore } from "../../../specs/transactions/parallel-snapshot-isolation.ts";
-import { snapshotIsolationStore } from "../../../specs/transactions/snapshot-isolation.ts";
+import { deadlockDetection } from "../../../specs/transactions/deadlock-detection/deadlock-detection.ts";
+import { parallelSnapshotStore } from "../../../specs/transactions/snapshot-isolation/parallel-snapshot-isolation.ts";
+import { snapshotIsolationStore } from "../../../specs/transactions/snapshot-isolation/snapshot-isolation.ts";
 import { timestampOrdering } from "../../../specs/transactions/timestamp-ordering.ts";
-import { twoPhaseLocking } from "../../../specs/transactions/two-phase-locking.ts";
+import { distributedLocking } from "../../../specs/transactions/two-phase-locking/distributed-locking.ts";
+import { twoPhaseLocking } from "../../../specs/transactions/two-phase-locking/two-phase-locking.ts";
 import type { Workload } from "../../../specs/transactions/workload.ts";
 import { isLarge, seedCount } from "../../large.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";

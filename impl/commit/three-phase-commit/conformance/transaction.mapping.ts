@@ -5,18 +5,18 @@
 
 import type { threePhaseCommitRecovery } from "../../../../specs/commit/three-phase-commit/three-phase-commit-recovery.ts";
 import type { Instance, Mismatch, Read } from "../../../../specs/language/index.ts";
-import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
-import type { RuntimeTypes } from "../../../kit/create-core.ts";
+import { nameIds } from "../../../kit/conformance/conformance-plan.mapping.ts";
 import {
   listUnsentMessages,
   type NodeStep,
   type NodeStepMapping,
   type SpecAction,
-} from "../../../kit/node-steps.mapping.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
+} from "../../../kit/conformance/node-steps.mapping.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
+import type { RuntimeTypes } from "../../../kit/create-core.ts";
 import type { Lsn, NodeId } from "../../../runtime/core.ts";
 import { type Host, lastLsn } from "../../../runtime/host.ts";
-import { findRequestedVote } from "../../voting-workload.mapping.ts";
+import { findRequestedVote } from "../../conformance/voting-workload.mapping.ts";
 import {
   isDecided,
   type SiteState,

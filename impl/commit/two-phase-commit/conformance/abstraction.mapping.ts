@@ -1,7 +1,7 @@
 // Helpers for mapping.ts and actions.mapping.ts. They find one transaction in a cluster, and
 // translate its nodes, log records and messages into the spec's names.
 
-import type { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
+import type { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit/recovery/two-phase-commit-recovery.ts";
 import type { Instance } from "../../../../specs/language/index.ts";
 import type { Cluster } from "../../../runtime/cluster.ts";
 import type { Lsn, NodeId } from "../../../runtime/core.ts";

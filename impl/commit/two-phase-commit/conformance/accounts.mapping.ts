@@ -3,8 +3,8 @@
 // The model learns from the log when a transaction is prepared, committed or aborted.
 // transaction.mapping.ts checks those records against the spec.
 import type { Mismatch } from "../../../../specs/language/index.ts";
-import type { NodeStep } from "../../../kit/node-steps.mapping.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
+import type { NodeStep } from "../../../kit/conformance/node-steps.mapping.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import { bucketEntries } from "../../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../../runtime/core.ts";
 import { lastLsn } from "../../../runtime/host.ts";

@@ -1,6 +1,6 @@
 // Declares the guarantees of two-phase commit while there are no faults.
 
-import { type CalmOf, PROMPT_REPLIES } from "../../../kit/calm.mapping.ts";
+import { type CalmOf, PROMPT_REPLIES } from "../../../kit/conformance/calm.mapping.ts";
 import type { Call } from "../../../runtime/simulator/calm.ts";
 import type { commit } from "../commit.ts";
 import type { CommitConfig } from "../config.ts";

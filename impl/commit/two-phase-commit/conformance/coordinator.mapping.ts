@@ -3,8 +3,8 @@
 // The `collecting` and `commit` records count once they are durable, since nothing that depends on
 // them leaves the node earlier. The other records count as soon as they are appended.
 import type { Mismatch, Read } from "../../../../specs/language/index.ts";
-import type { NodeStep, SpecAction } from "../../../kit/node-steps.mapping.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
+import type { NodeStep, SpecAction } from "../../../kit/conformance/node-steps.mapping.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { Host } from "../../../runtime/host.ts";
 import type { KitTwoPhaseCommit } from "../node.ts";

@@ -1,7 +1,7 @@
 // Follows one store's part in one transaction, for transaction.mapping.ts.
 import type { Mismatch, Read } from "../../../../specs/language/index.ts";
-import type { NodeStep, SpecAction } from "../../../kit/node-steps.mapping.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
+import type { NodeStep, SpecAction } from "../../../kit/conformance/node-steps.mapping.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { Host } from "../../../runtime/host.ts";
 import type { KitTwoPhaseCommit } from "../node.ts";

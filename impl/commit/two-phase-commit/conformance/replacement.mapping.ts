@@ -1,6 +1,6 @@
 // Maps the first transaction of a cluster whose nodes lose their disks to
-// specs/commit/two-phase-commit-replacement.ts. A step counts once its log record is durable.
-import type { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit-replacement.ts";
+// specs/commit/two-phase-commit/two-phase-commit-replacement.ts. A step counts once its log record is durable.
+import type { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit/two-phase-commit-replacement.ts";
 import {
   type Id,
   type Instance,

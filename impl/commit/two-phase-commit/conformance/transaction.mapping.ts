@@ -1,16 +1,16 @@
-// Follows one transaction of a long run in specs/commit/two-phase-commit-recovery/.
+// Follows one transaction of a long run in specs/commit/two-phase-commit/recovery/.
 //
 // Unlike mapping.ts, which offers alternatives for an exhaustive search, this names exactly the
 // actions of each step. It also follows checkpoints, retried transfers and repeated requests.
 
 import type { Instance, Mismatch, Read } from "../../../../specs/language/index.ts";
-import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
+import { nameIds } from "../../../kit/conformance/conformance-plan.mapping.ts";
 import {
   listUnsentMessages,
   type NodeStep,
   type NodeStepMapping,
   type SpecAction,
-} from "../../../kit/node-steps.mapping.ts";
+} from "../../../kit/conformance/node-steps.mapping.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { CommitConfig } from "../config.ts";
 import type { KitTwoPhaseCommit } from "../node.ts";

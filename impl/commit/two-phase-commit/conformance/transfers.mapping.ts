@@ -2,8 +2,8 @@
 // commits at most once, and the coordinator's replies and remembered outcomes say whether it did.
 // accounts.mapping.ts checks the stores.
 import type { Mismatch } from "../../../../specs/language/index.ts";
-import type { NodeStep, NodeStepMapping } from "../../../kit/node-steps.mapping.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
+import type { NodeStep, NodeStepMapping } from "../../../kit/conformance/node-steps.mapping.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { CommitConfig } from "../config.ts";
 import { findOutcome, isForgotten } from "../deduplication.ts";

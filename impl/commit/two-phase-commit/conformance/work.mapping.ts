@@ -1,7 +1,7 @@
 // Models the resource manager of one store, and compares it with that store's durable log.
 import type { Mismatch } from "../../../../specs/language/index.ts";
-import type { NodeStep } from "../../../kit/node-steps.mapping.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
+import type { NodeStep } from "../../../kit/conformance/node-steps.mapping.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import type { KitTwoPhaseCommit } from "../node.ts";
 import { type TransactionId, toKey } from "../transaction-id.ts";
 import type { RequestedTransfer } from "./reference-accounts.mapping.ts";

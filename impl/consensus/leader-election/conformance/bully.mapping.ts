@@ -2,8 +2,8 @@
 // specs/consensus/leader-election/asynchronous-bully.ts, for conformance tests.
 import type { asynchronousBully } from "../../../../specs/consensus/leader-election/asynchronous-bully.ts";
 import type { Instance, Mapping } from "../../../../specs/language/index.ts";
+import { diskSteps, durableStates } from "../../../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
-import { diskSteps, durableStates } from "../../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent, Envelope } from "../../../runtime/cluster.ts";
 import { type BullyState, bullyElection } from "../bully.ts";
 

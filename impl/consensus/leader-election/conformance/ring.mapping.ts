@@ -2,8 +2,8 @@
 // ascending ids, for conformance tests. As in the spec, no node crashes and nothing is resent.
 import type { ringElection as specOf } from "../../../../specs/consensus/leader-election/ring.ts";
 import { type Instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
+import { diskSteps } from "../../../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
-import { diskSteps } from "../../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../../runtime/cluster.ts";
 import type { RingState, ringElection } from "../ring.ts";
 

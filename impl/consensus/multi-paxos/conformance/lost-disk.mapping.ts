@@ -2,13 +2,13 @@
 // nodes never forget, whereas a replacement may even use one of its old ballots again. So this file
 // checks the rules of rejoin.ts, and that all leaders, replicas and replies still agree on one log.
 import type { IncrementalMapping, Mismatch } from "../../../../specs/language/index.ts";
-import { listOutgoing } from "../../../kit/durable-actions.mapping.ts";
-import type { ReferenceMachine } from "../../../kit/log/reference-machine.mapping.ts";
-import { getActingNode } from "../../../kit/write-queue.mapping.ts";
+import { listOutgoing } from "../../../kit/conformance/durable-actions.mapping.ts";
+import type { ReferenceMachine } from "../../../kit/conformance/reference-machine.mapping.ts";
+import { getActingNode } from "../../../kit/conformance/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import { isSame } from "../../ballot.ts";
-import type { Translator } from "../../translator.mapping.ts";
+import type { Translator } from "../../conformance/translator.mapping.ts";
 import type { Entry, MultiPaxosState } from "../schema.ts";
 import type { Spec, Types } from "./actions.mapping.ts";
 

@@ -1,15 +1,15 @@
-// Names the actions of specs/consensus/primary-backup-on-disk.ts that each step of a node stands
+// Names the actions of specs/consensus/primary-backup/primary-backup-on-disk.ts that each step of a node stands
 // for. compare.mapping.ts then checks the result, so a mistake here cannot make a wrong run pass.
-import type { primaryBackupOnDisk } from "../../../../specs/consensus/primary-backup-on-disk.ts";
+import type { primaryBackupOnDisk } from "../../../../specs/consensus/primary-backup/primary-backup-on-disk.ts";
 import type { Hint, Id } from "../../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../../specs/language/instance.ts";
-import type { RuntimeTypes } from "../../../kit/create-core.ts";
 import {
   isResult,
   mapDurableActions,
   type NodeStep,
-} from "../../../kit/durable-actions.mapping.ts";
-import type { Translator } from "../../translator.mapping.ts";
+} from "../../../kit/conformance/durable-actions.mapping.ts";
+import type { RuntimeTypes } from "../../../kit/create-core.ts";
+import type { Translator } from "../../conformance/translator.mapping.ts";
 import { type createPrimaryBackupSchema, getViewServerState, type ServerState } from "../schema.ts";
 import type { View, ViewServerState } from "../view-server.ts";
 

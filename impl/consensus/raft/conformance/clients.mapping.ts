@@ -1,12 +1,12 @@
 // Works out from the spec's log what the clients of a Raft cluster may be told, and compares every
 // answer with that.
 import type { Mismatch } from "../../../../specs/language/index.ts";
-import { clusterCommands } from "../../../kit/log/cluster-commands.ts";
 import {
   compareAsJson,
   type MachineModel,
   ReferenceMachine,
-} from "../../../kit/log/reference-machine.mapping.ts";
+} from "../../../kit/conformance/reference-machine.mapping.ts";
+import { clusterCommands } from "../../../kit/log/cluster-commands.ts";
 import { requestKey } from "../../../kit/log/sessions.ts";
 import type { RequestId } from "../../../kit/protocol.ts";
 import type { Tagged } from "../../../kit/schema.ts";

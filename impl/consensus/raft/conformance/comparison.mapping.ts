@@ -1,12 +1,12 @@
-// Compares a Raft node with its server in specs/consensus/raft-disk.ts: its memory, its disk, what
+// Compares a Raft node with its server in specs/consensus/raft/raft-disk.ts: its memory, its disk, what
 // it believes about other nodes, and everything that it sends.
 import { termAt } from "../../../../specs/consensus/raft/log.ts";
 import type { Mismatch } from "../../../../specs/language/index.ts";
+import { compareAsJson } from "../../../kit/conformance/reference-machine.mapping.ts";
+import { unwrapTransfer } from "../../../kit/conformance/snapshot-transfer.mapping.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import { latestConfiguration, listVoters } from "../../../kit/log/configuration.ts";
 import { type Entry, lastIndex } from "../../../kit/log/log.ts";
-import { compareAsJson } from "../../../kit/log/reference-machine.mapping.ts";
-import { unwrapTransfer } from "../../../kit/log/snapshot-transfer.mapping.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { Host, SendEffect, UpHost } from "../../../runtime/host.ts";
 import type { RaftState } from "../state.ts";

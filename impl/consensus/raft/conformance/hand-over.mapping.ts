@@ -1,10 +1,10 @@
 // Checks that a leader which is shut down hands its role over. The spec would let it just stop,
 // but the cluster would then have no leader until an election timeout.
 import type { Mismatch } from "../../../../specs/language/index.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import { latestConfiguration, listVoters } from "../../../kit/log/configuration.ts";
 import { lastIndex } from "../../../kit/log/log.ts";
 import type { Protocol } from "../../../kit/protocol.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import { isResponding, type RaftState } from "../state.ts";
 import type { RaftSchema, RaftStep } from "./raft-view.mapping.ts";

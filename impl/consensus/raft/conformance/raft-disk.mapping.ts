@@ -1,19 +1,26 @@
-// Maps a Raft cluster to specs/consensus/raft-disk.ts. This file names the actions that each step
+// Maps a Raft cluster to specs/consensus/raft/raft-disk.ts. This file names the actions that each step
 // stands for, mostly from the log records that it appends. The spec's guards decide whether they
 // are allowed, and comparison.mapping.ts checks that the node ends up in the spec's state.
-import type { raftDisk } from "../../../../specs/consensus/raft-disk.ts";
+import type { raftDisk } from "../../../../specs/consensus/raft/raft-disk.ts";
 import type { ActionsOf } from "../../../../specs/language/instance.ts";
 import type {
   ActionHint,
   IncrementalMapping,
   Mismatch,
 } from "../../../../specs/language/mapping.ts";
-import { findCheckpointStart, listOwnRecords } from "../../../kit/checkpoints.mapping.ts";
-import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
+import {
+  findCheckpointStart,
+  listOwnRecords,
+} from "../../../kit/conformance/checkpoints.mapping.ts";
+import { nameIds } from "../../../kit/conformance/conformance-plan.mapping.ts";
+import type { MachineModel } from "../../../kit/conformance/reference-machine.mapping.ts";
+import {
+  DiskReplay,
+  getActingNode,
+  WriteQueue,
+} from "../../../kit/conformance/write-queue.mapping.ts";
 import { latestConfiguration, listVoters } from "../../../kit/log/configuration.ts";
-import type { MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
 import type { Protocol } from "../../../kit/protocol.ts";
-import { DiskReplay, getActingNode, WriteQueue } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode } from "../../../runtime/cluster.ts";
 import type { Lsn, NodeId } from "../../../runtime/core.ts";
 import { lastLsn, type UpHost } from "../../../runtime/host.ts";

@@ -1,9 +1,9 @@
 // Translates the nodes and entries of a Raft cluster to the values of its spec.
-import type { raftDisk } from "../../../../specs/consensus/raft-disk.ts";
+import type { raftDisk } from "../../../../specs/consensus/raft/raft-disk.ts";
 import { type Id, ids, type Read } from "../../../../specs/language/index.ts";
+import { EntryNumbers } from "../../../kit/conformance/reference-machine.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
 import type { Entry, Member } from "../../../kit/log/log.ts";
-import { EntryNumbers } from "../../../kit/log/reference-machine.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { UpHost } from "../../../runtime/host.ts";

@@ -1,12 +1,15 @@
-// Names the actions of specs/consensus/zab-on-disk.ts that each step of a node stands for.
+// Names the actions of specs/consensus/zab/zab-on-disk.ts that each step of a node stands for.
 // compare.mapping.ts then checks the result, so a mistake here cannot make a wrong run pass.
-import type { zabOnDisk } from "../../../../specs/consensus/zab-on-disk.ts";
+import type { zabOnDisk } from "../../../../specs/consensus/zab/zab-on-disk.ts";
 import type { Hint, Id } from "../../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../../specs/language/instance.ts";
+import {
+  mapDurableActions,
+  type NodeStep,
+} from "../../../kit/conformance/durable-actions.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
-import { mapDurableActions, type NodeStep } from "../../../kit/durable-actions.mapping.ts";
 import { isSame } from "../../ballot.ts";
-import type { Translator } from "../../translator.mapping.ts";
+import type { Translator } from "../../conformance/translator.mapping.ts";
 import type { createZabSchema, ZabState } from "../schema.ts";
 
 export type Spec = ReturnType<typeof zabOnDisk>;

@@ -1,12 +1,12 @@
-// Compares a node with specs/consensus/zab-on-disk.ts after each of its steps: its disk, its memory,
+// Compares a node with specs/consensus/zab/zab-on-disk.ts after each of its steps: its disk, its memory,
 // what it has delivered, and the messages and replies that leave it.
 import type { Id, IncrementalMapping, Mismatch, Read } from "../../../../specs/language/index.ts";
-import { listOutgoing } from "../../../kit/durable-actions.mapping.ts";
-import { isStreamed, unwrapTransfer } from "../../../kit/log/snapshot-transfer.mapping.ts";
-import { getActingNode, listMismatches } from "../../../kit/write-queue.mapping.ts";
+import { listOutgoing } from "../../../kit/conformance/durable-actions.mapping.ts";
+import { isStreamed, unwrapTransfer } from "../../../kit/conformance/snapshot-transfer.mapping.ts";
+import { getActingNode, listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
-import type { Translator } from "../../translator.mapping.ts";
+import type { Translator } from "../../conformance/translator.mapping.ts";
 import { type History, lastZxid, type Transaction } from "../history.ts";
 import type { ZabState } from "../schema.ts";
 import { isLeading, type Spec, type Types } from "./actions.mapping.ts";

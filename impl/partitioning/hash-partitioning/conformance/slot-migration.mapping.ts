@@ -1,18 +1,22 @@
-// Follows one slot of the hash-partitioned store in specs/partitioning/slot-migration.ts.
+// Follows one slot of the hash-partitioned store in specs/partitioning/hash-partitioning/slot-migration.ts.
 //
 // A change of the slot's status is an action, and so is each reply. A value of the spec stands for
 // all rows of a key. They are computed here from the commands, without the store's own code.
 import type { Id, Instance, Mismatch, Read } from "../../../../specs/language/index.ts";
-import type { slotMigration } from "../../../../specs/partitioning/slot-migration.ts";
-import { listOwnRecords } from "../../../kit/checkpoints.mapping.ts";
-import type { RuntimeTypes } from "../../../kit/create-core.ts";
+import type { slotMigration } from "../../../../specs/partitioning/hash-partitioning/slot-migration.ts";
+import { listOwnRecords } from "../../../kit/conformance/checkpoints.mapping.ts";
 import {
   compareDeeply,
   DeferredActions,
   formatRequest,
   RetryDetector,
-} from "../../../kit/deferred-actions.mapping.ts";
-import type { NodeStep, NodeStepMapping, SpecAction } from "../../../kit/node-steps.mapping.ts";
+} from "../../../kit/conformance/deferred-actions.mapping.ts";
+import type {
+  NodeStep,
+  NodeStepMapping,
+  SpecAction,
+} from "../../../kit/conformance/node-steps.mapping.ts";
+import type { RuntimeTypes } from "../../../kit/create-core.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import { MAX_ROWS_PER_KEY, MAX_UNITS_PER_KEY } from "../hash-partitioning.ts";
 import {

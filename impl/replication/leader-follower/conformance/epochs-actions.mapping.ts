@@ -1,4 +1,4 @@
-// Names the actions of specs/replication/leader-follower-epochs.ts that a node's steps stand for.
+// Names the actions of specs/replication/leader-follower/leader-follower-epochs.ts that a node's steps stand for.
 //
 // A node sends nothing until its earlier records are durable. So each action waits in a queue until
 // then, and is dropped if a crash comes first. The spec therefore always matches the disks.
@@ -6,13 +6,16 @@
 import type { Id } from "../../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../../specs/language/mapping.ts";
-import type { leaderFollowerEpochs } from "../../../../specs/replication/leader-follower-epochs.ts";
-import { findCheckpointStart, listOwnRecords } from "../../../kit/checkpoints.mapping.ts";
+import type { leaderFollowerEpochs } from "../../../../specs/replication/leader-follower/leader-follower-epochs.ts";
+import {
+  findCheckpointStart,
+  listOwnRecords,
+} from "../../../kit/conformance/checkpoints.mapping.ts";
+import type { EntryNumbers } from "../../../kit/conformance/reference-machine.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
-import type { EntryNumbers } from "../../../kit/log/reference-machine.mapping.ts";
 import type { Lsn } from "../../../runtime/core.ts";
 import { lastLsn, type UpHost } from "../../../runtime/host.ts";
-import { listNewlyDurable, type NodeStep } from "../../step-io.mapping.ts";
+import { listNewlyDurable, type NodeStep } from "../../conformance/step-io.mapping.ts";
 import type { createLeaderFollowerSchema, LeaderFollowerState } from "../schema.ts";
 
 export type Spec = ReturnType<typeof leaderFollowerEpochs>;

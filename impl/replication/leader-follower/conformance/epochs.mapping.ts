@@ -1,5 +1,5 @@
 // Compares a cluster that replicates the key-value store with
-// specs/replication/leader-follower-epochs.ts: memory, disks, what nodes believe about each other,
+// specs/replication/leader-follower/leader-follower-epochs.ts: memory, disks, what nodes believe about each other,
 // stores, sessions, messages and replies. `epochs-actions.mapping.ts` names the actions.
 
 import type {
@@ -8,24 +8,28 @@ import type {
   Mismatch,
   Read,
 } from "../../../../specs/language/index.ts";
-import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
-import { type Entry, lastIndex, termAt } from "../../../kit/log/log.ts";
+import { nameIds } from "../../../kit/conformance/conformance-plan.mapping.ts";
 import {
   compareAsJson,
   EntryNumbers,
   ReferenceMachine,
-} from "../../../kit/log/reference-machine.mapping.ts";
+} from "../../../kit/conformance/reference-machine.mapping.ts";
+import { unwrapTransfer } from "../../../kit/conformance/snapshot-transfer.mapping.ts";
+import {
+  DiskReplay,
+  getActingNode,
+  listMismatches,
+} from "../../../kit/conformance/write-queue.mapping.ts";
+import { type Entry, lastIndex, termAt } from "../../../kit/log/log.ts";
 import { requestKey } from "../../../kit/log/sessions.ts";
-import { unwrapTransfer } from "../../../kit/log/snapshot-transfer.mapping.ts";
 import type { Protocol } from "../../../kit/protocol.ts";
 import type { Tagged, Union } from "../../../kit/schema.ts";
-import { DiskReplay, getActingNode, listMismatches } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { ReplyEffect } from "../../../runtime/host.ts";
 import { isNoAnswer } from "../../../runtime/no-answer.ts";
-import { storeModel } from "../../../services/key-value/conformance/store-model.mapping.ts";
-import { listOutgoing, type NodeStep } from "../../step-io.mapping.ts";
+import { storeModel } from "../../../storage/key-value/conformance/store-model.mapping.ts";
+import { listOutgoing, type NodeStep } from "../../conformance/step-io.mapping.ts";
 import type { LeaderFollowerState, ownResults } from "../schema.ts";
 import {
   ActionQueue,

@@ -1,4 +1,4 @@
-// Maps a run with one write to specs/replication/read-concerns.ts. It observes which disks hold the
+// Maps a run with one write to specs/replication/consistency-levels/read-concerns.ts. It observes which disks hold the
 // write, and the clients' replies. An election takes many steps here but one in the spec, so the
 // leader and the commit point are inferred.
 import {
@@ -7,13 +7,13 @@ import {
   type Mapping,
   unobserved,
 } from "../../../../specs/language/index.ts";
-import type { readConcerns } from "../../../../specs/replication/read-concerns.ts";
+import type { readConcerns } from "../../../../specs/replication/consistency-levels/read-concerns.ts";
+import { diskSteps, durableStates } from "../../../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
-import { diskSteps, durableStates } from "../../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../../../runtime/cluster.ts";
-import { keyValue } from "../../../services/key-value/key-value.ts";
-import { viewClients } from "../../planned-clients.mapping.ts";
+import { keyValue } from "../../../storage/key-value/key-value.ts";
+import { viewClients } from "../../conformance/planned-clients.mapping.ts";
 import { leaderFollower } from "../leader-follower.ts";
 import type { LeaderFollowerState } from "../schema.ts";
 

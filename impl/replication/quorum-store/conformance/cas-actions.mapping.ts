@@ -1,4 +1,4 @@
-// Names the actions of specs/replication/quorum-cas.ts that the store's steps stand for, for one key.
+// Names the actions of specs/replication/quorum-store/quorum-cas.ts that the store's steps stand for, for one key.
 //
 // A replica acts when a record becomes durable, because it reveals nothing before. A write's version
 // is chosen when its `Write` record is durable. Each request is one operation of the spec, however
@@ -7,15 +7,15 @@
 import type { Id, Mismatch } from "../../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../../specs/language/mapping.ts";
-import type { quorumCas } from "../../../../specs/replication/quorum-cas.ts";
+import type { quorumCas } from "../../../../specs/replication/quorum-store/quorum-cas.ts";
+import { listOwnMessages, type OwnMessage } from "../../../kit/conformance/own-messages.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
 import { requestKey } from "../../../kit/log/sessions.ts";
-import { listOwnMessages, type OwnMessage } from "../../../kit/own-messages.mapping.ts";
 import type { RequestId } from "../../../kit/protocol.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { ReplyEffect } from "../../../runtime/host.ts";
-import { listNewlyDurable, type NodeStep } from "../../step-io.mapping.ts";
-import { VersionNumbers } from "../../version-numbers.mapping.ts";
+import { listNewlyDurable, type NodeStep } from "../../conformance/step-io.mapping.ts";
+import { VersionNumbers } from "../../conformance/version-numbers.mapping.ts";
 import { type Copy, compareVersions, type Version } from "../copies.ts";
 import type { KeyCommand, OperationId } from "../schema.ts";
 import type { Answer, Operation, Replica } from "../state.ts";

@@ -1,4 +1,4 @@
-// Compares one key of the store with specs/replication/quorum-cas.ts: memory, disks, the replies
+// Compares one key of the store with specs/replication/quorum-store/quorum-cas.ts: memory, disks, the replies
 // that coordinators have counted, messages, remembered writes, and replies to clients.
 // `cas-actions.mapping.ts` names the actions.
 
@@ -8,14 +8,14 @@ import type {
   Mismatch,
   Read,
 } from "../../../../specs/language/index.ts";
-import { hasAccepted } from "../../../../specs/replication/quorum-cas.ts";
+import { hasAccepted } from "../../../../specs/replication/quorum-store/quorum-cas.ts";
 import { findVersion } from "../../../../specs/replication/version-lists.ts";
-import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
+import { nameIds } from "../../../kit/conformance/conformance-plan.mapping.ts";
+import { getActingNode, listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import type { ConfigOf } from "../../../kit/protocol.ts";
-import { getActingNode, listMismatches } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
 import type { Lsn, NodeId } from "../../../runtime/core.ts";
-import { listOutgoing, replayKey } from "../../step-io.mapping.ts";
+import { listOutgoing, replayKey } from "../../conformance/step-io.mapping.ts";
 import { type Copy, getCopyValue, getStored, type Lineage, type StoredCopy } from "../copies.ts";
 import { EMPTY_LINEAGE, getLineage } from "../lineage.ts";
 import type { Operation, Replica } from "../state.ts";

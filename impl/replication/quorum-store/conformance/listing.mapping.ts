@@ -1,9 +1,9 @@
 // Checks what the replies to `list` say about one key. A listing is not atomic: it may show any copy
 // that a replica holds meanwhile, but none older than what a write quorum had when it began.
 import type { Mismatch } from "../../../../specs/language/index.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import { requestKey } from "../../../kit/log/sessions.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
-import type { NodeStep } from "../../step-io.mapping.ts";
+import type { NodeStep } from "../../conformance/step-io.mapping.ts";
 import { type Copy, getCopyValue, getStored } from "../copies.ts";
 import type { List } from "../schema.ts";
 import type { Types } from "./cas-actions.mapping.ts";

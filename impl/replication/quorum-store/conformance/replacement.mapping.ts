@@ -1,15 +1,20 @@
-// Maps a store in which one node loses its disk to specs/replication/quorum-replacement.ts. It
+// Maps a store in which one node loses its disk to specs/replication/quorum-store/quorum-replacement.ts. It
 // extends `mapping.ts` with the two rounds of `joining.ts`.
 import { type Instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
-import type { quorumReplacement } from "../../../../specs/replication/quorum-replacement.ts";
+import type { quorumReplacement } from "../../../../specs/replication/quorum-store/quorum-replacement.ts";
 import type { ClusterEvent } from "../../../runtime/cluster.ts";
 import { actionsByNode } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import { isFencing } from "../joining.ts";
 import type { QuorumStore } from "../protocol.ts";
-import { buildHints } from "./hints.mapping.ts";
-import { viewStore } from "./mapping.ts";
-import { createSpecNames, type Plan, type Register, type Store } from "./plan.mapping.ts";
+import { viewStore } from "./register.mapping.ts";
+import {
+  createSpecNames,
+  type Plan,
+  type Register,
+  type Store,
+} from "./register-clients.mapping.ts";
+import { buildHints } from "./register-hints.mapping.ts";
 
 type Replacement = Mapping<ReturnType<typeof quorumReplacement>, Store, ClusterEvent<QuorumStore>>;
 

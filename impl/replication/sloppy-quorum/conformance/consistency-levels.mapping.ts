@@ -1,12 +1,12 @@
 // Maps the disks of six replicas of one key, and the clients' replies, to
-// specs/replication/consistency-levels.ts with `repair`.
+// specs/replication/consistency-levels/consistency-levels.ts with `repair`.
 import type { Id, Instance, Mapping } from "../../../../specs/language/index.ts";
-import type { consistencyLevels } from "../../../../specs/replication/consistency-levels.ts";
+import type { consistencyLevels } from "../../../../specs/replication/consistency-levels/consistency-levels.ts";
+import { diskSteps, durableStates } from "../../../kit/conformance/on-disk.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
-import { diskSteps, durableStates } from "../../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../../../runtime/cluster.ts";
-import { viewClients } from "../../planned-clients.mapping.ts";
+import { viewClients } from "../../conformance/planned-clients.mapping.ts";
 import type { SloppyQuorumState, sloppyQuorumSchema } from "../schema.ts";
 import { sloppyQuorum } from "../sloppy-quorum.ts";
 

@@ -1,17 +1,17 @@
-// Names the actions of specs/replication/hinted-handoff.ts that the store's steps stand for, for one
+// Names the actions of specs/replication/sloppy-quorum/hinted-handoff.ts that the store's steps stand for, for one
 // key. A node stores a copy or a hint when its record becomes durable, because it confirms nothing
 // before. A coordinator's actions are read from how its operations change.
 
 import type { Id, Mismatch } from "../../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../../specs/language/mapping.ts";
-import type { hintedHandoff } from "../../../../specs/replication/hinted-handoff.ts";
+import type { hintedHandoff } from "../../../../specs/replication/sloppy-quorum/hinted-handoff.ts";
+import { listOwnMessages } from "../../../kit/conformance/own-messages.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
 import { requestKey } from "../../../kit/log/sessions.ts";
-import { listOwnMessages } from "../../../kit/own-messages.mapping.ts";
 import type { NodeId } from "../../../runtime/core.ts";
-import { listNewlyDurable, type NodeStep } from "../../step-io.mapping.ts";
-import { VersionNumbers } from "../../version-numbers.mapping.ts";
+import { listNewlyDurable, type NodeStep } from "../../conformance/step-io.mapping.ts";
+import { VersionNumbers } from "../../conformance/version-numbers.mapping.ts";
 import { type Copy, NO_COPY, type SloppyQuorumState, type sloppyQuorumSchema } from "../schema.ts";
 
 export type Spec = ReturnType<typeof hintedHandoff>;

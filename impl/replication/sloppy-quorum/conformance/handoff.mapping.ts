@@ -1,4 +1,4 @@
-// Compares one key of the store with specs/replication/hinted-handoff.ts: copies and hints in memory
+// Compares one key of the store with specs/replication/sloppy-quorum/hinted-handoff.ts: copies and hints in memory
 // and on disk, the coordinators' operations, messages and replies. `handoff-actions.mapping.ts`
 // names the actions.
 
@@ -9,13 +9,13 @@ import type {
   Read,
 } from "../../../../specs/language/index.ts";
 import { findVersion } from "../../../../specs/replication/version-lists.ts";
-import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
+import { nameIds } from "../../../kit/conformance/conformance-plan.mapping.ts";
+import { getActingNode, listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import { requestKey } from "../../../kit/log/sessions.ts";
-import { getActingNode, listMismatches } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import type { ReplyEffect } from "../../../runtime/host.ts";
-import { listOutgoing, replayKey } from "../../step-io.mapping.ts";
+import { listOutgoing, replayKey } from "../../conformance/step-io.mapping.ts";
 import { getPlacement } from "../placement.ts";
 import type { Copy, Operation, SloppyQuorumState } from "../schema.ts";
 import type { sloppyQuorum } from "../sloppy-quorum.ts";

@@ -3,7 +3,7 @@
  * the caller need not wait. `AbandonedTransactions` finishes those of clients that are gone: it
  * applies the decision at their home shard, or aborts them if there is none.
  *
- * Spec: specs/commit/two-phase-commit-recovery/, where a participant takes over from the
+ * Spec: specs/commit/two-phase-commit/recovery/, where a participant takes over from the
  *       coordinator.
  */
 

@@ -3,7 +3,7 @@
 // `transaction.ts` buffers a transaction's writes. Each attempt (`attempt.ts`) reads and commits
 // through `locking.ts` or `snapshots.ts`, and finds shards through `routes.ts`. `cleanup.ts`
 // finishes transactions in the background. `range-moves.ts` and `members.ts` manage the cluster.
-import { rangeTable } from "../../../partitioning/range-table.ts";
+import { rangeTable } from "../../../partitioning/range-partitioning/range-table.ts";
 import { defineLimit } from "../../../runtime/limit.ts";
 import type { Isolation } from "../directory.ts";
 import { Attempt, type RetriableAttempt } from "./attempt.ts";

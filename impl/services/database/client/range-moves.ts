@@ -3,11 +3,11 @@
  * then its rows are copied, and only then does the new owner take it. Several clients may do this
  * at the same time, and any of them may stop at any point.
  *
- * Spec: specs/partitioning/range-partitioning.ts, `handOver` and `take`.
+ * Spec: specs/partitioning/range-partitioning/range-partitioning.ts, `handOver` and `take`.
  */
-import { rangeTable } from "../../../partitioning/range-table.ts";
+import { rangeTable } from "../../../partitioning/range-partitioning/range-table.ts";
 import { defineLimit } from "../../../runtime/limit.ts";
-import type { Span } from "../../../transactions/lock-manager.ts";
+import type { Span } from "../../../transactions/two-phase-locking/lock-manager.ts";
 import type { ShardRange } from "../directory.ts";
 import type { ClientContext } from "./context.ts";
 import { awaitAll, backoff } from "./timing.ts";

@@ -1,7 +1,7 @@
 // The client's cache of which shard owns each key range. It is refreshed from the directory when a
 // shard reports that it does not own a range.
-import { rangeTable } from "../../../partitioning/range-table.ts";
-import type { Span } from "../../../transactions/lock-manager.ts";
+import { rangeTable } from "../../../partitioning/range-partitioning/range-table.ts";
+import type { Span } from "../../../transactions/two-phase-locking/lock-manager.ts";
 import type { Isolation, ShardRange } from "../directory.ts";
 import type { KeyValue } from "../schema.ts";
 import type { GroupClient } from "./group-client.ts";

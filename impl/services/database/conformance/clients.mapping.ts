@@ -3,7 +3,7 @@
 // transactions and take over moves at random, and may die after any request.
 import type { Tagged } from "../../../kit/schema.ts";
 import { type Chooser, drawOneOf } from "../../../runtime/simulator/tape.ts";
-import { onKey, type Span } from "../../../transactions/lock-manager.ts";
+import { onKey, type Span } from "../../../transactions/two-phase-locking/lock-manager.ts";
 import type { DirectoryAnswer, ShardAnswer } from "../client/group-client.ts";
 import type { Isolation, ShardRange } from "../directory.ts";
 import { formatTransactionName, getHomeShard, type KeyValue } from "../schema.ts";

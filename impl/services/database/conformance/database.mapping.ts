@@ -10,13 +10,16 @@
 // database-plan.mapping.ts has the runs, and clients.mapping.ts their requests.
 import type { IncrementalMapping, Mismatch } from "../../../../specs/language/index.ts";
 import type { RaftState } from "../../../consensus/raft/state.ts";
+import {
+  compareAsJson,
+  type MachineModel,
+} from "../../../kit/conformance/reference-machine.mapping.ts";
+import { listAlarms } from "../../../kit/conformance/supervised-steps.mapping.ts";
+import { getActingNode } from "../../../kit/conformance/write-queue.mapping.ts";
 import type { RuntimeTypes } from "../../../kit/create-core.ts";
 import type { Groups } from "../../../kit/groups.ts";
-import { compareAsJson, type MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
 import type { RequestId } from "../../../kit/protocol.ts";
 import type { Schema, Tagged } from "../../../kit/schema.ts";
-import { listAlarms } from "../../../kit/supervisor/supervised-steps.mapping.ts";
-import { getActingNode } from "../../../kit/write-queue.mapping.ts";
 import { actionsByNode, type Cluster, type ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 import { isNoAnswer } from "../../../runtime/no-answer.ts";

@@ -1,5 +1,5 @@
 // Models the replies of the database's directory. It shares no code with ../directory.ts.
-import type { MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
+import type { MachineModel } from "../../../kit/conformance/reference-machine.mapping.ts";
 import type { Isolation, ShardRange } from "../directory.ts";
 
 interface State {

@@ -1,12 +1,12 @@
 // Runs the committed log of one of the database's Raft groups on a model of its state machine.
 import type { Mismatch } from "../../../../specs/language/index.ts";
 import type { RaftState } from "../../../consensus/raft/state.ts";
-import { type Entry, entriesFrom, entryAt } from "../../../kit/log/log.ts";
 import {
   EntryNumbers,
   type MachineModel,
   ReferenceMachine,
-} from "../../../kit/log/reference-machine.mapping.ts";
+} from "../../../kit/conformance/reference-machine.mapping.ts";
+import { type Entry, entriesFrom, entryAt } from "../../../kit/log/log.ts";
 import type { NodeId } from "../../../runtime/core.ts";
 
 /** A node's replica as it was after the node's last step. The core edits its state in place. */

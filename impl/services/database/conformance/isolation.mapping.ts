@@ -2,8 +2,8 @@
 // shards, locks or ranges, so it also finds a mistake that a shard and its model have in common, or
 // that a client makes.
 import type { Mismatch } from "../../../../specs/language/index.ts";
-import { compareAsJson } from "../../../kit/log/reference-machine.mapping.ts";
-import type { Span } from "../../../transactions/lock-manager.ts";
+import { compareAsJson } from "../../../kit/conformance/reference-machine.mapping.ts";
+import type { Span } from "../../../transactions/two-phase-locking/lock-manager.ts";
 import type { KeyValue } from "../schema.ts";
 import { KEYS, listKeysIn } from "./keys.mapping.ts";
 

@@ -1,15 +1,15 @@
 /**
- * Maps the database's directory and shards to specs/partitioning/range-partitioning.ts.
+ * Maps the database's directory and shards to specs/partitioning/range-partitioning/range-partitioning.ts.
  *
  * In the spec, one message carries a range with its data. Here a client copies the rows, and the
  * new owner counts as having them once it takes the range. Rows that the old owner has not dropped
  * yet are ignored.
  */
 import { type Instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
-import type { rangePartitioning } from "../../../../specs/partitioning/range-partitioning.ts";
-import { ownedRanges } from "../../../partitioning/owned-ranges.ts";
-import { onKey } from "../../../transactions/lock-manager.ts";
-import { versionedStore } from "../../../transactions/versioned-store.ts";
+import type { rangePartitioning } from "../../../../specs/partitioning/range-partitioning/range-partitioning.ts";
+import { ownedRanges } from "../../../partitioning/range-partitioning/owned-ranges.ts";
+import { versionedStore } from "../../../transactions/snapshot-isolation/versioned-store.ts";
+import { onKey } from "../../../transactions/two-phase-locking/lock-manager.ts";
 import type { ShardRange } from "../directory.ts";
 import type { Shard } from "../shard-tables.ts";
 

@@ -1,11 +1,11 @@
 // Compares every reply of the database's nodes with the models of its groups.
 import type { Mismatch } from "../../../../specs/language/index.ts";
-import { compareAsJson } from "../../../kit/log/reference-machine.mapping.ts";
+import { compareAsJson } from "../../../kit/conformance/reference-machine.mapping.ts";
 import { requestKey } from "../../../kit/log/sessions.ts";
 import type { RequestId } from "../../../kit/protocol.ts";
 import type { Tagged } from "../../../kit/schema.ts";
 import type { NodeId } from "../../../runtime/core.ts";
-import { lockManager, type Wait } from "../../../transactions/lock-manager.ts";
+import { lockManager, type Wait } from "../../../transactions/two-phase-locking/lock-manager.ts";
 import { directoryModel } from "./directory-model.mapping.ts";
 import type { GroupLog } from "./group-log.mapping.ts";
 import { type ShardCommand, shardModel } from "./shard-model.mapping.ts";

@@ -1,9 +1,13 @@
 // Models the replies of a shard of the database, for the keys of a conformance run. It shares only
 // limits with ../shard.ts. Its locks are in a `lockManager` table, which is compared with
-// specs/transactions/two-phase-locking.ts, while a real shard has indexed locks.
-import type { MachineModel } from "../../../kit/log/reference-machine.mapping.ts";
-import { type Lock, lockManager, type Span } from "../../../transactions/lock-manager.ts";
-import type { Row, Version } from "../../../transactions/versioned-store.ts";
+// specs/transactions/two-phase-locking/two-phase-locking.ts, while a real shard has indexed locks.
+import type { MachineModel } from "../../../kit/conformance/reference-machine.mapping.ts";
+import type { Row, Version } from "../../../transactions/snapshot-isolation/versioned-store.ts";
+import {
+  type Lock,
+  lockManager,
+  type Span,
+} from "../../../transactions/two-phase-locking/lock-manager.ts";
 import type { KeyValue } from "../schema.ts";
 import { MAX_LOGGED_READ_LENGTH, MAX_MOVED_ROW_LENGTH, MAX_READ_LENGTH } from "../shard.ts";
 import { RETAINED_COMMITS } from "../shard-state.ts";

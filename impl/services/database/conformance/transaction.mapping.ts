@@ -3,8 +3,8 @@
 // is prepared while a shard stores its write. Keys stand in for shards, because ranges move.
 import { transactionCommit } from "../../../../specs/commit/transaction-commit.ts";
 import { instance, type Mismatch, type Read } from "../../../../specs/language/index.ts";
-import { nameIds } from "../../../kit/conformance-plan.mapping.ts";
-import { listMismatches } from "../../../kit/write-queue.mapping.ts";
+import { nameIds } from "../../../kit/conformance/conformance-plan.mapping.ts";
+import { listMismatches } from "../../../kit/conformance/write-queue.mapping.ts";
 import { getHomeShard } from "../schema.ts";
 import type { Shard } from "../shard-tables.ts";
 import type { ShardCommand, ShardModelState } from "./shard-model.mapping.ts";

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkEtcdFile } from "../../../../checker/conform/logs/etcd-raft.ts";
 import type { EtcdEvent, EtcdMessage } from "../../../../checker/conform/logs/etcd-trace.ts";
-import { raftDisk } from "../../../../specs/consensus/raft-disk.ts";
+import { raftDisk } from "../../../../specs/consensus/raft/raft-disk.ts";
 import { isLarge } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";

@@ -7,8 +7,8 @@ import { followLog } from "../../../../checker/conform/logs/follow-log.ts";
 import { followInterleavedLogs } from "../../../../checker/conform/logs/interleave.ts";
 import { combineFiles, splitByNode } from "../../../../checker/conform/logs/node-logs.ts";
 import type { LogEvent } from "../../../../checker/conform/logs/read-log.ts";
-import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
-import { twoTerms } from "../../../../specs/consensus/raft-disk.instances.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
+import { twoTerms } from "../../../../specs/consensus/raft/raft-disk.instances.ts";
 import {
   boolean,
   ids,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { followLog } from "../../../../checker/conform/logs/follow-log.ts";
 import { LineParser, readLog } from "../../../../checker/conform/logs/read-log.ts";
-import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 

@@ -14,7 +14,7 @@ import { Expander } from "../../../../checker/engines/cluster/expander.ts";
 import type { Job } from "../../../../checker/engines/cluster/jobs.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { isLarge, seedCount } from "../../../large.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";

@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { importPeer } from "../../../../checker/engines/cluster/peers.ts";
 import type { CheckOptions } from "../../../../checker/result.ts";
-import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import {
   boolean,
   eventually,

@@ -8,11 +8,7 @@ import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { built } from "../../../build.setup.ts";
-import {
-  answers,
-  realServer,
-  startRealServer,
-} from "../../../impl/services/key-value/redis/real-server.ts";
+import { answers, realServer, startRealServer } from "../../../impl/services/redis/real-server.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { type CliResult, runCliProcess, spawnCli } from "../../cli/spawn-cli.ts";
 

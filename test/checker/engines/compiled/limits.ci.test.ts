@@ -4,7 +4,7 @@
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { paxos } from "../../../../specs/consensus/paxos-learners.ts";
+import { paxos } from "../../../../specs/consensus/paxos/paxos-learners.ts";
 import { type AnySpec, type Instance, instance } from "../../../../specs/language/index.ts";
 import {
   runCompiled,

@@ -9,7 +9,7 @@ import {
   record,
   setOf,
 } from "../../../../specs/language/index.ts";
-import type { AnyType } from "../../../../specs/language/type.ts";
+import type { AnyType } from "../../../../specs/language/types/type.ts";
 import type { Rules } from "./guard-rules.ts";
 
 /** The type of `a`, and of keys. */

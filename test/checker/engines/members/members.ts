@@ -4,9 +4,9 @@
 //     V      the value          W      an equal value in another variable
 //     X, Y   elements           K, J   keys
 //     w(e)   a number from 0 to 2 for any value. A test may also write to V inside this call.
-import type { InFlightMessages, Messages, Sent } from "../../../../specs/language/network.ts";
-import type { SetDraft, SetQueries, SetView } from "../../../../specs/language/set-types.ts";
-import type { PartialMapReads, PartialMapWrites } from "../../../../specs/language/state.ts";
+import type { InFlightMessages, Messages, Sent } from "../../../../specs/language/types/network.ts";
+import type { SetDraft, SetQueries, SetView } from "../../../../specs/language/types/set-types.ts";
+import type { PartialMapReads, PartialMapWrites } from "../../../../specs/language/types/state.ts";
 import { toLines } from "../../../support/to-lines.ts";
 
 type Uses<Type, Base = unknown> = Record<Exclude<keyof Type, keyof Base | number>, string>;

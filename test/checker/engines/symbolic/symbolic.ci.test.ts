@@ -18,8 +18,8 @@ import { formatResultJson } from "../../../../checker/report/json-output.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import type { Progress } from "../../../../checker/result.ts";
 import { runSearch } from "../../../../checker/search/run-search.ts";
-import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
-import { paxos } from "../../../../specs/consensus/paxos-learners.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
+import { paxos } from "../../../../specs/consensus/paxos/paxos-learners.ts";
 import {
   type AnySpec,
   boolean,

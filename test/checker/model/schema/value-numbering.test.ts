@@ -5,7 +5,6 @@ import { getDomainValue, indexInDomain } from "../../../../checker/model/schema/
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { countValues } from "../../../../checker/model/schema/schema.ts";
 import { createNumbering } from "../../../../checker/model/schema/value-numbering.ts";
-import { listAllValues } from "../../../../specs/language/domain.ts";
 import {
   boolean,
   ids,
@@ -20,6 +19,7 @@ import {
   tuple,
   variants,
 } from "../../../../specs/language/index.ts";
+import { listAllValues } from "../../../../specs/language/types/domain.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const Node = ids("node", 2);

@@ -18,7 +18,7 @@ import {
   tuple,
   variants,
 } from "../../../../specs/language/index.ts";
-import type { AnyType } from "../../../../specs/language/type.ts";
+import type { AnyType } from "../../../../specs/language/types/type.ts";
 
 const P = ids("p", 3);
 const Entry = record({ term: range(1, 2), by: optional(P) });

@@ -3,7 +3,7 @@
 
 import { expect, test } from "vitest";
 import * as transactionCommit from "../../../../specs/commit/transaction-commit.instances.ts";
-import * as twoPhaseCommit from "../../../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { searchWithReference } from "../../search-with-reference.ts";
 
 // These counts come from TLC, Stateright and a C program. They are repeated here so that the test

@@ -6,9 +6,9 @@
 import { describe, expect, test } from "vitest";
 import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
-import * as twoPhase from "../../../../specs/commit/two-phase-commit.instances.ts";
-import * as paxos from "../../../../specs/consensus/paxos.instances.ts";
-import * as voting from "../../../../specs/consensus/voting.instances.ts";
+import * as twoPhase from "../../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
+import * as paxos from "../../../../specs/consensus/paxos/paxos.instances.ts";
+import * as voting from "../../../../specs/consensus/paxos/voting.instances.ts";
 import {
   type AnySpec,
   boolean,

@@ -20,9 +20,9 @@ import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import { listPermutations } from "../../../../checker/model/symmetry/permutation.ts";
 import { permuteState } from "../../../../checker/model/symmetry/permute.ts";
 import type { Result } from "../../../../checker/result.ts";
-import * as twoPhase from "../../../../specs/commit/two-phase-commit.instances.ts";
-import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
-import { paxos } from "../../../../specs/consensus/paxos-learners.ts";
+import * as twoPhase from "../../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
+import { paxos } from "../../../../specs/consensus/paxos/paxos-learners.ts";
 import { oneAtATime } from "../../../../specs/consensus/raft/raft.instances.ts";
 import { instance as raft } from "../../../../specs/consensus/raft/raft-instance.ts";
 import {

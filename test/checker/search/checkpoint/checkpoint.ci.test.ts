@@ -10,7 +10,7 @@ import { createCompiledSearch } from "../../../../checker/engines/compiled/compi
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
-import { four } from "../../../../specs/commit/two-phase-commit.instances.ts";
+import { four } from "../../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import {
   type AnySpec,
   type Instance,

@@ -8,7 +8,7 @@ import { buildModel } from "../../../../checker/model/definition/build-model.ts"
 import type { CheckOptions, Result } from "../../../../checker/result.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
 import { Checkpointer } from "../../../../checker/search/checkpoint/checkpointer.ts";
-import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import {
   type AnySpec,
   eventually,

@@ -4,7 +4,7 @@ import { check } from "../../../../checker/check/check.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import type { CheckOptions, Progress } from "../../../../checker/result.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
-import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import {
   type AnySpec,
   type Instance,

@@ -13,7 +13,7 @@ import { checkMutant } from "../../../../checker/check/mutants.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import { formatTrace } from "../../../../checker/report/trace-text.ts";
 import type { Trace } from "../../../../checker/result.ts";
-import * as twoPhaseCommit from "../../../../specs/commit/two-phase-commit.instances.ts";
+import * as twoPhaseCommit from "../../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import {
   eventually,
   infinitelyOften,

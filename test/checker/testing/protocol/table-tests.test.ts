@@ -7,10 +7,10 @@
 import { expect, test } from "vitest";
 import type { AnyTable } from "../../../../checker/testing/protocol/rows.ts";
 import { buildTableTests } from "../../../../checker/testing/protocol/table-tests.ts";
-import { casPaxosMapping } from "../../../../impl/consensus/cas-paxos.mapping.ts";
+import { casPaxosMapping } from "../../../../impl/consensus/cas-paxos/conformance/cas-paxos.mapping.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
-import { casPaxos as spec } from "../../../../specs/consensus/cas-paxos.ts";
-import { casPaxos } from "../../../impl/consensus/cas-paxos.mutants.ts";
+import { casPaxos as spec } from "../../../../specs/consensus/cas-paxos/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.mutants.ts";
 import { register } from "../../../impl/kit/register.ts";
 
 const put = { type: "put", key: "k", value: "x" };
@@ -125,7 +125,7 @@ test.each([
 );
 
 test("a mutant does not count as found if its processes cannot start", async () => {
-  const module = "impl/consensus/cas-paxos.ts";
+  const module = "impl/consensus/cas-paxos/cas-paxos.ts";
   const more = {
     processes: { module, nodes: 1, next: () => put },
     mutants: { early: { mistake: early, foundBy: "processes" } },

@@ -10,7 +10,7 @@ import {
   type Schema,
   schema,
 } from "../../../../impl/entries/kit.ts";
-import { diskSteps } from "../../../../impl/kit/on-disk.mapping.ts";
+import { diskSteps } from "../../../../impl/kit/conformance/on-disk.mapping.ts";
 import { onDisk } from "../../../../impl/kit/on-disk.ts";
 import {
   type AnySpec,

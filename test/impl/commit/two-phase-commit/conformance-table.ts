@@ -5,13 +5,13 @@ import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/confor
 import {
   commitConstants,
   twoPhaseCommitMapping,
-} from "../../../../impl/commit/two-phase-commit/conformance/mapping.ts";
+} from "../../../../impl/commit/two-phase-commit/conformance/view.mapping.ts";
 import type { Command, Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { flattenState, type Site } from "../../../../impl/commit/two-phase-commit/state.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
+import { mappingWithStateView } from "../../../../impl/kit/conformance/state-view.mapping.ts";
 import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
-import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
+import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit/recovery/two-phase-commit-recovery.ts";
 import type { Table } from "../../kit/conformance-types.ts";
 import {
   accountRef,

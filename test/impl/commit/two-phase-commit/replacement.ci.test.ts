@@ -19,9 +19,9 @@ import {
   type Presumed,
   variants,
 } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
+import { mappingWithStateView } from "../../../../impl/kit/conformance/state-view.mapping.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
-import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit-replacement.ts";
+import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit/two-phase-commit-replacement.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";

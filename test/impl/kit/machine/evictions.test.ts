@@ -2,12 +2,12 @@
 // test/impl/services/cluster/evictions.ci.test.ts adds real clients and disks.
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
-import { dictionary } from "../../../../impl/kit/fields.ts";
+import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import {
   EntryNumbers,
   ReferenceMachine,
-} from "../../../../impl/kit/log/reference-machine.mapping.ts";
+} from "../../../../impl/kit/conformance/reference-machine.mapping.ts";
+import { dictionary } from "../../../../impl/kit/fields.ts";
 import { applyOnce, markChangeStarted } from "../../../../impl/kit/log/sessions.ts";
 import { retentionLimits } from "../../../../impl/kit/retention.ts";
 import { SessionLimit } from "../../../../impl/kit/supervisor/session-limit.ts";
@@ -15,7 +15,7 @@ import { SessionOrder } from "../../../../impl/kit/supervisor/session-order.ts";
 import { systemEnvironment } from "../../../../impl/kit/system-environment.ts";
 import { addBirth } from "../../../../impl/runtime/session-birth.ts";
 import { database } from "../../../../impl/services/database/database.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { serverCluster } from "../timed-cluster.ts";
 import { type LogName, logs, type Untyped } from "./logs.ts";
 

@@ -8,7 +8,7 @@ import { combineGroups } from "../../../../impl/kit/groups.ts";
 import { restoreLog } from "../../../../impl/kit/restore-log.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { serverCluster } from "../timed-cluster.ts";
 import { logs, type Untyped } from "./logs.ts";
 

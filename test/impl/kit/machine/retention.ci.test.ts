@@ -1,12 +1,12 @@
 // Tests what nodes retain and resend: snapshots on slow links, and the limits on kept commands and
 // results. `serverCluster` runs nodes in virtual time.
 import { describe, expect, onTestFinished, test } from "vitest";
-import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { withoutRings } from "../../../../impl/kit/log/sessions.ts";
 import { MAX_SMALL_RESULT_SIZE, retentionLimits } from "../../../../impl/kit/retention.ts";
 import { estimateSize } from "../../../../impl/kit/values.ts";
 import { database } from "../../../../impl/services/database/database.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { serverCluster } from "../timed-cluster.ts";
 import { type LogName, logs, type Untyped } from "./logs.ts";
 

@@ -7,7 +7,7 @@ import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { v2 } from "./bank.ts";
 

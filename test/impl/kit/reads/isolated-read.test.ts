@@ -5,7 +5,7 @@ import { trustReads } from "../../../../impl/entries/kit.ts";
 import { z } from "../../../../impl/kit/fields.ts";
 import { applyCommand, replicated } from "../../../../impl/kit/state-machine.ts";
 import { deepCopy } from "../../../../impl/kit/values.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { createCluster, type Untyped } from "../machine/clusters.ts";
 
 class Board {

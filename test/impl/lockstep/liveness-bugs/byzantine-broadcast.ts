@@ -1,5 +1,5 @@
-import { byzantineBroadcast } from "../../../../impl/consensus/byzantine-broadcast.ts";
-import { createByzantineBroadcastPlan } from "../../../../impl/consensus/byzantine-broadcast-plan.mapping.ts";
+import { byzantineBroadcast } from "../../../../impl/consensus/byzantine-broadcast/byzantine-broadcast.ts";
+import { createByzantineBroadcastPlan } from "../../../../impl/consensus/byzantine-broadcast/conformance/byzantine-broadcast-plan.mapping.ts";
 import { firingOnce, ignoringMessages, type LivenessBug } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

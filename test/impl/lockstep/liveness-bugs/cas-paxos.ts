@@ -1,5 +1,5 @@
-import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
-import { createCasPaxosPlan } from "../../../../impl/consensus/cas-paxos-plan.mapping.ts";
+import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
+import { createCasPaxosPlan } from "../../../../impl/consensus/cas-paxos/conformance/cas-paxos-plan.mapping.ts";
 import { type LivenessBug, withFixedQuorum } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

@@ -1,5 +1,5 @@
-import { deadlockDetection } from "../../../../impl/transactions/deadlock-detection.ts";
-import { createDeadlockDetectionPlan } from "../../../../impl/transactions/deadlock-detection-plan.mapping.ts";
+import { createDeadlockDetectionPlan } from "../../../../impl/transactions/deadlock-detection/conformance/deadlock-detection-plan.mapping.ts";
+import { deadlockDetection } from "../../../../impl/transactions/deadlock-detection/deadlock-detection.ts";
 import { firingOnce, type LivenessBug } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

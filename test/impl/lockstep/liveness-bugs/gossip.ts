@@ -1,5 +1,5 @@
-import { gossip } from "../../../../impl/dissemination/gossip.ts";
-import { createGossipPlan } from "../../../../impl/dissemination/gossip-plan.mapping.ts";
+import { createGossipPlan } from "../../../../impl/dissemination/gossip/conformance/gossip-plan.mapping.ts";
+import { gossip } from "../../../../impl/dissemination/gossip/gossip.ts";
 import { firingOnce, type LivenessBug } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

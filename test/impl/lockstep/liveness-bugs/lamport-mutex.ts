@@ -1,5 +1,5 @@
-import { lamportMutex } from "../../../../impl/clocks/lamport-mutex.ts";
-import { createLamportMutexPlan } from "../../../../impl/clocks/lamport-mutex-plan.mapping.ts";
+import { createLamportMutexPlan } from "../../../../impl/clocks/lamport-mutex/conformance/lamport-mutex-plan.mapping.ts";
+import { lamportMutex } from "../../../../impl/clocks/lamport-mutex/lamport-mutex.ts";
 import { firingOnce, type LivenessBug } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

@@ -1,7 +1,7 @@
 import { mutate } from "../../../../impl/kit/protocol.ts";
 import { createLeaderFollowerPlan } from "../../../../impl/replication/leader-follower/conformance/leader-follower-plan.mapping.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import type { Untyped } from "../../kit/machine/clusters.ts";
 import {
   AFTER_A_CRASH,

@@ -1,5 +1,5 @@
-import { multiLeader } from "../../../../impl/replication/multi-leader.ts";
-import { createMultiLeaderPlan } from "../../../../impl/replication/multi-leader-plan.mapping.ts";
+import { createMultiLeaderPlan } from "../../../../impl/replication/multi-leader/conformance/multi-leader-plan.mapping.ts";
+import { multiLeader } from "../../../../impl/replication/multi-leader/multi-leader.ts";
 import { firingOnce, type LivenessBug } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

@@ -1,6 +1,6 @@
+import { createMultiPaxosPlan } from "../../../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
-import { createMultiPaxosPlan } from "../../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import {
   AFTER_A_CRASH,
   ignoringMessages,

@@ -1,5 +1,5 @@
-import { paxosCommit } from "../../../../impl/commit/paxos-commit.ts";
-import { createPaxosCommitPlan } from "../../../../impl/commit/paxos-commit-plan.mapping.ts";
+import { createPaxosCommitPlan } from "../../../../impl/commit/paxos-commit/conformance/paxos-commit-plan.mapping.ts";
+import { paxosCommit } from "../../../../impl/commit/paxos-commit/paxos-commit.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
 import { AFTER_A_CRASH, type LivenessBug, withFixedQuorum } from "../liveness-bug.ts";
 

@@ -1,5 +1,5 @@
-import { paxos } from "../../../../impl/consensus/paxos.ts";
-import { createPaxosPlan } from "../../../../impl/consensus/paxos-plan.mapping.ts";
+import { createPaxosPlan } from "../../../../impl/consensus/paxos/conformance/paxos-plan.mapping.ts";
+import { paxos } from "../../../../impl/consensus/paxos/paxos.ts";
 import { AFTER_A_CRASH, firingOnce, type LivenessBug, withFixedQuorum } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

@@ -1,6 +1,6 @@
+import { createPrimaryBackupPlan } from "../../../../impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts";
 import { primaryBackup } from "../../../../impl/consensus/primary-backup/primary-backup.ts";
-import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/conformance/primary-backup-plan.mapping.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { AFTER_A_CRASH, type LivenessBug, skippingTimer } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

@@ -1,6 +1,6 @@
+import { createRaftPlan } from "../../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
-import { createRaftPlan } from "../../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import {
   AFTER_A_CRASH,
   ignoringHeartbeatField,

@@ -1,6 +1,6 @@
+import { createZabPlan } from "../../../../impl/consensus/zab/conformance/zab-plan.mapping.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
-import { createZabPlan } from "../../../../impl/services/key-value/conformance/zab-plan.mapping.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { AFTER_A_CRASH, type LivenessBug, withFixedQuorum } from "../liveness-bug.ts";
 
 export const livenessBugs: Readonly<Record<string, LivenessBug>> = {

@@ -2,8 +2,8 @@
 import {
   type ByzantineBroadcastState,
   byzantineBroadcast,
-} from "../../../../impl/consensus/byzantine-broadcast.ts";
-import { createByzantineBroadcastPlan } from "../../../../impl/consensus/byzantine-broadcast-plan.mapping.ts";
+} from "../../../../impl/consensus/byzantine-broadcast/byzantine-broadcast.ts";
+import { createByzantineBroadcastPlan } from "../../../../impl/consensus/byzantine-broadcast/conformance/byzantine-broadcast-plan.mapping.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import type { LockstepCase } from "../runs.ts";
 
@@ -15,7 +15,7 @@ const withBug = (
 export const byzantineBroadcastCase: LockstepCase = {
   plan: createByzantineBroadcastPlan(),
   spec: "byzantine-broadcast",
-  sources: "consensus/byzantine-broadcast.ts",
+  sources: "consensus/byzantine-broadcast/byzantine-broadcast.ts",
   bugs: {
     "a node that is ready counts twice": withBug({
       receive: {

@@ -1,7 +1,7 @@
-import type { CasPaxosState } from "../../../../impl/consensus/cas-paxos.ts";
-import { createCasPaxosPlan } from "../../../../impl/consensus/cas-paxos-plan.mapping.ts";
+import type { CasPaxosState } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
+import { createCasPaxosPlan } from "../../../../impl/consensus/cas-paxos/conformance/cas-paxos-plan.mapping.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
-import { casPaxos, mutants } from "../../consensus/cas-paxos.mutants.ts";
+import { casPaxos, mutants } from "../../consensus/cas-paxos/cas-paxos.mutants.ts";
 import type { LockstepCase } from "../runs.ts";
 
 const { apply, receive, expire } = casPaxos;
@@ -12,7 +12,7 @@ const withBug = (mistake: ProtocolMutation<typeof casPaxos.schema, CasPaxosState
 export const casPaxosCase: LockstepCase = {
   plan: createCasPaxosPlan(),
   spec: "cas-paxos-open",
-  sources: "consensus/cas-paxos.ts",
+  sources: "consensus/cas-paxos/cas-paxos.ts",
   bugs: {
     ...Object.fromEntries(
       Object.entries(mutants).map(([bug, { mistake }]) => [bug, withBug(mistake)]),

@@ -1,6 +1,6 @@
 // The plan of the database, and the seeded bugs that it must detect. A transaction's home is the
 // shard that records its outcome.
-import { ownedRanges } from "../../../../impl/partitioning/owned-ranges.ts";
+import { ownedRanges } from "../../../../impl/partitioning/range-partitioning/owned-ranges.ts";
 import { createDatabasePlan } from "../../../../impl/services/database/conformance/database-plan.mapping.ts";
 import { createDatabaseProtocol, database } from "../../../../impl/services/database/database.ts";
 import { directory } from "../../../../impl/services/database/directory.ts";

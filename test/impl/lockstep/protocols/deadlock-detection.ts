@@ -1,11 +1,11 @@
 // The plan of deadlock detection, and the seeded bugs that it must detect.
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
+import { createDeadlockDetectionPlan } from "../../../../impl/transactions/deadlock-detection/conformance/deadlock-detection-plan.mapping.ts";
 import {
   type DeadlockDetectionState,
   deadlockDetection,
-} from "../../../../impl/transactions/deadlock-detection.ts";
-import { createDeadlockDetectionPlan } from "../../../../impl/transactions/deadlock-detection-plan.mapping.ts";
-import { lockManager } from "../../../../impl/transactions/lock-manager.ts";
+} from "../../../../impl/transactions/deadlock-detection/deadlock-detection.ts";
+import { lockManager } from "../../../../impl/transactions/two-phase-locking/lock-manager.ts";
 import type { LockstepCase } from "../runs.ts";
 
 const { apply, receive } = deadlockDetection;
@@ -15,7 +15,7 @@ const withBug = (bug: ProtocolMutation<typeof deadlockDetection.schema, Deadlock
 export const deadlockDetectionCase: LockstepCase = {
   plan: createDeadlockDetectionPlan(),
   spec: "deadlock-detection",
-  sources: "transactions/deadlock-detection.ts",
+  sources: "transactions/deadlock-detection/deadlock-detection.ts",
   bugs: {
     "a site aborts whoever waits when a probe for it arrives": withBug({
       receive: {

@@ -1,6 +1,7 @@
 // The plan of the gossip store, and the seeded bugs that it must detect.
-import { type GossipState, getItem, gossip } from "../../../../impl/dissemination/gossip.ts";
-import { createGossipPlan } from "../../../../impl/dissemination/gossip-plan.mapping.ts";
+
+import { createGossipPlan } from "../../../../impl/dissemination/gossip/conformance/gossip-plan.mapping.ts";
+import { type GossipState, getItem, gossip } from "../../../../impl/dissemination/gossip/gossip.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import type { LockstepCase } from "../runs.ts";
 
@@ -11,7 +12,7 @@ const withBug = (bug: ProtocolMutation<typeof gossip.schema, GossipState>) =>
 export const gossipCase: LockstepCase = {
   plan: createGossipPlan(),
   spec: "gossip",
-  sources: "dissemination/gossip.ts",
+  sources: "dissemination/gossip/gossip.ts",
   specOnlyFields: ["latest", "node[].interest"],
   bugs: {
     "an old rumour is believed": withBug({

@@ -1,7 +1,11 @@
 // The plan of Lamport's mutex, and the seeded bugs that it must detect. "Letters" are numbered
 // messages that are resent until confirmed, and `line` is a node's queue of clients.
-import { type LamportMutexState, lamportMutex } from "../../../../impl/clocks/lamport-mutex.ts";
-import { createLamportMutexPlan } from "../../../../impl/clocks/lamport-mutex-plan.mapping.ts";
+
+import { createLamportMutexPlan } from "../../../../impl/clocks/lamport-mutex/conformance/lamport-mutex-plan.mapping.ts";
+import {
+  type LamportMutexState,
+  lamportMutex,
+} from "../../../../impl/clocks/lamport-mutex/lamport-mutex.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import type { LockstepCase } from "../runs.ts";
 
@@ -13,7 +17,7 @@ const withBug = (bug: ProtocolMutation<typeof lamportMutex.schema, LamportMutexS
 export const lamportMutexCase: LockstepCase = {
   plan: createLamportMutexPlan(),
   spec: "lamport-mutex",
-  sources: "clocks/lamport-mutex.ts",
+  sources: "clocks/lamport-mutex/lamport-mutex.ts",
   specOnlyFields: ["process[].asked"],
   bugs: {
     "a node forgets the requests of others": withBug({

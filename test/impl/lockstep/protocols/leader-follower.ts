@@ -5,8 +5,8 @@ import type { LeaderFollowerSchema } from "../../../../impl/replication/leader-f
 import { createLeaderFollowerPlan } from "../../../../impl/replication/leader-follower/conformance/leader-follower-plan.mapping.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import type { LeaderFollowerState } from "../../../../impl/replication/leader-follower/schema.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import type { Store } from "../../../../impl/services/key-value/store.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
+import type { Store } from "../../../../impl/storage/key-value/store.ts";
 import type { LockstepCase } from "../runs.ts";
 import { seedSupervisedBugs } from "./supervised-bugs.ts";
 

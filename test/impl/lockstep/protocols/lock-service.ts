@@ -1,6 +1,6 @@
 // The plan of the lock service, and the seeded bugs that it must detect.
-import { createLockServicePlan } from "../../../../impl/services/lock-service/conformance/lock-service-plan.mapping.ts";
-import { lockService } from "../../../../impl/transactions/lock-service.ts";
+import { createLockServicePlan } from "../../../../impl/transactions/lock-service/conformance/lock-service-plan.mapping.ts";
+import { lockService } from "../../../../impl/transactions/lock-service/lock-service.ts";
 import type { LockstepCase } from "../runs.ts";
 import { raftCase } from "./raft.ts";
 
@@ -11,7 +11,7 @@ const withBug = (bug: Partial<typeof apply>) =>
 export const lockServiceCase: LockstepCase = {
   plan: createLockServicePlan(),
   spec: "raft-disk",
-  sources: "transactions/lock-service.ts",
+  sources: "transactions/lock-service/lock-service.ts",
   specOnlyFields: raftCase.specOnlyFields ?? [],
   bugs: {
     // Only the reply is wrong. The lock stays with its holder.

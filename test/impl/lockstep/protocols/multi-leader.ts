@@ -1,8 +1,11 @@
 // The plan of multi-leader replication, and the seeded bugs that it must detect. Held is both the
 // message and the log record that carry a key's versions.
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
-import { type MultiLeaderState, multiLeader } from "../../../../impl/replication/multi-leader.ts";
-import { createMultiLeaderPlan } from "../../../../impl/replication/multi-leader-plan.mapping.ts";
+import { createMultiLeaderPlan } from "../../../../impl/replication/multi-leader/conformance/multi-leader-plan.mapping.ts";
+import {
+  type MultiLeaderState,
+  multiLeader,
+} from "../../../../impl/replication/multi-leader/multi-leader.ts";
 import type { LockstepCase } from "../runs.ts";
 
 const serve = multiLeader.serve as Exclude<typeof multiLeader.serve, (...args: never) => void>;
@@ -12,7 +15,7 @@ const withBug = (bug: ProtocolMutation<typeof multiLeader.schema, MultiLeaderSta
 export const multiLeaderCase: LockstepCase = {
   plan: createMultiLeaderPlan(),
   spec: "multi-leader-async",
-  sources: "replication/multi-leader.ts",
+  sources: "replication/multi-leader/multi-leader.ts",
   bugs: {
     "received versions replace the local ones": withBug({
       receive: { Held: (node, message) => node.append(message) },

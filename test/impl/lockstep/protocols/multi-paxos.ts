@@ -1,10 +1,10 @@
 import { type Ballot, ZERO_BALLOT } from "../../../../impl/consensus/ballot.ts";
+import { createMultiPaxosPlan } from "../../../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../../../impl/consensus/multi-paxos/schema.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
-import { createMultiPaxosPlan } from "../../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import type { Store } from "../../../../impl/services/key-value/store.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
+import type { Store } from "../../../../impl/storage/key-value/store.ts";
 import type { LockstepCase } from "../runs.ts";
 import { seedSupervisedBugs } from "./supervised-bugs.ts";
 

@@ -1,5 +1,8 @@
-import { type PaxosCommitState, paxosCommit } from "../../../../impl/commit/paxos-commit.ts";
-import { createPaxosCommitPlan } from "../../../../impl/commit/paxos-commit-plan.mapping.ts";
+import { createPaxosCommitPlan } from "../../../../impl/commit/paxos-commit/conformance/paxos-commit-plan.mapping.ts";
+import {
+  type PaxosCommitState,
+  paxosCommit,
+} from "../../../../impl/commit/paxos-commit/paxos-commit.ts";
 import { isSame } from "../../../../impl/consensus/ballot.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import type { LockstepCase } from "../runs.ts";

@@ -1,7 +1,7 @@
 // The plan of single-decree Paxos, and the seeded bugs that it must detect.
 import { ZERO_BALLOT } from "../../../../impl/consensus/ballot.ts";
-import { type PaxosState, paxos } from "../../../../impl/consensus/paxos.ts";
-import { createPaxosPlan } from "../../../../impl/consensus/paxos-plan.mapping.ts";
+import { createPaxosPlan } from "../../../../impl/consensus/paxos/conformance/paxos-plan.mapping.ts";
+import { type PaxosState, paxos } from "../../../../impl/consensus/paxos/paxos.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import type { LockstepCase } from "../runs.ts";
 
@@ -12,7 +12,7 @@ const withBug = (bug: ProtocolMutation<typeof paxos.schema, PaxosState>) =>
 export const paxosCase: LockstepCase = {
   plan: createPaxosPlan(),
   spec: "paxos-roles",
-  sources: "consensus/paxos.ts",
+  sources: "consensus/paxos/paxos.ts",
   bugs: {
     "a proposer ignores the votes that are reported": withBug({
       receive: {

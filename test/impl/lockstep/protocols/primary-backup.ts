@@ -1,11 +1,11 @@
+import { createPrimaryBackupPlan } from "../../../../impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts";
 import { executeUpTo } from "../../../../impl/consensus/primary-backup/operations.ts";
 import { primaryBackup } from "../../../../impl/consensus/primary-backup/primary-backup.ts";
 import type { ServerNode, ServerState } from "../../../../impl/consensus/primary-backup/schema.ts";
 import { requestKey } from "../../../../impl/kit/log/sessions.ts";
 import { mutate, type ProtocolMutation, type RequestId } from "../../../../impl/kit/protocol.ts";
 import type { Tagged } from "../../../../impl/kit/schema.ts";
-import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/conformance/primary-backup-plan.mapping.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import type { LockstepCase } from "../runs.ts";
 import { keepSupervisedSetup, seedSupervisedBugs } from "./supervised-bugs.ts";
 

@@ -2,14 +2,17 @@
 // many keys, a burst, a tiny limit, or a role that stays down. Others need default settings.
 import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
 import { createTwoPhaseCommitPlan } from "../../../../impl/commit/two-phase-commit/conformance/two-phase-commit-plan.mapping.ts";
-import { byzantineBroadcast } from "../../../../impl/consensus/byzantine-broadcast.ts";
-import { createByzantineBroadcastPlan } from "../../../../impl/consensus/byzantine-broadcast-plan.mapping.ts";
+import { byzantineBroadcast } from "../../../../impl/consensus/byzantine-broadcast/byzantine-broadcast.ts";
+import { createByzantineBroadcastPlan } from "../../../../impl/consensus/byzantine-broadcast/conformance/byzantine-broadcast-plan.mapping.ts";
+import { createMultiPaxosPlan } from "../../../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
+import { createPrimaryBackupPlan } from "../../../../impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts";
 import { primaryBackup } from "../../../../impl/consensus/primary-backup/primary-backup.ts";
+import { createRaftPlan } from "../../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
-import { getItem, gossip } from "../../../../impl/dissemination/gossip.ts";
-import { createGossipPlan } from "../../../../impl/dissemination/gossip-plan.mapping.ts";
-import type { ConformancePlan } from "../../../../impl/kit/conformance-plan.mapping.ts";
+import { createGossipPlan } from "../../../../impl/dissemination/gossip/conformance/gossip-plan.mapping.ts";
+import { getItem, gossip } from "../../../../impl/dissemination/gossip/gossip.ts";
+import type { ConformancePlan } from "../../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { latestConfiguration } from "../../../../impl/kit/log/configuration.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
 import { hashText } from "../../../../impl/partitioning/hash.ts";
@@ -27,10 +30,7 @@ import { createDatabasePlan } from "../../../../impl/services/database/conforman
 import { createDatabaseProtocol } from "../../../../impl/services/database/database.ts";
 import { directory } from "../../../../impl/services/database/directory.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
-import { createMultiPaxosPlan } from "../../../../impl/services/key-value/conformance/multi-paxos-plan.mapping.ts";
-import { createPrimaryBackupPlan } from "../../../../impl/services/key-value/conformance/primary-backup-plan.mapping.ts";
-import { createRaftPlan } from "../../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { ignoringMessages } from "../liveness-bug.ts";
 
 interface ProfileBug {

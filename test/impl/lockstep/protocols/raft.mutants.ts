@@ -1,11 +1,11 @@
-// Classic safety bugs of Raft implementations, in addition to those in ../../consensus/raft.mutants.ts.
+// Classic safety bugs of Raft implementations, in addition to those in ../../consensus/raft/raft.mutants.ts.
 import { becomePreCandidate } from "../../../../impl/consensus/raft/election.ts";
 import type { RaftNode, RaftState } from "../../../../impl/consensus/raft/state.ts";
 import { latestConfiguration } from "../../../../impl/kit/log/configuration.ts";
 import { entriesFrom, lastIndex, termAt } from "../../../../impl/kit/log/log.ts";
 import type { ProtocolMutation } from "../../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../../impl/kit/schema.ts";
-import { correctRaft } from "../../consensus/raft.mutants.ts";
+import { correctRaft } from "../../consensus/raft/raft.mutants.ts";
 
 type Message = Readonly<Record<string, number>>;
 type Handler = (node: RaftNode, message: Message, from: string) => void;

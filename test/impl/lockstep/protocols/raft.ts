@@ -1,6 +1,6 @@
+import { createRaftPlan } from "../../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
-import { createRaftPlan } from "../../../../impl/services/key-value/conformance/raft-plan.mapping.ts";
-import { bugs, correctRaft } from "../../consensus/raft.mutants.ts";
+import { bugs, correctRaft } from "../../consensus/raft/raft.mutants.ts";
 import type { LockstepCase } from "../runs.ts";
 import { classicBugs, replacementBugs } from "./raft.mutants.ts";
 import { seedSupervisedBugs } from "./supervised-bugs.ts";

@@ -3,7 +3,7 @@
 import type {
   ConformancePlan,
   ConformanceSetup,
-} from "../../../../impl/kit/conformance-plan.mapping.ts";
+} from "../../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
 import { StreamedCheckpoint } from "../../../../impl/kit/streamed-checkpoint.ts";
 import { Comparison } from "../../../../impl/kit/supervisor/comparison.ts";

@@ -1,12 +1,12 @@
 import { isSame, ZERO_BALLOT } from "../../../../impl/consensus/ballot.ts";
+import { createZabPlan } from "../../../../impl/consensus/zab/conformance/zab-plan.mapping.ts";
 import type { Snapshot } from "../../../../impl/consensus/zab/follower.ts";
 import { lastZxid, type Transaction } from "../../../../impl/consensus/zab/history.ts";
 import type { ZabState } from "../../../../impl/consensus/zab/schema.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
 import { mutate, type ProtocolMutation } from "../../../../impl/kit/protocol.ts";
-import { createZabPlan } from "../../../../impl/services/key-value/conformance/zab-plan.mapping.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import type { Store } from "../../../../impl/services/key-value/store.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
+import type { Store } from "../../../../impl/storage/key-value/store.ts";
 import type { LockstepCase } from "../runs.ts";
 import { seedSupervisedBugs } from "./supervised-bugs.ts";
 

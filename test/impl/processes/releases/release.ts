@@ -13,7 +13,7 @@ import * as hello from "../../../../impl/runtime/tcp/hello.ts";
 import * as refusal from "../../../../impl/runtime/tcp/refusal.ts";
 import * as status from "../../../../impl/runtime/tcp/request-status.ts";
 import * as transport from "../../../../impl/runtime/tcp/transport.ts";
-import * as keyValue from "../../../../impl/services/key-value/key-value.ts";
+import * as keyValue from "../../../../impl/storage/key-value/key-value.ts";
 import { buildRelease, PREVIOUS_RELEASE, RELEASES } from "../build-release.ts";
 
 const CURRENT_CODE = {

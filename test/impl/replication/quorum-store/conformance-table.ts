@@ -1,6 +1,6 @@
 // The conformance table of the quorum store.
 
-import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
+import { mappingWithStateView } from "../../../../impl/kit/conformance/state-view.mapping.ts";
 import {
   type QuorumStoreOptions,
   quorumStoreConfig,
@@ -10,11 +10,11 @@ import {
   quorumStoreMapping,
   type Register,
   registerConstants,
-} from "../../../../impl/replication/quorum-store/conformance/mapping.ts";
+} from "../../../../impl/replication/quorum-store/conformance/register.mapping.ts";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
 import { flattenState, type Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
-import { quorumRegister } from "../../../../specs/replication/quorum-register-faults.ts";
+import { quorumRegister } from "../../../../specs/replication/quorum-store/quorum-register-faults.ts";
 import type { Table } from "../../kit/conformance-types.ts";
 import { registerCommand } from "../../kit/register.ts";
 import { get, put } from "./test-node.ts";

@@ -22,7 +22,7 @@ import {
 } from "../../../../impl/runtime/backup/backup-file.ts";
 import { writeFolder } from "../../../../impl/runtime/backup/write-folder.ts";
 import { BackupError } from "../../../../impl/runtime/backup-error.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { newBackupFile, startNode } from "./clusters.ts";
 

@@ -2,7 +2,7 @@
 // `planCluster` picks a free address and a folder for each node.
 import { existsSync, readdirSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { primaryBackup } from "../../../../impl/consensus/primary-backup/primary-backup.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
@@ -13,7 +13,7 @@ import { natural } from "../../../../impl/kit/fields.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { openLog } from "../../../../impl/runtime/wal/open-log.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { createAuthority } from "../tcp/certificates.ts";
 import {

@@ -2,7 +2,7 @@
 // cluster at rest, so it reaches none of these cases.
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { timedCluster } from "../../kit/timed-cluster.ts";
 

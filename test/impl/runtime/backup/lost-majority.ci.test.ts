@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { coordinator } from "../../../../impl/commit/replicated-coordinator/coordinator.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { backup, restore } from "../../../../impl/kit/backup.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 import { newBackupFile, planCluster, startCluster, startNode, stopAll } from "./clusters.ts";

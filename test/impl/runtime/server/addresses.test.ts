@@ -1,7 +1,7 @@
 // After a membership change the log holds addresses too. Either they or `peers` may be outdated.
 import { expect, test } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { planCluster, startCluster, startNode, stopAll } from "../backup/clusters.ts";
 
 const store = raft(keyValue);

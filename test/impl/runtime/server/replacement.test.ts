@@ -5,7 +5,7 @@ import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
-import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { type CommonStartOptions, start } from "../../../../impl/kit/start.ts";
 import { startStore } from "../../../../impl/replication/quorum-store/embedded.ts";
 import { realEnvironment } from "../../../../impl/runtime/wal/open-log.ts";

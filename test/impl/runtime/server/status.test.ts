@@ -5,7 +5,7 @@ import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { serveMetrics } from "../../../../impl/runtime/server/metrics.ts";
 import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { resolveConfig } from "../../../../impl/kit/config.ts";
 import { createLiveCore } from "../../../../impl/kit/create-core.ts";
 import { createDirectDriver } from "../../../../impl/runtime/driver.ts";

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";
 import { loadTlsCredentials } from "../../../../impl/runtime/tcp/tls.ts";
-import { startTestServer } from "../../services/key-value/redis/test-server.ts";
+import { startTestServer } from "../../services/redis/test-server.ts";
 import { createAuthority } from "./certificates.ts";
 import { connectClient, startEchoNode } from "./echo-nodes.ts";
 

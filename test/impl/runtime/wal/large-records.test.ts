@@ -37,7 +37,7 @@ import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { estimateSize, freezeDeeply } from "../../../../impl/kit/values.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { anyCharacter } from "../../../support/any-character.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 

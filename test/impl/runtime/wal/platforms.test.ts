@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { fileDisks } from "../../../../impl/storage/disks.ts";

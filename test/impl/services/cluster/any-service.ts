@@ -5,7 +5,7 @@ import { startDatabase } from "../../../../impl/entries/database.ts";
 import { startStore } from "../../../../impl/entries/quorum-store.ts";
 import { startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
 import { type CommonStartOptions, start } from "../../../../impl/kit/start.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import type { Untyped } from "../../kit/machine/logs.ts";
 import { addressOf, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";

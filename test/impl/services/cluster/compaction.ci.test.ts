@@ -1,6 +1,6 @@
 // How Raft's log is compacted while a follower is down, in virtual time.
 import { expect, test } from "vitest";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { withCluster } from "./cluster.ts";
 import { eventually } from "./virtual-clock.ts";
 

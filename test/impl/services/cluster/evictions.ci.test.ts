@@ -2,7 +2,7 @@
 // rules of the nodes.
 import { expect, test } from "vitest";
 import { formatStatus } from "../../../../impl/cli/status.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";

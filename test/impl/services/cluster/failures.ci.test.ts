@@ -6,7 +6,7 @@ import { createLiveCore } from "../../../../impl/kit/create-core.ts";
 import { name, natural, z } from "../../../../impl/kit/fields.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { eventually, sleep } from "./virtual-clock.ts";

@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { eventually, sleep } from "./virtual-clock.ts";
 import { diskLimit } from "./virtual-disk.ts";

@@ -24,8 +24,8 @@ test("the store's limits follow the old generation, and not V8's whole heap", as
   vi.stubEnv("NODE_OPTIONS", "--max-old-space-size=128");
   onTestFinished(() => void vi.unstubAllEnvs());
   vi.resetModules();
-  const admission = await import("../../../../impl/services/key-value/admission.ts");
-  const history = await import("../../../../impl/services/key-value/change-history.ts");
+  const admission = await import("../../../../impl/storage/key-value/admission.ts");
+  const history = await import("../../../../impl/storage/key-value/change-history.ts");
   expect(Math.floor(admission.MAX_STORE_BYTES / 2 ** 20)).toBe(27);
   expect(history.MAX_RETAINED_CHANGE_SIZE.value / 2 ** 20).toBe(3);
 });

@@ -1,6 +1,6 @@
 // Clusters with the same names and addresses must not be taken for one another, in virtual time.
 import { expect, test } from "vitest";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 
 const IDS = ["a", "b"];

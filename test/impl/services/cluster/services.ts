@@ -1,6 +1,6 @@
 // The two services of the model-based test. Each write has a unique id, which the service stores.
 import assert from "node:assert/strict";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import type { Untyped } from "../../kit/machine/logs.ts";
 import { ledgerV1, ledgerV2 } from "./ledger.ts";
 

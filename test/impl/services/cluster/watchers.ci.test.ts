@@ -3,9 +3,9 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import {
   ChangeHistory,
   MAX_RETAINED_CHANGES,
-} from "../../../../impl/services/key-value/change-history.ts";
-import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { getKeys } from "../../../../impl/services/key-value/store.ts";
+} from "../../../../impl/storage/key-value/change-history.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
+import { getKeys } from "../../../../impl/storage/key-value/store.ts";
 import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";

@@ -6,7 +6,7 @@ import { runPlan } from "../../../../checker/testing/protocol/run-plan.ts";
 import type {
   ConformancePlan,
   ConformanceSetup,
-} from "../../../../impl/kit/conformance-plan.mapping.ts";
+} from "../../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
 import type {
   DirectoryAnswer,

@@ -3,7 +3,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { chooseVictims } from "../../../../impl/services/database/deadlocks.ts";
-import { lockManager, type Wait } from "../../../../impl/transactions/lock-manager.ts";
+import {
+  lockManager,
+  type Wait,
+} from "../../../../impl/transactions/two-phase-locking/lock-manager.ts";
 
 const NAMES = [..."abcdef"];
 const name = fc.constantFrom(...NAMES);

@@ -6,7 +6,7 @@ import type { Isolation } from "../../../../impl/services/database/directory.ts"
 import { formatTransactionName } from "../../../../impl/services/database/schema.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
 import { getTables } from "../../../../impl/services/database/shard-tables.ts";
-import { onKey } from "../../../../impl/transactions/lock-manager.ts";
+import { onKey } from "../../../../impl/transactions/two-phase-locking/lock-manager.ts";
 import { virtualCluster } from "./virtual-cluster.ts";
 
 test("a transaction that times out on a lock aborts and releases its other locks", async () => {

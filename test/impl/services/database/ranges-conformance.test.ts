@@ -6,7 +6,7 @@
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
-import { rangeTable } from "../../../../impl/partitioning/range-table.ts";
+import { rangeTable } from "../../../../impl/partitioning/range-partitioning/range-table.ts";
 import {
   type RangeStep,
   type Ranges,
@@ -14,8 +14,11 @@ import {
 } from "../../../../impl/services/database/conformance/ranges.mapping.ts";
 import { directory, type ShardRange } from "../../../../impl/services/database/directory.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
-import type { Span } from "../../../../impl/transactions/lock-manager.ts";
-import { oneKey, twoKeys } from "../../../../specs/partitioning/range-partitioning.instances.ts";
+import type { Span } from "../../../../impl/transactions/two-phase-locking/lock-manager.ts";
+import {
+  oneKey,
+  twoKeys,
+} from "../../../../specs/partitioning/range-partitioning/range-partitioning.instances.ts";
 import { isLarge } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
 

@@ -1,7 +1,7 @@
 // The real database in memory: its nodes in the simulator's virtual time, with faults drawn from a seed, and the real client.
 
 import { resolveConfig } from "../../../../impl/kit/config.ts";
-import { nameNodes } from "../../../../impl/kit/conformance-plan.mapping.ts";
+import { nameNodes } from "../../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { createLiveCore, type RuntimeTypes } from "../../../../impl/kit/create-core.ts";
 import { createDirectDriver } from "../../../../impl/runtime/driver.ts";
 import { AsyncClients } from "../../../../impl/runtime/simulator/async-clients.ts";

@@ -1,4 +1,4 @@
-// Fragments and joins, against the laws and strategies of specs/partitioning/fragmentation.ts and
+// Fragments and joins, against the laws and strategies of specs/partitioning/fragmentation/fragmentation.ts and
 // distributed-query.ts. A fragment is the subset of a table's rows and columns that one site
 // stores. The laws say that each value is in exactly one fragment. A strategy is a way to move rows
 // between sites for a join.
@@ -7,14 +7,14 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { getSiteSchema } from "../../../../impl/services/queries/sites.ts";
 import { STRATEGIES } from "../../../../impl/services/queries/strategies.ts";
+import { runJoin } from "../../../../specs/partitioning/distributed-query/run-join.ts";
 import {
   fragmentOf,
   isComplete,
   isDisjoint,
   isReconstructed,
   type Row,
-} from "../../../../specs/partitioning/fragments.ts";
-import { runJoin } from "../../../../specs/partitioning/run-join.ts";
+} from "../../../../specs/partitioning/fragmentation/fragments.ts";
 import { createPGlite } from "../../../support/pglite.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";
 

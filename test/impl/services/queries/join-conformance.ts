@@ -1,9 +1,9 @@
-// Compares a join at three sites with specs/partitioning/join-strategies.ts.
+// Compares a join at three sites with specs/partitioning/distributed-query/join-strategies.ts.
 import type { PGlite } from "@electric-sql/pglite";
 import { expect } from "vitest";
 import { formatHash } from "../../../../impl/services/queries/bloom-filter.ts";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
-import { runJoin } from "../../../../specs/partitioning/run-join.ts";
+import { runJoin } from "../../../../specs/partitioning/distributed-query/run-join.ts";
 
 const SITES = ["a", "b", "c"];
 const CUSTOMERS = Array.from({ length: 7 }, (_, i) => 10 + i);

@@ -1,4 +1,4 @@
-// Checks the store against specs/storage/log-truncation.ts, with a power failure at every disk call
+// Checks the store against specs/storage/write-ahead-log/log-truncation.ts, with a power failure at every disk call
 // and another one soon after. The steps of undo and redo are inferred from the values that follow.
 import { afterEach, expect, test, vi } from "vitest";
 import { Matcher } from "../../../../checker/conform/watch.ts";
@@ -10,7 +10,7 @@ import {
 import { RecoveryManager } from "../../../../impl/storage/cell-store/recovery-manager.ts";
 import type { CellStore } from "../../../../impl/storage/cell-store/transactions.ts";
 import { type AnySpec, instance } from "../../../../specs/language/index.ts";
-import { writeAheadLog } from "../../../../specs/storage/log-truncation.ts";
+import { writeAheadLog } from "../../../../specs/storage/write-ahead-log/log-truncation.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import { faultAt } from "../../runtime/wal/crash-points.ts";

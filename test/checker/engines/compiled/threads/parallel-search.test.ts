@@ -5,7 +5,7 @@
 import { expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
-import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { instance } from "../../../../../specs/language/index.ts";
 import { runToEnd, UNLIMITED } from "../summary.ts";
 import { EAGER_POOL, InProcessPool } from "./in-process-pool.ts";

@@ -6,7 +6,7 @@ import {
   VerifiedPaths,
 } from "../../../../../checker/engines/compiled/memo/verified-paths.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
-import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { instance } from "../../../../../specs/language/index.ts";
 import { runToEnd, UNLIMITED } from "../summary.ts";
 import { InProcessPool } from "./in-process-pool.ts";

@@ -9,7 +9,7 @@
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
-import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { instance, range, spec } from "../../../../../specs/language/index.ts";
 import { runCompiled, runToEnd, TUNINGS, UNLIMITED, withoutAudits } from "../summary.ts";
 import { expectAgreement, type Setup, textsOf } from "./grid-searches.ts";

@@ -3,7 +3,10 @@
 import { expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../../../checker/check/check.ts";
 import { resultText } from "../../../../../checker/report/result-text.ts";
-import { two, twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.instances.ts";
+import {
+  two,
+  twoPhaseCommit,
+} from "../../../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance } from "../../../../../specs/language/index.ts";
 import { uncloneable } from "./workers/grids.ts";
 

@@ -18,7 +18,7 @@ import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/w
 import { CostMeter } from "../../../../../../checker/engines/compiled/memo/cost-meter.ts";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
-import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { implies, instance, range, spec } from "../../../../../../specs/language/index.ts";
 import { networks } from "../../specimens/networks.ts";
 import {

@@ -10,7 +10,7 @@ import {
   unpackRow,
 } from "../../../../../../checker/engines/compiled/state/store/compressed-arena.ts";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
-import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { instance } from "../../../../../../specs/language/index.ts";
 import { runToEnd, UNCOMPARED } from "../../summary.ts";
 

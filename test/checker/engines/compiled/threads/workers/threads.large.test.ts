@@ -20,8 +20,8 @@ import {
   five,
   nine,
   six,
-} from "../../../../../../specs/commit/two-phase-commit.instances.ts";
-import { twoBallots } from "../../../../../../specs/consensus/paxos.instances.ts";
+} from "../../../../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
+import { twoBallots } from "../../../../../../specs/consensus/paxos/paxos.instances.ts";
 import type { AnySpec, Instance } from "../../../../../../specs/language/index.ts";
 import { sampleEvenly } from "../../../../../support/sample-evenly.ts";
 import { temporaryFolder } from "../../../../../support/temporary-folder.ts";

@@ -1,0 +1,9 @@
+// Three-phase commit with recovery: sites crash and restart, and each has its own view of who has
+// crashed.
+import * as threePhaseCommitRecovery from "../../../../specs/commit/three-phase-commit/three-phase-commit-recovery.instances.ts";
+import { testProtocol } from "../../test-protocol.ts";
+
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Only the smallest of each are checked here. The long suite checks all in turn.
+testProtocol(threePhaseCommitRecovery);

@@ -1,0 +1,9 @@
+// Replacement in CAS Paxos: a node loses its disk, and catches up before it counts toward a quorum
+// again.
+import * as casPaxosReplacement from "../../../../specs/consensus/cas-paxos/cas-paxos-replacement.instances.ts";
+import { testProtocol } from "../../test-protocol.ts";
+
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Only the smallest of each are checked here. The long suite checks all in turn.
+testProtocol(casPaxosReplacement);

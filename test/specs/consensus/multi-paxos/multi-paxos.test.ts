@@ -1,0 +1,8 @@
+// Multi-Paxos: replicas execute the same commands in the same order, whichever processes crash.
+import * as multiPaxos from "../../../../specs/consensus/multi-paxos/multi-paxos.instances.ts";
+import { testProtocol } from "../../test-protocol.ts";
+
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Only the smallest of each are checked here. The long suite checks all in turn.
+testProtocol(multiPaxos);

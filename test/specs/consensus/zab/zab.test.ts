@@ -1,0 +1,9 @@
+// Zab, the broadcast protocol of ZooKeeper: all servers deliver the transactions of successive
+// leaders in the same order.
+import * as zab from "../../../../specs/consensus/zab/zab.instances.ts";
+import { testProtocol } from "../../test-protocol.ts";
+
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Only the smallest of each are checked here. The long suite checks all in turn.
+testProtocol(zab);

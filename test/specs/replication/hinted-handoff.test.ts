@@ -1,8 +1,0 @@
-// Sloppy quorums with concurrent reads and writes, each at its own consistency level.
-import * as hintedHandoff from "../../../specs/replication/hinted-handoff.instances.ts";
-import { testProtocol } from "../test-protocol.ts";
-
-// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
-// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
-// Only the smallest of each are checked here. The long suite checks all in turn.
-testProtocol(hintedHandoff);

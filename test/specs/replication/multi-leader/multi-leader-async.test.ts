@@ -1,0 +1,8 @@
+// Multi-leader replication with late messages, and clients that write after a stale read.
+import * as multiLeaderAsync from "../../../../specs/replication/multi-leader/multi-leader-async.instances.ts";
+import { testProtocol } from "../../test-protocol.ts";
+
+// Model-checks the spec. Its instances (fixed sizes and settings) must have their recorded verdicts
+// and state counts, and its mutants (deliberate bugs) must violate the properties that they name.
+// Only the smallest of each are checked here. The long suite checks all in turn.
+testProtocol(multiLeaderAsync);
