@@ -6,7 +6,7 @@ export type ActionsOf<D> = import("../../specs/language/instance.ts").ActionsOf<
 export type { ActionHint } from "../../specs/language/mapping.ts";
 // Random runs.
 export { resolveConfig } from "../kit/config.ts";
-// The records and messages that a step has stored and sent.
+// The records and messages that a step has stored and sent, and the names of its nodes.
 export { findCheckpointStart, listOwnRecords } from "../kit/conformance/checkpoints.mapping.ts";
 export { nameIds } from "../kit/conformance/conformance-plan.mapping.ts";
 export {

@@ -12,7 +12,7 @@ const core =
 const nodeOnly = "^checker/(engines/compiled/threads/workers|conform/logs)/";
 /** Libraries that web pages may load. */
 const libraries =
-  "^impl/(clocks/|entries/crdt|replication/(crdts/|operational-transform)|partitioning/(hash|consistent-hashing)\\.ts)";
+  "^impl/(clocks/|entries/crdt|replication/(crdts/|operational-transform)|partitioning/(hash\\.ts|consistent-hashing/))";
 const projectFiles = "^(specs|checker|impl|test)/";
 const mapping = "^impl/.*(^|[/.])mapping\\.ts$";
 

@@ -10,7 +10,10 @@ test.each([
     "specs/index.ts",
     /family: "clocks".*\n {2}\{ protocol: "lamport-mutex", family: "clocks", load/,
   ],
-  ["impl/entries/plans.ts", /\{ createLamportMutexPlan \} from "..\/clocks\/lamport-mutex-plan/],
+  [
+    "impl/entries/plans.ts",
+    /\{ createLamportMutexPlan \} from "..\/clocks\/.*\/lamport-mutex-plan/,
+  ],
   ["checker/cli/conformance-plans.ts", /"lamport-mutex": .*"createLamportMutexPlan".*,\n\};/],
   ["docs/protocols/index.md", /## Clocks[^#]*\n- .*\(lamport-mutex.md\): /],
   ["docs/reference/implementations.md", /\|\n\| `lamport-mutex` \| a .* \|\n\n/],

@@ -1,4 +1,4 @@
-// Helpers for mapping.ts and actions.mapping.ts. They find one transaction in a cluster, and
+// Helpers for view.mapping.ts and view-hints.mapping.ts. They find one transaction in a cluster, and
 // translate its nodes, log records and messages into the spec's names.
 
 import type { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit/recovery/two-phase-commit-recovery.ts";

@@ -1,6 +1,6 @@
 // Follows one transaction of a long run in specs/commit/two-phase-commit/recovery/.
 //
-// Unlike mapping.ts, which offers alternatives for an exhaustive search, this names exactly the
+// Unlike view.mapping.ts, which offers alternatives for an exhaustive search, this names exactly the
 // actions of each step. It also follows checkpoints, retried transfers and repeated requests.
 
 import type { Instance, Mismatch, Read } from "../../../../specs/language/index.ts";

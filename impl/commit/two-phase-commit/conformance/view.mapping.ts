@@ -1,7 +1,7 @@
 /**
  * Maps one transfer, among all that are running, to the single transaction of
  * specs/commit/two-phase-commit/recovery/, for conformance tests. This file maps states, and
- * actions.mapping.ts maps steps.
+ * view-hints.mapping.ts maps steps.
  *
  * A crashed node counts as down in the spec only if it was involved in the transfer: the
  * coordinator once the client has asked, and a store once it has a durable record. Otherwise the

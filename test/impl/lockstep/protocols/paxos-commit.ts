@@ -15,7 +15,7 @@ const withBug = (mistake: ProtocolMutation<typeof paxosCommit.schema, PaxosCommi
 export const paxosCommitCase: LockstepCase = {
   plan: createPaxosCommitPlan(),
   spec: "paxos-commit",
-  sources: "commit/paxos-commit*.ts",
+  sources: "commit/paxos-commit/*.ts",
   bugs: {
     "a vote is sent before it is on disk": withBug({ early: ["Phase2b"] }),
     "a promise is sent before it is on disk": withBug({ early: ["Phase1b"] }),
