@@ -31,6 +31,8 @@ export interface PlanResult {
   readonly calm?: CalmCounts;
   /** The number of injected faults of each kind. */
   readonly faults: { readonly [kind: string]: number };
+  /** With `freezes`: the number of lasting faults of each kind under which progress was made. */
+  readonly survived?: { readonly [kind: string]: number };
   /** For each action of the spec, the number of steps that took it. */
   readonly actions: { readonly [action: string]: number };
   /** The actions of the spec that no step took. */

@@ -39,6 +39,7 @@ export const formatPlanResult = (
     ["answered", formatCount(answered, "request")],
     ["first try", result.calm && formatCalmCounts(result.calm)],
     ["faults", formatCounts(result.faults) || "none"],
+    ["survived", result.survived && (formatCounts(result.survived) || "no lasting fault")],
     ["actions", formatCounts(result.actions)],
     ...buildGapRows({ ...result, ...(result.neverTaken.length === 0 && { neverTaken: ["none"] }) }),
     ["not checked", result.notChecked],

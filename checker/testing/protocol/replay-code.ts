@@ -34,6 +34,7 @@ const stepFields = z.discriminatedUnion("action", [
 const swarm = natural.optional();
 const replays = z.literal(true).optional();
 const profile = natural.optional();
+const freezes = z.literal(true).optional();
 const tolerance = z.literal(true).optional();
 const version = z.literal([6, 7]).optional();
 const isCalm = z.literal(true).optional();
@@ -41,8 +42,17 @@ const recordedRun = z.object({
   setup: z.string(),
   nodes: natural,
   source: z.union([
-    z.object({ swarm, replays, profile, tolerance, version, isCalm, seed: natural }),
-    z.object({ swarm, replays, profile, tolerance, version, isCalm, tape: z.array(natural) }),
+    z.object({ swarm, replays, profile, tolerance, version, freezes, isCalm, seed: natural }),
+    z.object({
+      swarm,
+      replays,
+      profile,
+      tolerance,
+      version,
+      freezes,
+      isCalm,
+      tape: z.array(natural),
+    }),
     z.object({
       swarm,
       profile,
@@ -56,7 +66,8 @@ const recordedRun = z.object({
  * Format 2 adds swarm runs and lists of steps. Format 3 adds the fault that replays old messages,
  * and format 4 adds profiles, with their graceful stops and lost disks. Format 5 adds the outages
  * that a simulation's `tolerance` allows. Format 6 adds lone requests and runs without faults,
- * and its source holds the version. Format 7 gives supervised nodes a nearly full `admit`.
+ * and its source holds the version. Format 7 gives supervised nodes a nearly full `admit`, and
+ * adds freezes and lone requests that lose a message.
  */
 const FORMATS = ["1", "2", "3", "4", "5", "6", "7"];
 

@@ -10,6 +10,7 @@ export interface RunCounts {
   steps: number;
   answered: number;
   readonly faults: Record<string, number>;
+  readonly survived: Record<string, number>;
   readonly actions: Record<string, number>;
   /** The kinds of effect that the nodes had, such as `append`. */
   readonly effects: Set<string>;
@@ -24,13 +25,14 @@ export const createCounts = (): RunCounts => ({
   steps: 0,
   answered: 0,
   faults: {},
+  survived: {},
   actions: {},
   fields: {},
   effects: new Set(),
 });
 
 export const countRun = (
-  { statistics, observed, firstTries, reports }: SetupRun,
+  { statistics, observed, firstTries, survived = {}, reports }: SetupRun,
   effects: Set<string>,
   { isCalm }: RunSource,
   instance: Instance<AnySpec>,
@@ -50,14 +52,24 @@ export const countRun = (
     requests: firstTries.concurrent,
     loneRequests: firstTries.lone,
   };
-  return { runs: 1, steps, answered, faults, actions, fields, effects, ...(calm && { calm }) };
+  return {
+    runs: 1,
+    steps,
+    answered,
+    faults,
+    survived,
+    actions,
+    fields,
+    effects,
+    ...(calm && { calm }),
+  };
 };
 
 export const addCounts = (totals: RunCounts, added: RunCounts): void => {
   totals.runs += added.runs;
   totals.steps += added.steps;
   totals.answered += added.answered;
-  for (const table of ["faults", "actions", "fields"] as const)
+  for (const table of ["faults", "survived", "actions", "fields"] as const)
     for (const [name, count] of Object.entries(added[table]))
       totals[table][name] = (totals[table][name] ?? 0) + count;
   for (const kind of added.effects) totals.effects.add(kind);

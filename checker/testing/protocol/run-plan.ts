@@ -21,6 +21,7 @@ import { shrinkRun } from "./shrink-run.ts";
 
 type Conclusion = Pick<PlanResult, "verdict" | "because" | "failed">;
 
+const NO_FREEZES = "progress while a link or a disk stays broken (add `freezes: true` to the plan)";
 const NO_CHECKPOINT =
   "checkpoints, because no run wrote one (a lower core.slack in the plan makes them earlier)";
 
@@ -66,7 +67,7 @@ export const runPlanWith = async (
     await setImmediate();
   }
 
-  const { runs, steps, answered, faults, actions, calm } = totals;
+  const { runs, steps, answered, faults, survived, actions, calm } = totals;
   // The replay of a run without faults checks its requests, and not its actions.
   const isCalmReplay = replay !== undefined && calm?.runs === 1;
   let conclusion: Conclusion = { verdict: "conforms" };
@@ -95,6 +96,7 @@ export const runPlanWith = async (
     answered,
     ...(calm && { calm }),
     faults,
+    ...(plan.freezes && { survived }),
     actions,
     neverTaken: Object.keys(actions).filter((name) => actions[name] === 0),
     ...(notObserved.length > 0 && { notObserved }),
@@ -115,6 +117,7 @@ const listUnobserved = ({ fields }: RunCounts): string[] => {
 const listOmissions = (runner: PlanRunner, { runs, effects }: RunCounts): string[] => {
   // A node discards the start of its log once it has written a checkpoint.
   const omissions = effects.has("append") && !effects.has("discard") ? [NO_CHECKPOINT] : [];
+  if (runner.plan.freezes === false) omissions.push(NO_FREEZES);
   const length = Math.min(runner.setupNames.length + RUNS_PER_CYCLE, runner.maxRuns);
   const planned = Array.from({ length }, (_, index) => `"${runner.describe(index).setup}"`);
   const missed = [...new Set(planned)].filter((name) => planned.indexOf(name) >= runs);

@@ -32,7 +32,7 @@ const isAsynchronous = (setup: ConformanceSetup, source: RunSource): boolean => 
 /** A decision of 0 is the simplest one, so this removes faults, requests and delays. */
 const shrinkDecisions = (
   setup: ConformanceSetup,
-  { swarm, replays, profile, tolerance, version, isCalm }: RunSource,
+  { swarm, replays, profile, tolerance, version, freezes, isCalm }: RunSource,
   failed: SetupRun,
   budget: number,
 ): RunSource => {
@@ -44,7 +44,7 @@ const shrinkDecisions = (
     try {
       run = runSetup(
         setup,
-        { tape: candidate, swarm, replays, profile, tolerance, version, isCalm },
+        { tape: candidate, swarm, replays, profile, tolerance, version, freezes, isCalm },
         { maxSteps, window: 1 },
       );
     } catch {
@@ -58,7 +58,7 @@ const shrinkDecisions = (
     maxSteps = run.statistics.events;
     return true;
   });
-  return { tape, swarm, replays, profile, tolerance, version, isCalm };
+  return { tape, swarm, replays, profile, tolerance, version, freezes, isCalm };
 };
 
 const shrinkSteps = (setup: ConformanceSetup, source: RunSource, budget: number): RunSource => {

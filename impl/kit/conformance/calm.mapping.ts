@@ -19,6 +19,8 @@ export const PROMPT_REPLIES = { timeoutMs: 150, loneTimeoutMs: 25 } as const;
 const OPTIONS = Object.keys({
   timeoutMs: true,
   loneTimeoutMs: true,
+  lossTimeoutMs: true,
+  mayLose: true,
   failures: true,
   faultTimers: true,
   mayFire: true,
@@ -66,13 +68,16 @@ const unwrap = <S>(nodes: Readonly<Record<NodeId, { readonly state: S }>>): Reco
 /** A misspelled name would turn its check off. */
 const validateCalm = (
   { timers, results }: Schema,
-  calm: Pick<Calm<never>, "failures" | "faultTimers" | "timeoutMs" | "loneTimeoutMs">,
+  calm: Pick<
+    Calm<never>,
+    "failures" | "faultTimers" | "timeoutMs" | "loneTimeoutMs" | "lossTimeoutMs"
+  >,
 ): void => {
   requireKnown("calm", Object.keys(calm), OPTIONS);
   requireKnown("calm.faultTimers", calm.faultTimers ?? [], Object.keys(timers));
   // The kit itself refuses an invalid command.
   requireKnown("calm.failures", calm.failures ?? [], Object.keys({ ...results, refused: {} }));
-  for (const option of ["timeoutMs", "loneTimeoutMs"] as const) {
+  for (const option of ["timeoutMs", "loneTimeoutMs", "lossTimeoutMs"] as const) {
     const value = calm[option];
     if (value !== undefined && !(Number.isFinite(value) && value > 0))
       throw new SpecError(`calm.${option} is ${value}; it must be a positive, finite number.`);

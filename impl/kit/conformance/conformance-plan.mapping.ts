@@ -12,6 +12,7 @@ import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId, Protocol as RuntimeProtocol } from "../../runtime/core.ts";
 import type { Calm } from "../../runtime/simulator/calm.ts";
 import type { Faults } from "../../runtime/simulator/faults.ts";
+import type { LastingFaults } from "../../runtime/simulator/lasting-faults.ts";
 import type { RunProfile } from "../../runtime/simulator/profile.ts";
 import type { RealClients } from "../../runtime/simulator/simulate.ts";
 import type { Failures, Simulation, Tolerance } from "../../runtime/simulator/simulation.ts";
@@ -36,6 +37,12 @@ export interface ConformancePlan {
    * every run a `RunProfile`, with bursts and long outages (default: false).
    */
   readonly swarm?: boolean;
+  /**
+   * Ends each run with storms and freezes, in which just enough nodes must make progress while the
+   * others stay dead, cut off or on a stalled disk. It is off by default. A built-in plan turns it
+   * on for its own protocol. For a changed one, write `{ ...createRaftPlan(changed), freezes: true }`.
+   */
+  readonly freezes?: boolean;
   /** Says what these runs do not check. Reports repeat it. */
   readonly notChecked?: string;
 }
@@ -173,6 +180,8 @@ export interface KitSimulationOptions<W extends Schema, S = unknown> {
   readonly tolerance?: Tolerance<Readonly<Record<NodeId, S>>> | undefined;
   /** Like `unsettled`, for what must finish while one node is down although no crash is tolerated. */
   readonly unsettledWhileDown?: (states: Readonly<Record<NodeId, S>>) => string | undefined;
+  /** Adjusts the plan's `freezes`. `canRecover` is given the states of the other nodes. */
+  readonly lastingFaults?: LastingFaults<Readonly<Record<NodeId, S>>>;
   /**
    * Demands that requests succeed at their first try where no fault can be blamed: in further runs
    * without faults, and one at a time in a settled cluster. An object declares the exceptions.
@@ -208,6 +217,7 @@ export const kitSimulation = <W extends Schema, S>(
     failures,
     toleratedCrashes,
     tolerance,
+    lastingFaults,
     calm,
   } = options;
   const config = resolveConfig(protocol, { nodes, ...options.config });
@@ -238,6 +248,13 @@ export const kitSimulation = <W extends Schema, S>(
       unsettledWhileDown: (cluster) => unsettledWhileDown(getRunningStates(cluster)),
     }),
     ...(toleratedCrashes !== undefined && { toleratedCrashes }),
+    ...(lastingFaults && {
+      lastingFaults: {
+        ...lastingFaults,
+        canRecover: (faulty, cluster) =>
+          lastingFaults.canRecover?.(faulty, getRunningStates(cluster, faulty)) ?? true,
+      },
+    }),
     ...(calm && { calm: adaptCalm(protocol, calm === true ? {} : calm) }),
     ...(tolerance && {
       tolerance: {

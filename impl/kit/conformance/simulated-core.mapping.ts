@@ -15,6 +15,7 @@ import type {
   Protocol as RuntimeProtocol,
   Step,
 } from "../../runtime/core.ts";
+import { inPlaceSteps } from "../../runtime/in-place-steps.ts";
 import { coreMetadata, createLiveCore, type RuntimeTypes } from "../create-core.ts";
 import type { NodeEnvironment } from "../environment.ts";
 import type { NodeMemory } from "../node-memory.ts";
@@ -80,12 +81,13 @@ export const createSimulatedSupervisedCore = <W extends Schema, S>(
   const { nearlyFullFor, maxSessions } = limits;
   const refusals = new RefusalMonitor();
   const limited = nearlyFullFor ? withNearlyFullAdmit(protocol, nearlyFullFor, refusals) : protocol;
-  const { stopping, replacing } = coreMetadata(protocol);
+  const { stopping, replacing, standing } = coreMetadata(protocol);
   const core: Core<RuntimeProtocol> = {
     name: protocol.name,
     version: protocol.version,
     ...(stopping && { stopping }),
     ...(replacing && { replacing }),
+    ...(standing && { standing }),
     boot: (config, self, { lsn, records }) => {
       const node = new SupervisedProcess(
         limited as never,
@@ -99,6 +101,10 @@ export const createSimulatedSupervisedCore = <W extends Schema, S>(
     },
     step: (state, input) => (nodes.get((state as Memory).self) as SupervisedProcess).step(input),
   };
+  inPlaceSteps.set(core.step, (state, input) => {
+    (nodes.get((state as Memory).self) as SupervisedProcess).copiesStates = false;
+    return core.step(state, input);
+  });
   return core as unknown as Core<RuntimeTypes<W, S>>;
 };
 
@@ -113,6 +119,7 @@ const NEXT_TURN: Effect<RuntimeProtocol> = { kind: "choose", label: "supervisor"
 
 /** A node from one start to its crash. */
 class SupervisedProcess {
+  copiesStates = true;
   readonly #core: Core<RuntimeProtocol>;
   /** The time of the whole cluster. */
   readonly #time: { elapsedMs: number };
@@ -214,6 +221,7 @@ class SupervisedProcess {
   }
 
   #copyMemory(): Memory {
+    if (!this.copiesStates) return this.#memory as Memory;
     // A checkpoint in progress holds iterators, which cannot be copied.
     const memory = { ...this.#memory, streaming: undefined };
     return (this.#lastCopy = copyChanges(memory, this.#lastCopy) as Memory);

@@ -8,6 +8,7 @@ import type { Calm } from "./calm.ts";
 import { CalmMonitor } from "./calm-monitor.ts";
 import type { Clients } from "./clients.ts";
 import { noFaults, resolveFaults } from "./faults.ts";
+import type { SimulatedNetwork } from "./network.ts";
 import type { ProgressCheck } from "./progress.ts";
 import { DEFAULT_HEALING_MS, type Simulation } from "./simulation.ts";
 import { drawOneOf } from "./tape.ts";
@@ -26,8 +27,17 @@ const MAX_LOAD_MS = 3_000;
 /** Requests can stand in for missing heartbeats, so a run also has a time without any. */
 const IDLE_MS = 400;
 const LONE_REQUESTS = 6;
+/** The first of these requests loses its first message, the second its second, and so on. */
+const REQUESTS_WITH_LOSS = 8;
+/** A lone request seldom needs more messages, so the count starts again here. */
+const MAX_LOST_POSITION = 4;
+/** The cluster gets this time between two losses, so that they do not add up. */
+const LOSS_INTERVAL_MS = 120;
 /** A cluster has settled once nothing was missing for this long, so that all nodes have heard. */
 const QUIET_MS = 12;
+
+const describeOutage = (down: readonly NodeId[]): string =>
+  down.length === 0 ? "all nodes up" : `${down.join(" and ")} down`;
 
 export class CalmPhase<P extends Protocol> {
   /** The number of requests that were answered as demanded. */
@@ -35,6 +45,7 @@ export class CalmPhase<P extends Protocol> {
   readonly #simulation: Simulation<P>;
   readonly #calm: Calm<P>;
   readonly #world: World<P>;
+  readonly #network: SimulatedNetwork<P>;
   readonly #clients: Clients<P>;
   readonly #progress: ProgressCheck<P>;
   readonly #monitor: CalmMonitor<P>;
@@ -44,12 +55,14 @@ export class CalmPhase<P extends Protocol> {
     simulation: Simulation<P>,
     calm: Calm<P>,
     world: World<P>,
+    network: SimulatedNetwork<P>,
     clients: Clients<P>,
     progress: ProgressCheck<P>,
   ) {
     this.#simulation = simulation;
     this.#calm = calm;
     this.#world = world;
+    this.#network = network;
     this.#clients = clients;
     this.#progress = progress;
     world.monitor = this.#monitor = new CalmMonitor(world, calm, simulation.workload);
@@ -112,6 +125,7 @@ export class CalmPhase<P extends Protocol> {
     if (this.#simulation.withoutFaults) {
       down = progress.startQuietOutage();
       if (down.length > 0) yield* this.#sendOneByOne(down);
+      yield* this.#sendWithLosses(down);
     }
     if (down.length === 0) return;
     progress.endOutage(down);
@@ -120,7 +134,7 @@ export class CalmPhase<P extends Protocol> {
 
   *#sendOneByOne(down: readonly NodeId[]): Sequence {
     const monitor = this.#monitor;
-    const nodes = down.length === 0 ? "all nodes up" : `${down.join(" and ")} down`;
+    const nodes = describeOutage(down);
     const situation = `In a settled cluster with ${nodes} and one request at a time`;
     // A change of members can make the cluster depend on a node that is down.
     const applies = (): boolean => down.length === 0 || this.#progress.tolerates(down);
@@ -138,6 +152,36 @@ export class CalmPhase<P extends Protocol> {
       if (monitor.answered > answered) yield* settle();
     }
     while (monitor.isReplyDue) yield;
+    monitor.stop();
+  }
+
+  /** A bare quorum needs every message, so a protocol that never resends one needs an election. */
+  *#sendWithLosses(down: readonly NodeId[]): Sequence {
+    const { lossTimeoutMs: timeoutMs, mayLose } = this.#calm;
+    if (timeoutMs === undefined) return;
+    const { requests } = this.#world.cluster;
+    const monitor = this.#monitor;
+    const settled = `In a settled cluster with ${describeOutage(down)}`;
+    const applies = (): boolean => down.length === 0 || this.#progress.tolerates(down);
+    for (let i = 0; i < REQUESTS_WITH_LOSS && applies(); i++) {
+      const demand = { situation: settled, timeoutMs, applies };
+      const earlier = new Set(requests);
+      let position = i % MAX_LOST_POSITION;
+      this.#network.shouldLose = ({ from, to, message }) => {
+        const request = requests.findLast((one) => !earlier.has(one));
+        if (request === undefined || from === to || down.includes(to)) return false;
+        if (mayLose?.(message, request.command) === false || position-- !== 0) return false;
+        demand.situation = `${settled}, after one ${message.type} from ${from} to ${to} was lost`;
+        return true;
+      };
+      monitor.start(demand);
+      this.#clients.sendAlone();
+      do yield;
+      while (monitor.isReplyDue);
+      this.#network.shouldLose = undefined;
+      yield* this.#sleep(LOSS_INTERVAL_MS);
+      yield* this.#settle(demand.situation, applies);
+    }
     monitor.stop();
   }
 

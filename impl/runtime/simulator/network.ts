@@ -9,6 +9,8 @@ import type { InFlightMessage, World } from "./world.ts";
 const RECENT_MESSAGES = 24;
 
 export class SimulatedNetwork<P extends Protocol> {
+  /** If set, it is asked about each new message, which is lost if it returns true. */
+  shouldLose: ((envelope: Envelope<P>) => boolean) | undefined;
   private readonly world: World<P>;
   private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
   /** For each sender and receiver, the number of partitions that block the link. */
@@ -62,6 +64,10 @@ export class SimulatedNetwork<P extends Protocol> {
     this.replays.probability = 0;
   }
 
+  startReplays(probability: number): void {
+    this.replays.probability = probability;
+  }
+
   /** Returns the node that has sent the most of the latest messages. */
   findBusiestNode(): NodeId {
     const countSent = (node: NodeId) => this.recentSenders.filter((from) => from === node).length;
@@ -95,6 +101,7 @@ export class SimulatedNetwork<P extends Protocol> {
   private send(flight: InFlightMessage<P>): void {
     const { world } = this;
     const { type } = flight.envelope.message;
+    if (this.shouldLose?.(flight.envelope)) this.doomed.add(flight.envelope);
     this.sentByType.set(type, this.countSent(type) + 1);
     this.recentSenders[flight.order % RECENT_MESSAGES] = flight.envelope.from;
     world.agenda.after(this.drawLatencyMs(flight.envelope), () => this.arrive(flight));

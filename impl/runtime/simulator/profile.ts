@@ -2,7 +2,7 @@
 // limits of size and age, and long outages. A plan that fixes one of these misses a class of bugs.
 import type { Protocol } from "../core.ts";
 import { resolveFaults } from "./faults.ts";
-import { DEFAULT_FAULTY_MS, type Simulation } from "./simulation.ts";
+import { DEFAULT_FAULTY_MS, hasEndlessRequests, type Simulation } from "./simulation.ts";
 import { type Chooser, drawOneOf } from "./tape.ts";
 
 /** The load and the limits of one run of a conformance plan. */
@@ -62,8 +62,8 @@ export const applyProfile = <P extends Protocol>(
     isCalm,
   });
   const { workload, faulty = DEFAULT_FAULTY_MS } = simulation;
-  // Bursts and outages add requests. A setup that limits those may have sized its spec for them.
-  if (workload.requests < Number.MAX_SAFE_INTEGER) return simulation;
+  // Bursts and outages add requests.
+  if (!hasEndlessRequests(workload)) return simulation;
 
   const next: typeof workload.next = (tape, client) => {
     const request = workload.next(tape, client);

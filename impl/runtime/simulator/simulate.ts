@@ -3,16 +3,19 @@
 // A `World` holds the cluster and a scheduler. Four kinds of actor schedule steps in it: the nodes
 // (simulated-node.ts), the network (network.ts), the clients (clients.ts), and the nemesis, which
 // injects faults (nemesis.ts). Every random decision goes through a `Tape`, so a run can be
-// replayed and shrunk (shrink.ts). simulation.ts has the options and results, progress.ts ends a
-// run, calm.ts says what it must do without faults, and async-clients.ts connects real client code.
+// replayed and shrunk (shrink.ts). simulation.ts has the options and results, progress.ts and
+// freezes.ts end a run, calm.ts says what it must do without faults, and async-clients.ts connects
+// real client code.
 import { ContractError } from "../contract.ts";
 import type { NodeId, Protocol } from "../core.ts";
 import { createCheckedDriver, createDirectDriver, type Driver } from "../driver.ts";
+import { editInPlaceWhen } from "../in-place-steps.ts";
 import { canonicalText } from "../plain-data.ts";
 import { AsyncClients, type SimulatedCluster } from "./async-clients.ts";
 import { CalmPhase } from "./calm-phase.ts";
 import { Clients } from "./clients.ts";
 import { drawRates, noFaults, resolveFaults } from "./faults.ts";
+import { Freezes } from "./freezes.ts";
 import { Nemesis } from "./nemesis.ts";
 import { SimulatedNetwork } from "./network.ts";
 import { ProgressCheck } from "./progress.ts";
@@ -21,6 +24,7 @@ import {
   createStatistics,
   DEFAULT_FAULTY_MS,
   DEFAULT_HEALING_MS,
+  hasEndlessRequests,
   RunFailure,
   type Simulation,
   type SimulationFailure,
@@ -124,10 +128,14 @@ class Run<P extends Protocol> {
   private readonly network: SimulatedNetwork<P>;
   private progress: ProgressCheck<P> | undefined;
   private calm: CalmPhase<P> | undefined;
-  private observed: Statistics | undefined;
+  private freezes: Freezes<P> | undefined;
 
   constructor(simulation: Simulation<P>, tape: Tape, statistics: Statistics) {
-    const { core, nodes, checked, events = 1_000_000, observe } = simulation;
+    const { nodes, checked, events = 1_000_000, observe, withFreezes } = simulation;
+    const core =
+      withFreezes && !checked
+        ? editInPlaceWhen(simulation.core, () => !this.world.isObserved)
+        : simulation.core;
     const driver = stopOnThrow((checked ? createCheckedDriver : createDirectDriver)(core, nodes));
     if (driver.nodes.length === 0)
       throw new RangeError("A simulation needs at least one node: `nodes` is empty.");
@@ -148,7 +156,7 @@ class Run<P extends Protocol> {
   }
 
   buildResult(failure: SimulationFailure | undefined): SimulationResult {
-    const { tape, statistics, agenda } = this.world;
+    const { tape, statistics, agenda, observed } = this.world;
     statistics.milliseconds = agenda.now;
     const stall = this.progress?.describeStall();
     return {
@@ -157,7 +165,8 @@ class Run<P extends Protocol> {
       statistics,
       ...(stall !== undefined && { stall }),
       ...(this.calm && { firstTries: this.calm.counts }),
-      ...(this.observed && { observed: this.observed }),
+      ...(observed && { observed }),
+      ...(this.freezes && { survived: this.freezes.survived }),
     };
   }
 
@@ -169,7 +178,7 @@ class Run<P extends Protocol> {
     } else {
       while (!clients.areDone && this.world.agenda.advance(faulty)) {}
       heal();
-      progress.run();
+      (this.freezes ?? progress).run();
     }
     this.startLoneRequests();
     this.finishCalmPhase();
@@ -182,7 +191,6 @@ class Run<P extends Protocol> {
   /** The observer does not see them, because its spec may be sized for the requests so far. */
   private startLoneRequests(): void {
     if (this.calm === undefined) return;
-    this.observed = structuredClone(this.world.statistics);
     this.world.stopObserving();
     this.calm.startLoneRequests();
   }
@@ -199,7 +207,9 @@ class Run<P extends Protocol> {
       endFaults();
       if (isCalm || this.simulation.tolerance === undefined) return;
       world.agenda.after(1, () => {
-        down ??= progress.startLargestOutage();
+        if (down !== undefined) return;
+        this.freezes?.strikeMostNodes();
+        down = this.freezes ? [] : progress.startLargestOutage();
       });
     };
     const real = new AsyncClients(world, this.machines);
@@ -224,7 +234,10 @@ class Run<P extends Protocol> {
     endFaults();
     down ??= [];
     if (down.length > 0) progress.endOutage(down);
+    this.freezes?.thaw();
     if (isCalm) await real.runWhile(isInCalmPhase);
+    // Freezes cannot wait for real code in front of a node, so such a setup limits its requests.
+    else if (this.freezes && hasEndlessRequests(this.simulation.workload)) this.freezes.run();
     else progress.run();
     this.startLoneRequests();
     await real.runWhile(isInCalmPhase);
@@ -251,12 +264,22 @@ class Run<P extends Protocol> {
     );
     const { calm, withoutFaults } = this.simulation;
     this.progress = progress;
-    this.calm = calm && new CalmPhase(this.simulation, calm, world, clients, progress);
+    this.calm =
+      calm && new CalmPhase(this.simulation, calm, world, this.network, clients, progress);
     if (withoutFaults) {
       this.network.keepOrder();
       this.calm?.startLoad();
       return { clients, progress, heal: () => {} };
     }
+    if (this.simulation.withFreezes)
+      this.freezes = new Freezes(
+        this.simulation,
+        world,
+        this.network,
+        this.machines,
+        clients,
+        progress,
+      );
     const nemesis = new Nemesis(world, this.network, Object.values(this.machines));
     if (targetedFaults) nemesis.targetBusiestNode(targetedFaults, (node) => clients.rushTo(node));
     if (longOutageFromMs !== undefined) nemesis.scheduleLongOutage(longOutageFromMs);

@@ -118,6 +118,10 @@ export class World<P extends Protocol> {
   /** The cluster as the observer saw it last. */
   lastSnapshot: Cluster<P> = this.cluster;
   monitor: Monitor<P> | undefined;
+  /** A second monitor, for the demands of freezes. */
+  requestTracker: Monitor<P> | undefined;
+  /** The counters at the time when the observer stopped. */
+  observed: Statistics | undefined;
   private observer: Observer<P> | undefined;
   private readonly maxEvents: number;
 
@@ -154,7 +158,12 @@ export class World<P extends Protocol> {
     this.failIfViolated(this.observer.begin?.(this.lastSnapshot));
   }
 
+  get isObserved(): boolean {
+    return this.observer !== undefined;
+  }
+
   stopObserving(): void {
+    this.observed ??= structuredClone(this.statistics);
     this.observer = undefined;
     this.lastSnapshot = this.cluster;
   }
@@ -177,6 +186,7 @@ export class World<P extends Protocol> {
         `The run exceeded its limit of ${this.maxEvents} steps after ${this.agenda.now} virtual milliseconds.`,
       );
     this.monitor?.onStep(action, effects);
+    this.requestTracker?.onStep(action, effects);
     if (observer === undefined) return;
     const before = this.lastSnapshot;
     const after = (this.lastSnapshot = this.snapshot());
@@ -194,7 +204,10 @@ export class World<P extends Protocol> {
 
   private dispatch(node: NodeId, leaving: readonly OutgoingEffect<P>[]): void {
     for (const effect of leaving) {
-      if (effect.kind === "reply") this.monitor?.onReply(effect);
+      if (effect.kind === "reply") {
+        this.monitor?.onReply(effect);
+        this.requestTracker?.onReply(effect);
+      }
       if (effect.kind === "send")
         this.onSend(this.flights.add({ from: node, to: effect.to, message: effect.message }));
       else if (isNoAnswer(effect.result)) {
