@@ -1,17 +1,13 @@
 // What realPostgres refuses before it starts a server, and how it reads SQL.
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { explore, realPostgres } from "../../../../checker/async/index.ts";
 import { splitStatements, useVirtualClock } from "../../../../checker/async/postgres/sql-text.ts";
+import { pretendPlatform } from "../../../support/pretend-platform.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const attach = () => {
   const postgres = realPostgres("");
   return explore((world) => void postgres.attach(world));
-};
-
-const pretendPlatform = (platform: NodeJS.Platform) => {
-  const spy = vi.spyOn(process, "platform", "get").mockReturnValue(platform);
-  onTestFinished(() => spy.mockRestore());
 };
 
 test("realPostgres rejects the URL of a server", () => {

@@ -4,20 +4,15 @@ import { execFile, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { fileDisks } from "../../../../impl/storage/disks.ts";
 import { replaceFile } from "../../../../impl/storage/shadow-copy.ts";
 import { built } from "../../../build.setup.ts";
+import { pretendPlatform } from "../../../support/pretend-platform.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
-
-const pretendPlatform = (value: NodeJS.Platform): void => {
-  const real = process.platform;
-  Object.defineProperty(process, "platform", { value });
-  onTestFinished(() => void Object.defineProperty(process, "platform", { value: real }));
-};
 
 test.each([
   ["win32", "Windows"],
@@ -68,6 +63,39 @@ describe("on macOS, a lock whose socket refuses connections", () => {
   });
 });
 
+test.each([
+  ["short", ""],
+  ["long", "t".repeat(100)],
+])("on macOS with a %s TMPDIR, a long path is locked and released", async (_, name) => {
+  const directory = join(temporaryFolder(), "d".repeat(120));
+  const temporary = join(temporaryFolder("test", "/tmp"), name);
+  mkdirSync(temporary, { recursive: true });
+  vi.stubEnv("TMPDIR", temporary);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  pretendPlatform("darwin");
+
+  const lock = await lockDirectory(directory);
+  await expect(lockDirectory(directory)).rejects.toMatchObject({ code: "locked" });
+  expect(readdirSync(temporary)).toEqual([]);
+  await lock.release();
+  await (await lockDirectory(directory)).release();
+  expect(readdirSync(join(directory, "lock"))).toEqual(["2"]);
+});
+
+test("a holder with a longer process id is seen, whatever the length of the path", async () => {
+  const parent = temporaryFolder("test", "/tmp");
+  const pid = vi.spyOn(process, "pid", "get");
+  onTestFinished(() => pid.mockRestore());
+  for (let length = 70; length < 90; length++) {
+    const directory = `${parent}/`.padEnd(length, "d");
+    pid.mockReturnValue(1_234_567);
+    const lock = await lockDirectory(directory);
+    pid.mockReturnValue(1);
+    await expect(lockDirectory(directory)).rejects.toMatchObject({ code: "locked" });
+    await lock.release();
+  }
+});
+
 const quoteBuilt = (path: string): string => JSON.stringify(built(join("impl", path)));
 
 /** Runs a module in a new process, after a command of the shell. */
@@ -75,16 +103,14 @@ const runModule = async (folder: string, text: string, before = ":"): Promise<st
   const file = join(folder, "main.mjs");
   writeFileSync(file, text);
   const args = ["-c", `${before}; exec "$0" "$1"`, process.execPath, file];
-  return (await promisify(execFile)("bash", args)).stdout;
+  return (await promisify(execFile)("sh", args)).stdout;
 };
 
-test.runIf(process.platform === "linux")(
-  "a worker of node:cluster locks a folder with a long path",
-  async () => {
-    const folder = temporaryFolder();
-    const output = await runModule(
-      folder,
-      `import cluster from "node:cluster";
+test("a worker of node:cluster locks a folder with a long path", async () => {
+  const folder = temporaryFolder();
+  const output = await runModule(
+    folder,
+    `import cluster from "node:cluster";
     if (cluster.isPrimary) cluster.fork();
     else {
       const { lockDirectory } = await import(${quoteBuilt("runtime/wal/lock.ts")});
@@ -92,10 +118,9 @@ test.runIf(process.platform === "linux")(
       console.log(await lock(), await lock());
       cluster.worker.disconnect();
     }`,
-    );
-    expect(output).toBe("held locked\n");
-  },
-);
+  );
+  expect(output).toBe("held locked\n");
+});
 
 test("a short write is an error, and leaves the old file", async () => {
   const folder = temporaryFolder();
