@@ -4,6 +4,7 @@ import { BackupError } from "../backup-error.ts";
 import { listIncarnations } from "../identity/lineage.ts";
 import { openLogProgress } from "../identity/log-progress.ts";
 import { readOrigin } from "../identity/origin.ts";
+import { requireSupportedPlatform } from "../platform.ts";
 import { readSavedSettings } from "../server/settings.ts";
 import { type DirectoryListing, listDirectory } from "../wal/directory.ts";
 import { lockDirectory } from "../wal/lock.ts";
@@ -25,6 +26,8 @@ export const readFolder = async <T>(
   data: string,
   use: (contents: BackupContents) => Promise<T>,
 ): Promise<T> => {
+  // Windows has no Unix sockets for the lock.
+  if (process.platform === "win32") requireSupportedPlatform("A backup of a folder");
   const identity = await readFolderIdentity(data);
   const lock = await lockDirectory(data).catch((error: NodeJS.ErrnoException) => {
     // No node can run on a read-only file system, such as a snapshot or a failing disk.

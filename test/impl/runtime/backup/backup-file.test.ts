@@ -13,7 +13,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
-import { restore } from "../../../../impl/kit/backup.ts";
+import { backup, restore } from "../../../../impl/kit/backup.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import {
   type BackupContents,
@@ -23,6 +23,7 @@ import {
 import { writeFolder } from "../../../../impl/runtime/backup/write-folder.ts";
 import { BackupError } from "../../../../impl/runtime/backup-error.ts";
 import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
+import { pretendPlatform } from "../../../support/pretend-platform.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { newBackupFile, startNode } from "./clusters.ts";
 
@@ -115,6 +116,15 @@ test("a restore that is refused changes nothing", async () => {
   writeFileSync(join(data, "notes"), "mine");
   await expect(restore(store, { file: SAMPLE, data })).rejects.toThrow("is not empty");
   expect(readdirSync(data)).toEqual(["notes"]);
+});
+
+test("on Windows, a restore and a backup of a folder are refused, and write nothing", async () => {
+  const folder = temporaryFolder();
+  const [file, data] = [join(folder, "backup"), join(folder, "data")];
+  pretendPlatform("win32");
+  await expect(restore(store, { file: SAMPLE, data })).rejects.toThrow("cannot run on Windows");
+  await expect(backup(store, { file, data })).rejects.toThrow("cannot run on Windows");
+  expect(readdirSync(folder)).toEqual([]);
 });
 
 const listOpenFiles = (): string[] =>
