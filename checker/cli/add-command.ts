@@ -3,6 +3,7 @@ import { Console } from "node:console";
 import type { Command } from "commander";
 import { addFields, addOptions, type CommandRow } from "../../impl/cli/command-table.ts";
 import { isDocumentReporter, type ReporterName } from "./flags.ts";
+import { expandWildcards } from "./wildcards.ts";
 
 export const addCommand = <F extends object>(
   program: Command,
@@ -28,6 +29,11 @@ export const addCommand = <F extends object>(
       ("format" in flags && flags.format !== "text")
     )
       globalThis.console = new Console(process.stderr);
-    setStatus(await run(command.args, flags));
+    const takesManyFiles = command.registeredArguments.some(({ variadic }) => variadic);
+    const args =
+      process.platform === "win32" && takesManyFiles
+        ? command.args.flatMap((argument) => expandWildcards(argument, process.cwd()))
+        : command.args;
+    setStatus(await run(args, flags));
   });
 };

@@ -1,7 +1,7 @@
 // Recognizes the work of module loaders on the stack. Node 20 has no hook that tells when an
 // `import()` starts or ends, and test runners bring loaders of their own.
 
-import { dirname, sep } from "node:path";
+import { basename, dirname } from "node:path";
 import { hasTreatment } from "./known-packages.ts";
 
 const MAX_FRAMES = 40;
@@ -31,7 +31,8 @@ export const listCallerFiles = (): string[] =>
 
 /** Enough to get past the checker's own frames, to the code that called a clock or a timer. */
 const MAX_CALLER_FRAMES = 12;
-const CHECKER_FOLDER = dirname(SANDBOX_FOLDER) + sep;
+/** This keeps the frame's own separator, since a URL has forward slashes on Windows too. */
+const CHECKER_FOLDER = SANDBOX_FOLDER.slice(0, -basename(SANDBOX_FOLDER).length);
 
 const isForeignFrame = (frame: NodeJS.CallSite): boolean =>
   !frame.isAsync() && getFile(frame) !== "" && !getFile(frame).startsWith(CHECKER_FOLDER);

@@ -1,5 +1,6 @@
-// Parses the syntax of a target argument, without touching the file system.
+// Parses the syntax of a target argument. Its kind does not depend on which files exist.
 import nodePath, { type PlatformPath } from "node:path";
+import { correctLetterCase } from "../../loader/project/letter-case.ts";
 
 export type ParsedTarget =
   | {
@@ -28,12 +29,12 @@ export const parseTarget = (
   cwd: string,
   path: PlatformPath = nodePath,
 ): ParsedTarget => {
+  const locate = (typed: string): string => correctLetterCase(path.resolve(cwd, typed), cwd);
   const file = /^(.+\.(?:[cm]?[jt]s|[jt]sx))(?:#(.*))?$/.exec(text);
-  if (file)
-    return { kind: "file", text, path: path.resolve(cwd, file[1]), name: file[2] || undefined };
+  if (file) return { kind: "file", text, path: locate(file[1]), name: file[2] || undefined };
   const isWindowsPath = path.sep === "\\" && /\\|^[A-Za-z]:/.test(text);
   if (/^\.{0,2}\/|^\.{1,2}$|\/$/.test(text) || isWindowsPath)
-    return { kind: "folder", text, path: path.resolve(cwd, text) };
+    return { kind: "folder", text, path: locate(text) };
   if (text === "catalogue") return { kind: "catalogue", text };
   const slash = text.indexOf("/");
   if (slash < 0) return { kind: "protocol", text, protocol: text, instance: undefined };

@@ -9,6 +9,7 @@ import {
   statSync,
 } from "node:fs";
 import { join, resolve } from "node:path";
+import { correctLetterCase } from "../../loader/project/letter-case.ts";
 import { PackageReader } from "../../loader/project/packages.ts";
 import { SpecFinder } from "./discovery/spec-finder.ts";
 import { type ParsedTarget, parseTarget } from "./parse-target.ts";
@@ -90,7 +91,7 @@ export const classifyTarget = (
     text !== "" &&
     isReadableFolder(path) &&
     findWanted(path, finder).length > 0;
-  return isFolder ? { kind: "folder", text, path } : parsed;
+  return isFolder ? { kind: "folder", text, path: correctLetterCase(path, cwd) } : parsed;
 };
 
 /**

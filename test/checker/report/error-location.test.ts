@@ -67,3 +67,11 @@ test.each([
   const { findThrowLocation } = await import("../../../checker/report/source/error-location.ts");
   expect(findThrowLocation(`Error\n    ${frame}`, "/app")).toBe(location);
 });
+
+test.each(["C:\\app\\a.test.ts", "c:/app/a.test.ts"])(
+  "findUserFrame recognizes the Windows path %s",
+  async (path) => {
+    const { findUserFrame } = await import("../../../checker/report/source/error-location.ts");
+    expect(findUserFrame(`Error\n    at buy (${path}:7:3)`)).toEqual({ path, line: "7" });
+  },
+);
