@@ -38,7 +38,7 @@ jobs:
         with:
           node-version: 20
           cache: npm
-      - if: matrix.part == 'docs' || matrix.part == 'versions' || matrix.part == 'newest-servers'
+      - if: contains(fromJSON('["docs", "versions", "newest-servers", "wine"]'), matrix.part)
         uses: mamba-org/setup-micromamba@v3
       - run: npm ci --no-audit --no-fund
       - run: .ci/full "$PART"

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { copyFolder, packageDist } from "../package/dist.ts";
 import { TOP } from "./pages.ts";
+import { type CommandResult, removeProgress } from "./transcript.ts";
 
 // Commands must not inherit the variables of Vitest and npm, or find this repository's tools.
 const PATH = (process.env.PATH ?? "")
@@ -18,15 +19,6 @@ const environment = () => ({
   NO_COLOR: "1",
 });
 
-export interface CommandResult {
-  readonly status: number | null;
-  readonly output: string;
-}
-
-/** On a busy machine, a search, a random run or an application's start prints lines of progress. */
-const PROGRESS =
-  /^(starting \S.* {2}|.*, busy for \d+ s {2}|\d\S*( [kM])? (states|schedules), .*, \d+ s( .*)? {2}|[\w-]+: run \d+ of ).*\n/gm;
-
 /** Runs a shell command, with `npx` limited to installed tools. It merges stderr into stdout. */
 export const runLine = (folder: string, line: string): CommandResult => {
   const command = `${line.replace(/^npx /, "node_modules/.bin/")} 2>&1`;
@@ -36,7 +28,7 @@ export const runLine = (folder: string, line: string): CommandResult => {
     encoding: "utf8",
   });
   if (error) throw error;
-  return { status, output: stdout.replace(PROGRESS, "").trimEnd() };
+  return { status, output: removeProgress(stdout) };
 };
 
 const install = (folder: string): void => {

@@ -28,3 +28,14 @@ export const formatTranscript = (all: readonly Exchange[]): string =>
 /** Compares two transcripts, ignoring timings. */
 export const isSame = (one: string, other: string): boolean =>
   normalised(one) === normalised(other);
+
+export interface CommandResult {
+  readonly status: number | null;
+  readonly output: string;
+}
+
+/** On a busy machine, a search, a random run or an application's start prints lines of progress. */
+const PROGRESS =
+  /^(starting \S.* {2}|.*, busy for \d+ s {2}|\d\S*( [kM])? (states|schedules), .*, \d+ s( .*)? {2}|[\w-]+: run \d+ of ).*\n/gm;
+
+export const removeProgress = (output: string): string => output.replace(PROGRESS, "").trimEnd();

@@ -22,18 +22,15 @@ test("a leaf cannot issue certificates even if it says CA:TRUE, but an intermedi
   const ours = createAuthority();
   const ann = ours.issue("ann");
   const node = await listen(ann);
-  const me = ours.issue("me", { extension: "basicConstraints=CA:TRUE" });
-  const friend = ours.issue("friend", {
-    by: "me",
-    extension: "keyUsage=keyCertSign,digitalSignature",
-  });
+  const me = ours.issue("me");
+  const friend = ours.issue("friend", { by: "me", signsCertificates: true });
   const rejected = 'issued by "CN=me", which is not an authority';
   expect(await tryStatus(node, me)).toBe("answered");
   expect(await tryStatus(node, friend)).toContain(rejected);
   expect(await tryStatus(node, ours.issue("third", { by: "friend" }))).toContain(rejected);
   expect(await tryStatus(await listen(friend), ann)).toContain(rejected);
 
-  ours.issue("department", { extension: "keyUsage=critical,keyCertSign" });
+  ours.issue("department", { signsCertificates: true });
   const employee = ours.issue("employee", { by: "department" });
   expect(await tryStatus(await listen(employee), employee)).toBe("answered");
   const ca = [ann.ca, me.cert]

@@ -1,0 +1,46 @@
+// Follows the first pages that a user reads, and compares each command's output with the page.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { blocks } from "../docs/pages.ts";
+import { parseTranscript } from "../docs/transcript.ts";
+import { normalised } from "../golden.ts";
+import { createProject, isWindows, runInShell } from "./shell.ts";
+
+/** The README says that this example is for Linux and macOS. */
+const CLUSTER_EXAMPLE = "three-nodes.mts";
+
+/** The pages shorten some output with `tail`, which cmd does not have. */
+const runExample = async (project: string, command: string): Promise<string> => {
+  const [line, lineCount] = command.split(" | tail -n ");
+  const { output } = await runInShell(project, line);
+  return lineCount === undefined ? output : output.split("\n").slice(-Number(lineCount)).join("\n");
+};
+
+test.each(["README.md", "docs/tutorials/install.md", "docs/tutorials/first-spec.md"])(
+  "the commands of %s print what it shows",
+  async (page) => {
+    expect.hasAssertions();
+    const project = createProject();
+    for (const { kind, name, text } of blocks.filter((block) => block.page === page)) {
+      if (kind === "file" || kind === "draft") writeFileSync(join(project, name), text);
+      if (kind !== "console") continue;
+      for (const { command, output } of parseTranscript(text)) {
+        const actual = await runExample(project, command);
+        if (isWindows && command.includes(CLUSTER_EXAMPLE))
+          expect.soft(actual).toContain("cannot run on Windows");
+        else expect.soft(normalised(actual), command).toBe(normalised(output));
+        for (const [replay] of actual.matchAll(/quorate replay \S+$/gm))
+          expect.soft(await runExample(project, `npx ${replay}`)).toMatch(/^confirmed /m);
+      }
+    }
+  },
+);
+
+test("the files of quorate init pass their check and their test", async () => {
+  const project = createProject({ "package.json": '{"devDependencies":{"vitest":"4"}}' });
+  for (const line of ["npx quorate init", "npx quorate check ./specs", "npx vitest run"]) {
+    const { status, output } = await runInShell(project, line);
+    expect(status, output).toBe(0);
+  }
+});
