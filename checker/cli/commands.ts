@@ -62,7 +62,7 @@ export const check: CommandRow<CheckFlags> = {
 Examples:
   quorate check --quick
   quorate check two-phase-commit/3
-  quorate check two-phase-commit --constants '{"resourceManagers":4}'
+  quorate check two-phase-commit --constants resourceManagers=4
   quorate check two-phase-commit/3 --property consistent --property deadlock
   quorate check specs/mine.ts#small --time 60 --json
   quorate check ./payments.scenario.ts
@@ -287,7 +287,7 @@ conformance plan. A run that diverges is shrunk, and printed with the command th
 
 Examples:
   quorate conform two-phase-commit/3 run.ndjson
-  quorate conform raft-disk run.ndjson --constants '{"servers":["a","b","c"]}'
+  quorate conform raft-disk run.ndjson --constants servers=a+b+c
   quorate conform two-phase-commit/3 run.ndjson --split-by txn --complete
   quorate conform two-phase-commit/3 tm.ndjson rm1.ndjson rm2.ndjson rm3.ndjson
   quorate conform ./lock.ts#two run.ndjson --hidden lose

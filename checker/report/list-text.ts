@@ -133,12 +133,12 @@ const formatInstance = (instance: ListedProtocol["instances"][number]): string =
   return `${name}  ${formatConstants(instance.constants)}`.trimEnd();
 };
 
-/** Formats the constants that are numbers, words or switches, such as `servers=3 crashes=true`. */
+/** Formats the constants that are numbers, words or switches, such as `servers=3,crashes=true`. */
 export const formatConstants = (constants: Json): string =>
   Object.entries(isObject(constants) ? constants : {})
     .filter(([, value]) => ["number", "string", "boolean"].includes(typeof value))
     .map(([name, value]) => escapeControlCharacters(`${name}=${value}`))
-    .join(" ");
+    .join(",");
 
 const formatMutant = ({
   mutant,

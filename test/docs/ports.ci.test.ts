@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { formatConstantsArgument } from "../../checker/model/definition/constants-text.ts";
 import { runCli } from "../checker/cli/run-cli.ts";
 import type { CliResult } from "../checker/cli/spawn-cli.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
@@ -135,7 +136,7 @@ const followPort = (port: Port, args: string): Promise<CliResult> => {
   const program = [join(PORTS_FOLDER, port.file), `--steps=${port.steps}`, ...args.split(" ")];
   const log = execFileSync("python3", program, { maxBuffer: MAX_LOG_BYTES });
   writeFileSync(join(cwd, "run.ndjson"), log);
-  const flags = ["--constants", JSON.stringify(port.constants), ...(port.flags ?? [])];
+  const flags = ["--constants", formatConstantsArgument(port.constants), ...(port.flags ?? [])];
   return runCli(cwd, "conform", port.spec, "run.ndjson", ...flags);
 };
 

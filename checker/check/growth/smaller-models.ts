@@ -1,5 +1,6 @@
 // Suggests smaller types and constants for the parts of the state that multiply it most.
 import { getSpecFunction } from "../../../specs/language/instance.ts";
+import { formatConstantsArgument } from "../../model/definition/constants-text.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { formatSchema } from "../../model/schema/format.ts";
 import {
@@ -119,8 +120,7 @@ export const suggestSmallerConstants = (
     )
     .slice(0, MAX_CONSTANTS)
     .map(({ name, constants, shrunk, losesRaces }) => {
-      const quoted = `'${JSON.stringify(constants).replaceAll("'", "'\\''")}'`;
       const caveat = losesRaces ? ", but hides every race that needs two" : "";
-      return `lowering ${name} shrinks ${shrunk.map(({ of }) => of).join(", ")}${caveat}: --constants ${quoted}`;
+      return `lowering ${name} shrinks ${shrunk.map(({ of }) => of).join(", ")}${caveat}: --constants ${formatConstantsArgument(constants)}`;
     });
 };

@@ -6,6 +6,7 @@ import { type AnySpec, instancesOf } from "../../../specs/language/index.ts";
 import { getSpecFunction } from "../../../specs/language/instance.ts";
 import { findNearestNames, suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { formatPair } from "../../model/definition/constants-text.ts";
 import {
   findSharedBounds,
   getDeclaredOptions,
@@ -47,6 +48,7 @@ export const instantiateWithConstants = (
       `note: --constants replaces all constants of ${template?.target ?? resolved.text}. Dropped: ${dropped.join(", ")}. Add them to --constants to keep them.`,
     );
   }
+  for (const note of describeUnexpectedStrings(resolved, spec, constants)) notify?.(note);
   const options: AnyInstance["options"] =
     template === undefined
       ? { ...findSharedDeadlockReason(specInstances), ...findSharedBounds(specInstances) }
@@ -102,9 +104,28 @@ const describeDroppedConstants = (instances: readonly AnyInstance[], given: unkn
     .filter((name) => !Object.hasOwn(given ?? {}, name))
     .map((name) => {
       const values = new Set(all.map((constants) => JSON.stringify(constants[name])));
-      return values.size === 1 ? `${name}=${[...values][0]}` : name;
+      if (values.size > 1) return name;
+      return formatPair(name, all[0][name]) ?? `${name}=${[...values][0]}`;
     });
 };
+
+/** `crashes=no` is a string, which a spec takes for true, and `names=a` is not a list. */
+const describeUnexpectedStrings = (
+  { exports }: ResolvedTarget,
+  spec: AnySpec,
+  given: unknown,
+): string[] =>
+  Object.entries(given ?? {}).flatMap(([name, value]) => {
+    const usual = [...exports.instances.values()]
+      .filter((instance) => instance.spec.name === spec.name)
+      .map(({ constants }) => (constants as Record<string, unknown> | undefined)?.[name])
+      .filter((other) => other !== undefined);
+    if (typeof value !== "string" || usual.length === 0) return [];
+    const note = `note: ${name} is the string ${JSON.stringify(value)}, but in the instances of ${spec.name} it is`;
+    if (usual.every((other) => typeof other === "boolean")) return [`${note} true or false.`];
+    if (usual.every(Array.isArray)) return [`${note} a list. End a list of one item with +.`];
+    return [];
+  });
 
 /** A target may name an instance, or else a spec function. */
 const findNamedExport = ({ exports, name }: ResolvedTarget) => {

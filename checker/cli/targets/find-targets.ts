@@ -91,7 +91,7 @@ const selectInstances = (resolved: ResolvedTarget): AnyInstance[] => {
       `${text} exports no instance, only mutants. Check them with: quorate mutants ${quoteForShell(text)}`,
     );
   const specs = [...exports.functions.keys()].map(
-    (exported) => `${quoteForShell(`${text}#${exported}`)} --constants '{...}'`,
+    (exported) => `${quoteForShell(`${text}#${exported}`)} --constants NAME=VALUE`,
   );
   throw new SpecError(
     `${text} exports no instance; ${specs.length > 0 ? `pass constants to a spec function: ${specs.join(", or ")}` : explainMissingInstance(exports.module, text)}`,
@@ -133,7 +133,7 @@ const selectInstancesByName = (resolved: ResolvedTarget, name: string): AnyInsta
     return instances.length > 0 ? requireUniqueNames(resolved, instances) : members;
   if (exports.functions.has(name))
     throw new SpecError(
-      `${text}#${name} is a spec function and needs constants: --constants '{...}'`,
+      `${text}#${name} is a spec function and needs constants: --constants NAME=VALUE`,
     );
   const known = resolved.isFile
     ? [...exports.instances.keys(), ...exports.mutants.keys(), ...exports.functions.keys()]

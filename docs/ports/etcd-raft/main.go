@@ -2,7 +2,7 @@
 // Its servers restart, take snapshots, serve reads and change the voters. It prints a log of their steps:
 //
 //	go run . > run.ndjson
-//	npx quorate conform raft-disk run.ndjson --constants '{"servers":["n1","n2","n3","n4"],"voters":3,"changesOnApply":true}'
+//	npx quorate conform raft-disk run.ndjson --constants servers=n1+n2+n3+n4,voters=3,changesOnApply=true
 package main
 
 import (

@@ -138,7 +138,7 @@ describe("findTargets suggests alternatives for", () => {
   test("an unknown export, or a spec function without constants", async () => {
     expect(await getTargetError("x/lamp.ts#thre")).toContain('x/lamp.ts has no "thre"; ');
     expect(await getTargetError("x/lamp.ts#lamp")).toBe(
-      "x/lamp.ts#lamp is a spec function and needs constants: --constants '{...}'",
+      "x/lamp.ts#lamp is a spec function and needs constants: --constants NAME=VALUE",
     );
   });
   test("a misspelled export of a mutant", async () => {
@@ -148,7 +148,7 @@ describe("findTargets suggests alternatives for", () => {
   });
   test("a file without instances", async () => {
     expect(await getTargetError("bare.ts")).toContain(
-      "pass constants to a spec function: bare.ts#lamp --constants '{...}'",
+      "pass constants to a spec function: bare.ts#lamp --constants NAME=VALUE",
     );
     expect(await getTargetError("empty.ts")).toContain("create one with instance(spec, constants)");
   });
@@ -306,6 +306,24 @@ test.each([
     classifyExports({ lamp, two, bright: instance(lamp, { lamps: 2, bright: true }) });
   await findTargets(
     { targets: [target], constants },
+    { ...sources, load, notify: (note) => notes.push(note) },
+  );
+  expect(notes).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
+
+test.each([
+  [
+    { bright: "no" },
+    ['bright is the string "no", but in the instances of lamp it is true or false'],
+  ],
+  [{ rooms: "hall" }, ["End a list of one item with +"]],
+  [{ color: "red" }, []],
+])("--constants with %j gets a note only for an unexpected string", async (changes, expected) => {
+  const notes: string[] = [];
+  const usual = { lamps: 2, bright: true, rooms: ["hall"], color: "white" };
+  const load = async () => classifyExports({ lamp, usual: instance(lamp, usual) });
+  await findTargets(
+    { targets: ["x.ts"], constants: { ...usual, ...changes } },
     { ...sources, load, notify: (note) => notes.push(note) },
   );
   expect(notes).toEqual(expected.map((text) => expect.stringContaining(text)));

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
-import { quoteForShell } from "../../../checker/cli/paths.ts";
+import { quoteForShell, quoteForWindows } from "../../../checker/cli/paths.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { normalised } from "../../golden.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
@@ -38,6 +38,19 @@ test("quoteForShell leaves a safe argument unquoted", () => {
   expect(quoteForShell("./specs/my-spec.ts#small")).toBe("./specs/my-spec.ts#small");
 });
 
+test.each([
+  ["./specs/lock.ts#small", "./specs/lock.ts#small"],
+  [".\\specs\\lock.ts", '".\\specs\\lock.ts"'],
+  [".\\my specs\\", '".\\my specs\\\\"'],
+  ["a,b", '"a,b"'],
+  ["@app", '"@app"'],
+  ["it's lost!", `"it's lost!"`],
+  ['votes "no"', '"votes ""no"""'],
+  ["it's $(code)", "'it''s $(code)'"],
+])("on Windows, %s is printed as %s", (word, expected) => {
+  expect(quoteForWindows(word)).toBe(expected);
+});
+
 test("the rerun command of simulate works for names with special characters", async () => {
   const language = pathToFileURL(join(dirname(builtCommand), "../../specs/language/index.js")).href;
   mkdirSync(join(cwd, "my $dir (x)"));
@@ -69,5 +82,6 @@ export const worse = mutant(mine, 'it\\'s "$WORSE"', { actions: { up: { effect: 
     "--seed",
     "1",
   );
+  await expectSameRerun(`${file}#odd`, "--constants", "what=a+b,size=2", "--seed", "1");
   await expectSameRerun(file, "--mutant", 'it\'s "$WORSE"', "--seed", "1");
 });

@@ -101,7 +101,7 @@ ${markdownTable(HEADINGS, queriedRows)}
 This command prints the trace for one "no":
 
 \`\`\`sh
-npx quorate check consistency-levels --property linearizable --constants '{"write":"ONE","read":"ALL","repair":true,"writes":2,"timestamps":"queried"}'
+npx quorate check consistency-levels --property linearizable --constants write=ONE,read=ALL,repair=true,writes=2,timestamps=queried
 \`\`\`
 `;
 
