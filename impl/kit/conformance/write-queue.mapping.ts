@@ -6,6 +6,7 @@ import type { Lsn, NodeId, Protocol as RuntimeProtocol } from "../../runtime/cor
 import { resolveConfig } from "../config.ts";
 import type { RuntimeTypes } from "../create-core.ts";
 import { joinRecords } from "../fragments.ts";
+import { METADATA_SESSION } from "../machine/metadata.ts";
 import type { Protocol } from "../protocol.ts";
 import type { Schema, Tagged } from "../schema.ts";
 import { isWrapper } from "../streamed-checkpoint.ts";
@@ -96,7 +97,7 @@ const copyKeepingResults = <R extends Tagged>(record: R): R => {
   // The empty session holds no results, but bookkeeping that is edited in place.
   const sessions = Object.entries(snapshot.answered).map(([session, results]) => [
     session,
-    session !== "" && Object.isFrozen(results) ? { ...results } : deepCopy(results),
+    session !== METADATA_SESSION && Object.isFrozen(results) ? { ...results } : deepCopy(results),
   ]);
   const copy = deepCopy({ ...record, snapshot: { ...snapshot, answered: {} } });
   copy.snapshot.answered = Object.fromEntries(sessions);

@@ -16,6 +16,7 @@ import {
   isEvicted,
   storeEvictions,
 } from "../machine/evictions.ts";
+import { getMetadata, getOrCreateMetadata, type Periods } from "../machine/metadata.ts";
 import { getObserver, type Replica } from "../machine/replica.ts";
 import { keepLatestResults, listResultNumbers, type TrimCommand } from "../machine/trim-results.ts";
 import { runLoggedCommand, shortenVersionRefusal } from "../machine/versions.ts";
@@ -45,22 +46,8 @@ type Session = Record<number, Tagged> & {
   ring?: (Tagged | null)[];
 };
 
-interface Periods {
-  number: number;
-  /** The net number of results added in this period. */
-  grown: number;
-  /** The sessions that were used in this period, and in the one before. */
-  used: string[];
-  usedBefore: string[];
-}
-
-/**
- * Periods are stored under the empty session id, so that every protocol's snapshots include them.
- */
-const getPeriods = (answered: SessionTable): Periods => {
-  const holder: Session & { periods?: Periods } = (answered[""] ??= {});
-  return (holder.periods ??= { number: 0, grown: 0, used: [], usedBefore: [] });
-};
+const getPeriods = (answered: SessionTable): Periods =>
+  (getOrCreateMetadata({ answered }).periods ??= { number: 0, grown: 0, used: [], usedBefore: [] });
 
 /**
  * Whether a request is too old to tell if it ran. It is then neither run nor answered, and its
@@ -199,7 +186,7 @@ export const countResults = (
   answered: SessionTable,
   others: readonly string[],
 ): Map<string, number> => {
-  const { periods } = (answered[""] ?? {}) as { periods?: Periods };
+  const periods = getMetadata({ answered })?.periods;
   const sessions = new Set([...(periods?.used ?? []), ...(periods?.usedBefore ?? []), ...others]);
   return new Map(
     [...sessions].map((name) => [name, listResultNumbers(withoutRing(answered[name])).length]),

@@ -20,6 +20,7 @@ import {
   trackObjectsWeakly,
   UnsavableStateError,
 } from "../machine/capture.ts";
+import { getMetadata, METADATA_SESSION, replaceMetadata } from "../machine/metadata.ts";
 import { applyRepairs, type Repair } from "../machine/repairs.ts";
 import {
   getContext,
@@ -157,7 +158,7 @@ const captureSimulatedReplica = (replica: Replica, machine: AnyStateMachine): Ca
 };
 
 const storeManifest = (answered: SessionTable, manifest: Manifest): void => {
-  answered[""] = Object.assign({}, answered[""], { manifest });
+  replaceMetadata({ answered }, { ...getMetadata({ answered }), manifest });
 };
 
 /** Receives records that a checkpoint writes gradually, before its other records. */
@@ -224,7 +225,7 @@ const copySessions = (replica: Replica): SessionTable => {
   for (const session of listSessionsByUse(replica)) {
     const results: SessionTable[string] & { ring?: unknown[] } = { ...answered[session] };
     if (results.ring !== undefined) results.ring = [...results.ring];
-    copy[session] = session === "" ? deepCopy(results) : results;
+    copy[session] = session === METADATA_SESSION ? deepCopy(results) : results;
   }
   return copy;
 };
@@ -420,9 +421,8 @@ const takeParts = (replica: Replica): LoadedReplica => {
 
 const splitManifest = (saved: SavedReplica): LoadedReplica => {
   const answered: SessionTable = Object.assign(dictionary<never>(), saved.answered);
-  const { manifest, ...rest }: SessionTable[string] & { manifest?: Manifest } = answered[""] ?? {};
-  if (Object.keys(rest).length > 0) answered[""] = rest;
-  else delete answered[""];
+  const { manifest, ...rest } = getMetadata({ answered }) ?? {};
+  replaceMetadata({ answered }, rest);
   return { machine: saved.machine, answered, manifest };
 };
 

@@ -6,7 +6,12 @@
 import { z } from "zod";
 import { type Eviction, type NoAnswer, noAnswer } from "../../runtime/no-answer.ts";
 import { getBirth } from "../../runtime/session-birth.ts";
-import type { Replica } from "./replica.ts";
+import {
+  type Evictions,
+  getMetadata,
+  getOrCreateMetadata,
+  type SessionHolder,
+} from "./metadata.ts";
 
 export interface EvictCommand {
   readonly type: "$evictSessions";
@@ -26,24 +31,13 @@ export const evictCommands = {
   },
 };
 
-/** A replica's summary of all sessions that it has evicted. */
-export interface Evictions {
-  readonly rounds: number;
-  readonly count: number;
-  /** Every evicted client was born before this. */
-  readonly minBirth: number;
-}
-
-type SessionHolder = { readonly answered: Replica["answered"] };
-
 export const NO_EVICTIONS: Evictions = { rounds: 0, count: 0, minBirth: 0 };
 
-/** They are stored under the empty session id, so that every snapshot includes them. */
-export const getEvictions = ({ answered }: SessionHolder): Evictions =>
-  (answered[""] as { evictions?: Evictions } | undefined)?.evictions ?? NO_EVICTIONS;
+export const getEvictions = (replica: SessionHolder): Evictions =>
+  getMetadata(replica)?.evictions ?? NO_EVICTIONS;
 
-export const storeEvictions = ({ answered }: SessionHolder, evictions: Evictions): void => {
-  answered[""] = Object.assign(answered[""] ?? {}, { evictions });
+export const storeEvictions = (replica: SessionHolder, evictions: Evictions): void => {
+  getOrCreateMetadata(replica).evictions = evictions;
 };
 
 /** Whether a client's session may have been evicted. If so, it stays unusable forever. */

@@ -3,6 +3,7 @@
 // In this folder, versions.ts runs each command under the right version of the machine, capture.ts
 // reads a state for snapshots, repairs.ts completes a loaded one, and digest.ts hashes it.
 // snapshot-parts.ts and outgoing-transfer.ts hold the state of snapshots that are sent in parts.
+// metadata.ts holds what the kit stores beside the results, such as the active version.
 import type { NodeId } from "../../runtime/core.ts";
 import type { NodeEnvironment } from "../environment.ts";
 import type { Tagged } from "../schema.ts";

@@ -21,7 +21,7 @@ export const MAX_PART_INTERVAL_MS = defineLimit("snapshots.maxPartIntervalMs", 1
 /** Says that the sessions of a snapshot up to each position were last used by that Unix time. */
 export type SessionTimes = readonly (readonly [position: number, seconds: number])[];
 
-/** Describes a saved state. It is stored under the empty session id, where all releases keep it. */
+/** Describes a saved state. It is stored in the replica's metadata, where all releases keep it. */
 export interface Manifest {
   readonly version: number;
   /** The fields of the machine's initial state. */

@@ -13,6 +13,12 @@ import { type AnyStateMachine, ApplyError, applyCommand, listVersions } from "..
 import { requireSync } from "../synchronous.ts";
 import { explainApplyError } from "./command-error.ts";
 import { evictCommands } from "./evictions.ts";
+import {
+  getMetadata,
+  getOrCreateMetadata,
+  METADATA_SESSION,
+  type SessionHolder,
+} from "./metadata.ts";
 import { getObserver, type Replica, ReplicaError } from "./replica.ts";
 import { trimCommands } from "./trim-results.ts";
 
@@ -120,17 +126,14 @@ const isVersioned = (command: Tagged): command is VersionedCommand => command.ty
 
 // The active version.
 
-/** The version is stored under the empty session id, so that every snapshot includes it. */
-const getStoredVersion = ({ answered }: Replica): number | undefined =>
-  (answered[""] as { version?: number } | undefined)?.version;
+const getStoredVersion = (replica: Replica): number | undefined => getMetadata(replica)?.version;
 
-export const storeVersion = ({ answered }: Pick<Replica, "answered">, version: number): void => {
-  answered[""] = Object.assign(answered[""] ?? {}, { version });
+export const storeVersion = (replica: SessionHolder, version: number): void => {
+  getOrCreateMetadata(replica).version = version;
 };
 
 /** Whether an upgrade with `strict` has run. */
-const isStrict = ({ answered }: Replica): boolean =>
-  (answered[""] as { strict?: true } | undefined)?.strict === true;
+const isStrict = (replica: Replica): boolean => getMetadata(replica)?.strict === true;
 
 /** Returns the version of a replica's state, or undefined if no command has decided it yet. */
 export const getActiveVersion = (replica: Replica): number | undefined =>
@@ -141,7 +144,8 @@ const tablesWithCommands = new WeakSet<Replica["answered"]>();
 
 const hasRunCommands = ({ answered }: Replica): boolean => {
   // The first command creates the periods, unless its client is of the first release.
-  if ("periods" in (answered[""] ?? {}) || tablesWithCommands.has(answered)) return true;
+  if (getMetadata({ answered })?.periods !== undefined || tablesWithCommands.has(answered))
+    return true;
   if (!hasResults(answered)) return false;
   tablesWithCommands.add(answered);
   return true;
@@ -150,7 +154,7 @@ const hasRunCommands = ({ answered }: Replica): boolean => {
 /** A session that has run a command leaves a trace. `begun` marks a cluster command. */
 const hasResults = (answered: Replica["answered"]): boolean => {
   for (const session in answered)
-    if (session !== "")
+    if (session !== METADATA_SESSION)
       for (const key in answered[session])
         if (answered[session][key]?.type !== "begun") return true;
   return false;
@@ -329,7 +333,7 @@ const upgrade = (
     for (const step of steps) replica.machine = migrate(step, replica.machine);
     storeVersion(replica, version);
   }
-  if (strict) Object.assign(replica.answered[""], { strict });
+  if (strict) getOrCreateMetadata(replica).strict = true;
   return { type: "$upgraded" };
 };
 
