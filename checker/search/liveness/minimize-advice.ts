@@ -50,7 +50,11 @@ class AdviceDraft {
       if (isSelected(action)) yield* this.#tryEntry(action, undefined);
   }
 
-  /** It keeps a step whose work a fault would take over, as an expiry does for a lease's release. */
+  /**
+   * Drops the fairness of protocol actions that the properties do not need. An action stays fair if
+   * progress would otherwise rely on a fault: without a fair `release`, a lock is freed only when
+   * its lease expires.
+   */
   *dropProtocolEntries(): Generator<undefined> {
     const caution = yield* findCaution(this.#checker, this.#cases, this.advice);
     for (const { action } of this.advice.entries.toReversed()) {
