@@ -15,7 +15,7 @@ import {
   NOT_COMPARED,
 } from "./conformance-rows.ts";
 import { findTopicOf } from "./protocols/entries.ts";
-import { formatNames } from "./protocols/markdown.ts";
+import { formatNames, joinNames } from "./protocols/markdown.ts";
 
 /** The coverage that a test in test/impl/lockstep/ records. */
 interface LockstepRecord {
@@ -45,6 +45,7 @@ export interface Row {
   readonly observed?: readonly string[] | string | undefined;
   /** The data that is compared with a model of the state machine. */
   readonly modelled?: string | undefined;
+  /** Completes a sentence that starts with "The test". */
   readonly actions?: string | undefined;
   readonly branches?: string;
   readonly bugs?: readonly string[];
@@ -87,11 +88,11 @@ const formatFaults = (faults: readonly string[]) => {
 
 const formatActions = (
   { actions, neverTaken }: Pick<CoverageRecord, "actions" | "neverTaken">,
-  label = "never",
+  omission = "leaves out",
 ) =>
   neverTaken.length === 0
-    ? `all ${actions}`
-    : `${actions - neverTaken.length} of ${actions}; ${label} ${formatNames(neverTaken)}`;
+    ? `takes ${actions === 2 ? "both" : `all ${actions}`} of the spec's actions`
+    : `takes ${actions - neverTaken.length} of the spec's ${actions} actions, and ${omission} ${joinNames(neverTaken)}`;
 
 const buildLockstepRow = (name: string): Row => {
   const record = readRecord<LockstepRecord>("lockstep", name);
@@ -121,7 +122,7 @@ const buildFollowedRow = (row: FollowedRow): Row => {
     size: record.nodes.join(", "),
     faults: [formatFaults(record.faults), row.moreFaults ?? []].flat().join(", "),
     observed: record.observed,
-    actions: formatActions(record, "not required:"),
+    actions: formatActions(record, "need not take"),
     bugs: record.bugs,
   };
 };
@@ -130,7 +131,7 @@ const buildDrivenRow = (row: DrivenRow): Row => {
   if (row.record === undefined) return row;
   const record = readRecord<CoverageRecord>("comparisons", row.record);
   const { observed } = record;
-  return { spec: record.spec, observed, actions: formatActions(record, "not"), ...row };
+  return { spec: record.spec, observed, actions: formatActions(record), ...row };
 };
 
 export const buildRows = (): readonly Row[] => [

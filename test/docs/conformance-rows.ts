@@ -29,6 +29,7 @@ export interface DrivenRow extends Described {
   readonly record?: string;
   readonly spec?: string;
   readonly observed?: string;
+  /** Completes a sentence that starts with "The test". */
   readonly actions?: string;
 }
 
@@ -92,7 +93,7 @@ export const FOLLOWED: readonly FollowedRow[] = [
 const ALL_RUNS = "all";
 const NONE = "none";
 const ANY_DELIVERY = "lost, duplicated and reordered messages";
-const FUNCTIONS_ONLY = "none: the spec's functions are called";
+const FUNCTIONS_ONLY = "calls the spec's functions, and takes none of its steps";
 
 export const DRIVEN: readonly DrivenRow[] = [
   {
@@ -122,7 +123,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     size: "3",
     faults: "reordered messages, a crash, one lost disk",
     // The larger runs must take all actions.
-    actions: "all",
+    actions: "takes all of the spec's actions",
     bugs: [
       "votes before it has caught up",
       "discards the recalled registers",
@@ -153,7 +154,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     size: "3",
     faults: "crashes, partitions",
     observed: "each node's leader, once the cluster is at rest",
-    actions: "single steps are not compared",
+    actions: "does not compare single steps",
     bugs: ["a node that accepts a lower-ranked leader"],
     leftOut: "faults during an election",
   },
@@ -354,7 +355,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     size: "3 to 5 sites, 6 edits each",
     faults: "lost, duplicated, reordered and late messages",
     observed: "every text and revision; the server's changes; each site's sent and pending change",
-    actions: "all 3",
+    actions: "takes all 3 of the spec's actions",
     bugs: [
       "the server does not transform a change",
       "the server applies a late duplicate",
@@ -383,7 +384,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     size: "2 nodes, 2 transactions",
     faults: "clocks that are off within their uncertainty",
     observed: "the timestamps; that a wait ends exactly when the spec may commit",
-    actions: "all",
+    actions: "takes all of the spec's actions",
     bugs: [
       "a wait that ends at the timestamp instead of after it",
       "a timestamp that ignores the uncertainty",
@@ -429,7 +430,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     size: "4 nodes, up to 3 replicas",
     faults: NONE,
     observed: "the keys of each node",
-    actions: "`join`, `leave`, `copy`, `settle`",
+    actions: "takes the actions `join`, `leave`, `copy` and `settle`",
     bugs: [
       "only the owner's ranges move",
       "the range that wraps around stays",
@@ -513,7 +514,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     size: "2 ends, 3 messages",
     faults: "a cut connection",
     observed: "which message is sent or delivered",
-    actions: "`send`, `deliver`; losses and retries are inferred",
+    actions: "takes the actions `send` and `deliver`, and infers losses and retries",
     bugs: [],
     leftOut: "other orders of events",
   },

@@ -29,6 +29,7 @@ test("evidence need not name the mutant, if the catalogue has one", () => {
 test.for([
   ["a promise without support", `${promise(VALID)}\n- Another.`, "add a line"],
   ["prose outside the list", `${promise(VALID)}\nIt also never blocks.`, "neither a promise"],
+  ["a remark without a label", promise(VALID, "It also never blocks."), "neither a promise"],
   ["an unknown label", promise(VALID, "Proof: obvious"), "is none of"],
   ["a page without any evidence", promise("Not checked: too large."), "no promise has evidence"],
   ["an unknown instance", promise(VALID.replace("/3", "/30")), "has no instance"],
@@ -52,7 +53,7 @@ test.for([
   [
     "a property that other instances switch off in silence",
     promise(evidence("decides", "paxos-commit/one-fault")),
-    '"Switched off:"',
+    "say which instances do",
   ],
   [
     "a scenario that is not called one",

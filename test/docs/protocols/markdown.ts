@@ -10,6 +10,10 @@ export const escapeText = (text: string): string =>
 export const formatNames = (names: Iterable<string>): string =>
   [...names].map((name) => `\`${name}\``).join(", ");
 
+/** Lists names in a sentence, as in "`a`, `b` and `c`". */
+export const joinNames = (names: readonly string[]): string =>
+  new Intl.ListFormat("en-GB").format(names.map((name) => `\`${name}\``));
+
 /** `alignments` has `--:` for a column of numbers. A bar in a cell would end it, so it is escaped. */
 export const formatTable = (
   headings: readonly string[],
