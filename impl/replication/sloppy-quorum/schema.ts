@@ -94,6 +94,8 @@ export interface SloppyQuorumState {
   hints: Record<string, Record<string, Copy>>;
   /** Lost in a crash. */
   operations: Record<string, Operation>;
+  /** By replica, the keys that this round of the handoff has yet to send. The last one is next. */
+  unsentHints?: Record<string, string[]>;
 }
 
 export type SloppyQuorumNode = Node<typeof sloppyQuorumSchema, SloppyQuorumState>;

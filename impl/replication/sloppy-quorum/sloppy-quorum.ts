@@ -32,7 +32,7 @@ import {
   sloppyQuorumSchema,
 } from "./schema.ts";
 
-/** Maximum number of hints to send to one replica in each round. */
+/** Maximum number of hints that one round leaves unconfirmed at a replica. */
 const MAX_HANDOFF_BATCH = defineLimit("sloppy-quorum.maxHandoffBatch", 100, { tiny: 1 });
 
 /** A key-value store in which other nodes stand in for replicas that are down. */
@@ -93,8 +93,9 @@ export const sloppyQuorum = protocol(
         node.send(from, { type: "Stored", id, replica });
       },
       HandedOff: (node, { key, by }, from) => {
-        if (node.state.hints[from]?.[key]?.by === by)
-          node.append({ type: "HandedOff", replica: from, key });
+        if (node.state.hints[from]?.[key]?.by !== by) return;
+        node.append({ type: "HandedOff", replica: from, key });
+        sendNextHint(node, from);
       },
 
       // The coordinator.
@@ -105,9 +106,7 @@ export const sloppyQuorum = protocol(
     expire: {
       patience: (node, { id }) => onTimeout(node, id),
       handoff: (node) => {
-        for (const [replica, byKey] of Object.entries(node.state.hints))
-          for (const [key, copy] of Object.entries(byKey).slice(0, MAX_HANDOFF_BATCH.value))
-            node.send(replica, { type: "HandOff", key, copy });
+        startHandoff(node);
         node.expireIn({ type: "handoff" }, node.config.handoff);
       },
     },
@@ -123,6 +122,30 @@ export const sloppyQuorum = protocol(
     },
   },
 );
+
+/** Sends the first hints. Each confirmation releases one more, so a replica sets its own pace. */
+const startHandoff = (node: SloppyQuorumNode): void => {
+  const { state } = node;
+  delete state.unsentHints;
+  for (const [replica, byKey] of Object.entries(state.hints)) {
+    const keys = Object.keys(byKey);
+    for (const key of keys.splice(0, MAX_HANDOFF_BATCH.value))
+      node.send(replica, { type: "HandOff", key, copy: byKey[key] });
+    if (keys.length === 0) continue;
+    state.unsentHints ??= dictionary();
+    state.unsentHints[replica] = keys.reverse();
+  }
+};
+
+const sendNextHint = (node: SloppyQuorumNode, replica: string): void => {
+  const { hints, unsentHints } = node.state;
+  const keys = unsentHints?.[replica] ?? [];
+  for (let key = keys.pop(); key !== undefined; key = keys.pop()) {
+    const copy = hints[replica][key];
+    // A late confirmation from an earlier round may have removed the hint.
+    if (copy !== undefined) return node.send(replica, { type: "HandOff", key, copy });
+  }
+};
 
 const storeIfLater = (node: SloppyQuorumNode, key: string, copy: Copy): void => {
   if (isLater(copy, node.state.copies[key] ?? NO_COPY)) node.append({ type: "Stored", key, copy });
