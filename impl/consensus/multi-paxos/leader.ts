@@ -24,6 +24,15 @@ const early = { early: true } as const;
 /** The size of the votes that one election timeout allows time for. */
 const VOTES_SIZE_PER_TIMEOUT = 2 ** 20;
 
+/** A leader steps down if no majority responds for this many election timeouts. */
+const MAX_SILENT_TIMEOUTS = 3;
+
+/**
+ * It also steps down if nothing gets chosen for this many. That leaves time for disks that are merely
+ * busy, as during a checkpoint.
+ */
+const MAX_STUCK_TIMEOUTS = 10;
+
 const resetElectionTimer = (node: MultiPaxosNode): void => {
   const { slowdown = 1 } = node.state;
   const [minMs, maxMs] = node.config.election;
@@ -93,6 +102,7 @@ export const becomeLeader = (node: MultiPaxosNode): void => {
   state.proposals = {};
   state.proposed = dictionary();
   delete state.gathered;
+  delete state.silence;
   Object.assign(state, { late: 0, stuck: 0, helped: {} });
   for (const { entry } of recovered) propose(node, entry);
   node.cancel({ type: "election" });
@@ -115,13 +125,40 @@ export const propose = (node: MultiPaxosNode, entry: Entry): void => {
   for (const id of config.nodes) node.send(id, message, early);
 };
 
-export const onHeartbeatTimer = (node: MultiPaxosNode): void => {
+/**
+ * Runs at each heartbeat, and returns whether this node should go on leading. Its heartbeats keep
+ * the others from electing a new leader, even if it receives nothing or gets nothing chosen.
+ */
+const checkQuorum = (node: MultiPaxosNode): boolean => {
   const { state, config } = node;
+  const timeoutBeats =
+    Math.max(1, config.election[1] / config.heartbeat[0]) * (state.slowdown ?? 1);
   if (state.chosen + 1 < state.late) state.stuck++;
-  // Step down if nothing gets chosen. A leader with a stalled disk stops reading but keeps sending
-  // heartbeats, which would keep the others from electing a new one.
-  const maxStuckMs = 2 * config.election[1] * (state.slowdown ?? 1);
-  if (state.stuck * config.heartbeat[0] > maxStuckMs) return becomeFollower(node, null);
+  if (state.stuck > MAX_STUCK_TIMEOUTS * timeoutBeats) return false;
+  state.silence ??= { beats: 0, responders: [] };
+  const beats = ++state.silence.beats;
+  if (beats > MAX_SILENT_TIMEOUTS * timeoutBeats) return false;
+  if (beats > timeoutBeats) sendProbes(node);
+  return true;
+};
+
+/** Heartbeats get no answer, but an empty batch does, even from a node of an earlier release. */
+const sendProbes = (node: MultiPaxosNode): void => {
+  const { promised: ballot, next: slot } = node.state;
+  for (const id of node.config.nodes)
+    node.send(id, { type: "AcceptAll", ballot, slot, entries: [] }, early);
+};
+
+const recordResponse = (node: MultiPaxosNode, from: string): void => {
+  const { silence } = node.state;
+  if (silence === undefined || silence.responders.includes(from)) return;
+  silence.responders.push(from);
+  if (isMajority(node, silence.responders.length)) node.state.silence = undefined;
+};
+
+export const onHeartbeatTimer = (node: MultiPaxosNode): void => {
+  const { state } = node;
+  if (!checkQuorum(node)) return becomeFollower(node, null);
   for (const id of Object.keys(state.helped))
     if (--state.helped[id].beats <= 0) delete state.helped[id];
   resendProposals(node);
@@ -176,7 +213,11 @@ export const sendCatchUp = (node: MultiPaxosNode, executed: number, to: string):
   if (executed < state.base) return sendState(node, to);
   const last = Math.min(state.executed, executed + config.batch);
   for (const slot of limitSlots(state.votes, executed, last))
-    node.send(to, { type: "Accept", ballot: state.promised, slot, entry: state.votes[slot].entry });
+    node.send(
+      to,
+      { type: "Accept", ballot: state.promised, slot, entry: state.votes[slot].entry },
+      early,
+    );
 };
 
 /** Follows the ballot's leader and returns true, or rejects the ballot if it is outdated. */
@@ -246,6 +287,7 @@ export const countVotes = (
 ): void => {
   const { state } = node;
   if (state.role !== "leader" || !isSame(ballot, state.promised)) return;
+  recordResponse(node, from);
   const { proposals, chosen, next } = state;
   for (let slot = Math.max(first, chosen + 1); slot < Math.min(first + count, next); slot++) {
     const { accepted } = proposals[slot];
@@ -255,5 +297,6 @@ export const countVotes = (
     delete proposals[++state.chosen];
   if (state.chosen === chosen) return;
   state.stuck = 0;
+  if (state.silence !== undefined) state.silence = undefined;
   node.expireIn({ type: "chosen" }, SOON);
 };

@@ -57,7 +57,7 @@ export const createMultiPaxosSchema = (machine: AnyStateMachine) => {
       /** Phase 2, for one slot. */
       Accept: { ballot, slot, entry },
       Accepted: { ballot, slot },
-      /** Phase 2, for consecutive slots starting at `slot`. */
+      /** Phase 2, for consecutive slots starting at `slot`. Without entries, it is a probe. */
       AcceptAll: { ballot, slot, entries: z.array(entry) },
       AcceptedAll: { ballot, slot, count: natural },
       /** The acceptor has promised a higher ballot. */
@@ -141,6 +141,8 @@ export interface MultiPaxosState {
   late: number;
   /** The number of consecutive heartbeats with overdue slots and no progress. */
   stuck: number;
+  /** The heartbeats since a majority last responded, and the nodes that have responded since. */
+  silence?: { beats: number; readonly responders: string[] } | undefined;
   /** For each node sent a catch-up: its position then, and the heartbeats until a resend. */
   helped: Record<string, { readonly executed: number; beats: number }>;
 }

@@ -5,8 +5,9 @@
  * later view and refuses its operations.
  *
  * The view server (view-server.ts) is a state machine on a Raft group with a member on every node,
- * so it survives the loss of any minority. view-change.ts moves a server into a new view,
- * operations.ts handles requests within a view, and schema.ts declares messages and state.
+ * so it survives the loss of any minority. failure-detection.ts asks it for a new view,
+ * view-change.ts moves a server into that view, operations.ts handles requests within a view, and
+ * schema.ts declares messages and state.
  *
  * Source:     Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach", in Mullender
  *             (ed.), "Distributed Systems", 2nd edition, 1993.
@@ -44,6 +45,12 @@ import type {
   WithResultTypes,
 } from "../../kit/state-machine.ts";
 import {
+  detectFailures,
+  recordResponse,
+  reportAliveDuringTransfer,
+  watchBackup,
+} from "./failure-detection.ts";
+import {
   acceptRequest,
   continueResending,
   deliverResult,
@@ -62,10 +69,8 @@ import {
 import {
   advancePrimary,
   asViewGroupNode,
-  detectFailures,
   installState,
   observeView,
-  reportAliveDuringTransfer,
   resetForView,
 } from "./view-change.ts";
 
@@ -171,6 +176,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
         NeedsState: (node, { number }, from) => {
           const { state } = node;
           const { view, isReady, isRestarted } = state;
+          recordResponse(node, from);
           if (number === view.number && !isReady && !isRestarted)
             sendSnapshot(
               node,
@@ -192,10 +198,14 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
             getViewServerState(node.state).view.primary,
             (transfer) => installState(node, transfer, from),
           ),
-        SnapshotPartAck: handleSnapshotPartAck,
-        HasState: (node, { number }) => {
+        SnapshotPartAck: (node, ack, from) => {
+          recordResponse(node, from);
+          handleSnapshotPartAck(node, ack, from);
+        },
+        HasState: (node, { number }, from) => {
           const { state } = node;
           if (number !== state.view.number || state.isReady || state.isRestarted) return;
+          recordResponse(node, from);
           state.isReady = true;
           advancePrimary(node);
         },
@@ -208,8 +218,9 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           if (at === state.done + 1) node.append({ type: "Operation", request, command });
           node.send(from, { type: "Accepted", number, at: state.done });
         },
-        Accepted: (node, { number, at }) => {
+        Accepted: (node, { number, at }, from) => {
           if (number !== node.state.view.number || !node.state.isReady) return;
+          recordResponse(node, from);
           executeUpTo(node, at);
           continueResending(node);
         },
@@ -225,6 +236,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           node.expireIn({ type: "watch" }, node.config.watch);
           reportAliveDuringTransfer(node);
           detectFailures(node);
+          watchBackup(node);
           advancePrimary(node);
           expireRequests(node);
           resendRequests(node);

@@ -89,6 +89,8 @@ export interface ServerState {
   waiting: Record<string, WaitingRequest>;
   /** The number of the last acknowledged view that this node has seen. */
   known: number;
+  /** For the view server's leader: each node's last confirmed round, and the `watch` timers since. */
+  confirmed?: Record<string, { readonly round: number; readonly ticks: number }>;
 
   // Volatile, and used only by the primary.
   /** Whether a restart has lost track of the operations forwarded in this view. */
@@ -103,6 +105,8 @@ export interface ServerState {
   resentUpTo: number | null;
   /** The number of the next operation. */
   next: number;
+  /** The `watch` timers for which the backup has owed an answer, and the spares that gave one. */
+  backupSilence?: { ticks: number; readonly responders: string[] } | undefined;
 }
 
 export type ServerNode = Node<ReturnType<typeof createPrimaryBackupSchema>, ServerState>;

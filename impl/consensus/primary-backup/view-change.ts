@@ -1,19 +1,17 @@
-// View changes: detecting failures, entering a new view, and transferring state to the backup.
+// View changes: entering a new view, and transferring state to the backup.
 import { dictionary } from "../../kit/fields.ts";
 import { type AnyNode, GroupNode, ownSession } from "../../kit/groups.ts";
-import { isReceivingSnapshot } from "../../kit/log/snapshots.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { sendSignOfLife } from "../raft/replication.ts";
 import { resendRequests, resendToBackup } from "./operations.ts";
 import { getViewServerState, type ServerNode, type ServerState, viewGroup } from "./schema.ts";
-import { nextView, type View } from "./view-server.ts";
+import type { View } from "./view-server.ts";
 
 /** Wraps the node for the handlers of the embedded Raft group. */
 export const asViewGroupNode = (node: ServerNode): never =>
   new GroupNode(node as unknown as AnyNode, node.state.views, "views", 0) as never;
 
 /** The request id changes only with the commit index, so repeated calls run only once. */
-const submitToViewServer = (node: ServerNode, command: Tagged): void => {
+export const submitToViewServer = (node: ServerNode, command: Tagged): void => {
   const request = { session: ownSession(node.self), seq: node.state.views.commitIndex };
   const { serve } = viewGroup;
   if (typeof serve === "function") serve(asViewGroupNode(node), command as never, request);
@@ -28,6 +26,7 @@ export const resetForView = (state: ServerState): void => {
   state.numbers = dictionary();
   state.resentUpTo = null;
   state.next = done + 1;
+  delete state.backupSilence;
 };
 
 /** Enters the view server's latest view. A backup waits to get it with the primary's state. */
@@ -54,29 +53,6 @@ export const advancePrimary = (node: ServerNode): void => {
   else if (!state.isReady && backup !== null) node.send(backup, { type: "NewView", number });
   else if (!isAcknowledged) submitToViewServer(node, { type: "acknowledge", number } as Tagged);
   else resendToBackup(node);
-};
-
-/** The Raft leader hears from all nodes, so it reports who is up when a new view is needed. */
-export const detectFailures = (node: ServerNode): void => {
-  const { state, config, self } = node;
-  const { role, peers } = state.views;
-  if (role !== "leader") return;
-  const isUp = (id: string) =>
-    id === self || (peers[id]?.silence ?? 0) * config.heartbeat[0] <= config.election[1];
-  const up = config.nodes.filter(isUp);
-  const views = getViewServerState(state);
-  if (nextView(views, up) !== null)
-    submitToViewServer(node, { type: "change", number: views.view.number, up } as Tagged);
-};
-
-/**
- * On a slow link, heartbeats wait behind the parts of a state, so its receiver would be taken for
- * dead and replaced. It tells all nodes that it is up, because it may have lost track of the leader.
- */
-export const reportAliveDuringTransfer = (node: ServerNode): void => {
-  if (!isReceivingSnapshot(node.state)) return;
-  for (const id of node.config.nodes)
-    if (id !== node.self) sendSignOfLife(asViewGroupNode(node), id);
 };
 
 interface StateTransfer {

@@ -35,6 +35,18 @@ export const sendAckEpoch = (node: ZabNode, epoch: Ballot, to: string): void => 
   node.send(to, { type: "AckEpoch", epoch, currentEpoch, ends: epochEnds(history) });
 };
 
+/**
+ * Reports this node's progress. That waits for the disk, which may be busy with a checkpoint. So the
+ * node also sends AckEpoch at once. From a synchronised follower, that is only a sign of life.
+ */
+export const answerHeartbeat = (node: ZabNode, epoch: Ballot, leader: string): void => {
+  const { currentEpoch, history } = node.state;
+  const last = lastZxid(history);
+  if (node.isWriting)
+    node.send(leader, { type: "AckEpoch", epoch, currentEpoch, ends: [last] }, { early: true });
+  node.send(leader, { type: "Ack", epoch, upTo: last.at });
+};
+
 interface SyncHeader {
   readonly epoch: Ballot;
   /** The length of the leader's history when its epoch began. */

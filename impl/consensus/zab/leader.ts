@@ -27,6 +27,12 @@ const early = { early: true } as const;
 /** Unacknowledged transactions are resent after this many heartbeats without progress. */
 const RESEND_AFTER_HEARTBEATS = defineLimit("zab.resendAfterHeartbeats", 5, { tiny: 1 });
 
+/**
+ * A node stops counting for the leader's quorum if its disk confirms nothing for this many election
+ * timeouts. That leaves time for a disk that is merely busy, as during a checkpoint.
+ */
+const MAX_STALLED_TIMEOUTS = 10;
+
 export const getRecency = ({ currentEpoch, history }: ZabState): Recency => ({
   currentEpoch,
   last: lastZxid(history),
@@ -124,12 +130,15 @@ const sendMissing = (node: ZabNode, id: string): void => {
   const { acceptedEpoch: epoch, start, history } = state;
   const follower = state.followers[id];
   const after = follower.sent;
+  // In this phase the leader's epoch is on disk, and a stalled disk must not keep a follower out.
+  const isEarly = state.phase === "broadcast";
   if (after < history.base.at) {
     follower.sent = state.delivered;
     const offer = {
       index: state.delivered,
       logBase: history.base.at,
       leadership: { epoch, start },
+      early: isEarly,
     };
     return void sendSnapshot(node, id, offer, (saved) => ({
       type: "Snapshot" as const,
@@ -145,7 +154,11 @@ const sendMissing = (node: ZabNode, id: string): void => {
   const transactions = limitToMessageSize(transactionsAfter(history, after, maxCount));
   follower.sent += transactions.length;
   if (!follower.isSynchronised)
-    node.send(id, { type: "NewLeader", epoch, start, after, transactions });
+    node.send(
+      id,
+      { type: "NewLeader", epoch, start, after, transactions },
+      isEarly ? early : undefined,
+    );
   else if (transactions.length > 0)
     node.send(id, { type: "Propose", epoch, after, transactions }, early);
 };
@@ -162,8 +175,9 @@ export const sendHeartbeat = (node: ZabNode): void => {
   const timing = state.phase === "discovery" ? undefined : early;
   for (const id of config.nodes) {
     const follower: Follower | undefined = followers[id];
+    const owesAck = id !== self || follower?.has !== lastZxid(state.history).at;
+    if (follower !== undefined && owesAck) follower.idle++;
     if (id === self) continue;
-    if (follower !== undefined) follower.idle++;
     const isCurrent = state.phase === "broadcast" && follower?.isSynchronised;
     node.send(
       id,
@@ -175,10 +189,11 @@ export const sendHeartbeat = (node: ZabNode): void => {
 
 /** Returns whether a majority has responded since the last check, and starts a new period. */
 export const checkQuorum = (node: ZabNode): boolean => {
-  const { state, self } = node;
+  const { state, config, self } = node;
   if (!isEpochLeader(node) || state.phase !== "broadcast") return false;
+  const maxIdleBeats = (MAX_STALLED_TIMEOUTS * config.election[1]) / config.heartbeat[0];
   const responsive = Object.entries(state.followers).filter(
-    ([id, { isHeard }]) => isHeard || id === self,
+    ([id, { isHeard, idle }]) => (isHeard || id === self) && idle <= maxIdleBeats,
   );
   for (const follower of Object.values(state.followers)) follower.isHeard = false;
   return isMajority(node, responsive.length);

@@ -38,6 +38,7 @@ import { isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 import { createBackupHandlers } from "./backup.ts";
 import {
   acceptEpoch,
+  answerHeartbeat,
   createSnapshot,
   deliver,
   enterBroadcast,
@@ -194,9 +195,8 @@ const createZab = (machine: AnyStateMachine) =>
           if (!acceptEpoch(node, epoch, from) || !isSame(state.currentEpoch, epoch)) return;
           enterBroadcast(node, from);
           const hasDelivered = deliver(node, machine, upTo);
-          // A Commit with nothing new is a heartbeat, so report this node's progress.
-          if (!hasDelivered && from !== node.self)
-            node.send(from, { type: "Ack", epoch, upTo: lastZxid(state.history).at });
+          // A Commit with nothing new is a heartbeat.
+          if (!hasDelivered && from !== node.self) answerHeartbeat(node, epoch, from);
         },
       },
 

@@ -24,6 +24,7 @@ import {
   type ReplicaObserver,
 } from "../machine/replica.ts";
 import type { SnapshotPart } from "../machine/snapshot-parts.ts";
+import type { SendTiming } from "../protocol.ts";
 import type { FieldTypes, Tagged } from "../schema.ts";
 import { deepCopy } from "../values.ts";
 import {
@@ -51,7 +52,7 @@ export const transferMessages = <T extends string, F extends FieldTypes>(type: T
 /** The members that a node needs for transfers. */
 interface TransferNode extends MachineFinder {
   readonly state: Replica;
-  send(to: NodeId, message: never): void;
+  send(to: NodeId, message: never, when?: SendTiming): void;
   append(record: SnapshotPart): unknown;
 }
 
@@ -61,6 +62,9 @@ type Saved = { readonly machine: unknown; readonly answered: unknown };
 
 /** The wait before an unsavable state is inspected again. */
 const RETRY_MS = 1_000;
+
+const toTiming = (isEarly = false): SendTiming | undefined =>
+  isEarly ? { early: true } : undefined;
 
 /** Returns the transfers that are under way or have just ended, and forgets the others. */
 const getTransfers = (replica: Replica): Map<NodeId, OutgoingTransfer> => {
@@ -112,7 +116,11 @@ export const offerSnapshot = (
       transfer = new OutgoingTransfer(deepCopy(offer), captured.parts, message, environment);
       transfers.set(to, transfer);
     }
-    transfer.advance((part) => node.send(to, part as never), deepCopy(offer.leadership));
+    transfer.isEarly = offer.early ?? false;
+    transfer.advance(
+      (part) => node.send(to, part as never, toTiming(offer.early)),
+      deepCopy(offer.leadership),
+    );
     return undefined;
   });
 };
@@ -125,7 +133,7 @@ export const sendSnapshot = <N extends TransferNode>(
   createMessage: (saved: Saved) => NoInfer<Parameters<N["send"]>[1]>,
 ): boolean => {
   const saved = offerSnapshot(node, to, offer, createMessage as (saved: Saved) => Tagged);
-  if (saved !== undefined) node.send(to, createMessage(saved) as never);
+  if (saved !== undefined) node.send(to, createMessage(saved) as never, toTiming(offer.early));
   return saved !== undefined;
 };
 
@@ -149,9 +157,10 @@ const catchUnsavable = <T>(
 /** Handles the acknowledgement of a snapshot part, and sends the parts that may follow it. */
 export const handleSnapshotPartAck = (node: TransferNode, ack: PartAck, from: NodeId): void => {
   const { observer, outgoing } = getContext(node.state);
-  if (observer === undefined) return;
+  const transfer = outgoing.get(from);
+  if (observer === undefined || transfer === undefined) return;
   catchUnsavable(node.state, observer, () =>
-    outgoing.get(from)?.handleAck((part) => node.send(from, part as never), ack),
+    transfer.handleAck((part) => node.send(from, part as never, toTiming(transfer.isEarly)), ack),
   );
 };
 

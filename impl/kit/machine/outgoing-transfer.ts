@@ -37,6 +37,11 @@ export interface SnapshotOffer {
    * A protocol that pauses between its offers should make these meanwhile.
    */
   readonly onlyIfOverdue?: boolean;
+  /**
+   * Sends without waiting for the sender's disk, which may have stalled. That is safe only if the
+   * replica holds nothing but committed entries, and `leadership` is already on disk.
+   */
+  readonly early?: boolean;
 }
 
 /**
@@ -65,6 +70,8 @@ const CATCH_UP_MS = defineLimit("snapshots.catchUpMs", 10_000, { tiny: 1_000 });
 export class OutgoingTransfer {
   /** The offer with which the transfer began. */
   readonly offer: SnapshotOffer;
+  /** The `early` of the latest offer. */
+  isEarly = false;
   readonly #message: Tagged;
   readonly #id: string;
   readonly #clock: Clock;

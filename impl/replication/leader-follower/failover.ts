@@ -26,9 +26,13 @@ const enterEpoch = (node: LeaderFollowerNode, epoch: number): void => {
 
 /** Starts a failover. `waiting` holds the `promote` requests to answer when it ends. */
 export const startClaim = (node: LeaderFollowerNode, waiting: RequestId[]): void => {
+  enterEpoch(node, nextEpoch(node));
+  requestPositions(node, waiting);
+};
+
+const requestPositions = (node: LeaderFollowerNode, waiting: RequestId[]): void => {
   const { state, config } = node;
-  const epoch = nextEpoch(node);
-  enterEpoch(node, epoch);
+  const { epoch } = state;
   state.claim = { epoch, positions: dictionary(), appointed: null, waiting };
   node.sendAll(config.nodes, { type: "Claim", epoch });
   node.expireIn({ type: "claim" }, config.patience);
@@ -70,6 +74,9 @@ const appointLeader = (node: LeaderFollowerNode): void => {
         needed: countRequiredAnswers(node),
       } as never);
     state.claim = null;
+    // A former leader keeps trying, but in the same epoch. If it cannot receive, it never learns of
+    // its successor, and each new epoch would depose that one.
+    if (state.leads && claim.epoch === state.epoch) return requestPositions(node, []);
   } else {
     const position = (id: string) => claim.positions[id];
     const comparePositions = (one: string, other: string) =>

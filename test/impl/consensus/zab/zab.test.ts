@@ -68,14 +68,14 @@ conformance(protocol, {
       nodes: 2,
       timers: 1,
       requests: [[0, { type: "put", key, value: "a" }]],
-      states: 104,
+      states: 114,
     },
     "2 nodes, one election, one crash": {
       nodes: 2,
       timers: 1,
       crashes: 1,
       requests: [[0, { type: "put", key, value: "a" }]],
-      states: 752,
+      states: 820,
     },
   },
   simulated: {
