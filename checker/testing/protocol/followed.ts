@@ -18,11 +18,12 @@ import { conforms } from "../../conform/conforms.ts";
 import { addStepsToError } from "../../conform/error-steps.ts";
 import { watchConformance } from "../../conform/watch.ts";
 import { conformanceText, runText } from "../../report/conformance-text.ts";
-import { type ClusterShape, listNodes, type RowCoverage } from "./trials.ts";
+import { type BoundedRow, type ClusterShape, listNodes, type RowCoverage } from "./trials.ts";
 
 export interface FollowedRow<W extends Schema, S, C>
   extends Pick<ClusterShape, "nodes" | "config">,
-    Pick<SystemOptions<RuntimeTypes<W, S>>, "crashes" | "losses" | "duplicates" | "timers"> {
+    Pick<SystemOptions<RuntimeTypes<W, S>>, "crashes" | "losses" | "duplicates">,
+    Pick<BoundedRow<W>, "timers"> {
   /** The constants of the spec's instance. */
   readonly constants: C;
   /** For each client, its requests in order, each with the name of the node that receives it. */

@@ -1,57 +1,19 @@
 // A table with a `view` infers the spec's steps. It must accept correct code and explain no bug away.
 import { describe, expect, test } from "vitest";
-import type { ConformanceTable } from "../../../../checker/testing/protocol/table.ts";
 import { buildTableTests } from "../../../../checker/testing/protocol/table-tests.ts";
 import {
   mutate,
   natural,
   type ProtocolMutation,
   protocol,
-  type Schema,
   schema,
 } from "../../../../impl/entries/kit.ts";
 import { diskSteps } from "../../../../impl/kit/conformance/on-disk.mapping.ts";
 import { onDisk } from "../../../../impl/kit/on-disk.ts";
-import {
-  type AnySpec,
-  boolean,
-  ids,
-  mapOf,
-  range,
-  spec,
-  unobserved,
-} from "../../../../specs/language/index.ts";
+import { boolean, ids, mapOf, range, spec, unobserved } from "../../../../specs/language/index.ts";
 import { bugs, chain } from "./chain.ts";
-import { chainSpec } from "./chain-spec.ts";
+import { chainTable, defineTable, runTable as run, write } from "./tables.ts";
 
-const defineTable = <W extends Schema, S, State, C, D extends AnySpec>(
-  table: ConformanceTable<W, S, State, C, D>,
-) => table;
-
-/** Returns what the passing rows print. */
-const run = async (table: object): Promise<string[]> => {
-  const printed: string[] = [];
-  for (const row of buildTableTests(table as never, false, (text) => printed.push(text)))
-    await row.run();
-  return printed;
-};
-
-const write = (value: number) => ({ type: "write", value }) as const;
-const chainTable = defineTable({
-  protocol: chain,
-  spec: chainSpec,
-  view: ({ disks, replies }) => ({
-    log: (n) => disks[n].log,
-    up: () => true,
-    acked: (v) => replies.some(({ result }) => result.type === "written" && result.value === v),
-  }),
-  model: {
-    initial: 0,
-    apply: (state, command) => ({ state, result: { ...command, type: "written" } }),
-    open: [],
-    partOf: () => "all",
-  },
-});
 const twoWrites = {
   nodes: 2,
   constants: { nodes: 2, writes: 2 },
@@ -75,7 +37,9 @@ describe.each([
 ])("chain replication, %s", (_, rows) => {
   test("passes, and names the action never taken and the field that never changed", async () => {
     expect(await run({ ...chainTable, ...rows })).toEqual([
-      "  never taken    remove\n  never changed  up",
+      expect.stringMatching(
+        /^ {2}left out .*\n {2}never taken {4}remove\n {2}never changed {2}up$/,
+      ),
     ]);
   });
 
@@ -164,6 +128,7 @@ const add = { type: "add" };
 const constants = { nodes: ["a", "b"], max: 20 };
 const twoAdds = {
   nodes: 2,
+  crashes: 1,
   constants,
   requests: [
     [1, add],
@@ -207,8 +172,11 @@ const checkpointBugs: [string, CounterMutation, RegExp][] = [
 ];
 
 describe.each([
-  ["explored", { explored: { twoAdds: { ...twoAdds, crashes: 1 } } }],
-  ["followed", { followed: { walks: { nodes: 2, constants, clients, takes: [], walks: 5 } } }],
+  ["explored", { explored: { twoAdds } }],
+  [
+    "followed",
+    { followed: { walks: { nodes: 2, constants, clients, takes: [], walks: 5, crashes: 1 } } },
+  ],
   ["simulated", { simulated: randomAdds }],
 ])("a counter, %s", (_, rows) => {
   const table = { ...counterTable, ...rows };
