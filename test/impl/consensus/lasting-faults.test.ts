@@ -6,7 +6,7 @@ import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-ba
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
-import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import type { Untyped } from "../kit/machine/logs.ts";
 import { serverCluster } from "../kit/timed-cluster.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
-import { timedCluster } from "../kit/timed-cluster.ts";
+import { sloppyQuorum } from "../../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
+import { timedCluster } from "../../kit/timed-cluster.ts";
 
 const HINTS = 600;
 
