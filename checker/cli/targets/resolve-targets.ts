@@ -274,6 +274,10 @@ const throwUnknownProtocol = (
     ...listFilesNamed(text, cwd),
     ...(byTopic.length > 0 ? byTopic : findNearestNames(protocol, names)),
   ];
+  if (protocol.includes("="))
+    throw new UnknownProtocolError(
+      `"${text}" is not a target. Pass constants without spaces, as in --constants nodes=3,crashes=true`,
+    );
   throw new UnknownProtocolError(
     `unknown protocol "${protocol}"${text === protocol ? "" : ` (of "${text}")`}${suggestions.length > 0 ? `; did you mean ${suggestions.join(" or ")}?` : "."} \`quorate list catalogue\` lists all protocols. To use a file, give its path: ./path/to/spec.ts`,
   );

@@ -329,6 +329,11 @@ test.each([
   expect(notes).toEqual(expected.map((text) => expect.stringContaining(text)));
 });
 
+test("a constant that a space has turned into a target gets advice", async () => {
+  const query = { targets: ["lamp", "bright=true"], constants: { lamps: 2 } };
+  await expect(findTargets(query, sources)).rejects.toThrow("Pass constants without spaces");
+});
+
 test("--constants allows deadlock only if every instance of the spec does", async () => {
   const worn = instance(lamp, { lamps: 3 }, { deadlockAllowed: "the bulbs have run out" });
   const findReason = async (exported: Record<string, unknown>) => {
