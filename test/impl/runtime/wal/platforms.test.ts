@@ -1,7 +1,7 @@
 // Tests the storage code's dependence on the operating system: unsupported platforms, folder locks
 // and failed writes. A lock is a numbered link to a socket on which its holder listens.
 import { execFile, spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -81,6 +81,18 @@ test.each([
   await (await lockDirectory(directory)).release();
   expect(readdirSync(join(directory, "lock"))).toEqual(["2"]);
 });
+
+test.each([...new Set([process.platform, "darwin" as const])])(
+  "on %s, a copy of a folder can be locked although its links have become absolute",
+  async (platform) => {
+    const [original, copy] = [join(temporaryFolder(), "d".repeat(120)), temporaryFolder()];
+    pretendPlatform(platform);
+    await (await lockDirectory(original)).release();
+    cpSync(original, copy, { recursive: true });
+    await (await lockDirectory(copy)).release();
+    expect(readdirSync(join(copy, "lock"))).toEqual(["2"]);
+  },
+);
 
 test("a holder with a longer process id is seen, whatever the length of the path", async () => {
   const parent = temporaryFolder("test", "/tmp");
