@@ -4,6 +4,7 @@ import { instance } from "../../specs/language/index.ts";
 import { creditHolds } from "./credit-holds.ts";
 import { concurrencyLimit } from "./realistic/concurrency-limit.ts";
 import { payouts } from "./realistic/payouts.ts";
+import { sharedHistory } from "./realistic/shared-history.ts";
 import { viewstamped } from "./realistic/viewstamped.ts";
 import { voting } from "./realistic/voting.ts";
 
@@ -20,6 +21,8 @@ export const quorums = instance(
 );
 
 export const crashingWorkers = instance(payouts, { workers: 3, payouts: 3 });
+
+export const logsOfRecords = instance(sharedHistory, { replicas: 3, edits: 5 });
 
 // These two finish, so their time includes liveness and the checks that follow a pass.
 export const holds = instance(creditHolds, { requests: 2, retries: 1, fixed: true, resets: false });
