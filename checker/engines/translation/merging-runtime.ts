@@ -15,7 +15,7 @@ import {
   usesOnlyFirstArgument,
   usesOnlyTwoArguments,
 } from "../symbolic/learning/lazy-array.ts";
-import { ALL_STATES, type Branch } from "../symbolic/learning/path-explorer.ts";
+import { ALL_STATES, type Branch, TooManyPaths } from "../symbolic/learning/path-explorer.ts";
 import { toLeaf } from "../symbolic/learning/quantifiers.ts";
 import type { SymbolicState } from "../symbolic/learning/symbolic-state.ts";
 import type { SideEffectCheck } from "../symbolic/source/side-effects.ts";
@@ -75,6 +75,12 @@ const isLazyArray = (value: unknown): boolean =>
 
 const always = <V>(value: V): Branch<V>[] => [{ value, condition: TRUE, states: ALL_STATES }];
 
+/** An error passes the innermost expression first, and that is the one with too many paths. */
+const locate = (error: unknown, code: string): unknown => {
+  if (error instanceof TooManyPaths) error.expression ??= code;
+  return error;
+};
+
 export class MergingRuntime implements Runtime {
   /** The first thing that left a diagram without an answer, although it may be no mistake. */
   gap: string | undefined;
@@ -84,6 +90,8 @@ export class MergingRuntime implements Runtime {
   readonly #rewritten = new Map<unknown, SpecFunction | undefined>();
   /** By site: how its operand is evaluated. */
   readonly #modes: SiteMode[] = [];
+  /** By site: its text. */
+  readonly #codes: string[] = [];
   /** The plain sites that have turned out to read the state, on the current path. */
   readonly #sitesToMerge = new Set<number>();
   /** By the explorer's depth: the iterations of loops on the current path. */
@@ -101,8 +109,8 @@ export class MergingRuntime implements Runtime {
     };
   }
 
-  /** Returns the diagram of `run`, which calls a rewritten copy of `original`. */
-  explore(original: SpecFunction, run: () => unknown): Diagram {
+  /** Returns the diagram of `run`, which calls a rewritten copy of `code` in `original`. */
+  explore(original: SpecFunction, code: string, run: () => unknown): Diagram {
     const state = this.#state;
     for (;;) {
       try {
@@ -113,14 +121,15 @@ export class MergingRuntime implements Runtime {
           maxWork: Number.POSITIVE_INFINITY,
         });
       } catch (error) {
-        if (error !== RESTART) throw error;
+        if (error !== RESTART) throw locate(error, code);
         for (const site of this.#sitesToMerge) this.#modes[site] = "merged";
         this.#sitesToMerge.clear();
       }
     }
   }
 
-  addSite(): number {
+  addSite(code: string): number {
+    this.#codes.push(code);
     return this.#modes.push("plain") - 1;
   }
 
@@ -145,13 +154,19 @@ export class MergingRuntime implements Runtime {
     const { explorer } = this.#state;
     const { diagrams } = explorer;
     const leaves = new Map<unknown, Diagram>();
-    const results = explorer.exploreCallback(() => {
+    const findLeaf = () => {
       const result = evaluate();
       if (Object(result) === result && !isInterned(result as object)) this.#modes[site] = "objects";
       const key = Object.is(result, -0) ? MINUS_ZERO : result;
       if (!leaves.has(key)) leaves.set(key, diagrams.table.numberLeaf(leaves.size));
       return leaves.get(key)!;
-    }, ALL_STATES);
+    };
+    let results: Diagram;
+    try {
+      results = explorer.exploreCallback(findLeaf, ALL_STATES);
+    } catch (error) {
+      throw locate(error, this.#codes[site]);
+    }
     if (this.#givesObjects(site)) return always(NOT_MERGED);
     leaves.set(THROWS, ERROR);
     const branches: Branch<unknown>[] = [];
@@ -229,7 +244,7 @@ export class MergingRuntime implements Runtime {
       const helper = `its helper ${callee.name}`.trim();
       copy =
         code === undefined
-          ? rewriteFunction(callee, closure!, this)
+          ? rewriteFunction(callee, closure!, this).run
           : () => this.#leaveGap(`${helper} uses ${quoteCode(code)}; rewrite that`);
     }
     this.#rewritten.set(callee, copy);
@@ -237,6 +252,14 @@ export class MergingRuntime implements Runtime {
   }
 
   callMethod(site: number, object: Untyped, name: PropertyKey, args: unknown[]): unknown {
+    try {
+      return this.#callMethod(site, object, name, args);
+    } catch (error) {
+      throw locate(error, this.#codes[site]);
+    }
+  }
+
+  #callMethod(site: number, object: Untyped, name: PropertyKey, args: unknown[]): unknown {
     const method = object[name];
     if (method === Object.values && !isPartialMap(args[0])) {
       const source: Untyped = args[0];

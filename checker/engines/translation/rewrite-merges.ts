@@ -26,8 +26,8 @@ import { findAccumulator } from "./accumulators.ts";
 
 /** The methods that the rewritten text calls. */
 export interface Runtime {
-  /** Returns a number for a place in the source that calls `merge`. */
-  addSite(): number;
+  /** Returns a number for a place in the source that calls `merge`, given its text. */
+  addSite(code: string): number;
   /** Evaluates an operand. */
   merge(site: number, evaluate: () => unknown): unknown;
   /** Returns a value that is about to be used as a truth value. */
@@ -69,6 +69,8 @@ const isRefused = (node: Node): boolean => {
   );
 };
 
+const getCode = (text: string, { start, end }: Node): string => text.slice(start!, end!);
+
 const listRefused = (node: Node): Node[] =>
   isRefused(node) ? [node] : listChildren(node).flatMap(listRefused);
 
@@ -76,7 +78,7 @@ const listRefused = (node: Node): Node[] =>
 export const findRefusedCode = ({ syntax }: Closure): string | undefined => {
   const { root, text, capturedNames, unsafeCode } = syntax;
   const refused = isFunction(root) ? listRefused(root)[0] : root;
-  if (refused !== undefined) return text.slice(refused.start!, refused.end!);
+  if (refused !== undefined) return getCode(text, refused);
   // A guard that logs would print states that the search never reaches.
   return unsafeCode ?? ["arguments", "console"].find((name) => capturedNames.has(name));
 };
@@ -125,16 +127,15 @@ const findResult = ({ body }: FunctionNode): Node | undefined => {
 
 export interface Copy {
   readonly run: SpecFunction;
+  /** The text of its operand of `&&`, or else of the function's body. */
+  readonly code: string;
   /** For a guard: parameters of the action that this copy certainly ignores. */
   readonly unusedArguments: readonly string[];
 }
 
 /** Returns a copy of a function in which `findRefusedCode` finds nothing. */
-export const rewriteFunction = (
-  fn: SpecFunction,
-  closure: Closure,
-  runtime: Runtime,
-): SpecFunction => compileCopies(fn, closure, runtime, () => [])[0].run;
+export const rewriteFunction = (fn: SpecFunction, closure: Closure, runtime: Runtime): Copy =>
+  compileCopies(fn, closure, runtime, () => [])[0];
 
 /** Like `rewriteFunction`, but a function that returns `a && b && c` gets a copy for each operand. */
 export const rewriteConjuncts = (fn: SpecFunction, closure: Closure, runtime: Runtime): Copy[] =>
@@ -168,6 +169,7 @@ const compileCopies = (
   const functions: SpecFunction[] = create(runtime, ...variables.values());
   return functions.map((run, i) => ({
     run,
+    code: getCode(text, conjuncts.length < 2 ? root.body : conjuncts[i]),
     unusedArguments: listUnusedArguments(root, conjuncts.toSpliced(i, 1)),
   }));
 };
@@ -222,6 +224,10 @@ class Rewriter {
     return `(${parameters}) => ${body.type === "BlockStatement" ? written : `(${written})`}`;
   }
 
+  #addSite(node: Node): number {
+    return this.#runtime.addSite(getCode(this.#text, node));
+  }
+
   #write(node: Node): string {
     if (node === this.#conjunct?.result) {
       const { operand, isLast } = this.#conjunct;
@@ -233,7 +239,7 @@ class Rewriter {
       case "OptionalCallExpression": {
         const { callee, arguments: args, end } = node;
         const name = JSON.stringify(getMemberName(callee));
-        const prepared = `${RUNTIME}.prepareArguments(${this.#runtime.addSite()}, ${name}, ${this.#writeArguments(args)})`;
+        const prepared = `${RUNTIME}.prepareArguments(${this.#addSite(node)}, ${name}, ${this.#writeArguments(args)})`;
         const isOptional = this.#text.slice(callee.end!, end!).trimStart().startsWith("?.");
         return `${this.#write(callee)}${isOptional ? "?." : ""}(...${prepared})`;
       }
@@ -290,28 +296,30 @@ class Rewriter {
   /** A merged operand runs once for each of its paths, so it must not write. */
   #writeOperand(node: Node): string {
     if (!isWorthMerging(node) || hasWrite(node)) return this.#write(node);
-    return `${RUNTIME}.merge(${this.#runtime.addSite()}, () => (${this.#write(node)}))`;
+    return `${RUNTIME}.merge(${this.#addSite(node)}, () => (${this.#write(node)}))`;
   }
 
   /**
    * Each iteration remains a loop, over one value, so that `continue` keeps its meaning. An empty
    * loop surrounds it all, so that `for (const n of s.peers[n])` still throws.
    */
-  #writeLoop({ left, right, body }: ForOfStatement, accumulator: string): string {
+  #writeLoop(node: ForOfStatement, accumulator: string): string {
+    const { left, right, body } = node;
     const value = `${RUNTIME}_value`;
     const iteration = `for (${this.#write(left)} of [${value}]) { ${this.#write(body)} }`;
     const iterate = `(${accumulator}, ${value}) => { ${iteration} return ${accumulator}; }`;
-    const result = `${RUNTIME}.loop(${this.#runtime.addSite()}, (${this.#write(right)}), ${accumulator}, ${iterate})`;
+    const result = `${RUNTIME}.loop(${this.#addSite(node)}, (${this.#write(right)}), ${accumulator}, ${iterate})`;
     return `for (${this.#write(left)} of (${accumulator} = ${result}, [])) {}`;
   }
 
-  #writeCall({ callee, arguments: args }: CallExpression): string {
+  #writeCall(node: CallExpression): string {
+    const { callee, arguments: args } = node;
     const list = this.#writeArguments(args, callee);
     if (callee.type !== "MemberExpression")
       return `${RUNTIME}.call((${this.#write(callee)}), ${list})`;
     const { object, property, computed } = callee;
     const name = computed ? `(${this.#write(property)})` : JSON.stringify(getMemberName(callee));
-    return `${RUNTIME}.callMethod(${this.#runtime.addSite()}, (${this.#write(object)}), ${name}, ${list})`;
+    return `${RUNTIME}.callMethod(${this.#addSite(node)}, (${this.#write(object)}), ${name}, ${list})`;
   }
 
   #writeArguments(args: readonly Node[], callee?: Node): string {
@@ -326,6 +334,6 @@ class Rewriter {
   #writeSpread(callee: Node, values: Node): string {
     const operands = [callee, ...(splitMapCall(values) ?? [values])];
     const written = operands.map((operand) => `(${this.#write(operand)})`);
-    return `...${RUNTIME}.spread(${this.#runtime.addSite()}, ${written})`;
+    return `...${RUNTIME}.spread(${this.#addSite(values)}, ${written})`;
   }
 }

@@ -47,7 +47,7 @@ export const internListedArguments = (
   if (objects.length === 0) return { variables, actions, toModelValue: (value) => value };
 
   const listed = new ListedObjects(actions, variables);
-  const withListed = mapSources(actions, (source) => listed.resolveSource(source));
+  const withListed = mapSources(actions, (source, title) => listed.resolveSource(source, title));
   for (const object of objects) Object.freeze(object);
   const rivals = listed.mayHaveRivals ? listed : undefined;
   if (listed.substitutes.size === 0)
@@ -71,11 +71,14 @@ export const internListedArguments = (
 
 const mapSources = (
   actions: readonly ModelAction[],
-  map: (source: ParameterSource) => ParameterSource,
+  map: (source: ParameterSource, title: string) => ParameterSource,
 ): ModelAction[] =>
   actions.map((action) => ({
     ...action,
-    parameters: action.parameters.map(({ name, source }) => ({ name, source: map(source) })),
+    parameters: action.parameters.map(({ name, source }) => ({
+      name,
+      source: map(source, `parameter ${name} of ${action.name}`),
+    })),
   }));
 
 /**
@@ -98,6 +101,8 @@ class ListedObjects implements InternScope, RivalObjects {
   readonly #given = new Set<object>();
   /** For each of those, the listed objects that it has replaced. */
   readonly #replaced = new Map<object, Set<object>>();
+  /** The values of each parameter that lists them, by its title. */
+  readonly #valuesByParameter = new Map<string, readonly unknown[]>();
 
   constructor(actions: readonly ModelAction[], variables: Variables) {
     const objects = listObjects(actions);
@@ -138,7 +143,7 @@ class ListedObjects implements InternScope, RivalObjects {
   };
 
   /** Returns the source with the objects that the action will be given. */
-  resolveSource(source: ParameterSource): ParameterSource {
+  resolveSource(source: ParameterSource, title: string): ParameterSource {
     if (source.kind !== "domain" || source.array === undefined) return source;
     const { array } = source;
     const resolved = source.values.map((listed) => {
@@ -157,6 +162,7 @@ class ListedObjects implements InternScope, RivalObjects {
       return value;
     });
     const values = [...new Set(resolved)];
+    this.#valuesByParameter.set(title, values);
     return { ...source, domain: { ...source.domain, values } as Schema, values };
   }
 
@@ -164,6 +170,14 @@ class ListedObjects implements InternScope, RivalObjects {
   get mayHaveRivals(): boolean {
     const hasAdopted = [...this.substitutes].some(([interned, chosen]) => interned !== chosen);
     return hasAdopted || this.#replaced.size > 0;
+  }
+
+  get parameters(): readonly string[] {
+    const adopted = [...this.substitutes].filter(([interned, chosen]) => interned !== chosen);
+    const contested = new Set([...adopted.map(([, chosen]) => chosen), ...this.#replaced.keys()]);
+    return [...this.#valuesByParameter]
+      .filter(([, values]) => values.flatMap(listNestedObjects).some((one) => contested.has(one)))
+      .map(([title]) => title);
   }
 
   isValue(object: object): boolean {

@@ -11,6 +11,8 @@ import { formatUnknown } from "../schema/format.ts";
 import type { Untyped } from "../schema/schema.ts";
 
 export interface RivalObjects {
+  /** The parameters whose listed objects may have rivals, as in "parameter peers of restart". */
+  readonly parameters: readonly string[];
   /** Whether the object is an immutable value, as opposed to a part of the state that holds some. */
   isValue(object: object): boolean;
   /** Lists the rivals of one of the model's objects. */

@@ -18,7 +18,7 @@ import {
   IS_UNKNOWN,
 } from "./decision-diagram.ts";
 import { DecisionTree } from "./decision-tree.ts";
-import { Translation, type Translations, WIDE_EFFECT } from "./translation.ts";
+import { explainWideEffect, Translation, type Translations } from "./translation.ts";
 import type { Conjunct, Refusal } from "./translator.ts";
 
 /** The part of a `StepSink` that records which guard conditions were true or false. */
@@ -30,14 +30,18 @@ interface Coverage {
 }
 
 /** Returns the reason why the action's guard cannot have diagrams, if there is one. */
-export const findRefusal = (action: ModelAction, listedInstances: number): Refusal | undefined => {
+export const findRefusal = (
+  model: Model,
+  action: ModelAction,
+  listedInstances: number,
+): Refusal | undefined => {
   const sources = action.parameters.map(({ source }) => source);
   if (sources.some(({ kind }) => kind === "from")) return "it has a `from` parameter";
   if (listedInstances === 0)
     return sources.some((one) => one.kind === "drawn" && one.network.discipline !== "sent")
       ? "it receives from a network other than sentMessages"
       : "it has too many choices of arguments or messages";
-  return action.conditions.length === 0 ? WIDE_EFFECT : undefined;
+  return action.conditions.length === 0 ? explainWideEffect(model) : undefined;
 };
 
 export class TranslatedGuard {

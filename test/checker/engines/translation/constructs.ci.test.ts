@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../../../../checker/check/engine.ts";
 import { IS_TRUE, IS_UNKNOWN } from "../../../../checker/engines/compiled/memo/decision-diagram.ts";
+import { explainWideEffect } from "../../../../checker/engines/compiled/memo/translation.ts";
 import { createStateDecoder } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
@@ -19,6 +20,8 @@ import {
   record,
   sentMessages,
   spec,
+  subsets,
+  tuple,
 } from "../../../../specs/language/index.ts";
 import { TRANSLATED } from "./translated-search.ts";
 
@@ -122,6 +125,50 @@ test.for([
   expect(translate(compile(body))).toContain(reason);
 });
 
+const WIDE_LOOP = "let n = 0; for (let i = 0; i < 5; i++) n = n * 5 + t[i]; return n > 7;";
+
+test.for([
+  ["an operand", "(s) => s.limit > 0 && isLarge(s.term) === true", "isLarge(s.term)"],
+  ["a whole body", "(s) => isLarge(s.term)", "isLarge(s.term)"],
+  ["a quantifier", "(s) => !Node.some(() => isLarge(s.term))", "Node.some(() => isLarge(s.term))"],
+])("the refusal quotes %s that has too many paths", ([, source, expression]) => {
+  const helper = `const isLarge = (t) => { ${WIDE_LOOP} };`;
+  const holds = new Function("Node", `"use strict"; ${helper} return ${source};`)(Node);
+  expect(translate(holds)).toBe(
+    `\`${expression}\` has too many paths, one for each combination of the values that it reads`,
+  );
+});
+
+const buildRestarts = (peers: number[][]) =>
+  buildModel(
+    instance(
+      () =>
+        spec({
+          name: "restarts",
+          state: { peers: subsets(Node), pair: tuple(Node, range(5, 6)) },
+          init: { peers: [], pair: [0, 5] },
+          actions: { restart: { params: { mode: [{ isCold: true }], peers }, effect: () => {} } },
+        }),
+      {},
+    ),
+  );
+
+test.for([
+  ["is replaced by a value of a domain", [[]]],
+  ["stands in for a value of the state", [[1, 6]]],
+] as [string, number[][]][])("the refusal names the parameter whose object %s", ([, peers]) => {
+  const model = buildRestarts(peers);
+  const budget = { maxWork: 1_000, maxBytes: 2 ** 27 };
+  expect(
+    createTranslator(model, buildLayout(model.variables)).translatePredicate(() => true, budget),
+  ).toContain("listed for parameter peers of restart may have equal copies");
+});
+
+test("the advice on a wide effect suggests clear only if the spec has a network", () => {
+  expect(explainWideEffect(buildModel(createInstance({})))).toContain("clear()");
+  expect(explainWideEffect(buildRestarts([[]]))).not.toContain("clear()");
+});
+
 test("the profile says why a property with many paths was not translated", async () => {
   const isMap = (value: unknown) => value instanceof Map;
   const subject = createInstance({
@@ -132,7 +179,7 @@ test("the profile says why a property with many paths was not translated", async
   const { profile } = await check(subject, options);
   const reasons = Object.fromEntries(profile!.map((cost) => [cost.of, cost.whyNotTranslated]));
   expect(reasons).toEqual({
-    "terms: median": expect.stringContaining("one expression has too many paths"),
+    "terms: median": expect.stringMatching(/^`.*s\.term.*` has too many paths; use count/),
     "terms: helped": expect.stringContaining("its helper isMap uses `value instanceof Map`"),
     tick: undefined,
   });
