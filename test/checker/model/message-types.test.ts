@@ -90,3 +90,7 @@ test("the prover's translation of any with two types agrees with the reference s
   const initial = buildState(explorer.model.variables, target.spec.init, "init");
   expect(compareState(explorer, initial)).toBeUndefined();
 });
+
+test("any can be passed to map, which also gives it an index", () => {
+  expect((["A", "B"] as const).map(bag.any)).toEqual([bag.any("A"), bag.any("B")]);
+});
