@@ -1,9 +1,11 @@
 // Lists the edges of stored states by expanding them again, in batches if possible. The main thread
 // and the workers both do this, and neither changes the state table.
+
 import type { Arguments } from "../../../model/definition/model.ts";
 import type { StepLabeler } from "../../../search/search.ts";
 import { CUT, type GraphBuilder } from "../../../search/state-graph.ts";
 import type { BatchExpander } from "../kernel/batch-source.ts";
+import { createNewStateError } from "../kernel/searched-edges.ts";
 import { MAX_BATCH_SUCCESSORS } from "../kernel/wasm/memory-layout.ts";
 import type { InternedStep } from "../memo/action-instances.ts";
 import type { Stepper } from "./stepper.ts";
@@ -12,9 +14,6 @@ import type { Stepper } from "./stepper.ts";
 const MAX_CACHED_ARGUMENTS = 4_096;
 
 export type EdgeSink = Pick<GraphBuilder, "addEdge" | "endState">;
-
-const createNewStateError = (): Error =>
-  new Error("internal error: an expanded state has a new successor. Please report this bug.");
 
 /** It caches labels, since labeling a step costs more than taking it. */
 export class EdgeLister {
