@@ -128,13 +128,9 @@ const describeUnexpectedStrings = (
   });
 
 /** A target may name an instance, or else a spec function. */
-const findNamedExport = ({ exports, name }: ResolvedTarget) => {
-  const template =
-    name === undefined
-      ? undefined
-      : [...exports.instances].find(([exported, instance]) =>
-          matchesName(name, exported, instance),
-        )?.[1];
+const findNamedExport = (resolved: ResolvedTarget) => {
+  const { exports, name } = resolved;
+  const template = [...exports.instances.values()].find((each) => matchesName(resolved, each));
   return { template, functionName: template === undefined ? name : undefined };
 };
 

@@ -120,12 +120,10 @@ const requireUniqueNames = (
 /** Selects the instance with this name, or all instances in the exported array or object. */
 const selectInstancesByName = (resolved: ResolvedTarget, name: string): AnyInstance[] => {
   const { text, exports } = resolved;
-  const found = [...exports.instances].find(([exported, instance]) =>
-    matchesName(name, exported, instance),
-  );
+  const found = [...exports.instances.values()].find((each) => matchesName(resolved, each));
   // A mutant is selected only by its exact export name.
   // `#0` is short for `#default[0]`, in a module whose default export is an array.
-  const instance = found?.[1] ?? exports.names.get(name) ?? exports.names.get(`default[${name}]`);
+  const instance = found ?? exports.names.get(name) ?? exports.names.get(`default[${name}]`);
   if (instance !== undefined) return [instance];
   const members = listExportMembers(exports, name);
   const instances = members.filter((member) => !isMutant(member));
@@ -146,9 +144,7 @@ const selectInstancesByName = (resolved: ResolvedTarget, name: string): AnyInsta
 const selectMutants = (resolved: ResolvedTarget): AnyMutant[] => {
   const { exports, name } = resolved;
   if (name === undefined) return [...exports.mutants.values()];
-  const named = [...exports.mutants]
-    .filter(([exported, mutant]) => matchesName(name, exported, mutant))
-    .map(([, mutant]) => mutant);
+  const named = [...exports.mutants.values()].filter((mutant) => matchesName(resolved, mutant));
   if (named.length > 0) return named;
   const bases = selectInstancesByName(resolved, name);
   const contained = [...bases, ...listExportMembers(exports, name)];
@@ -203,11 +199,9 @@ const selectMutantsByName = (
 
 /** If the target names an instance, returns the mutants of all instances of its spec. */
 const selectMutantsOfSameSpec = (resolved: ResolvedTarget): AnyMutant[] => {
-  const { exports, name } = resolved;
-  const named = [...exports.instances].find(
-    ([exported, instance]) => name !== undefined && matchesName(name, exported, instance),
-  );
-  return [...exports.mutants.values()].filter(({ spec }) => spec.name === named?.[1].spec.name);
+  const { exports } = resolved;
+  const named = [...exports.instances.values()].find((each) => matchesName(resolved, each));
+  return [...exports.mutants.values()].filter(({ spec }) => spec.name === named?.spec.name);
 };
 
 /** Returns a target that selects the mutant, in the style of the target that the user gave. */

@@ -7,7 +7,12 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { findTopics } from "../../../specs/topics.ts";
 import { toPortablePath } from "../paths.ts";
 import { mayHideBuiltIn } from "./built-in-names.ts";
-import { type AnyInstance, classifyExports, type ModuleExports } from "./module-exports.ts";
+import {
+  type AnyInstance,
+  classifyExports,
+  listExportMembers,
+  type ModuleExports,
+} from "./module-exports.ts";
 import { type ParsedTarget, parseTarget } from "./parse-target.ts";
 import { findProjectSpecs, type ProjectSpec } from "./project-specs.ts";
 import { classifyTarget, findScenarioFiles, findSpecFiles } from "./spec-files.ts";
@@ -283,6 +288,16 @@ const throwUnknownProtocol = (
   );
 };
 
-/** Whether `name` is the instance's export name, its own name, or its full target name. */
-export const matchesName = (name: string, exported: string, instance: AnyInstance): boolean =>
-  name === exported || name === instance.name || name === instance.target;
+/**
+ * Whether the target's name is the instance's export name, its own name, or its full target name.
+ * In `file#name`, an export of that name hides the other two.
+ */
+export const matchesName = (
+  { name, exports, isFile }: ResolvedTarget,
+  instance: AnyInstance,
+): boolean => {
+  if (name === undefined) return false;
+  if (exports.names.get(name) === instance) return true;
+  if (name !== instance.name && name !== instance.target) return false;
+  return !isFile || (!exports.names.has(name) && listExportMembers(exports, name).length === 0);
+};

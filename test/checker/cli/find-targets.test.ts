@@ -346,3 +346,29 @@ test("--constants allows deadlock only if every instance of the spec does", asyn
   expect(await findReason({ lamp, worn })).toBe("the bulbs have run out");
   expect(await findReason({ lamp, worn, two })).toBeUndefined();
 });
+
+describe("file#name prefers an export to another instance of that name", () => {
+  const targets = ["lamp.ts#large"];
+  const dim = mutant(large, "is dim", { actions: {}, breaks: "dark" });
+  const withExports = (exports: object): TargetSources => ({
+    ...sources,
+    load: async (path) => classifyExports({ base: large, dim, ...exports }, path),
+  });
+  const wide = instance(lamp, { lamps: 3 }, { name: "wide", within: { narrow: () => true } });
+
+  test.for([
+    ["an instance", { large: wide }],
+    ["an instance's second name", { first: wide, large: wide }],
+    ["an array", { large: [wide] }],
+  ] as const)("if the export is %s", async ([, exports]) => {
+    expect(await findTargets({ targets }, withExports(exports))).toMatchObject([{ name: "wide" }]);
+    expect(await findMutants(targets, withExports(exports))).toEqual([]);
+  });
+  test("with --constants", async () => {
+    const query = { targets, constants: { lamps: 4 } };
+    const [{ options }] = await findTargets(query, withExports({ large: wide }));
+    expect(options.within).toHaveProperty("narrow");
+  });
+  test("but uses the instance's name if there is no such export", async () =>
+    expect(await findTargets({ targets }, withExports({}))).toMatchObject([{ name: "large" }]));
+});
