@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { Node } from "@babel/types";
 import { memoizeByObject } from "../model/schema/memoize.ts";
+import { isOptionalExport } from "./optional-exports.ts";
 import { attempt, memoize } from "./project/lookups.ts";
 import { isTypeScript, type ModuleResolver } from "./project/module-resolver.ts";
 import { isOwnModule } from "./project/packages.ts";
@@ -26,11 +27,15 @@ export const rejectMissingExports = (
     if (name === "default" && resolver.packages.isEsModule(file)) continue;
     const exported = listExports(resolver.find(specifier, file, isLinked), resolver, mayBeType);
     if (exported.includes(name) || exported.includes(UNKNOWN_EXPORTS)) continue;
-    if (isReplaced(specifier)) continue;
+    if (isReplaced(specifier) || isOptionalExport(node, parseSource(source)!)) continue;
     used ??= listImportedNames(attempt(() => removeTypes(source, file)) ?? "");
     if (!used.some((one) => one.specifier === specifier && one.name === name)) continue;
+    const advice =
+      node.type === "MemberExpression"
+        ? ` If it is optional, test for it with "${name}" in ${getText(node.object)}.`
+        : "";
     throw new SyntaxError(
-      `'${specifier}' does not provide an export named '${name}'. Export it there, or correct the name.\n    at ${file}:${node.loc!.start.line}`,
+      `'${specifier}' does not provide an export named '${name}'. Export it there, or correct the name.${advice}\n    at ${file}:${node.loc!.start.line}`,
     );
   }
 };

@@ -49,3 +49,30 @@ test.for([
   'import { a } from "./dynamic"; use(a);',
   'import { cpus } from "./open"; use(cpus);',
 ])("%j is accepted", (source) => expect(load(source)).not.toThrow());
+
+const loadWithRules = (code: string) => load(`import * as rules from "./rules"; ${code}`);
+
+test.for([
+  'use("extra" in rules ? rules.extra : 1)',
+  'if (Object.hasOwn(rules, "extra")) use(rules.extra)',
+  'if (typeof rules.extra === "function") rules.extra()',
+  "if (rules.extra !== undefined) use(rules.extra)",
+  "if (rules.extra) rules.extra()",
+  "rules.extra && rules.extra()",
+  "use(rules.extra ?? rules.a)",
+  "use(rules.extra || 3)",
+  "rules.extra?.()",
+  "use(rules.extra?.size)",
+])("%j may test for a missing export", (code) => expect(loadWithRules(code)).not.toThrow());
+
+test.for([
+  'use("a" in rules ? rules.extra : 1)',
+  'use("extra" in other ? rules.extra : 1)',
+  "if (rules.extra) use()",
+  "use(rules.extra || n < 3)",
+  "use(rules.extra && n < 3)",
+  "use(n ?? rules.extra)",
+  "use(n !== rules.extra)",
+])("%j is no test for a missing export, and is an error", (code) =>
+  expect(loadWithRules(code)).toThrow('test for it with "extra" in rules'),
+);
