@@ -10,6 +10,7 @@ import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isInstance, isObject } from "./exported-instances.ts";
+import { listSpecifiers } from "./project/imports.ts";
 import { attempt } from "./project/lookups.ts";
 import { isOwnModule, PackageReader } from "./project/packages.ts";
 import { compiledUrls, importSingleFile, registerCommonJsLoader } from "./single-file.ts";
@@ -40,8 +41,6 @@ export const importModule = async (url: string): Promise<Module> => {
 /** One spec may import another, which must run once. So the two loaders never work at the same time. */
 let singleFiles: Promise<unknown> = Promise.resolve();
 
-const IMPORT = /\b(?:from|import|require)[\s(]*["'](?!quorate["'/]|node:)([^"'\n]+)/g;
-
 /** Whether JavaScript imports some of the project's TypeScript, directly or through other files. */
 const reachesTypeScript = async (entry: string): Promise<boolean> => {
   if (!isOwnModule(entry) || import.meta.url.endsWith(".ts")) return false;
@@ -50,7 +49,7 @@ const reachesTypeScript = async (entry: string): Promise<boolean> => {
   const files = new Set([entry]);
   for (const file of files) {
     if (isTypeScript(file)) return true;
-    for (const [, specifier] of readFileSync(file, "utf8").matchAll(IMPORT)) {
+    for (const specifier of listSpecifiers(file)) {
       const imported = resolver.find(specifier, file);
       if (isOwnModule(imported)) files.add(imported);
     }

@@ -1,5 +1,7 @@
 // States what a proof shows, with everything that it keeps fixed or takes for granted.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { buildAssumptions } from "../loader/build-assumptions.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import * as T from "./logic/terms.ts";
 import type { ProvedRefinement, Theorem } from "./proof-result.ts";
@@ -190,6 +192,7 @@ export const stateTheorem = async (
       ...listAssumptions(instance, system, settings),
       ...provedRefinements.map(({ name }) => describeAbstractAssumptions(instance, name)),
       ...(await describeCuts(task, facts)),
+      ...(buildAssumptions.get(instance.address?.module) ?? []),
     ],
     ...(caveats.length > 0 && { caveats }),
     omitted,

@@ -64,6 +64,34 @@ describe.for(["module", "commonjs"])("in a %s package", (type) => {
     expect(runInside(title, BROKEN_LAYOUTS[title]).output).toMatch(/GONE.*\n +at rules\.ts:2$/m),
   );
 
+  const EDITED = LAYOUTS["a workspace that was edited after its build"];
+
+  test("a spec, a scenario and an application each name an old build without a known source", () => {
+    const { "lib/src/index.ts": source, ...files } = EDITED;
+    const { output } = runInside("old build", {
+      ...files,
+      "lib/src/main.ts": source,
+      "server.mjs": `import "rules";
+        import { createServer } from "node:http";
+        createServer((_, response) => response.end()).listen(3000);`,
+      "spec.app.scenario.mjs": `import { scenario } from "quorate/async";
+        export default scenario(async (world) => { await fetch(world.app("a", "server.mjs").origin); });`,
+      "spec.plain.scenario.mjs": `import { scenario } from "quorate/async";
+        import "rules";
+        export default scenario(() => {});`,
+      "spec.unrelated.ts": createSpec("const LIMIT = 2;"),
+    });
+    expect(output.match(/^verified /gm), output).toHaveLength(4);
+    expect(output.match(/ lib\/dist\/index\.js is up to date/g), output).toHaveLength(3);
+  });
+
+  test("the error of a source that needs its bundler says to build again", () => {
+    const files = { ...EDITED, "lib/src/index.ts": "export const LIMIT = __LIMIT__;" };
+    expect(runInside("bundled", files).output).toMatch(
+      /__LIMIT__.*source of lib .* build it again/s,
+    );
+  });
+
   test("a spec that was edited after a check is compiled again", () => {
     const root = createProject({ "package.json": JSON.stringify({ type }) });
     const verdicts = [2, 5].map((limit) => {

@@ -13,6 +13,7 @@ import { getRunningInstance, type Instance } from "./instance.ts";
 import { createLogTransport } from "./log-transport.ts";
 import { ModuleLoader, type Substitute } from "./module-loader.ts";
 import { loadAddon } from "./native-addons.ts";
+import { findBuildAssumption } from "./project-files.ts";
 import { traceQueuedQueries } from "./queued-queries.ts";
 import { getSourceFile, type SourceFile } from "./source-file.ts";
 
@@ -66,7 +67,10 @@ export class ApplicationLoader extends SandboxLoader {
 
   override resolve(name: string, from: SourceFile, isImport: boolean): string {
     const path = from.resolve(name, isImport);
-    if (from.packageName === undefined) this.instance.refusals.noteImport(name, path);
+    if (from.packageName !== undefined) return path;
+    this.instance.refusals.noteImport(name, path);
+    const assumption = runOutside(() => findBuildAssumption(name, from.path, path));
+    if (assumption !== undefined) this.instance.simulation.assume(assumption, {});
     return path;
   }
 

@@ -2,6 +2,7 @@
 
 import { dirname } from "node:path";
 import { rejectMissingExports } from "../../loader/missing-exports.ts";
+import { describeOldBuild } from "../../loader/old-builds.ts";
 import { ModuleResolver } from "../../loader/project/module-resolver.ts";
 import type { Tsconfig } from "../../loader/project/tsconfigs.ts";
 import { onSearchEnd } from "../sandbox/sandbox.ts";
@@ -21,6 +22,14 @@ const getResolver = (): ModuleResolver => {
 /** Returns a real path, or a name such as `node:fs`. */
 export const resolveModule = (name: string, from: string, isImport: boolean): string =>
   getResolver().resolve(name, from, isImport);
+
+/** Returns the assumption that an import needs, if it led to an old build of a workspace package. */
+export const findBuildAssumption = (
+  name: string,
+  from: string,
+  file: string,
+): string | undefined =>
+  getResolver().isOldBuild(name, from, file) ? describeOldBuild(file, process.cwd()) : undefined;
 
 /** Throws if the file uses a value that one of the project's TypeScript modules does not export. */
 export const checkImportedValues = (file: string, isReplaced: (name: string) => boolean): void =>

@@ -4,6 +4,8 @@ import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { importModule, type Module } from "../../loader/import-module.ts";
+import { listSpecifiers } from "../../loader/project/imports.ts";
+import { isOwnModule } from "../../loader/project/packages.ts";
 
 /** A file threw while it was imported, or could not be compiled. */
 export class LoadError extends SpecError {
@@ -20,10 +22,16 @@ export const loadModule = async (path: string, cwd: string): Promise<Module> => 
   const displayPath = relative(cwd, path) || path;
   if (!existsSync(path)) throw new SpecError(`no such file: ${displayPath} (in ${cwd})`);
   try {
-    return await importModule(pathToFileURL(path).href);
+    const module = await importModule(pathToFileURL(path).href);
+    // A spec of one file starts faster without the resolver.
+    if (isOwnModule(path) && listSpecifiers(path).length > 0)
+      (await import("../../loader/old-builds.ts")).recordOldBuilds(path, module, cwd);
+    return module;
   } catch (cause) {
     const { explainLoadError } = await import("../../report/source/load-errors.ts");
-    throw new LoadError(path, `cannot load ${displayPath}: ${explainLoadError(cause, cwd)}`, cause);
+    const { explainEditedPackages } = await import("../../loader/old-builds.ts");
+    const lines = [explainLoadError(cause, cwd), ...explainEditedPackages(path, cwd)];
+    throw new LoadError(path, `cannot load ${displayPath}: ${lines.join("\n")}`, cause);
   }
 };
 

@@ -1,0 +1,5 @@
+// Carries the assumptions about old builds from the command's loader to the results. It imports
+// nothing, because the checker also runs in browsers.
+
+/** By the URL of a module of specs or scenarios. old-builds.ts fills it. */
+export const buildAssumptions: Map<string | undefined, readonly string[]> = new Map();

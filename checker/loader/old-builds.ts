@@ -1,0 +1,42 @@
+// Tells the user about the workspace packages that were edited after their last build. The loader's
+// hooks may run in another thread, and see each module only once, so this follows the imports itself.
+import { realpathSync } from "node:fs";
+import { relative, sep } from "node:path";
+import { pathToFileURL } from "node:url";
+import { buildAssumptions } from "./build-assumptions.ts";
+import { listInstances } from "./exported-instances.ts";
+import { listImportedModules } from "./project/imports.ts";
+import { attempt } from "./project/lookups.ts";
+import { ModuleResolver } from "./project/module-resolver.ts";
+
+const formatPath = (path: string, cwd: string): string => relative(cwd, path).replaceAll(sep, "/");
+
+export const describeOldBuild = (file: string, cwd: string): string =>
+  `${formatPath(file, cwd)} is up to date, although its package has newer sources; to check those, build it again`;
+
+const inspectImports = (entry: string) => {
+  const resolver = new ModuleResolver();
+  const oldBuilds = new Set<string>();
+  listImportedModules(realpathSync(entry), (specifier, from) => {
+    const file = attempt(() => resolver.find(specifier, from));
+    if (file !== undefined && resolver.isOldBuild(specifier, from, file)) oldBuilds.add(file);
+    return file;
+  });
+  return { oldBuilds: [...oldBuilds], editedPackages: [...resolver.editedPackages] };
+};
+
+/** Records the old builds that a loaded module ran, because their source was not found. */
+export const recordOldBuilds = (path: string, module: object, cwd: string): void => {
+  const assumptions = inspectImports(path).oldBuilds.map((file) => describeOldBuild(file, cwd));
+  buildAssumptions.set(pathToFileURL(path).href, assumptions);
+  if (assumptions.length === 0) return;
+  for (const { address } of listInstances(module))
+    if (address !== undefined) buildAssumptions.set(address.module, assumptions);
+};
+
+/** Returns a line of advice for each package whose source may have failed for lack of its bundler. */
+export const explainEditedPackages = (path: string, cwd: string): string[] =>
+  inspectImports(path).editedPackages.map(
+    (folder) =>
+      `The source of ${formatPath(folder, cwd) || "this package"} was loaded, because its build is older. If it needs its bundler, build it again.`,
+  );

@@ -1,0 +1,86 @@
+// Which file runs for a package of the workspace, depending on what was saved after its build.
+import { realpathSync, utimesSync } from "node:fs";
+import { join, relative } from "node:path";
+import { expect, test } from "vitest";
+import { ModuleResolver } from "../../../checker/loader/project/module-resolver.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { type ProjectFiles, writeFiles } from "../cli/create-project.ts";
+
+/** Writes the files, then the build, and then the edited file. Marks a build that is reported. */
+const findModule = (built: string, edited: string, files: ProjectFiles = {}): string => {
+  const root = realpathSync(temporaryFolder());
+  const folder = join(root, "core");
+  const manifest = JSON.stringify({ exports: `./${built}` });
+  const all = { "package.json": manifest, "src/index.ts": "", [built]: "", [edited]: "", ...files };
+  writeFiles(folder, all);
+  writeFiles(root, { "node_modules/core": "-> ../core" });
+  [...Object.keys(all), built, edited].forEach((file, i) => {
+    utimesSync(join(folder, file), 1000 + i, 1000 + i);
+  });
+  const resolver = new ModuleResolver();
+  const from = join(root, "spec.ts");
+  const found = resolver.find("core", from)!;
+  return relative(folder, found) + (resolver.isOldBuild("core", from, found) ? " (old)" : "");
+};
+
+test.for([
+  "test/helper.ts",
+  "src/a.test.ts",
+  "src/__tests__/a.ts",
+  "specs/lock.ts",
+  "vitest.config.ts",
+])("saving %s leaves the build in use", (edited) =>
+  expect(findModule("dist/index.js", edited)).toBe("dist/index.js"),
+);
+
+test.for([
+  ["dist/index.js", "src/db.config.ts", "src/index.ts"],
+  ["dist/esm/index.mjs", "src/index.ts", "src/index.ts"],
+  ["dist/cjs/v2/index.js", "src/v2/index.ts", "src/v2/index.ts"],
+  ["dist/lock.spec.js", "src/lock.spec.ts", "src/lock.spec.ts"],
+  ["dist/v2/index.js", "src/v2.ts", "dist/v2/index.js (old)"],
+  ["dist/es/index.js", "src/es.ts", "dist/es/index.js (old)"],
+  ["bundle.js", "src/index.ts", "bundle.js (old)"],
+])("%s, after an edit of %s, leads to %s", ([built, edited, expected]) =>
+  expect(findModule(built, edited)).toBe(expected),
+);
+
+const createMap = (...names: string[]) =>
+  JSON.stringify({ sources: names.map((name) => `../src/${name}.ts`) });
+
+test.for<[string, ProjectFiles, string]>([
+  ["a source map", { "dist/index.js.map": createMap("v2") }, "src/v2.ts"],
+  [
+    "an inline source map",
+    {
+      "dist/index.js": `//# sourceMappingURL=data:application/json;base64,${btoa(createMap("v2"))}`,
+    },
+    "src/v2.ts",
+  ],
+  [
+    "a source map that omits a barrel",
+    { "dist/index.js.map": createMap("v2"), "src/index.ts": 'export * from "./v2.js";' },
+    "src/index.ts",
+  ],
+  [
+    "the map of another bundle",
+    { "dist/index.js.map": createMap("index", "v2") },
+    "dist/index.js (old)",
+  ],
+  ["a broken source map", { "dist/index.js.map": "{" }, "src/index.ts"],
+  [
+    "an outDir",
+    {
+      "tsconfig.json": '{ "compilerOptions": { "rootDir": "code", "outDir": "dist" } }',
+      "code/index.ts": "",
+    },
+    "code/index.ts",
+  ],
+])("%s decides the source of an old build", ([, files, expected]) =>
+  expect(findModule("dist/index.js", "src/v2.ts", files)).toBe(expected),
+);
+
+test("types lead to the source of a bundle with another name", () => {
+  const files = { "package.json": '{ "main": "dist/bundle.js", "types": "dist/index.d.ts" }' };
+  expect(findModule("dist/bundle.js", "src/index.ts", files)).toBe("src/index.ts");
+});
