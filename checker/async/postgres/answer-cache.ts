@@ -1,6 +1,7 @@
 // Remembers what the server answered after each sequence of inputs. A schedule touches the server
 // only when it gets to a new sequence. The server is then reset, and catches up.
 
+import { shortenToDifference } from "../run/text-difference.ts";
 import type { Answer, Input, QueryResult, ScratchDatabase } from "./scratch-database.ts";
 import { RealTimeoutError } from "./session.ts";
 
@@ -51,10 +52,11 @@ const describeAnswer = (answer: Answer): string =>
     .join("; ");
 
 const requireSame = (subject: string, before: string, now: string): void => {
-  if (before !== now)
-    throw new DivergenceError(
-      `after the same statements, {${subject}} gave {${before}} in one run and {${now}} in another. It depends on something that the search cannot repeat, such as a transaction id, a process id or real randomness.`,
-    );
+  if (before === now) return;
+  const [first, other] = shortenToDifference(before, now);
+  throw new DivergenceError(
+    `after the same statements, {${subject}} gave {${first}} in one run and {${other}} in another. It depends on something that the search cannot repeat, such as a transaction id, a process id or real randomness.`,
+  );
 };
 
 /** One schedule's path through the cache. */

@@ -6,6 +6,7 @@ import { findHiddenState } from "./hidden-state.ts";
 import type { History } from "./history.ts";
 import { describePause } from "./pauses.ts";
 import type { Message, Simulation } from "./simulation.ts";
+import { shortenToDifference } from "./text-difference.ts";
 
 /** Two runs with the same key have the same futures, provided that actors share no memory. */
 export const computeStateKey = (simulation: Simulation, histories: History): string => {
@@ -50,11 +51,13 @@ export const finishHistory = (simulation: Simulation, actor: Actor, histories: H
   const reaction = state === undefined ? actor.reaction : `${actor.reaction}state ${state}`;
   actor.reaction = "";
   history.reaction ??= reaction;
-  if (history.reaction !== reaction)
+  if (history.reaction !== reaction) {
+    const [first, other] = shortenToDifference(history.reaction, reaction);
     simulation.fail({
       kind: "nondeterministic",
-      message: `after the same events, ${actor.id} did {${history.reaction}} in one schedule and {${reaction}} in another. It reads memory that it shares with another process or an earlier run, or its state function leaves something out. The option reduce cannot be used until that is fixed.`,
+      message: `after the same events, ${actor.id} did {${first}} in one schedule and {${other}} in another. It reads memory that it shares with another process or an earlier run, or its state function leaves something out. The option reduce cannot be used until that is fixed.`,
     });
+  }
   if (state !== undefined) mergeHistory(actor, state, histories);
 };
 

@@ -26,6 +26,7 @@ const startTimer = (
   timer.signal = signal;
   timer.handler = handler;
   if (!timer.isImmediate) host.application?.adoptTimer(timer, findCallerFrame());
+  host.noteNewTimer?.(timer);
   return timer.refresh();
 };
 

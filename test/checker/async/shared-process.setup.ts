@@ -5,6 +5,7 @@ import {
   hasRealConnections,
   listNativeAddons,
 } from "../../../checker/async/sandbox/blind-spots.ts";
+import { deadTimers } from "../../../checker/async/search/module-timers.ts";
 import { isLarge } from "../../large.ts";
 
 const listLeftovers = (): string[] => [
@@ -15,6 +16,8 @@ const listLeftovers = (): string[] => [
 const inherited = listLeftovers();
 
 afterAll(() => {
+  // Results also name the timers that earlier scenarios have dropped.
+  deadTimers.clear();
   if (isLarge) return;
   expect(
     listLeftovers().filter((leftover) => !inherited.includes(leftover)),

@@ -441,7 +441,11 @@ export const NEVER_TRIED: Readonly<Record<Simplification["standIn"], readonly st
     "equal timeouts that abort both members of a deadlock",
     "a leftover advisory lock on an idle connection that has released another",
   ],
-  processes: ["load on the event loop", "two replies that arrive in one step"],
+  processes: [
+    "load on the event loop",
+    "changes in an application's readings of memory and CPU",
+    "two replies that arrive in one step",
+  ],
   fakes: [
     "variables that fakes share or that `state` omits, under `reduce`",
     "other orders of `KEYS` and `SMEMBERS`",

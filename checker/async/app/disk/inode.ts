@@ -3,6 +3,7 @@
 
 import fs from "node:fs";
 import { join } from "node:path";
+import { memoize } from "../../../loader/project/lookups.ts";
 import { allowMissing, fail } from "./errors.ts";
 
 const { S_IFMT, S_IFREG, S_IFDIR, S_IFLNK, X_OK } = fs.constants;
@@ -16,6 +17,10 @@ export type Attributes = Pick<
 >;
 
 export const getUserId = (): number => process.geteuid?.() ?? 0;
+
+/** Linux shows counters of memory and CPU as files. Every schedule gets the first reading. */
+const KERNEL_FILE = /^\/(proc|sys)\//;
+const readKernelFile = memoize((path) => fs.readFileSync(path));
 
 export class Inode {
   /** Whether it still equals the real file. */
@@ -72,6 +77,10 @@ export class Inode {
   /** Whether its content is in memory, and no longer that of the real file. */
   get isWritten(): boolean {
     return this.isFile && this.#buffer !== undefined;
+  }
+
+  get isKernelFile(): boolean {
+    return this.isFile && KERNEL_FILE.test(this.realPath ?? "");
   }
 
   get linkTarget(): string {
@@ -171,7 +180,9 @@ export class Inode {
 
   #load(): Buffer {
     if (this.#buffer === undefined) {
-      this.#buffer = fs.readFileSync(this.realPath!);
+      this.#buffer = this.isKernelFile
+        ? Buffer.from(readKernelFile(this.realPath!))
+        : fs.readFileSync(this.realPath!);
       this.size = this.#buffer.length;
     }
     return this.#buffer;

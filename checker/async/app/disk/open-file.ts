@@ -19,8 +19,9 @@ export class OpenFile {
     readonly inode: Inode,
     private readonly flags: number,
   ) {
-    const { realPath, isFolder, isWritten } = inode;
-    const readsRealFile = realPath !== undefined && canRead(flags) && !isFolder && !isWritten;
+    const { realPath, isFolder, isWritten, isKernelFile } = inode;
+    const readsRealFile =
+      realPath !== undefined && canRead(flags) && !isFolder && !isWritten && !isKernelFile;
     this.realFd = readsRealFile ? fs.openSync(realPath, "r") : undefined;
   }
 

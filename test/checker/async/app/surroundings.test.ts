@@ -51,6 +51,23 @@ test("metrics see an idle event loop, and subscribers end with their schedule", 
   expect(channel("orders").hasSubscribers).toBe(false);
 });
 
+test("readings of memory, CPU and load are the same in every schedule", async () => {
+  const { seen, verdict } = await ask({
+    "main.mjs": `import fs from "node:fs";
+      import { cpus, freemem, loadavg } from "node:os";
+      import v8 from "node:v8";
+      const answer = () => JSON.stringify([
+        process.memoryUsage(), process.memoryUsage.rss(), process.cpuUsage(process.cpuUsage()),
+        process.resourceUsage(), cpus(), freemem(), loadavg(),
+        v8.getHeapStatistics(), v8.getHeapSpaceStatistics(),
+        fs.existsSync("/proc/self/stat") ? fs.readFileSync("/proc/self/stat", "utf8") : "no file",
+      ])`,
+  });
+  expect(verdict, seen).toBe("verified");
+  expect(seen).toContain('"heapUsed":16777216');
+  expect(seen).toMatch(new RegExp(`"(${process.pid} |no file)`));
+});
+
 test("TZ sets the time zone, from the options or from the code, until the run ends", async () => {
   const offset = new Date(0).getTimezoneOffset();
   const main = "const answer = () => new Date().getHours()";
