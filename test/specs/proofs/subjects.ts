@@ -4,7 +4,8 @@ import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { addChains } from "../../../specs/consensus/cas-paxos/cas-paxos-open.proof.ts";
 import * as multiPaxos from "../../../specs/consensus/multi-paxos/multi-paxos-on-disk.proof.ts";
 import * as primaryBackup from "../../../specs/consensus/primary-backup/primary-backup-on-disk.proof.ts";
-import * as raft from "../../../specs/consensus/raft/raft-disk.proof.ts";
+import { strengthen as strengthenRaft } from "../../../specs/consensus/raft/proof/ghosts.ts";
+import { addValidity as addRaftValidity } from "../../../specs/consensus/raft/proof/validity.ts";
 import * as zab from "../../../specs/consensus/zab/zab-on-disk.proof.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
 import * as leaderFollower from "../../../specs/replication/leader-follower/leader-follower-epochs.proof.ts";
@@ -64,7 +65,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       "competing-on-apply",
       "free-suffix",
     ],
-    extend: extendLog(raft),
+    extend: extendLog({ strengthen: strengthenRaft, addValidity: addRaftValidity }),
   },
   "zab-on-disk": {
     instances: [
