@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { expect, test } from "vitest";
+import { listProjectFiles } from "../architecture/project-files.ts";
 import { listShippedFiles } from "../package/shipped-files.ts";
 import { allPages, anchorOf, manualPages, TOP, textOf } from "./pages.ts";
 
@@ -14,7 +15,7 @@ const anchorsIn = (file: string) => {
   return headings.map(([, text]) => anchorOf(text));
 };
 
-test.each(allPages)("%s has no broken link", (page) => {
+test.each([...allPages, "specs/README.md"])("%s has no broken link", (page) => {
   const links = [...textOf(page).matchAll(RELATIVE_LINK)];
   const broken = links.filter(([, path, heading]) => {
     const file = path === "" ? join(TOP, page) : join(TOP, dirname(page), path);
@@ -33,6 +34,17 @@ test("the package has every page, and the files that they link to", () => {
   );
   const missing = [...new Set([...allPages, ...targets])].filter((file) => !shipped.has(file));
   expect(missing, "add these to `files` in package.json").toEqual([]);
+});
+
+test("the map of the protocols links to every spec, proof and plan", () => {
+  const map = textOf("specs/README.md");
+  const unlinked = listProjectFiles()
+    .filter((file) =>
+      /^specs\/.*\.(instances|proof)\.ts$|^impl\/(?!kit\/).*-plan\.mapping\.ts$/.test(file),
+    )
+    .map((file) => posix.relative("specs", file.replace(".instances", "")))
+    .filter((path) => !map.includes(`](${path})`));
+  expect(unlinked).toEqual([]);
 });
 
 test("the index lists every page, so that the site's sidebar has it", () => {

@@ -49,6 +49,10 @@ export const findEntry = (name: string): CatalogueEntry => {
   return entry;
 };
 
+/** A proof is beside its spec. */
+export const getProofFile = (spec: string): string =>
+  findEntry(spec).file.replace(/\.ts$/, ".proof.ts");
+
 export const findTopicOf = (spec: string): Topic => {
   const topic = topics.find(({ specs }) => specs.some(({ name }) => name === spec));
   if (topic === undefined) throw new Error(`Add ${spec} to a topic in specs/topics.ts.`);
