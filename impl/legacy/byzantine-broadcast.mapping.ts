@@ -1,5 +1,6 @@
-// Maps the durable state of the correct nodes to specs/consensus/byzantine-broadcast/byzantine-broadcast.ts, for
-// conformance tests. Correct nodes are listed first. There is one broadcast, of "0" or "1".
+// Maps the durable state of the correct nodes to
+// specs/consensus/byzantine-broadcast/byzantine-broadcast.ts, for conformance tests. Correct nodes
+// are listed first. There is one broadcast, of "0" or "1".
 import type { byzantineBroadcast as specOf } from "../../specs/consensus/byzantine-broadcast/byzantine-broadcast.ts";
 import { type Instance, ids as idsOf, type Mapping } from "../../specs/language/index.ts";
 import {

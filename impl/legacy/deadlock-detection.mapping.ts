@@ -1,4 +1,5 @@
-// Maps the sites' durable state to specs/transactions/deadlock-detection/deadlock-detection.ts, for conformance tests.
+// Maps the sites' durable state to specs/transactions/deadlock-detection/deadlock-detection.ts, for
+// conformance tests.
 // Clients use the spec's names. The spec ends a transaction at all sites in one step, which here is
 // when the first site has logged the end.
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";

@@ -1,5 +1,5 @@
-// Maps the nodes' durable state for one key to specs/dissemination/gossip/gossip.ts, for conformance
-// tests. Clients write at times 1, 2, 3 and so on, which are the spec's versions.
+// Maps the nodes' durable state for one key to specs/dissemination/gossip/gossip.ts, for
+// conformance tests. Clients write at times 1, 2, 3 and so on, which are the spec's versions.
 import type { gossip as specOf } from "../../specs/dissemination/gossip/gossip.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { type GossipState, getItem, gossip } from "../dissemination/gossip/gossip.ts";

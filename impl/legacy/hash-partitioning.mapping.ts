@@ -1,4 +1,5 @@
-// Maps the nodes' durable state to specs/partitioning/hash-partitioning/hash-partitioning.ts, for conformance tests.
+// Maps the nodes' durable state to specs/partitioning/hash-partitioning/hash-partitioning.ts, for
+// conformance tests.
 // A key counts as moved once the new owner has it on disk.
 import {
   type Instance,

@@ -1,5 +1,5 @@
-// Maps the nodes' durable state to specs/clocks/lamport-mutex/lamport-mutex.ts, for conformance tests. A message
-// counts as in flight until its receiver has it on disk.
+// Maps the nodes' durable state to specs/clocks/lamport-mutex/lamport-mutex.ts, for conformance
+// tests. A message counts as in flight until its receiver has it on disk.
 import type { lamportMutex as specOf } from "../../specs/clocks/lamport-mutex/lamport-mutex.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { type LamportMutexState, lamportMutex } from "../clocks/lamport-mutex/lamport-mutex.ts";

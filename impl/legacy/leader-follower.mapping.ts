@@ -1,5 +1,6 @@
-// Maps the nodes' disks and the clients' replies to specs/replication/leader-follower/high-water-mark.ts, for runs
-// in which the first leader stays. Writes are numbered by their order in its log.
+// Maps the nodes' disks and the clients' replies to
+// specs/replication/leader-follower/high-water-mark.ts, for runs in which the first leader stays.
+// Writes are numbered by their order in its log.
 
 import type { Instance, Mapping } from "../../specs/language/index.ts";
 import type { leaderFollower as specOf } from "../../specs/replication/leader-follower/high-water-mark.ts";

@@ -1,5 +1,5 @@
-// Maps the nodes' disks to specs/replication/multi-leader/multi-leader.ts, for one key. Clients must write at
-// the times 1, 2, …, in that order.
+// Maps the nodes' disks to specs/replication/multi-leader/multi-leader.ts, for one key. Clients
+// must write at the times 1, 2, …, in that order.
 
 import type { Instance, Mapping } from "../../specs/language/index.ts";
 import type { multiLeader as specOf } from "../../specs/replication/multi-leader/multi-leader.ts";

@@ -1,7 +1,7 @@
 /**
- * Maps a Multi-Paxos cluster to specs/consensus/multi-paxos/multi-paxos.ts, for conformance tests. Each node is
- * both an acceptor and a replica. Only durable promises and votes count, since no others have been
- * sent. Messages are not observed.
+ * Maps a Multi-Paxos cluster to specs/consensus/multi-paxos/multi-paxos.ts, for conformance tests.
+ * Each node is both an acceptor and a replica. Only durable promises and votes count, since no
+ * others have been sent. Messages are not observed.
  */
 import type { multiPaxos as specOf } from "../../specs/consensus/multi-paxos/multi-paxos.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";

@@ -1,5 +1,6 @@
-// Maps the sites' durable state for one transaction to specs/commit/paxos-commit/paxos-commit-faults.ts, for
-// conformance tests. Leaders are not observed.
+// Maps the sites' durable state for one transaction to
+// specs/commit/paxos-commit/paxos-commit-faults.ts, for conformance tests. Leaders are not
+// observed.
 import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit/paxos-commit-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { type PaxosCommitState, paxosCommit } from "../commit/paxos-commit/paxos-commit.ts";

@@ -1,6 +1,6 @@
 // Maps the servers' disks, the view server and one client's replies to
-// specs/consensus/primary-backup/primary-backup-faults.ts. The spec starts in view 1, with the first two nodes. A
-// server that is down maps to one that takes no steps.
+// specs/consensus/primary-backup/primary-backup-faults.ts. The spec starts in view 1, with the
+// first two nodes. A server that is down maps to one that takes no steps.
 import type { primaryBackup as primaryBackupSpec } from "../../specs/consensus/primary-backup/primary-backup-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { primaryBackup } from "../consensus/primary-backup/primary-backup.ts";

@@ -1,6 +1,6 @@
-// Maps the nodes' disks and the client's reply to specs/replication/sloppy-quorum/sloppy-quorum.ts, for one
-// write. The key's replicas must be the first nodes. A slow replica counts as down, and a hint
-// counts as handed off once its replica has the copy.
+// Maps the nodes' disks and the client's reply to specs/replication/sloppy-quorum/sloppy-quorum.ts,
+// for one write. The key's replicas must be the first nodes. A slow replica counts as down, and a
+// hint counts as handed off once its replica has the copy.
 
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { sloppyQuorum as specOf } from "../../specs/replication/sloppy-quorum/sloppy-quorum.ts";

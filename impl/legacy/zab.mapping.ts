@@ -1,6 +1,6 @@
-// Maps the nodes' disks to specs/consensus/zab/zab-recovery.ts, for runs without snapshots. Deliveries
-// are not on disk, so they are left out. An epoch of the spec is a round here, so each round must
-// have only one leader.
+// Maps the nodes' disks to specs/consensus/zab/zab-recovery.ts, for runs without snapshots.
+// Deliveries are not on disk, so they are left out. An epoch of the spec is a round here, so each
+// round must have only one leader.
 import type { zab as specOf } from "../../specs/consensus/zab/zab-recovery.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { isSame } from "../consensus/ballot.ts";

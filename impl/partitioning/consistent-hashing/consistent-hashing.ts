@@ -5,7 +5,8 @@
  * Source: Karger et al., "Consistent Hashing and Random Trees", STOC 1997; DeCandia et al.,
  *         "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, sections 4.2 and 4.3, for
  *         virtual nodes and replicas on distinct nodes.
- * Spec:   specs/partitioning/consistent-hashing/consistent-hashing.ts, which also covers moving keys during a change.
+ * Spec:   specs/partitioning/consistent-hashing/consistent-hashing.ts, which also covers moving
+ *         keys during a change.
  */
 import { hashText } from "../hash.ts";
 

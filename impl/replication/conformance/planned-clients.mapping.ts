@@ -1,5 +1,6 @@
-// Maps the clients of specs/replication/consistency-levels/read-concerns.ts and consistency-levels.ts, for both of
-// their mappings. One client writes and then reads, and the other reads twice.
+// Maps the clients of specs/replication/consistency-levels/read-concerns.ts and
+// consistency-levels.ts, for both of their mappings. One client writes and then reads, and the
+// other reads twice.
 import { type Unobserved, unobserved } from "../../../specs/language/index.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Cluster } from "../../runtime/cluster.ts";

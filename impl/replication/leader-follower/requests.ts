@@ -45,8 +45,8 @@ export const retryRequests: (node: LeaderFollowerNode) => void = forwarder.retry
  * itself, even while there is no leader.
  *
  * Source: MongoDB manual, "Read Concern".
- * Spec:   specs/replication/consistency-levels/read-concerns.ts. Its write concerns "1" and "majority" are the modes
- *         `async` and `majority`.
+ * Spec:   specs/replication/consistency-levels/read-concerns.ts. Its write concerns "1" and
+ *         "majority" are the modes `async` and `majority`.
  */
 export const serveRead = (
   node: LeaderFollowerNode,

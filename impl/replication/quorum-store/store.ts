@@ -14,8 +14,8 @@
  * `small-writes.ts` covers writes whose own `w` is too small for a `cas` to see them.
  * `embedded.ts` is the API for programs.
  *
- * Spec:   specs/replication/quorum-store/quorum-register.ts for reads and writes of one key, and quorum-cas.ts
- *         with compare-and-set. They name the sources.
+ * Spec:   specs/replication/quorum-store/quorum-register.ts for reads and writes of one key, and
+ *         quorum-cas.ts with compare-and-set. They name the sources.
  * Beyond: The specs take for granted that operation ids and versions never repeat, even after a
  *         crash (see the `Started` record). They have no retries, checkpoints or listings.
  */

@@ -12,9 +12,9 @@
  * Source:     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007,
  *             sections 4.3 to 4.6. The levels are from Apache Cassandra's documentation, "Dynamo",
  *             section "Tunable Consistency".
- * Spec:       specs/replication/sloppy-quorum/hinted-handoff.ts, which random runs follow step by step. Beside
- *             it, sloppy-quorum.ts has the liveness of handoff, and consistency-levels.ts the
- *             guarantees of each pair of levels.
+ * Spec:       specs/replication/sloppy-quorum/hinted-handoff.ts, which random runs follow step by
+ *             step. Beside it, sloppy-quorum.ts has the liveness of handoff, and
+ *             consistency-levels.ts the guarantees of each pair of levels.
  * Simplified: The last of two concurrent writes wins; `multi-leader.ts` keeps both. If a
  *             coordinator crashes during a write, only some replicas may have it until a read finds
  *             it. Tombstones are never removed. The membership is fixed.

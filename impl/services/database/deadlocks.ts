@@ -1,8 +1,8 @@
 /**
  * Finds deadlocks in the lock tables of all shards, and chooses the transactions to abort.
  *
- * Spec: specs/transactions/deadlock-detection/deadlock-detection.ts with a central detector, a role that each node
- *       with waiting requests plays.
+ * Spec: specs/transactions/deadlock-detection/deadlock-detection.ts with a central detector, a role
+ *       that each node with waiting requests plays.
  */
 import type { IndexedLocks } from "../../transactions/two-phase-locking/indexed-locks.ts";
 

@@ -2,8 +2,9 @@
  * The database's directory, a state machine replicated by Raft. It holds the isolation level, the
  * owner of each key range, and the counter that numbers commits.
  *
- * Spec: the directory of specs/partitioning/range-partitioning/range-partitioning.ts. That one sees immediately when a
- *       range is taken. This one must be told, and until then the range has a `source`.
+ * Spec: the directory of specs/partitioning/range-partitioning/range-partitioning.ts. That one sees
+ *       immediately when a range is taken. This one must be told, and until then the range has a
+ *       `source`.
  */
 import { z } from "zod";
 import { trustBuiltInReads } from "../../kit/built-in-machines.ts";

@@ -3,8 +3,8 @@
  * transactions, and the decisions of the transactions whose home it is. It has no clock: clients
  * decide that a transaction was abandoned, from the heartbeat count in the `open` result.
  *
- * Spec: specs/transactions/two-phase-locking/two-phase-locking.ts for locks, which are held to the end;
- *       snapshot-isolation.ts for snapshots; specs/commit/two-phase-commit/recovery/ for the
+ * Spec: specs/transactions/two-phase-locking/two-phase-locking.ts for locks, which are held to the
+ *       end; snapshot-isolation.ts for snapshots; specs/commit/two-phase-commit/recovery/ for the
  *       commit, with presumed abort.
  */
 import { z } from "zod";

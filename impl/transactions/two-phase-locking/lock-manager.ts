@@ -8,8 +8,8 @@
  * Source: Eswaran, Gray, Lorie and Traiger, "The Notions of Consistency and Predicate Locks in a
  *         Database System", CACM 19(11), 1976; Knapp, "Deadlock Detection in Distributed
  *         Databases", ACM Computing Surveys 19(4), 1987, for the graph.
- * Spec:   specs/transactions/two-phase-locking/two-phase-locking.ts, and specs/transactions/deadlock-detection/deadlock-detection.ts
- *         with a central detector.
+ * Spec:   specs/transactions/two-phase-locking/two-phase-locking.ts, and
+ *         specs/transactions/deadlock-detection/deadlock-detection.ts with a central detector.
  */
 
 /** A range of keys. */

@@ -1,5 +1,6 @@
-// Follows Lamport's mutex in specs/clocks/lamport-mutex/lamport-mutex.ts. Each log record is one action, which
-// happens when the record reaches the disk. A letter is in flight until its receiver has it there.
+// Follows Lamport's mutex in specs/clocks/lamport-mutex/lamport-mutex.ts. Each log record is one
+// action, which happens when the record reaches the disk. A letter is in flight until its receiver
+// has it there.
 import type { lamportMutex as mutexSpec } from "../../../../specs/clocks/lamport-mutex/lamport-mutex.ts";
 import type { Id, Instance, Mismatch, Read } from "../../../../specs/language/index.ts";
 import type {

@@ -1,5 +1,6 @@
-// Follows one broadcast in specs/consensus/byzantine-broadcast/byzantine-broadcast.ts. A correct node echoes, becomes
-// ready or delivers when the record reaches its disk. The faulty nodes are not compared.
+// Follows one broadcast in specs/consensus/byzantine-broadcast/byzantine-broadcast.ts. A correct
+// node echoes, becomes ready or delivers when the record reaches its disk. The faulty nodes are not
+// compared.
 import type { byzantineBroadcast as broadcastSpec } from "../../../../specs/consensus/byzantine-broadcast/byzantine-broadcast.ts";
 import type { Id, Instance, Mismatch, Read } from "../../../../specs/language/index.ts";
 import type {

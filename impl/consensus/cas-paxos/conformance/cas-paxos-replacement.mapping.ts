@@ -1,6 +1,7 @@
 // Maps a CASPaxos cluster in which one node loses its disk to
-// specs/consensus/cas-paxos/cas-paxos-replacement.ts. In the spec that node holds nothing until it has
-// rejoined. An action happens when its record reaches the disk, or when its message leaves the node.
+// specs/consensus/cas-paxos/cas-paxos-replacement.ts. In the spec that node holds nothing until it
+// has rejoined. An action happens when its record reaches the disk, or when its message leaves the
+// node.
 import type { casPaxos as paxosSpec } from "../../../../specs/consensus/cas-paxos/cas-paxos.ts";
 import type { casPaxosReplacement } from "../../../../specs/consensus/cas-paxos/cas-paxos-replacement.ts";
 import {

@@ -1,5 +1,6 @@
 /**
- * Maps one key of a CASPaxos cluster to specs/consensus/cas-paxos/cas-paxos.ts, for conformance tests.
+ * Maps one key of a CASPaxos cluster to specs/consensus/cas-paxos/cas-paxos.ts, for conformance
+ * tests.
  *
  * Only durable promises and votes count, since the rest can still be lost and has not been sent.
  * Proposers are not observed. A node receives its own messages at once, so one of its steps can be

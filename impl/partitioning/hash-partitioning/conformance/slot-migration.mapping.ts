@@ -1,4 +1,5 @@
-// Follows one slot of the hash-partitioned store in specs/partitioning/hash-partitioning/slot-migration.ts.
+// Follows one slot of the hash-partitioned store in
+// specs/partitioning/hash-partitioning/slot-migration.ts.
 //
 // A change of the slot's status is an action, and so is each reply. A value of the spec stands for
 // all rows of a key. They are computed here from the commands, without the store's own code.

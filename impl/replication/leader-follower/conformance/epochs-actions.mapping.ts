@@ -1,4 +1,5 @@
-// Names the actions of specs/replication/leader-follower/leader-follower-epochs.ts that a node's steps stand for.
+// Names the actions of specs/replication/leader-follower/leader-follower-epochs.ts that a node's
+// steps stand for.
 //
 // A node sends nothing until its earlier records are durable. So each action waits in a queue until
 // then, and is dropped if a crash comes first. The spec therefore always matches the disks.

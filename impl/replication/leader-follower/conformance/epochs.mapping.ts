@@ -1,6 +1,7 @@
 // Compares a cluster that replicates the key-value store with
-// specs/replication/leader-follower/leader-follower-epochs.ts: memory, disks, what nodes believe about each other,
-// stores, sessions, messages and replies. `epochs-actions.mapping.ts` names the actions.
+// specs/replication/leader-follower/leader-follower-epochs.ts: memory, disks, what nodes believe
+// about each other, stores, sessions, messages and replies. `epochs-actions.mapping.ts` names the
+// actions.
 
 import type {
   IncrementalMapping,

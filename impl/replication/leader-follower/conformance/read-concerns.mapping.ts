@@ -1,6 +1,6 @@
-// Maps a run with one write to specs/replication/consistency-levels/read-concerns.ts. It observes which disks hold the
-// write, and the clients' replies. An election takes many steps here but one in the spec, so the
-// leader and the commit point are inferred.
+// Maps a run with one write to specs/replication/consistency-levels/read-concerns.ts. It observes
+// which disks hold the write, and the clients' replies. An election takes many steps here but one
+// in the spec, so the leader and the commit point are inferred.
 import {
   type Id,
   type Instance,

@@ -1,4 +1,5 @@
-// Follows one key of multi-leader replication in specs/replication/multi-leader/multi-leader-async.ts.
+// Follows one key of multi-leader replication in
+// specs/replication/multi-leader/multi-leader-async.ts.
 //
 // The actions come from a node's inputs: each write request, and each state that it receives. The
 // spec keeps every state of a replica, by the number of writes in it. So messages and replies can be

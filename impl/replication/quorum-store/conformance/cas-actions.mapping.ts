@@ -1,4 +1,5 @@
-// Names the actions of specs/replication/quorum-store/quorum-cas.ts that the store's steps stand for, for one key.
+// Names the actions of specs/replication/quorum-store/quorum-cas.ts that the store's steps stand
+// for, for one key.
 //
 // A replica acts when a record becomes durable, because it reveals nothing before. A write's version
 // is chosen when its `Write` record is durable. Each request is one operation of the spec, however

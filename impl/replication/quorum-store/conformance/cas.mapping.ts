@@ -1,5 +1,5 @@
-// Compares one key of the store with specs/replication/quorum-store/quorum-cas.ts: memory, disks, the replies
-// that coordinators have counted, messages, remembered writes, and replies to clients.
+// Compares one key of the store with specs/replication/quorum-store/quorum-cas.ts: memory, disks,
+// the replies that coordinators have counted, messages, remembered writes, and replies to clients.
 // `cas-actions.mapping.ts` names the actions.
 
 import type {

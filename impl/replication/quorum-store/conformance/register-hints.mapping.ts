@@ -1,5 +1,6 @@
-// Computes the hints for `register.mapping.ts`: the sequences of spec actions that one step of a node may
-// correspond to. Each role of the node adds slots, and a hint picks one alternative from each slot.
+// Computes the hints for `register.mapping.ts`: the sequences of spec actions that one step of a
+// node may correspond to. Each role of the node adds slots, and a hint picks one alternative from
+// each slot.
 import { type Mapping, unobserved } from "../../../../specs/language/index.ts";
 import type { ClusterEvent } from "../../../runtime/cluster.ts";
 import type { NodeId, Request } from "../../../runtime/core.ts";

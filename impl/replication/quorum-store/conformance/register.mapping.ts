@@ -1,5 +1,6 @@
 /**
- * Maps one key of the store to the quorum register of specs/replication/quorum-store/quorum-register.ts.
+ * Maps one key of the store to the quorum register of
+ * specs/replication/quorum-store/quorum-register.ts.
  *
  * A replica of the spec holds the node's durable copy. Anything else can still be lost, and has not
  * been revealed. A crash keeps the durable copies, so it is no step of the spec: the replica is

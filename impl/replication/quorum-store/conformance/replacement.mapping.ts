@@ -1,5 +1,6 @@
-// Maps a store in which one node loses its disk to specs/replication/quorum-store/quorum-replacement.ts. It
-// extends `register.mapping.ts` with the two rounds of `joining.ts`.
+// Maps a store in which one node loses its disk to
+// specs/replication/quorum-store/quorum-replacement.ts. It extends `register.mapping.ts` with the
+// two rounds of `joining.ts`.
 import { type Instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
 import type { quorumReplacement } from "../../../../specs/replication/quorum-store/quorum-replacement.ts";
 import type { ClusterEvent } from "../../../runtime/cluster.ts";

@@ -1,6 +1,6 @@
-// Names the actions of specs/replication/sloppy-quorum/hinted-handoff.ts that the store's steps stand for, for one
-// key. A node stores a copy or a hint when its record becomes durable, because it confirms nothing
-// before. A coordinator's actions are read from how its operations change.
+// Names the actions of specs/replication/sloppy-quorum/hinted-handoff.ts that the store's steps
+// stand for, for one key. A node stores a copy or a hint when its record becomes durable, because
+// it confirms nothing before. A coordinator's actions are read from how its operations change.
 
 import type { Id, Mismatch } from "../../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../../specs/language/instance.ts";

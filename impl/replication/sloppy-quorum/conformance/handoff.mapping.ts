@@ -1,6 +1,6 @@
-// Compares one key of the store with specs/replication/sloppy-quorum/hinted-handoff.ts: copies and hints in memory
-// and on disk, the coordinators' operations, messages and replies. `handoff-actions.mapping.ts`
-// names the actions.
+// Compares one key of the store with specs/replication/sloppy-quorum/hinted-handoff.ts: copies and
+// hints in memory and on disk, the coordinators' operations, messages and replies.
+// `handoff-actions.mapping.ts` names the actions.
 
 import type {
   IncrementalMapping,

@@ -1,5 +1,6 @@
 /**
- * Maps the database's directory and shards to specs/partitioning/range-partitioning/range-partitioning.ts.
+ * Maps the database's directory and shards to
+ * specs/partitioning/range-partitioning/range-partitioning.ts.
  *
  * In the spec, one message carries a range with its data. Here a client copies the rows, and the
  * new owner counts as having them once it takes the range. Rows that the old owner has not dropped

@@ -1,5 +1,5 @@
-// Follows one group of transactions in specs/transactions/deadlock-detection/deadlock-detection.ts. The real names of
-// its transactions and keys are the spec's, after a prefix.
+// Follows one group of transactions in specs/transactions/deadlock-detection/deadlock-detection.ts.
+// The real names of its transactions and keys are the spec's, after a prefix.
 //
 // A lock is taken, and a transaction ends, when the record reaches a disk. The spec ends a
 // transaction at all sites at once, which here is when the first site has logged the end.

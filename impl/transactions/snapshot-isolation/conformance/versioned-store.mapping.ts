@@ -1,5 +1,5 @@
-// Maps transactions on the versioned store to specs/transactions/snapshot-isolation/snapshot-isolation.ts with one
-// node, for conformance tests.
+// Maps transactions on the versioned store to
+// specs/transactions/snapshot-isolation/snapshot-isolation.ts with one node, for conformance tests.
 import { type Instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
 import type { snapshotIsolationStore } from "../../../../specs/transactions/snapshot-isolation/snapshot-isolation.ts";
 

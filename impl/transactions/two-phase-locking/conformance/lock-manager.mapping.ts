@@ -1,6 +1,6 @@
 /**
- * Maps transactions that use the lock manager to specs/transactions/two-phase-locking/two-phase-locking.ts, for
- * conformance tests.
+ * Maps transactions that use the lock manager to
+ * specs/transactions/two-phase-locking/two-phase-locking.ts, for conformance tests.
  *
  * The spec takes and uses a lock in one step. Here a lock can be granted before its transaction
  * retries, so it counts only from its first use.

@@ -1,4 +1,5 @@
-// Classic safety bugs of Raft implementations, in addition to those in ../../consensus/raft/raft.mutants.ts.
+// Classic safety bugs of Raft implementations, in addition to those in
+// ../../consensus/raft/raft.mutants.ts.
 import { becomePreCandidate } from "../../../../impl/consensus/raft/election.ts";
 import type { RaftNode, RaftState } from "../../../../impl/consensus/raft/state.ts";
 import { latestConfiguration } from "../../../../impl/kit/log/configuration.ts";

@@ -1,4 +1,5 @@
-// Checks the log against specs/storage/write-ahead-log/log-truncation.ts, with a power failure at every disk call.
+// Checks the log against specs/storage/write-ahead-log/log-truncation.ts, with a power failure at
+// every disk call.
 // The log knows nothing of the spec's cells, so the test builds the spec's records and compares the
 // recovered ones with the spec's log. It also searches the disk for records that recovery should
 // have erased. `FakeDisk` is an in-memory file system, and `openOn` opens the log on it.

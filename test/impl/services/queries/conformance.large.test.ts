@@ -1,7 +1,7 @@
-// Fragments and joins, against the laws and strategies of specs/partitioning/fragmentation/fragmentation.ts and
-// distributed-query.ts. A fragment is the subset of a table's rows and columns that one site
-// stores. The laws say that each value is in exactly one fragment. A strategy is a way to move rows
-// between sites for a join.
+// Fragments and joins, against the laws and strategies of
+// specs/partitioning/fragmentation/fragmentation.ts and distributed-query.ts. A fragment is the
+// subset of a table's rows and columns that one site stores. The laws say that each value is in
+// exactly one fragment. A strategy is a way to move rows between sites for a join.
 import type { PGlite } from "@electric-sql/pglite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";

@@ -1,5 +1,6 @@
-// Checks the store against specs/storage/write-ahead-log/log-truncation.ts, with a power failure at every disk call
-// and another one soon after. The steps of undo and redo are inferred from the values that follow.
+// Checks the store against specs/storage/write-ahead-log/log-truncation.ts, with a power failure at
+// every disk call and another one soon after. The steps of undo and redo are inferred from the
+// values that follow.
 import { afterEach, expect, test, vi } from "vitest";
 import { Matcher } from "../../../../checker/conform/watch.ts";
 import { CellCache } from "../../../../impl/storage/cell-store/cell-cache.ts";

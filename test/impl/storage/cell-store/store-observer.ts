@@ -1,4 +1,5 @@
-// Translates what a store does to its log and its file into steps of specs/storage/write-ahead-log/log-truncation.ts.
+// Translates what a store does to its log and its file into steps of
+// specs/storage/write-ahead-log/log-truncation.ts.
 // The spec numbers cells from 1, and the store from 0.
 import type { Matcher } from "../../../../checker/conform/watch.ts";
 import { encodeRecord } from "../../../../impl/runtime/wal/frame.ts";

@@ -1,6 +1,6 @@
 // Cuts the power at every disk call, then removes each disk in turn, and checks the invariant of
-// specs/storage/raid/raid.ts. Each block must hold its last acknowledged value, or one that was being
-// written.
+// specs/storage/raid/raid.ts. Each block must hold its last acknowledged value, or one that was
+// being written.
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
