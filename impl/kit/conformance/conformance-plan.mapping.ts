@@ -64,6 +64,16 @@ export interface ConformanceSetup<
    * diverges. Such a run is not shrunk.
    */
   readonly clients?: RealClients<NoInfer<P>>;
+  /**
+   * Replays each checkpoint as soon as it is complete. The run diverges unless that restores the
+   * node's durable state. Replay codes from before 0.8.0 ignore it.
+   */
+  readonly checkpoints?: {
+    /** The kit protocol that the nodes run. */
+    readonly protocol: Pick<Protocol<Schema, unknown>, "name" | "schema">;
+    /** Returns what a restart must keep, as plain data. Null and empty parts count as missing. */
+    getDurableState(state: NoInfer<P>["state"] extends { state: infer S } ? S : never): object;
+  };
   /** Whether the limits from `defineLimit` keep their usual values in every run (default: false). */
   readonly keepsLimits?: boolean;
   /** Creates the mapping for one run and one subject. Without `subjects`, the subject is "". */

@@ -42,6 +42,14 @@ type Spec = ReturnType<typeof raftDisk>;
 type Action = ActionHint<ActionsOf<Spec>>;
 type Host = UpHost<RaftTypes>;
 
+/** What a checkpoint must not leave out. The mapping compares the contents of its records. */
+export const getDurableState = ({ currentTerm, votedFor, joinedAt, log }: RaftState): object => ({
+  currentTerm,
+  votedFor,
+  joinedAt,
+  lastIndex: log.base.index + log.entries.length,
+});
+
 /** Creates the mapping for one run of a cluster whose state machine must behave like `model`. */
 export const createRaftDiskMapping = (
   protocol: Protocol<RaftSchema, RaftState>,

@@ -170,6 +170,19 @@ const withHalfQuorums: typeof store = {
   },
 };
 
+/** Omits every second unfinished commit that the coordinator has read from its log. */
+const withoutRecoveredCommits = mutate(commit, {
+  checkpoint: (state) => {
+    if (state.role !== "coordinator") return commit.checkpoint(state);
+    let recovered = 0;
+    const kept = Object.entries(state.transactions).filter(([, { tx, outcome }]) => {
+      const isRecovered = state.startedAt === null || tx.start < state.start;
+      return !isRecovered || outcome?.type !== "committed" || recovered++ % 2 === 0;
+    });
+    return commit.checkpoint({ ...state, transactions: Object.fromEntries(kept) });
+  },
+});
+
 export const profileBugs: Readonly<Record<string, ProfileBug>> = {
   "a learner refuses to vote": {
     plan: createRaftPlan(withSilentLearners),
@@ -267,5 +280,10 @@ export const profileBugs: Readonly<Record<string, ProfileBug>> = {
     ),
     knownSeed: 17,
     report: /oldest/,
+  },
+  "a coordinator's checkpoint omits recovered commits": {
+    plan: createTwoPhaseCommitPlan(withoutRecoveredCommits),
+    knownSeed: 18,
+    report: /A checkpoint of a does not restore its state: outcomes\.\S+ is "committed"/,
   },
 };
