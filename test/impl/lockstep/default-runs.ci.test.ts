@@ -45,16 +45,16 @@ test.each(Object.entries(profileBugs))(
 );
 
 // These setups now have a `tolerance`. The numbers of steps are those of release 0.5.0. Raft's
-// and leader-follower's are those of 0.6.0, for runs that later corrections do not affect.
+// is that of 0.6.0 and leader-follower's of 0.7.0, for runs that later corrections do not affect.
 test.each([
   ["raft", "membership changes", 1203],
   ["quorum-store", "independent quorums", 1934],
   ["sloppy-quorum", "sloppy", 657],
   ["gossip", "rumours and anti-entropy", 793],
-  ["leader-follower", "supervised", 1692],
+  ["leader-follower", "supervised", 5264],
   ["database", "real client, snapshot", 3816],
 ])('a replay code of format 4 keeps its run of %s, "%s"', async (name, setup, steps) => {
-  const seed = { raft: 1, "leader-follower": 12 }[name] ?? 3;
+  const seed = { raft: 1, "leader-follower": 0 }[name] ?? 3;
   const replay = encodeRun({ setup, nodes: 3, source: { seed, profile: seed } });
   const plan = withShortWait(await conformancePlans[name](), setup);
   expect(await runPlan(plan, { replay })).toMatchObject({ verdict: "conforms", steps });
