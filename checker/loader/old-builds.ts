@@ -3,7 +3,7 @@
 import { realpathSync } from "node:fs";
 import { relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
-import { buildAssumptions } from "./build-assumptions.ts";
+import { buildAssumptions, OLD_BUILD_TEXT } from "./build-assumptions.ts";
 import { listInstances } from "./exported-instances.ts";
 import { listImportedModules } from "./project/imports.ts";
 import { attempt } from "./project/lookups.ts";
@@ -12,7 +12,7 @@ import { ModuleResolver } from "./project/module-resolver.ts";
 const formatPath = (path: string, cwd: string): string => relative(cwd, path).replaceAll(sep, "/");
 
 export const describeOldBuild = (file: string, cwd: string): string =>
-  `${formatPath(file, cwd)} is up to date, although its package has newer sources; to check those, build it again`;
+  `${formatPath(file, cwd)} ${OLD_BUILD_TEXT}`;
 
 const inspectImports = (entry: string) => {
   const resolver = new ModuleResolver();

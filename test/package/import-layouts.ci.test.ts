@@ -85,6 +85,20 @@ describe.for(["module", "commonjs"])("in a %s package", (type) => {
     expect(output.match(/ lib\/dist\/index\.js is up to date/g), output).toHaveLength(3);
   });
 
+  test("the violations of a spec and a scenario name an old build too", () => {
+    const { "lib/src/index.ts": source, ...files } = EDITED;
+    const { output } = runInside("violated old build", {
+      ...files,
+      "lib/src/main.ts": source,
+      "spec.ts": createSpec('import "rules"; const LIMIT = 5;'),
+      "spec.plain.scenario.mjs": `import { scenario } from "quorate/async";
+        import "rules";
+        export default scenario((world) => world.process("a", async () => { throw new Error("no"); }));`,
+    });
+    expect(output.match(/^violated /gm), output).toHaveLength(2);
+    expect(output.match(/ lib\/dist\/index\.js is up to date/g), output).toHaveLength(2);
+  });
+
   test("the error of a source that needs its bundler says to build again", () => {
     const files = { ...EDITED, "lib/src/index.ts": "export const LIMIT = __LIMIT__;" };
     expect(runInside("bundled", files).output).toMatch(

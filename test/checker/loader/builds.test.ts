@@ -7,10 +7,15 @@ import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type ProjectFiles, writeFiles } from "../cli/create-project.ts";
 
 /** Writes the files, then the build, and then the edited file. Marks a build that is reported. */
-const findModule = (built: string, edited: string, files: ProjectFiles = {}): string => {
+const findModule = (
+  built: string,
+  edited: string,
+  files: ProjectFiles = {},
+  subpath = "",
+): string => {
   const root = realpathSync(temporaryFolder());
   const folder = join(root, "core");
-  const manifest = JSON.stringify({ exports: `./${built}` });
+  const manifest = JSON.stringify({ exports: { [`.${subpath}`]: `./${built}` } });
   const all = { "package.json": manifest, "src/index.ts": "", [built]: "", [edited]: "", ...files };
   writeFiles(folder, all);
   writeFiles(root, { "node_modules/core": "-> ../core" });
@@ -19,7 +24,7 @@ const findModule = (built: string, edited: string, files: ProjectFiles = {}): st
   });
   const resolver = new ModuleResolver();
   const from = join(root, "spec.ts");
-  const found = resolver.find("core", from)!;
+  const found = resolver.find(`core${subpath}`, from)!;
   return relative(folder, found) + (resolver.isOldBuild("core", from, found) ? " (old)" : "");
 };
 
@@ -40,10 +45,27 @@ test.for([
   ["dist/lock.spec.js", "src/lock.spec.ts", "src/lock.spec.ts"],
   ["dist/v2/index.js", "src/v2.ts", "dist/v2/index.js (old)"],
   ["dist/es/index.js", "src/es.ts", "dist/es/index.js (old)"],
+  ["dist/node/index.js", "src/index.ts", "src/index.ts"],
+  ["dist/esm/production/index.js", "src/index.ts", "src/index.ts"],
+  ["build/modern/index.js", "src/index.ts", "src/index.ts"],
+  ["dist/node/index.js", "src/node.ts", "dist/node/index.js (old)"],
+  ["dist/node/index.js", "src/index.node.ts", "dist/node/index.js (old)"],
   ["bundle.js", "src/index.ts", "bundle.js (old)"],
 ])("%s, after an edit of %s, leads to %s", ([built, edited, expected]) =>
   expect(findModule(built, edited)).toBe(expected),
 );
+
+test("a folder that the import names is a module and no format", () => {
+  expect(findModule("dist/node/index.js", "src/server.ts", {}, "/node")).toBe(
+    "dist/node/index.js (old)",
+  );
+});
+
+test("a bundle is reported as old after an edit of another package that it includes", () => {
+  const sources = ["../../util/index.ts", "../src/index.ts"];
+  const files = { "dist/index.js.map": JSON.stringify({ sources }) };
+  expect(findModule("dist/index.js", "../util/index.ts", files)).toBe("dist/index.js (old)");
+});
 
 const createMap = (...names: string[]) =>
   JSON.stringify({ sources: names.map((name) => `../src/${name}.ts`) });
