@@ -23,11 +23,13 @@ export const formatHeadlineFigures = (): string => {
   const realistic = (row: string) => readCell("Realistic models", row, "transitions per second");
   const voting = realistic("voting, with guards over quorums");
   const symmetric = realistic("a replicated log, with ordered channels and symmetry");
+  const logs = readCell("Specs with logs", "replicas with logs of records", "states per second");
   const paxos = (column: string) => readCell("The symbolic engine", "Paxos, 5 acceptors", column);
   return `- On one thread, two-phase commit is checked at ${rate("Quorate")} transitions per second. SPIN checks the same model at ${rate("SPIN 6.5.2")}.
 - That is the best case. Three models written without tuning run at ${symmetric} to ${voting} transitions per second, including startup.
+- Logs are the slow case: a model whose steps read whole lists of records runs at ${logs} states per second.
 - Larger specs are slower: Raft with three servers and crashes has ${raft("states")} states. Its search takes ${raft("seconds")} seconds, and ${raft("bytes per state")} bytes per state.
-- The symbolic engine verifies the ${paxos("states")} states of Paxos with five acceptors in ${paxos("seconds")} seconds.
+- The optional symbolic engine, which handles sets of states at once, verifies the ${paxos("states")} states of Paxos with five acceptors in ${paxos("seconds")} seconds.
 
 These figures are from virtual machines with two cores. [Performance](${PAGE}) has the methods and the hardware.
 `;
