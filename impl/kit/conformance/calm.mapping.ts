@@ -19,7 +19,7 @@ export const PROMPT_REPLIES = { timeoutMs: 150, loneTimeoutMs: 25 } as const;
 const OPTIONS = Object.keys({
   timeoutMs: true,
   loneTimeoutMs: true,
-  lossTimeoutMs: true,
+  lossDelayMs: true,
   mayLose: true,
   failures: true,
   faultTimers: true,
@@ -70,21 +70,25 @@ const validateCalm = (
   { timers, results }: Schema,
   calm: Pick<
     Calm<never>,
-    "failures" | "faultTimers" | "timeoutMs" | "loneTimeoutMs" | "lossTimeoutMs"
+    "failures" | "faultTimers" | "timeoutMs" | "loneTimeoutMs" | "lossDelayMs"
   >,
 ): void => {
   requireKnown("calm", Object.keys(calm), OPTIONS);
   requireKnown("calm.faultTimers", calm.faultTimers ?? [], Object.keys(timers));
   // The kit itself refuses an invalid command.
   requireKnown("calm.failures", calm.failures ?? [], Object.keys({ ...results, refused: {} }));
-  for (const option of ["timeoutMs", "loneTimeoutMs", "lossTimeoutMs"] as const) {
+  for (const option of ["timeoutMs", "loneTimeoutMs", "lossDelayMs"] as const) {
     const value = calm[option];
     if (value !== undefined && !(Number.isFinite(value) && value > 0))
       throw new SpecError(`calm.${option} is ${value}; it must be a positive, finite number.`);
   }
 };
 
-const requireKnown = (where: string, names: readonly string[], known: readonly string[]): void => {
+export const requireKnown = (
+  where: string,
+  names: readonly string[],
+  known: readonly string[],
+): void => {
   const unknown = names.find((name) => !known.includes(name.split(".")[0]));
   if (unknown !== undefined)
     throw new SpecError(

@@ -22,6 +22,7 @@ import { type CoreOptions, createPureCore, type RuntimeTypes } from "../create-c
 import type { Protocol } from "../protocol.ts";
 import type { Schema, Union } from "../schema.ts";
 import { adaptCalm } from "./calm.mapping.ts";
+import { validateLastingFaults } from "./lasting-faults.mapping.ts";
 
 /** The random runs in which an implementation is compared with its spec. */
 export interface ConformancePlan {
@@ -230,6 +231,7 @@ export const kitSimulation = <W extends Schema, S>(
     lastingFaults,
     calm,
   } = options;
+  if (lastingFaults) validateLastingFaults(lastingFaults);
   const config = resolveConfig(protocol, { nodes, ...options.config });
   let count = 0;
   return {

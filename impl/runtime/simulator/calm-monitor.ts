@@ -25,6 +25,8 @@ interface Demand {
   /** Begins the report of a failure: "In a run without faults". */
   readonly situation: string;
   readonly timeoutMs: number;
+  /** Further time for each request, in which its node may also hand it back to the client. */
+  readonly extraMs?: number;
   /** Whether the demand still applies. */
   readonly applies?: () => boolean;
 }
@@ -151,7 +153,7 @@ export class CalmMonitor<P extends Protocol> implements Monitor<P> {
       dueFromMs: agenda.now,
       hasWaited: false,
       isCalm: this.#demand !== undefined,
-      extraMs: 0,
+      extraMs: this.#demand?.extraMs ?? 0,
     };
     this.#calls.set(`${seq} ${session}`, call);
     this.#history.push(call);

@@ -157,14 +157,14 @@ export class CalmPhase<P extends Protocol> {
 
   /** A bare quorum needs every message, so a protocol that never resends one needs an election. */
   *#sendWithLosses(down: readonly NodeId[]): Sequence {
-    const { lossTimeoutMs: timeoutMs, mayLose } = this.#calm;
-    if (timeoutMs === undefined) return;
+    const { lossDelayMs: extraMs, mayLose } = this.#calm;
+    if (extraMs === undefined) return;
     const { requests } = this.#world.cluster;
     const monitor = this.#monitor;
     const settled = `In a settled cluster with ${describeOutage(down)}`;
     const applies = (): boolean => down.length === 0 || this.#progress.tolerates(down);
     for (let i = 0; i < REQUESTS_WITH_LOSS && applies(); i++) {
-      const demand = { situation: settled, timeoutMs, applies };
+      const demand = { situation: settled, timeoutMs: this.#timeoutMs, extraMs, applies };
       const earlier = new Set(requests);
       let position = i % MAX_LOST_POSITION;
       this.#network.shouldLose = ({ from, to, message }) => {

@@ -3,6 +3,7 @@
 // healthy ones have answered and settled. So no later fault or repair can end a stall by chance.
 import type { Cluster } from "../cluster.ts";
 import type { NodeId, Protocol } from "../core.ts";
+import { crashHost } from "../host-steps.ts";
 import type { Clients } from "./clients.ts";
 import { drawRates, noFaults, resolveFaults } from "./faults.ts";
 import {
@@ -24,7 +25,13 @@ import type { World } from "./world.ts";
 
 const DEFAULT_FREEZES = 12;
 /** The observer sees further freezes until the run has grown by this factor since the first. */
-const OBSERVED_GROWTH = 1.5;
+const OBSERVED_GROWTH = 1.6;
+/** By default, no storm begins after this many steps that the observer has not seen. */
+const MAX_UNOBSERVED_STEPS = 5_000;
+/** Nor does one begin once those steps have made the run grow by this factor. */
+const MAX_UNOBSERVED_GROWTH = 4;
+/** Each sync copies a disk's list of records, which would make a long run quadratic. */
+const MAX_DISCARDED_RECORDS = 200;
 /** A storm or an idle time lasts for up to one of these, so that every time scale gets its share. */
 const DURATION_LIMITS_MS = [1, 100, 400, 1_200];
 
@@ -83,8 +90,18 @@ export class Freezes<P extends Protocol> {
       this.#recover();
       this.#progress.loseDisk();
     }
-    if (!isFullyObserved) this.#world.stopObserving();
-    for (; left > 0; left--) this.#freeze(this.#storm());
+    if (!isFullyObserved) {
+      this.#world.stopObserving();
+      this.#world.maxDiscardedRecords = MAX_DISCARDED_RECORDS;
+    }
+    const lastStep =
+      this.#options.freezes === undefined
+        ? Math.min(
+            statistics.events + MAX_UNOBSERVED_STEPS,
+            statistics.events * MAX_UNOBSERVED_GROWTH,
+          )
+        : Number.POSITIVE_INFINITY;
+    for (; left > 0 && statistics.events < lastStep; left--) this.#freeze(this.#storm());
     this.#recover();
     this.#freezeForGood();
   }
@@ -238,7 +255,7 @@ export class Freezes<P extends Protocol> {
     );
     if (!isIdle && settlesAtRate !== undefined) {
       clients.keepBusy(settlesAtRate);
-      this.#require(`at ${settlesAtRate} requests per second, `, () => this.#listUnsettled());
+      this.#require("under a steady load, ", () => this.#listUnsettled());
     }
     clients.finish();
     if (!this.#mayMissLeader)
@@ -276,7 +293,8 @@ export class Freezes<P extends Protocol> {
     if (this.#mayFaultyNodeLead) return [];
     const { cluster } = this.#world;
     const nodes = { ...cluster.nodes };
-    for (const node of this.#faulty) nodes[node] = { up: false, disk: nodes[node].disk };
+    for (const node of this.#faulty)
+      if (nodes[node].up) nodes[node] = crashHost(nodes[node], nodes[node].disk.lsn);
     return toList(this.#simulation.unsettled?.({ ...cluster, nodes }));
   }
 

@@ -20,7 +20,7 @@ export interface LastingFaults<State> {
   readonly repliesWithoutRetry?: boolean;
   /** The cluster must also settle while clients send about this many requests per second. */
   readonly settlesAtRate?: number;
-  /** The number of storms and freezes in a run. Default: 12. */
+  /** The number of storms and freezes in a run. Default: 12, or fewer if they take many steps. */
   readonly freezes?: number;
   /** Whether the observer sees all freezes. By default it sees the first few, which saves time. */
   readonly isFullyObserved?: boolean;

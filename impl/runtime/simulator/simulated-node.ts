@@ -1,7 +1,7 @@
 // One node in virtual time. It schedules its host's timers and disk syncs, and can crash or pause.
 import type { Input, Lsn, NodeId, Protocol } from "../core.ts";
 import { createReplacementDisk, emptyDisk, type HostStep, lastLsn, type UpHost } from "../host.ts";
-import { bootHost, crashHost, handleInput, syncHost } from "../host-steps.ts";
+import { bootHost, crashHost, dropRecords, handleInput, syncHost } from "../host-steps.ts";
 import type { World } from "./world.ts";
 
 type ExternalInputKind = Exclude<Input<Protocol>["kind"], "durable" | "choice">;
@@ -202,7 +202,11 @@ export class SimulatedNode<P extends Protocol> {
       world.statistics.faults.syncError++;
       return this.crash();
     }
-    const step = syncHost(world.driver, node, world.nodes[node] as UpHost<P>, lsn);
+    let host = world.nodes[node] as UpHost<P>;
+    const { disk } = host;
+    if (disk.discarded - (disk.lsn - disk.records.length) > world.maxDiscardedRecords)
+      host = { ...host, disk: dropRecords(disk, disk.discarded) };
+    const step = syncHost(world.driver, node, host, lsn);
     world.moved({ action: "sync", args: { node, lsn } }, node, step);
     this.applyEffects(step);
   }

@@ -115,6 +115,8 @@ export class World<P extends Protocol> {
   readonly statistics: Statistics;
   rates: Faults;
   maxOutageMs = Number.POSITIVE_INFINITY;
+  /** A running node's disk deletes its discarded records when it has more than this many. */
+  maxDiscardedRecords = Number.POSITIVE_INFINITY;
   /** The cluster as the observer saw it last. */
   lastSnapshot: Cluster<P> = this.cluster;
   monitor: Monitor<P> | undefined;

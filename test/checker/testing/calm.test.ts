@@ -3,55 +3,10 @@
 import { expect, test } from "vitest";
 import { planText, runPlan } from "../../../checker/testing/protocol/conformance.ts";
 import { encodeRun } from "../../../checker/testing/protocol/replay-code.ts";
-import {
-  type CalmOf,
-  kitSimulation,
-  mutate,
-  nameNodes,
-  natural,
-  protocol,
-  schema,
-} from "../../../impl/entries/kit.ts";
+import { type CalmOf, kitSimulation, mutate, nameNodes } from "../../../impl/entries/kit.ts";
 import type { ConformancePlan } from "../../../impl/kit/conformance/conformance-plan.mapping.ts";
-import type { RequestId } from "../../../impl/kit/protocol.ts";
 import { noFaults } from "../../../impl/runtime/simulator/faults.ts";
-import { instance, range, spec } from "../../../specs/language/index.ts";
-
-const echo = protocol(
-  {
-    name: "echo",
-    version: 1,
-    schema: schema({
-      config: {},
-      timers: { suspect: {} },
-      messages: { Ping: { id: natural }, Echo: { id: natural } },
-      records: {},
-      commands: { ping: { id: natural } },
-      results: { pong: {}, busy: {} },
-    }),
-  },
-  {
-    initial: () => ({ open: {} as Record<number, { request: RequestId; echoes: number }> }),
-    apply: {},
-    checkpoint: () => [],
-    expire: { suspect: () => {} },
-    serve: {
-      ping: (node, { id }, request) => {
-        node.state.open[id] = { request, echoes: 0 };
-        node.sendAll(node.config.nodes, { type: "Ping", id });
-      },
-    },
-    receive: {
-      Ping: (node, { id }, from) => node.send(from, { type: "Echo", id }),
-      Echo: (node, { id }) => {
-        const ping = node.state.open[id];
-        if (ping === undefined || ++ping.echoes < 2) return;
-        node.reply(ping.request, { type: "pong" });
-        delete node.state.open[id];
-      },
-    },
-  },
-);
+import { ANY_STEPS, anything, echo } from "./echo-protocol.ts";
 
 const failsWhenBusy = mutate(echo, {
   receive: {
@@ -75,18 +30,6 @@ const needsAll = mutate(echo, {
 });
 const suspects = mutate(echo, { start: (node) => node.expireIn({ type: "suspect" }, [300, 300]) });
 
-const anything = instance(
-  () =>
-    spec({
-      name: "anything",
-      state: { n: range(0, 1) },
-      init: { n: 0 },
-      actions: { step: { effect: () => {} } },
-    }),
-  {},
-);
-const ACTIONS = ["request", "deliver", "lose", "timer", "sync", "crash", "restart"];
-
 const createPlan = (
   subject: typeof echo,
   calm: boolean | CalmOf<typeof echo>,
@@ -106,10 +49,7 @@ const createPlan = (
             toleratedCrashes: 1,
             calm,
           }),
-        mapping: () => ({
-          actions: Object.fromEntries(ACTIONS.map((name) => [name, () => "step"])),
-          compare: () => [],
-        }),
+        mapping: () => ANY_STEPS,
       }) as never,
   },
 });

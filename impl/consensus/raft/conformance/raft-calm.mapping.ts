@@ -74,6 +74,9 @@ const isExpiredTransfer = (call: Call<Tagged>): boolean =>
 export const RAFT_CALM: CalmOf<Protocol<RaftSchema, RaftState>> = {
   ...STABLE_LEADER,
   isOutside,
+  // A change of leader rightly needs another election if one of its messages is lost.
+  mayLose: (message, command) =>
+    !/Vote|TimeoutNow/.test(message.type) && !/-member$|^transfer-leadership$/.test(command.type),
   mayWait: (call, states) =>
     isTargetBehind(states) || (Boolean(findJoiner(call.command)) && hasMemberDown(states)),
   extraTimeMs: (call, states) => {

@@ -88,7 +88,28 @@ export const STABLE_LEADER = {
   failures: ["refused"],
   faultTimers: ["election"],
   extraTimeMs: getLogDelayMs,
+  lossDelayMs: 2_000,
 };
+
+/** In a freeze, a log settles whenever a heartbeat falls between two writes. */
+export const LOG_PROGRESS = { repliesWithoutRetry: true, settlesAtRate: 20 };
+
+/**
+ * A leader retains only so many entries for the receiver of a snapshot. With tiny limits, the
+ * transfer outlasts them, and so it needs a pause in the writes.
+ */
+const hasSlowTransfers = ({
+  keep = 20,
+  piece = 100_000,
+}: {
+  keep?: number;
+  piece?: number;
+}): boolean => keep < 20 && piece < 100_000;
+
+/** With short timeouts, one lost heartbeat rightly starts an election. */
+const toleratesLoss = ({ config, profile }: Scenario): boolean =>
+  isSinceVersion(profile, 7) &&
+  !("election" in config && config.election === SHORT_TIMEOUTS.election);
 
 const STEADY_LOAD = { clients: 4 };
 /** With a quiet cluster between the bursts, a deposed leader's log is longer than its successor's. */
@@ -125,7 +146,7 @@ export const simulateScenario = <W extends Schema, S>(
   nodes: readonly NodeId[],
   progress: Pick<
     KitSimulationOptions<W, NoInfer<S>>,
-    "unsettled" | "failures" | "toleratedCrashes" | "tolerance" | "calm"
+    "unsettled" | "failures" | "toleratedCrashes" | "tolerance" | "lastingFaults" | "calm"
   > = {},
 ): ReturnType<typeof kitSimulation<W, S>> => {
   const {
@@ -140,16 +161,22 @@ export const simulateScenario = <W extends Schema, S>(
     ...options
   } = scenario;
   const drawNode = (draw: Chooser) => drawOneOf(draw, nodes);
+  const config = { ...scenario.config, ...scenario.profile?.drawLimits({ keep: 0, batch: 1 }) };
   const simulation = kitSimulation(protocol, {
     ...options,
     ...progress,
+    ...(hasSlowTransfers(config) && {
+      lastingFaults: { ...progress.lastingFaults, settlesAtRate: 1 },
+    }),
     nodes,
-    config: { ...scenario.config, ...scenario.profile?.drawLimits({ keep: 0, batch: 1 }) },
+    config,
     next: (draw, count) => next(draw, count, scenario.profile) as never,
     core: { gathers, slack },
   });
   const run: typeof simulation = {
     ...simulation,
+    ...(simulation.calm &&
+      !toleratesLoss(scenario) && { calm: { ...simulation.calm, lossDelayMs: undefined } }),
     workload: {
       ...simulation.workload,
       think: thinkMs,

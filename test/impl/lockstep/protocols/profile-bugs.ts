@@ -186,8 +186,8 @@ const withoutRecoveredCommits = mutate(commit, {
 export const profileBugs: Readonly<Record<string, ProfileBug>> = {
   "a learner refuses to vote": {
     plan: createRaftPlan(withSilentLearners),
-    knownSeed: 15,
-    report: /no progress .* crashed as soon as the others could do without it/,
+    knownSeed: 3,
+    report: /no progress .*struck as soon as the others could do without it/,
   },
   "the default R and W are half of an even number of nodes": {
     plan: createQuorumStorePlan(withHalfQuorums),
@@ -196,13 +196,13 @@ export const profileBugs: Readonly<Record<string, ProfileBug>> = {
   },
   "a digest leaves out the key, so that two keys with one version cancel": {
     plan: createGossipPlan(withKeylessDigests),
-    knownSeed: 19,
+    knownSeed: 4,
     report: /the nodes have different items/,
   },
   "a failed transfer of leadership is never abandoned": {
     plan: createRaftPlan(withEndlessTransfers),
     knownSeed: 4,
-    report: /with \w down .* the request {"type":"transfer-leadership".* got no reply/,
+    report: /the transfer of leadership to \w has not ended/,
   },
   "a leader answers a read only when a second one waits": {
     plan: createRaftPlan(withLoneReadsWaiting),
@@ -222,8 +222,8 @@ export const profileBugs: Readonly<Record<string, ProfileBug>> = {
         ({ state }) => state.role === "participant",
       ),
     ),
-    knownSeed: 2,
-    report: /in doubt .* could decide it\. Nodes that are down: a\./,
+    knownSeed: 0,
+    report: /in doubt .* could decide it\. .*Nodes: a is down/,
   },
   "a store keeps the transactions that have ended": {
     plan: createTwoPhaseCommitPlan(withEndedTransactionsKept),
@@ -283,7 +283,7 @@ export const profileBugs: Readonly<Record<string, ProfileBug>> = {
   },
   "a coordinator's checkpoint omits recovered commits": {
     plan: createTwoPhaseCommitPlan(withoutRecoveredCommits),
-    knownSeed: 18,
+    knownSeed: 17,
     report: /A checkpoint of a does not restore its state: outcomes\.\S+ is "committed"/,
   },
 };
