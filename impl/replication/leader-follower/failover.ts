@@ -18,10 +18,12 @@ const nextEpoch = ({ state, config, self }: LeaderFollowerNode): number => {
 const enterEpoch = (node: LeaderFollowerNode, epoch: number): void => {
   const { state, config } = node;
   node.append({ type: "Epoch", epoch, leads: state.leads, ...getEpochModes(node) });
-  // If the claim appoints nobody, the previous leader tries to lead again. It must wait longer than
-  // the claimant waits for a node that is down, or the two would keep outbidding each other.
+  // If the claim appoints nobody, the previous leader or an earlier claimant tries again. It must
+  // wait longer than the claimant waits for a node that is down, or the two would keep outbidding
+  // each other.
   const [minMs, maxMs] = config.patience;
-  if (state.leads) node.expireIn({ type: "claim" }, [maxMs + minMs, 2 * maxMs]);
+  if (state.leads || state.claim !== null)
+    node.expireIn({ type: "claim" }, [maxMs + minMs, 2 * maxMs]);
 };
 
 /** Starts a failover. `waiting` holds the `promote` requests to answer when it ends. */

@@ -218,3 +218,13 @@ describe("leader-follower keeps a promoted leader", () => {
     expect(cluster.getLeadership("c")).toEqual({ ...promoted, leader: "b" });
   });
 });
+
+test("leader-follower ends competing failovers while a node stays cut off", () => {
+  const cluster = startCluster(leaderFollower(keyValue), "abcd");
+  cluster.cut("ab ac ad ba ca da");
+  for (const node of "bcd") {
+    cluster.submit(node, { type: "promote" } as never);
+    cluster.run(300);
+  }
+  cluster.expectWrite("b");
+});
