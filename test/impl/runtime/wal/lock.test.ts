@@ -7,12 +7,13 @@ import { beforeEach, expect, test, vi } from "vitest";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-/** Lets a test run other lock attempts just before the next link is created. */
+/** Lets a test run other lock attempts just before the next numbered link is created. */
 const hooks = vi.hoisted(() => ({ beforeSymlink: async (): Promise<void> => {} }));
 
 vi.mock("node:fs/promises", async (original) => {
   const real = await original<typeof import("node:fs/promises")>();
   const symlink: typeof real.symlink = async (...link) => {
+    if (!/\/\d+$/.test(String(link[1]))) return real.symlink(...link);
     const { beforeSymlink } = hooks;
     hooks.beforeSymlink = async () => {};
     await beforeSymlink();
