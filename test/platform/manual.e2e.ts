@@ -17,6 +17,10 @@ const runExample = async (project: string, command: string): Promise<string> => 
   return lineCount === undefined ? output : output.split("\n").slice(-Number(lineCount)).join("\n");
 };
 
+/** Here the package is installed above the project, so a location in it is a full, native path. */
+const shortenPackagePaths = (output: string): string =>
+  output.replace(/(?<=^ +at ).*(node_modules.*)/gm, (_, path) => path.replaceAll("\\", "/"));
+
 test.each(["README.md", "docs/tutorials/install.md", "docs/tutorials/first-spec.md"])(
   "the commands of %s print what it shows",
   async (page) => {
@@ -29,7 +33,7 @@ test.each(["README.md", "docs/tutorials/install.md", "docs/tutorials/first-spec.
         const actual = await runExample(project, command);
         if (isWindows && command.includes(CLUSTER_EXAMPLE))
           expect.soft(actual).toContain("cannot run on Windows");
-        else expect.soft(normalised(actual), command).toBe(normalised(output));
+        else expect.soft(normalised(shortenPackagePaths(actual)), command).toBe(normalised(output));
         for (const [replay] of actual.matchAll(/quorate replay \S+$/gm))
           expect.soft(await runExample(project, `npx ${replay}`)).toMatch(/^confirmed /m);
       }
