@@ -1,5 +1,8 @@
-// Looks for a step that the code may have taken together with the one that it reported. It is only
-// named in the report, because inferring it could explain a bug away.
+// Looks for a step that the code may have taken together with the one that it reported. For example,
+// a Raft follower reports `acceptEntries`, but its commit index moves further than that step allows.
+// If `learnCommitIndex` would explain the difference, the report names it.
+//
+// The check still fails, because the extra change may be a bug that only looks like that step.
 import { equal } from "../../specs/language/equal.ts";
 import { ignoreSpecErrors } from "../model/call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";

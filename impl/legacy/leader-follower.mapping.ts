@@ -34,6 +34,7 @@ export const leaderFollowerMapping = (
         replica: (id) => ({
           up: true,
           following: true,
+          // By default the spec truncates logs by epoch. It then needs no mark, and leaves it at 0.
           highWaterMark: 0,
           log: logs[ids.indexOf(id)].map((request) => ({ epoch: 1, write: numberOf(request) })),
         }),

@@ -1,17 +1,22 @@
 // Handles parameters that list objects of the spec's own, as in `params: { v: [A, B] }`.
 //
-// A spec may expect both `v === A` and `v === s.held`. Both can be true only if `A` itself is the
-// interned object for its content. So each listed object, and each object inside one, is:
+// Immutable values are *interned*: a table for the whole process has one object for each content,
+// so that `===` compares contents. But a spec may expect both `v === A` and `v === s.held`, and both
+// can be true only if `A` itself is the interned object. So each listed object, and each object
+// inside one, is treated in one of three ways. With `const A = { id: 1 }`:
 //
-// - kept, if it can never meet an equal value;
-// - adopted, if the state or another parameter can hold an equal value. Within this model it
-//   becomes the interned object (see schema/intern-scope.ts);
-// - replaced, if another object already has that role: an equal object that was listed earlier, or
-//   a member of a `subsets` domain. The replacement is also written into the spec's array or
-//   object, so that `array.indexOf(v)` still works.
+// - *Kept*, if no equal object can come from the state, from a parameter's domain, or from the lists
+//   of the same action. Example: `params: { v: [A] }`, and the state holds only numbers. The action
+//   is given `A`, which needs no interning.
+// - *Adopted*, if one can. Example: the state has a set of `{ id }` records. This model then uses `A`
+//   in place of the table's `{ id: 1 }`, in that set too (see schema/intern-scope.ts).
+// - *Replaced*, if it would be adopted, but another object already has that role: an equal one that
+//   was listed earlier, or a member of a `subsets` domain. Example: `params: { v: [A], w: [B] }` with
+//   `const B = { id: 1 }`. The action is given `A` for `w` too. `A` is also written over `B` in the
+//   spec's array, so that `array.indexOf(w)` still works.
 //
-// Either way, the spec may still hold an equal object that is not the model's. identity-check.ts
-// reports a function that compares a value with it.
+// A *rival* is an object that the spec still holds, and that equals the model's object without being
+// it. `B` is a rival of `A`: `w === B` is always false. identity-check.ts reports such a comparison.
 import { isDomainValue } from "../../../specs/language/types/domain.ts";
 import {
   adoptAsInterned,
@@ -34,7 +39,7 @@ interface InternedModelParts {
   readonly actions: readonly ModelAction[];
   /** Converts an interned value from outside the model, such as a value of `forEach`. */
   readonly toModelValue: (value: unknown) => unknown;
-  /** Set if the spec may hold equal objects that are not the model's. */
+  /** Set if the spec may hold rivals. */
   readonly rivals?: RivalObjects | undefined;
 }
 
@@ -89,19 +94,24 @@ const getOverwritten = memoizeByObject((_holder: object) => new Map<string, obje
 
 /** Decides for each listed object of one model whether it is kept, adopted or replaced. */
 class ListedObjects implements InternScope, RivalObjects {
+  /**
+   * Maps an object of the intern table to the listed object that was adopted in its place. It maps
+   * to itself if the listed object could not be adopted (see `#adoptOrReplace`).
+   */
   readonly substitutes = new Map<unknown, object>();
-  /** Reading one of these from a listed record that lacks it gives undefined, not an error. */
+  /** The fields of all listed records. Reading one that a record lacks is not an error. */
   readonly #fieldNames: readonly string[];
   /** Interned values that the spec can hold already, so that nothing may take their place. */
   readonly #pinned = new Set<unknown>();
-  /** Listed objects that can meet an equal value, and all objects inside them. */
-  readonly #shared = new Set<object>();
+  /** Listed objects that must be adopted or replaced, and all objects inside them. */
+  readonly #needsInterning = new Set<object>();
+  /** Maps each listed object that has been decided on to the object that the model uses for it. */
   readonly #resolved = new Map<unknown, object>();
   /** The objects that actions are given, and all objects inside them. */
   readonly #given = new Set<object>();
-  /** For each of those, the listed objects that it has replaced. */
+  /** Maps an object of the model to the listed objects that it has replaced, which are its rivals. */
   readonly #replaced = new Map<object, Set<object>>();
-  /** The values of each parameter that lists them, by its title. */
+  /** The values of each parameter that lists them, by a title such as "parameter v of send". */
   readonly #valuesByParameter = new Map<string, readonly unknown[]>();
 
   constructor(actions: readonly ModelAction[], variables: Variables) {
@@ -122,20 +132,25 @@ class ListedObjects implements InternScope, RivalObjects {
       ...stateSchemas.flatMap((schema) => listObjectTypes(schema, false)),
       ...parameterSchemas.flatMap((schema) => listObjectTypes(schema, true)),
     ];
-    for (const action of actions) {
-      const own = listObjects([action]);
-      const contents = own.map(this.intern);
-      const counts = new Map<unknown, number>();
-      for (const content of contents) counts.set(content, (counts.get(content) ?? 0) + 1);
-      own.forEach((object, i) => {
-        // An interned record throws when a field of another type is read from it; a copy does not.
-        const copy = JSON.parse(JSON.stringify(object));
-        if (counts.get(contents[i])! > 1 || types.some((type) => matchesSchema(type, copy)))
-          for (const nested of listNestedObjects(object)) this.#shared.add(nested);
-      });
-    }
+    for (const action of actions) this.#markObjectsToIntern(action, types);
   }
 
+  /** `types` are those of the objects that the state or a parameter's domain can hold. */
+  #markObjectsToIntern(action: ModelAction, types: readonly Schema[]): void {
+    const objects = listObjects([action]);
+    const contents = objects.map(this.intern);
+    const counts = new Map<unknown, number>();
+    for (const content of contents) counts.set(content, (counts.get(content) ?? 0) + 1);
+    objects.forEach((object, i) => {
+      const hasEqualInAction = counts.get(contents[i])! > 1;
+      // An interned record throws when a field of another type is read from it; a copy does not.
+      const copy = JSON.parse(JSON.stringify(object));
+      if (hasEqualInAction || types.some((type) => matchesSchema(type, copy)))
+        for (const nested of listNestedObjects(object)) this.#needsInterning.add(nested);
+    });
+  }
+
+  /** Returns the adopted object with this content, or else the intern table's. */
   readonly intern = (value: unknown): unknown => {
     if (!isObject(value)) return value;
     const interned = this.#internParts(value, this.intern);
@@ -166,17 +181,21 @@ class ListedObjects implements InternScope, RivalObjects {
     return { ...source, domain: { ...source.domain, values } as Schema, values };
   }
 
-  /** A domain may also be created later, inside a guard. So any adopted object may get a rival. */
+  /**
+   * Any adopted object may get a rival: a domain's values are the intern table's objects, and a
+   * guard may create a domain at any time.
+   */
   get mayHaveRivals(): boolean {
     const hasAdopted = [...this.substitutes].some(([interned, chosen]) => interned !== chosen);
     return hasAdopted || this.#replaced.size > 0;
   }
 
+  /** The titles of the parameters whose objects may have rivals. */
   get parameters(): readonly string[] {
     const adopted = [...this.substitutes].filter(([interned, chosen]) => interned !== chosen);
-    const contested = new Set([...adopted.map(([, chosen]) => chosen), ...this.#replaced.keys()]);
+    const withRivals = new Set([...adopted.map(([, chosen]) => chosen), ...this.#replaced.keys()]);
     return [...this.#valuesByParameter]
-      .filter(([, values]) => values.flatMap(listNestedObjects).some((one) => contested.has(one)))
+      .filter(([, values]) => values.flatMap(listNestedObjects).some((one) => withRivals.has(one)))
       .map(([title]) => title);
   }
 
@@ -185,15 +204,16 @@ class ListedObjects implements InternScope, RivalObjects {
   }
 
   listRivals(value: object): readonly object[] {
-    const shared = this.#internShared(value) as object;
-    const fromDomain = shared !== value && isDomainValue(shared) ? [shared] : [];
+    const inTable = this.#internInTable(value) as object;
+    const fromDomain = inTable !== value && isDomainValue(inTable) ? [inTable] : [];
     return [...(this.#replaced.get(value) ?? []), ...fromDomain];
   }
 
-  /** Returns the object that a model without adopted objects would use for the value. */
-  readonly #internShared = (value: unknown): unknown =>
-    isObject(value) ? this.#internParts(value, this.#internShared) : value;
+  /** Returns the intern table's object for the value. Unlike `intern`, it ignores adopted objects. */
+  readonly #internInTable = (value: unknown): unknown =>
+    isObject(value) ? this.#internParts(value, this.#internInTable) : value;
 
+  /** Records `original` as a rival of `value`, and likewise for the objects inside them. */
   #noteReplaced(value: Untyped, original: unknown): void {
     if (!isObject(original) || original === value) return;
     this.#replaced.set(value, (this.#replaced.get(value) ?? new Set<object>()).add(original));
@@ -205,21 +225,28 @@ class ListedObjects implements InternScope, RivalObjects {
   #resolve(value: unknown): unknown {
     if (!isObject(value) || this.#pinned.has(value)) return value;
     if (!this.#resolved.has(value))
-      this.#resolved.set(value, this.#shared.has(value) ? this.#adopt(value) : this.#keep(value));
+      this.#resolved.set(
+        value,
+        this.#needsInterning.has(value) ? this.#adoptOrReplace(value) : this.#keep(value),
+      );
     return this.#resolved.get(value);
   }
 
-  #adopt(object: object): object {
+  #adoptOrReplace(object: object): object {
     const interned = this.#internParts(object, (part) => this.#resolve(part));
-    const taken = this.#pinned.has(interned) ? interned : this.substitutes.get(interned);
-    if (taken !== undefined) return taken;
-    const chosen = this.#overwriteParts(object) ? adoptAsInterned(object, interned) : interned;
+    const replacement = this.#pinned.has(interned) ? interned : this.substitutes.get(interned);
+    if (replacement !== undefined) return replacement;
+    const hasResolvedParts = this.#overwriteParts(object);
+    // A frozen object cannot be adopted if one of its parts has to be replaced.
+    const chosen = hasResolvedParts ? adoptAsInterned(object, interned) : interned;
     this.substitutes.set(interned, chosen);
     return chosen;
   }
 
   #keep(object: object): object {
-    if (this.#overwriteParts(object)) return object;
+    const hasResolvedParts = this.#overwriteParts(object);
+    if (hasResolvedParts) return object;
+    // It is frozen, so only a copy can hold the replaced parts.
     return Object.freeze(mapParts(object, (key) => this.#resolve(Reflect.get(object, key))));
   }
 
@@ -230,7 +257,7 @@ class ListedObjects implements InternScope, RivalObjects {
     );
   }
 
-  /** Returns the shared table's object that has the same keys as `object`, and these parts. */
+  /** Returns the intern table's object that has the same keys as `object`, and these parts. */
   #internParts(object: object, internPart: (part: unknown) => unknown): object {
     if (Array.isArray(object)) return internArray(Array.from(object, internPart));
     if (object instanceof Set)

@@ -28,6 +28,9 @@ const server = spec({
   liveness: { answered: eventually((s) => s.isAnswered) },
 });
 
+/** Removes the fairness of `restart`. The action stays, but a run need never take it. */
+const UNFAIR_RESTART = { restart: undefined };
+
 const checkServer = async (changes: Record<string, object>, fairness: object = {}) => {
   const actions = Object.entries(server.actions).map(([name, action]) => [
     name,
@@ -46,14 +49,14 @@ const checkServer = async (changes: Record<string, object>, fairness: object = {
 };
 
 test("a report names the enabled step that would end the wait, and no fault or guard", async () => {
-  const { why, text } = await checkServer({}, { restart: undefined });
+  const { why, text } = await checkServer({}, UNFAIR_RESTART);
   expect(why.neverTaken).toEqual([{ action: "restart", args: {}, cause: "unfair" }]);
   expect(text).toMatch(/never taken\n +restart\(\) has no fairness.*because.*would hold/s);
   expect(text).not.toContain("blocked by");
 });
 
 test("a report leaves out an enabled step that is only a detour", async () => {
-  const { why } = await checkServer({ light: { when: true } }, { restart: undefined });
+  const { why } = await checkServer({ light: { when: true } }, UNFAIR_RESTART);
   expect(why.neverTaken?.map(({ action }) => action)).toEqual(["restart"]);
 });
 
@@ -74,7 +77,7 @@ test("a report names an action that is turned off only if it would end the wait"
   const { text } = await checkServer({ restart: { when: false } });
   expect(text).toMatch(/blocked by\n +restart\(\) is disabled: when: false/);
   expect(text).not.toContain("light");
-  const { why } = await checkServer({}, { restart: undefined });
+  const { why } = await checkServer({}, UNFAIR_RESTART);
   expect(why.blocked).toBeUndefined();
 });
 

@@ -1,4 +1,7 @@
 // Periodic jobs, polling workers and batchers race with requests. Timeouts and expiries do not.
+//
+// Each application is a string of source code that defines `answer(request, response)`. `writeApp`
+// appends an HTTP server that calls `answer` for each request.
 import assert from "node:assert/strict";
 import { describe, expect, test } from "vitest";
 import {
@@ -24,9 +27,12 @@ interface Setup {
   readonly settleMs?: number;
 }
 
-/** The application's module `store` is a remote list. */
+/**
+ * Sends one request to each target at once, which runs the `answer` that `main` defines. The
+ * application's module `store` is a remote list.
+ */
 const createScenario = (main: string, setup: Setup = {}): Scenario => {
-  const { targets = ["a"], together, check, settleMs } = setup;
+  const { targets = ["web1"], together, check, settleMs } = setup;
   const entry = writeApp({ "main.cjs": PRELUDE + main });
   return async (world) => {
     const items: string[] = [];
@@ -68,6 +74,7 @@ describe("a job that was started with the server", () => {
     "setInterval(async () => { await sleep(50); await finish() }, 60_000)",
     "setTimeout(() => {}, 10); setInterval(finish, 20)",
   ])("races with a request: %s", async (job) => {
+    // The job and the request handler, `answer`, both run `finish`.
     const scenario = createScenario(`${FINISH} ${job}; const answer = finish`, {
       check: isDoneOnce,
     });
@@ -88,7 +95,7 @@ describe("a job that was started with the server", () => {
   test("races with its copy for the work that the requests have left", async () => {
     const main = `${FINISH} const answer = () => store.add("job");
       (async () => { for (;;) { if (await store.take("job")) await finish(); await sleep(2000) } })()`;
-    const { message } = await search(main, { targets: ["a", "b"], check: isDoneOnce });
+    const { message } = await search(main, { targets: ["web1", "web2"], check: isDoneOnce });
     expect(message).toContain("done twice");
   });
 
@@ -108,7 +115,9 @@ describe("a job that was started with the server", () => {
   test.each([
     ["2000 + 1000 * Math.random()", undefined],
     ["(delay *= 2)", undefined],
-    ["100 + 100 * Math.random()", expect.any(Array)],
+    // A short sleep of varying length is not recognized as the job's next round. It could be a
+    // request's work, so the user is warned when a schedule ends without it.
+    ["100 + 100 * Math.random()", [expect.stringContaining("a schedule did not wait for a timer")]],
   ])("does not run forever if it polls after %s ms", async (delay, warnings) => {
     const main = `let delay = 1000; const answer = () => store.add("job");
       (async () => { for (;;) { await sleep(${delay}); await store.take("job") } })()`;
@@ -134,7 +143,7 @@ describe("a job that was started with the server", () => {
     expect((await search(main)).verdict).toBe("verified");
   });
 
-  test("keeps its place while another loop is in the middle of a round", async () => {
+  test("is not mistaken for another loop when both are about to set their next timer", async () => {
     const main = `let timer;
       const answer = async () => { await store.add(); if (timer) clearTimeout(timer), poll() };
       const clean = async () => { await store.add(); setTimeout(clean, 600_000) };
@@ -170,12 +179,12 @@ describe("a job that was started with the server", () => {
       explore(async (world) => {
         let count = 0;
         const store = world.remote("store", { count: () => count, add: () => ++count });
-        const app = world.app("a", entry, { replace: { store } });
+        const app = world.app("web1", entry, { replace: { store } });
         if (waitMs > 0) await world.settled(waitMs);
         await world.together([app.request("POST /")]);
         assert(count === 1, "done twice");
       }, EXHAUSTIVE);
-    expect((await sendAfter(0)).warnings?.join()).toContain("a timer of 60000 ms in a");
+    expect((await sendAfter(0)).warnings?.join()).toContain("a timer of 60000 ms in web1");
     expect(await sendAfter(59_500)).toMatchObject({ verdict: "violated", cut: 0 });
   });
 
@@ -191,7 +200,7 @@ describe("a job that was started with the server", () => {
       firings === 0
         ? [
             expect.stringMatching(
-              /^an interval of 100 ms in a \(.*main\.\w+:\d+\) never fired\. Use world/,
+              /^an interval of 100 ms in web1 \(.*main\.\w+:\d+\) never fired\. Use world/,
             ),
           ]
         : undefined,
@@ -222,9 +231,12 @@ describe("a job that was started with the server", () => {
     const together = { serial: true };
     expect((await search(main("finish"), { together })).verdict).toBe("verified");
     const flickers = `async () => { await store.add("done"); await store.take("done") }`;
-    expect((await search(main(flickers), { together })).message).toMatch(
-      /together +statuses 201\n1 then the job of a +statuses 200/,
-    );
+    const { message } = await search(main(flickers), { together });
+    // Only a request in the middle of the job sees "done" and gets 201. The report has a row for
+    // that race, and then one for the serial order in which request 1 runs before the job.
+    const rows = ["together statuses 201", "1 then the job of web1 statuses 200"];
+    const withoutPadding = message?.replaceAll(/ +/g, " ");
+    expect(withoutPadding).toContain(rows.join("\n"));
   });
 
   test("gives no warning when world.settled(ms) follows", async () => {
@@ -242,7 +254,7 @@ describe("a timer that a request sets", () => {
     const flush = async () => { await store.add(...batch); [batch, timer] = [[], undefined] };
     const answer = () => { batch.push("view"); timer ??= setTimeout(flush, ${delayMs}) }`;
   const keepsBoth: Setup = {
-    targets: ["a", "a"],
+    targets: ["web1", "web1"],
     check: (items) => assert(items.length === 2, "a view is lost"),
   };
 
@@ -269,9 +281,12 @@ describe("a timer that a request sets", () => {
       const items: string[] = [];
       const add = (...added: string[]) => void items.push(...added);
       const store = world.remote("store", { add }, { state: () => items });
-      const [a, b] = [world.app("a", idle), world.app("b", batcher, { replace: { store } })];
-      await world.together([a.request("POST /")], { settleMs: 0 });
-      await Promise.all([fetch(b.request("POST /")), fetch(b.request("POST /"))]);
+      const [web1, web2] = [
+        world.app("web1", idle),
+        world.app("web2", batcher, { replace: { store } }),
+      ];
+      await world.together([web1.request("POST /")], { settleMs: 0 });
+      await Promise.all([fetch(web2.request("POST /")), fetch(web2.request("POST /"))]);
       await world.settled(2000);
       assert(items.length === 2, "a view is lost");
     }, EXHAUSTIVE);
@@ -283,7 +298,7 @@ describe("a timer that a request sets", () => {
       if (await store.take("first")) await sleep(200); else await store.add("first");
       await finish();
     }`;
-    const setup = { targets: ["a", "b"], check: isDoneOnce };
+    const setup = { targets: ["web1", "web2"], check: isDoneOnce };
     const outcomes = async (firings: number) => {
       const seen = new Set<string>();
       await search(main, { ...setup, check: (items) => seen.add(items.join()) }, { firings });
@@ -300,7 +315,7 @@ describe("a timer that a request sets", () => {
       await store.add("after the sleep");
     }`;
     const seen = new Set<string>();
-    await search(main, { targets: ["a", "a"], check: (items) => seen.add(items.join()) });
+    await search(main, { targets: ["web1", "web1"], check: (items) => seen.add(items.join()) });
     expect(seen).toContain("after the sleep,slow");
   });
 
@@ -315,7 +330,7 @@ describe("a timer that a request sets", () => {
     const check: Setup["check"] = (items) => assert(!items.includes("timeout"));
     const { verdict, warnings } = await search(
       main,
-      { targets: ["a", "a"], check },
+      { targets: ["web1", "web1"], check },
       { firings: 2 },
     );
     expect([verdict, warnings]).toEqual(["verified", undefined]);
@@ -330,7 +345,11 @@ describe("a timer that a request sets", () => {
         return store.add("x");
       }`;
     const check: Setup["check"] = (_, statuses) => assert(statuses.includes(429));
-    const { verdict } = await search(main, { targets: ["a", "a"], check }, { randomSchedules: 20 });
+    const { verdict } = await search(
+      main,
+      { targets: ["web1", "web1"], check },
+      { randomSchedules: 20 },
+    );
     expect(verdict).toBe("verified");
   });
 });
@@ -345,23 +364,23 @@ test("a timer for metrics fires at each point of its process, in one schedule ea
     return explore(async (world) => {
       const store = world.remote("store", { add() {} });
       const start = (name: string) => {
-        const record = (point: number) => void points.add(name + point);
+        const record = (point: number) => void points.add(`${name}:${point}`);
         return world.app(name, entry, { replace: { probe: { store, record } } });
       };
-      await world.together(["a", "b"].map((name) => start(name).request("POST /")));
+      await world.together(["web1", "web2"].map((name) => start(name).request("POST /")));
     }, EXHAUSTIVE);
   };
   const plain = await sendToTwo("");
   const withMetrics = await sendToTwo("setInterval(() => record(point), 1000)");
   expect([withMetrics.verdict, withMetrics.warnings]).toEqual(["verified", undefined]);
-  expect([...points].sort().join()).toBe("a0,a1,a2,a3,b0,b1,b2,b3");
+  expect([...points].sort().join()).toBe("web1:0,web1:1,web1:2,web1:3,web2:0,web2:1,web2:2,web2:3");
   expect(withMetrics.schedules - plain.schedules).toBeLessThanOrEqual(points.size);
 });
 
 test.each([
   [
     "a job",
-    `let n = 0; if (process.env.name === "a") setInterval(() => store.add("job " + n), 100);
+    `let n = 0; if (process.env.name === "web1") setInterval(() => store.add("job " + n), 100);
       const answer = () => { n++; return store.add("x") }`,
   ],
   [
@@ -371,7 +390,7 @@ test.each([
 ])("the reductions keep every outcome of %s", async (_, main) => {
   const listOutcomes = async (reduce: ExploreOptions["reduce"] & {}) => {
     const seen = new Set<string>();
-    const setup: Setup = { targets: ["a", "b"], check: (items) => seen.add(items.join()) };
+    const setup: Setup = { targets: ["web1", "web2"], check: (items) => seen.add(items.join()) };
     expect((await search(main, setup, { reduce })).verdict).toBe("verified");
     return seen;
   };
@@ -380,7 +399,8 @@ test.each([
 
 test("a bound on preemptions that leaves schedules of applications out gives incomplete", async () => {
   const main = `const answer = async () => { await store.add("x"); await store.add("y") }`;
-  const bounded = (preemptions: number) => search(main, { targets: ["a", "b"] }, { preemptions });
+  const bounded = (preemptions: number) =>
+    search(main, { targets: ["web1", "web2"] }, { preemptions });
   const result = await bounded(1);
   expect(result.verdict).toBe("incomplete");
   expect(scenarioText(result)).toContain("every schedule with at most 0 faults and 1 preemption");

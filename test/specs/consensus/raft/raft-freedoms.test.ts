@@ -55,12 +55,13 @@ test("without freedoms, an old entry is never committed by counting", () => {
   expect(() => run.advanceCommitIndex({ i: "a", index: 1 })).toThrow("ownTerm");
 });
 
-test("a server learns of a commit in an earlier term, but not in a later one", () => {
+test("a server learns of a commit made before its own term, but not of one made after it", () => {
   const run = inheritEntry(three, ["b"]);
   run.appendEntry({ i: "a", value: 6 });
   acknowledge(run, ["b"], 2);
   run.advanceCommitIndex({ i: "a", index: 2 });
   run.timeout({ i: "b" });
+  // Server a committed in term 2. Now b is in term 3, and c is still in term 1.
   run.learnCommitIndex({ i: "b", index: 2 });
   expect(() => run.learnCommitIndex({ i: "c", index: 1 })).toThrow("later term is not supported");
 });
