@@ -32,7 +32,8 @@ const NEEDED: Readonly<Record<string, string>> = {
   "quorum-store": "a read quorum and a write quorum",
   raft: "a majority of the voters",
   "sloppy-quorum": "enough for the request's level",
-  "three-phase-commit": "one site that knows the outcome, or has not restarted since its vote",
+  "three-phase-commit":
+    "one site that knows the outcome, or has not restarted during the transaction",
   "two-phase-commit": ALL_NODES,
   zab: MAJORITY,
 };
