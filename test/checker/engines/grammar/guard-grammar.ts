@@ -73,6 +73,19 @@ const USES_OF_WRITES = [
 
 const hasWrite = (rule: string): boolean => /«[tl]»/.test(rule);
 
+const ARRAY_LOOP_HEADER = / of «[Al]»(\.entries\(\))?\) /;
+/** Marks where the body of a loop over an array starts, while the rule's holes are filled. */
+const LOOP_BODY = "§";
+const MAX_LOOP_LENGTH = 8;
+
+/** Adds an exit to a loop such as `for (const x of l) l.push(x)`, which would never end. */
+const boundLoop = (code: string): string => {
+  const [header, body = ""] = code.split(LOOP_BODY);
+  const mayGrowForever = /\bl\b/.test(header) && /\bl\.(push|unshift)\(/.test(body);
+  const exit = mayGrowForever ? `if (l.length > ${MAX_LOOP_LENGTH}) break; else ` : "";
+  return header + exit + body;
+};
+
 interface Scope {
   /** How many more levels of rules may follow. */
   readonly depth: number;
@@ -108,6 +121,10 @@ class Generator {
   }
 
   #expand(rule: string, scope: Scope): string {
+    return boundLoop(this.#fillHoles(rule.replace(ARRAY_LOOP_HEADER, `$&${LOOP_BODY}`), scope));
+  }
+
+  #fillHoles(rule: string, scope: Scope): string {
     const name = `x${this.#nameCount++}`;
     return rule.replace(/«(\w)»/g, (_, hole: string, at: number) => {
       if (hole === "x") return name;
