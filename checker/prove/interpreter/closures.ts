@@ -21,7 +21,8 @@ export interface Closure {
 }
 
 /** A spec may use another copy of the language than the checker, so it is recognized by path. */
-const LANGUAGE_FILE = /[/\\]specs[/\\]language[/\\](?:(?:types|processes|parts)[/\\])?([\w-]+)\.[jt]s(\?.*)?$/;
+const LANGUAGE_FILE =
+  /[/\\]specs[/\\]language[/\\](?:(?:types|processes|parts)[/\\])?([\w-]+)\.[jt]s(\?.*)?$/;
 
 const isInPackage = (url: string): boolean => {
   const folders = url.split(/[/\\]/);

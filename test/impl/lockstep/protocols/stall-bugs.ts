@@ -1,15 +1,15 @@
 // Seeded bugs that take no wrong step, and stall a cluster only while a fault or a load lasts.
 import { createMultiPaxosPlan } from "../../../../impl/consensus/multi-paxos/conformance/multi-paxos-plan.mapping.ts";
-import { createPrimaryBackupPlan } from "../../../../impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts";
-import { createRaftPlan } from "../../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
-import { createSloppyQuorumPlan } from "../../../../impl/replication/sloppy-quorum/conformance/sloppy-quorum-plan.mapping.ts";
-import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
-import { mutate } from "../../../../impl/kit/protocol.ts";
+import { createPrimaryBackupPlan } from "../../../../impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts";
 import { primaryBackup } from "../../../../impl/consensus/primary-backup/primary-backup.ts";
+import { createRaftPlan } from "../../../../impl/consensus/raft/conformance/raft-plan.mapping.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
+import type { ConformancePlan } from "../../../../impl/kit/conformance/conformance-plan.mapping.ts";
+import { mutate } from "../../../../impl/kit/protocol.ts";
+import { createSloppyQuorumPlan } from "../../../../impl/replication/sloppy-quorum/conformance/sloppy-quorum-plan.mapping.ts";
 import { sloppyQuorum } from "../../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
-import { type ConformancePlan } from "../../../../impl/kit/conformance/conformance-plan.mapping.ts";
+import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import type { Untyped } from "../../kit/machine/clusters.ts";
 import { ignoringMessages } from "../liveness-bug.ts";
 
