@@ -14,11 +14,23 @@ const formatPath = (path: string, cwd: string): string => relative(cwd, path).re
 export const describeOldBuild = (file: string, cwd: string): string =>
   `${formatPath(file, cwd)} ${OLD_BUILD_TEXT}`;
 
+/**
+ * Returns undefined if the lookup fails. Node may warn about a way to resolve a package that the
+ * real import never took, such as a `main` that is not built yet, so its warnings are turned off.
+ */
+const findQuietly = (find: () => string | undefined): string | undefined => {
+  if (process.noDeprecation) return attempt(find);
+  process.noDeprecation = true;
+  const file = attempt(find);
+  process.noDeprecation = false;
+  return file;
+};
+
 const inspectImports = (entry: string) => {
   const resolver = new ModuleResolver();
   const oldBuilds = new Set<string>();
   listImportedModules(realpathSync(entry), (specifier, from) => {
-    const file = attempt(() => resolver.find(specifier, from));
+    const file = findQuietly(() => resolver.find(specifier, from));
     if (file !== undefined && resolver.isOldBuild(specifier, from, file)) oldBuilds.add(file);
     return file;
   });
