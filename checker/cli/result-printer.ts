@@ -39,7 +39,7 @@ export interface CheckRun {
 
 type Overview = QuickOverview | CatalogueOverview;
 
-/** What one command checks, and how it lists the results. */
+/** The targets of one command, and the format of their results. */
 interface ResultListing {
   /** The arguments of the command. */
   readonly targets: readonly string[];

@@ -1,4 +1,4 @@
-// What the kit itself remembers about a replica. It is stored in the table of sessions, under an id
+// The kit's own metadata about a replica. It is stored in the table of sessions, under an id
 // that no client has, so that the snapshots of every protocol and every release include it.
 import type { Replica } from "./replica.ts";
 import type { Manifest } from "./snapshot-parts.ts";

@@ -58,7 +58,7 @@ export class TransfersMapping implements NodeStepMapping<KitTwoPhaseCommit, Comm
   private readonly stores: ReadonlyMap<NodeId, AccountsComparison>;
   private readonly histories = new Map<string, TransferHistory>();
   private readonly transfersByTransaction = new Map<string, RequestedTransfer>();
-  /** What the coordinator's latest table of outcomes says about each id. Few steps replace it. */
+  /** Cached lookups in the coordinator's latest table of outcomes, which few steps replace. */
   private lookups: { remembered: object; byId: Map<string, string | undefined> } | undefined;
 
   constructor(config: CommitConfig, work?: ReadonlyMap<NodeId, WorkTable>) {

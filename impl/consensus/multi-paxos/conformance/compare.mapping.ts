@@ -14,7 +14,7 @@ type State = Read<Spec["state"]>;
 type BallotMessage = Extract<Types["message"], { readonly ballot: unknown }>;
 type Mapping = IncrementalMapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
 
-/** What a replica tells its supervisor about its log. */
+/** The progress of a replica's log, as reported to its supervisor. */
 interface ReplicaProgress {
   readonly hasUnappliedEntries?: () => boolean;
 }
