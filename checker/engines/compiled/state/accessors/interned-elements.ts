@@ -99,9 +99,10 @@ export const withInternedElements = <T extends object>(
       if (typeof value === "object" && value !== null && typeof name === "string")
         return elements.show(value);
       if (typeof value !== "function") return value;
-      if (!SEARCH_METHODS.has(name)) return hasFastMethods ? toFastMethod(value) : value;
+      const method = hasFastMethods ? toFastMethod(value) : value;
+      if (!SEARCH_METHODS.has(name)) return method;
       return (sought: unknown, ...rest: unknown[]) =>
-        value.call(proxy, normalize(element, sought), ...rest);
+        method.call(proxy, normalize(element, sought), ...rest);
     },
     set: (target, name, value) => Reflect.set(target, name, copyOnStore(element, value)),
   };

@@ -88,6 +88,14 @@ const defineMethods = (findSource: FindSource) => {
       }
       return results;
     },
+    includes(sought: unknown, start?: number): unknown {
+      // Only NaN is found although it is not `===` to an element.
+      const source = start === undefined && !Number.isNaN(sought) ? findSource(this) : undefined;
+      if (source === undefined) return native.includes.call(this, sought, start);
+      for (let i = 0, { length } = source; i < length; i++)
+        if (source.at(i) === sought) return true;
+      return false;
+    },
     slice(start = 0, end?: number): unknown {
       const areIntegers = Number.isInteger(start) && (end === undefined || Number.isInteger(end));
       const source = areIntegers ? findSource(this) : undefined;

@@ -19,14 +19,17 @@ export const canSnapshot = (part: PartLayout, store: WordStore): part is MapLayo
   part.items.every(({ kind }) => kind === "array");
 
 export class MapSnapshot {
-  readonly #part: MapLayout;
-  readonly #liveView: Untyped;
+  readonly #liveView: object;
+  /** The live view's getters. Calling one is much faster than reading its key. */
+  readonly #getters: readonly (() => unknown)[];
   readonly #bits: PartBits;
   #last: { readonly bits: readonly number[]; readonly map: object } | undefined;
 
   constructor(part: MapLayout, store: WordStore, liveView: object) {
-    this.#part = part;
     this.#liveView = liveView;
+    this.#getters = part.items.map(
+      (_, key) => Object.getOwnPropertyDescriptor(liveView, key)!.get!,
+    );
     this.#bits = new PartBits(part, store);
   }
 
@@ -39,7 +42,7 @@ export class MapSnapshot {
   #copy(): object {
     const live = this.#liveView;
     const map: Untyped = Array.isArray(live) ? [] : {};
-    for (let key = 0; key < this.#part.items.length; key++) map[key] = live[key];
+    for (let key = 0; key < this.#getters.length; key++) map[key] = this.#getters[key].call(live);
     return Object.freeze(Object.setPrototypeOf(map, Object.getPrototypeOf(live)));
   }
 }
