@@ -20,18 +20,6 @@ const getListings = memoizeByObject((_: Schema) => new Map<string, KeyListing>()
 
 export const listKeyListings = (type: Schema): KeyListing[] => [...getListings(type).values()];
 
-/** The declared types of the lists whose non-enumerable keys a spec may have asked for. */
-const reflectedLists = new WeakSet<Schema>();
-
-export const isReflectedList = (type: Schema): boolean => reflectedLists.has(getDeclaredType(type));
-
-/** Call this inside the trap that lists the keys of a list. */
-export const noteListKeys = (type: Schema, trap: Trap): void => {
-  if (isReflectedList(type)) return;
-  const { lister = "" } = new TrapCaller(trap);
-  if (!["keys", "values", "entries"].includes(lister)) reflectedLists.add(getDeclaredType(type));
-};
-
 type Trap = (...args: never[]) => unknown;
 
 const LISTER_FRAME =

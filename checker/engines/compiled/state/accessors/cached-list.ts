@@ -1,6 +1,5 @@
 // The codec and the view of a list in an untraced state. Each value is decoded once, and is then
 // found by its bits.
-import { isReflectedList } from "../../../../model/audit/key-listings.ts";
 import { memoizeByObject } from "../../../../model/schema/memoize.ts";
 import type { ArrayLayout, PartLayout } from "../encoding/layout.ts";
 import type { WordStore } from "../encoding/words.ts";
@@ -139,16 +138,14 @@ export class ListCaches {
     return this.#usages.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /**
-   * Gives views the fast methods. `Object.getOwnPropertyNames` would show those, so a list goes
-   * without if the audit has seen such a call. Call this between states, once the audit has run.
-   */
-  updateMethods(): void {
+  get hasLists(): boolean {
+    return this.#lists.length > 0;
+  }
+
+  /** Gives views the fast methods. Call this between states. */
+  enableMethods(): void {
     for (const list of this.#lists) {
-      const methods = getMethodSwitch(list);
-      const isOn = !isReflectedList(list.schema);
-      if (methods.isOn === isOn) continue;
-      methods.isOn = isOn;
+      getMethodSwitch(list).isOn = true;
       for (const cache of getUsage(list).caches) cache.dropViews();
     }
   }

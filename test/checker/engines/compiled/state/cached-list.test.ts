@@ -1,6 +1,7 @@
 // Compares the caches of decoded lists, maps and ranks with plain encoding and with the reference engine.
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { NO_OP_LISTENER } from "../../../../../checker/engines/compiled/kernel/listener.ts";
 import { Stepper } from "../../../../../checker/engines/compiled/search/stepper.ts";
 import { getAccessors } from "../../../../../checker/engines/compiled/state/accessors/accessors.ts";
@@ -11,6 +12,7 @@ import {
   CURRENT,
   currentStore,
 } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
+import { createTranslator } from "../../../../../checker/engines/translation/translator.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
 import {
@@ -28,7 +30,7 @@ import { REJECTED_WRITE } from "../../../../../specs/language/rejected-write.ts"
 import { sharedHistory } from "../../../../bench/realistic/shared-history.ts";
 import { expectSameSearch } from "../compare-searches.ts";
 import { LIMITED_MEMOS } from "../memo/limited-memos.ts";
-import { runCompiled, UNCOMPARED, UNLIMITED } from "../summary.ts";
+import { runToEnd, UNCOMPARED, UNLIMITED, withoutAudits } from "../summary.ts";
 
 const Site = ids("site", 2);
 const Row = record({ time: range(0, 99) });
@@ -86,7 +88,12 @@ const gossip = () => {
 };
 
 const dropped = LIMITED_MEMOS["dropped memos"];
-const direct = { ...UNCOMPARED, memoLimits: { ...dropped.memoLimits!, largeFrom: 0 } };
+const direct = {
+  ...UNCOMPARED,
+  memoLimits: { ...dropped.memoLimits!, largeFrom: 0 },
+  // Lists get their fast methods only if a translator can read the spec's source.
+  translation: { createTranslator },
+};
 
 test.for([
   ["messages", instance(gossip, {})],
@@ -98,33 +105,64 @@ test.for([
   },
 );
 
-test.for([
-  ["getOwnPropertyNames", (list: object) => Object.getOwnPropertyNames(list)],
-  [
-    "getOwnPropertyDescriptors",
-    (list: object) => Object.keys(Object.getOwnPropertyDescriptors(list)),
-  ],
-] as const)("Object.%s shows no methods on a list", ([, listNames]) => {
-  const appends = () =>
-    spec({
-      name: "appends",
-      state: { log: listOf(range(0, 1), { atMost: 9 }) },
-      init: { log: [] },
-      actions: {
-        append: {
-          guard: (s) => listNames(s.log).length < 10,
-          effect: (s) => {
-            s.log.push(1);
-          },
-        },
+const { getOwnPropertyNames } = Object;
+
+/** Each says whether a list has only the properties of a plain array. */
+const REFLECTIONS: Record<string, (list: readonly unknown[]) => boolean> = {
+  "Object.getOwnPropertyNames": (list) => !Object.getOwnPropertyNames(list).includes("some"),
+  "Object.getOwnPropertyDescriptors": (list) => !("some" in Object.getOwnPropertyDescriptors(list)),
+  "Reflect.ownKeys": (list) => !Reflect.ownKeys(list).includes("some"),
+  "a built-in under another name": (list) => !getOwnPropertyNames(list).includes("some"),
+};
+
+/** The places in a spec where a predicate of the state can stand. */
+const PLACES: Record<string, (holds: (s: Untyped) => boolean) => Untyped> = {
+  guard: (holds) => ({ actions: { look: { guard: holds, effect: () => {} } } }),
+  parameter: (holds) => ({
+    actions: {
+      look: {
+        params: { n: { of: range(0, 1), from: (s: Untyped) => (holds(s) ? [0] : []) } },
+        effect: () => {},
       },
-      terminal: () => true,
-    });
-  for (const tuning of [UNCOMPARED, direct])
-    expect(runCompiled(buildModel(instance(appends, {})), tuning)).toMatchObject({
-      status: "exhausted",
-      states: 10,
-    });
+    },
+  }),
+  invariant: (holds) => ({ invariants: { holds } }),
+  witness: (holds) => ({ witnesses: { fails: (s: Untyped) => !holds(s) } }),
+  "step property": (holds) => ({ steps: { holds: (_: Untyped, after: Untyped) => holds(after) } }),
+  terminal: (holds) => ({ terminal: holds }),
+};
+
+/** Appends to a log without a memo, and looks at it with `isPlain` only once it is full. */
+const appends = (place: string, isPlain: (list: readonly unknown[]) => boolean) => {
+  const { actions, ...properties } = PLACES[place]((s) => s.log.length < 9 || isPlain(s.log));
+  const append = {
+    guard: (s: Untyped) => s.log.length < 9,
+    effect: (s: Untyped) => {
+      s.log.push(1);
+    },
+  };
+  const state = { log: listOf(range(0, 1), { atMost: 9 }) };
+  const definition = { name: "appends", state, init: { log: [] }, terminal: () => true };
+  return instance(
+    () => spec({ ...definition, actions: { append, ...actions }, ...properties }),
+    {},
+  );
+};
+
+const hasFastMethods = (subject: ReturnType<typeof appends>): boolean => {
+  const search = createCompiledSearch(withoutAudits(buildModel(subject)), direct);
+  runToEnd(search, UNLIMITED);
+  return search.evaluateAt(9, (s: Untyped) => s.log.some !== Array.prototype.some);
+};
+
+describe.for(Object.keys(PLACES))("a list that is read by a spec's %s", (place) => {
+  test("gets the fast methods if the code cannot list them", () => {
+    expect(hasFastMethods(appends(place, (list) => Object.keys(list).length === 9))).toBe(true);
+  });
+
+  test.for(Object.keys(REFLECTIONS))("stays a plain array if a late line calls %s", (name) => {
+    expect(hasFastMethods(appends(place, REFLECTIONS[name]))).toBe(false);
+  });
 });
 
 const logs = fc.array(fc.constantFrom({ time: 0 }, { time: 99 }), { maxLength: 5 });

@@ -31,7 +31,7 @@ const logSpec = () =>
     actions: { idle: { effect: () => {} } },
   });
 const { root, words } = buildLayout(buildModel(instance(logSpec, {})).variables);
-new ListCaches(root).updateMethods();
+new ListCaches(root).enableMethods();
 const NATIVE: Untyped = Array.prototype;
 
 const rows = fc.option(fc.nat(2).map((n) => ({ n })));
@@ -95,7 +95,12 @@ describe.for([
     }
     const callback =
       call.form === "noCallback" ? [] : call.form === "thisArg" ? [visit, "this"] : [visit];
-    const args = name === "slice" ? call.bounds : name === "push" ? call.added : callback;
+    // An index beyond the list stands for a value that is not an element, such as NaN.
+    const [index, ...start] = call.bounds;
+    const { result: sought } = runTraced(undefined, () => state.log[index as number] ?? index);
+    discardArrays();
+    const args =
+      { slice: call.bounds, push: call.added, includes: [sought, ...start] }[name] ?? callback;
     const { result, reads } = runTraced(undefined, () => {
       if (kind === "draft" && call.isAssigned) state.log = structuredClone(call.log);
       edit(call.editBefore);
@@ -127,6 +132,20 @@ describe.for([
         }),
         { numRuns: 150 },
       );
+  });
+
+  test("includes the same values as the native method finds", () => {
+    load([]);
+    const includes = (...args: unknown[]) => state.log.includes(...args);
+    fc.assert(
+      fc.property(calls, (generated) => {
+        const call = { ...generated, form: "plain" as const };
+        expect(observe("includes", includes, call)).toStrictEqual(
+          observe("includes", NATIVE.includes, call),
+        );
+      }),
+      { numRuns: 300 },
+    );
   });
 
   if (kind === "view")
