@@ -39,7 +39,7 @@ export const suggestSmallerVariables = (
   return factors.flatMap(({ of, kind, factor }) => {
     const leaves = findLeaves(variables, of).filter((leaf) => getName(leaf) === of);
     if (factor < MIN_FACTOR || kind !== "variable" || leaves.length === 0) return [];
-    return describeVariable(of, leaves[0].schema, onlyGrows(leaves, runs)) ?? [];
+    return describeVariable(of, leaves, runs) ?? [];
   });
 };
 
@@ -56,15 +56,24 @@ const onlyGrows = (leaves: readonly StateLeaf[], runs: readonly PlainState[][]):
   return changes.some((change) => change > 0) && changes.every((change) => change >= 0);
 };
 
-const describeVariable = (name: string, schema: Schema, grows: boolean): string | undefined => {
+const describeVariable = (
+  name: string,
+  leaves: readonly StateLeaf[],
+  runs: readonly PlainState[][],
+): string | undefined => {
+  const [{ schema }] = leaves;
+  const grows = onlyGrows(leaves, runs);
   if (schema.kind === "range" && schema.values.length > 2)
     return grows
       ? `${name} only counts up in the sampled runs, so it is mostly history. Stop it at the largest value that a guard or property tells apart, or reset it once it no longer matters`
       : `${name} has ${schema.values.length} possible values. Keep only as many as the guards and properties tell apart`;
-  if (schema.kind === "list")
+  const hasSeveralItems = (state: PlainState) =>
+    leaves.some(({ read }) => getSize(read(state)) > 1);
+  // A list of one item has neither a history nor an order.
+  if (schema.kind === "list" && (runs.length === 0 || runs.flat().some(hasSeveralItems)))
     return grows
-      ? `${name} only grows in the sampled runs, so it is mostly history. Keep only what is read later, such as its last item, or a flag that an invariant checks`
-      : `${name} holds up to ${schema.atMost} items in every order. Allow fewer, or use setOf if the order does not matter`;
+      ? `${name} only grows in the sampled runs, so it may be mostly history. If so, keep only what is read later, such as its last item, or a flag that an invariant checks`
+      : `${name} has room for ${schema.atMost} items, and each order of them is another state. Allow fewer, or use setOf if the order does not matter`;
   if (schema.kind === "network" && schema.discipline !== "sent")
     return `${name} holds many combinations of messages. Do not send one that is already in flight, and consume those that are out of date`;
   return undefined;

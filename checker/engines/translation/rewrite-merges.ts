@@ -167,9 +167,11 @@ const compileCopies = (
   const variables = ownName === undefined ? captured : new Map([...captured, [ownName, fn]]);
   const create = new Function(RUNTIME, ...variables.keys(), `"use strict"; return [${copies}];`);
   const functions: SpecFunction[] = create(runtime, ...variables.values());
+  // Each copy also runs the statements before the result, so the paths may be theirs.
+  const hasStatements = root.body.type === "BlockStatement" && root.body.body.length > 1;
   return functions.map((run, i) => ({
     run,
-    code: getCode(text, conjuncts.length < 2 ? root.body : conjuncts[i]),
+    code: getCode(text, conjuncts.length < 2 || hasStatements ? root.body : conjuncts[i]),
     unusedArguments: listUnusedArguments(root, conjuncts.toSpliced(i, 1)),
   }));
 };

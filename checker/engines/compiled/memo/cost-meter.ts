@@ -10,6 +10,10 @@ export class Stopwatch {
   /** The part of `totalMs` that no nested stopwatch measured. */
   ownMs = 0;
 
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
   /** Runs a function. A sample that stands for several calls has their number as its `weight`. */
   time<T>(run: () => T, weight = 1): T {
     if (this.#isRunning) return run();
@@ -47,6 +51,8 @@ export class CostMeter {
   /** The estimated size of its decision trees. */
   bytes = 0;
   #directRunCount = 0;
+  /** The time of the translations that `tracedRuns` does not include. */
+  #separateTranslationsMs = 0;
   readonly #createdAtMs = performance.now();
 
   constructor(of: string) {
@@ -55,7 +61,7 @@ export class CostMeter {
 
   /** Includes the proofs and cross-checks of its paths. */
   get milliseconds(): number {
-    return this.tracedRuns.totalMs + this.directRuns.ownMs + this.translating.ownMs;
+    return this.tracedRuns.totalMs + this.directRuns.ownMs + this.#separateTranslationsMs;
   }
 
   /** The share of the search's time so far that its traced runs have taken. */
@@ -71,6 +77,15 @@ export class CostMeter {
   timeTracedRun<T>(run: () => T): T {
     this.learnt++;
     return this.tracedRuns.time(run);
+  }
+
+  /** A guard is translated during a traced run, and a property after one. */
+  timeTranslation<T>(run: () => T): T {
+    const beforeMs = this.translating.ownMs;
+    const result = this.translating.time(run);
+    if (!this.tracedRuns.isRunning)
+      this.#separateTranslationsMs += this.translating.ownMs - beforeMs;
+    return result;
   }
 
   timeDirectRun<T>(run: () => T): T {

@@ -139,6 +139,16 @@ test.for([
   );
 });
 
+test("the refusal of a guard does not blame an operand for the statements before it", () => {
+  const source = `(s) => { const n = isLarge(s.term, void 0); return s.limit > 0 && n; }`;
+  const holds = new Function(`const isLarge = (t) => { ${WIDE_LOOP} }; return ${source};`)();
+  const [tick] = buildModel(createInstance({})).actions;
+  const action = { ...tick, parameters: [], conditions: [{ ...tick.conditions[0], holds }] };
+  expect(translator.translateGuard(action, [{}], { maxWork: 1e7, maxBytes: 2 ** 27 })).toContain(
+    "isLarge(s.term, undefined)",
+  );
+});
+
 const buildRestarts = (peers: number[][]) =>
   buildModel(
     instance(
