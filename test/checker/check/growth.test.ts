@@ -82,6 +82,38 @@ test("a profile gives the factor of each variable, and says what to try", async 
   });
 });
 
+test.for([
+  [1, false],
+  [2, true],
+] as const)("a list that reaches a length of %i gets advice: %s", async ([length, isAdvised]) => {
+  const queue = () =>
+    spec({
+      name: "queue",
+      state: { pending: listOf(range(0, 3), { atMost: 5 }) },
+      init: { pending: [] },
+      actions: {
+        add: {
+          params: { job: range(0, 3) },
+          guard: (s) => s.pending.length < length,
+          effect: (s, { job }) => void s.pending.push(job),
+        },
+      },
+      terminal: () => true,
+    });
+  expect((await getAdvice(instance(queue, {}))).includes("pending")).toBe(isAdvised);
+});
+
+test("the profile says when a translated action's effect has no memo", async () => {
+  const result = await checkQuickly(instance(independent, { top: 1 }));
+  const print = (remembered: boolean) =>
+    resultText({
+      ...result,
+      profile: [{ of: "hit", seconds: 1, ways: 9, diagramNodes: 2, remembered }],
+    });
+  expect(print(false)).toContain("but its effect reads too much to memoize");
+  expect(print(true)).not.toContain("its effect");
+});
+
 test("a limit gives the same report with compressed states, and a complete check gives none", async () => {
   const target = instance(independent, { top: 2 });
   const limited = await checkQuickly(target, { states: 1_400 });
