@@ -148,15 +148,22 @@ export const findWrongMissingValues = (seen: Observations): Warning[] => {
       value.kind === "constant" && value.node === node && (value.value ?? null) === null,
   );
   const isNullTest = ({ other }: Side) => other.node.type === "NullLiteral";
-  const getKey = ({ comparison, subject }: Side, isNull: boolean) =>
-    `${getNodeId(comparison.scope.call?.node ?? comparison.node)} ${isNull} ${quote(subject.node)}`;
-  const tests = new Set(sides.map((side) => getKey(side, isNullTest(side))));
+  const getKey = (
+    { scope, node }: Pick<Comparison, "node" | "scope">,
+    subject: Node,
+    isNull: boolean,
+  ) => `${getNodeId(scope.call?.node ?? node)} ${isNull} ${quote(subject)}`;
+  const tests = new Set([
+    ...sides.map((side) => getKey(side.comparison, side.subject.node, isNullTest(side))),
+    // In `x === null || typeof x !== "object"`, the second test covers undefined.
+    ...seen.typeTests.map((test) => getKey(test, test.subject, false)),
+  ]);
   return sides.flatMap((side) => {
     const { comparison, subject } = side;
     const { value } = subject;
     const isNull = isNullTest(side);
     // Code that tests for both is right.
-    if (tests.has(getKey(side, !isNull))) return [];
+    if (tests.has(getKey(comparison, subject.node, !isNull))) return [];
     if (comparison.by === "loose" || value.kind !== "typed") return [];
     const isWrong = isNull
       ? value.mayBeUndefined && !value.schemas.some(isNullable)

@@ -266,6 +266,8 @@ export class Interpreter {
       this.#compare(node, subject, { node: node.right, value }, "===", scope);
       return;
     }
+    if (isEquality && node.left.type === "UnaryExpression" && node.left.operator === "typeof")
+      this.#observe(scope).typeTests.push({ node, scope, subject: node.left.argument });
     const [left, right] = [this.#toOperand(node.left, scope), this.#toOperand(node.right, scope)];
     if (isEquality) this.#compare(node, left, right, operator, scope);
     if (operator === "in") this.#observe(scope).keyTests.push({ node, value: right.value });

@@ -44,6 +44,8 @@ export class Observations {
   /** Tests of which keys a map has, each with the map as its value. */
   readonly keyTests: Operand[] = [];
   readonly truthTests: Operand[] = [];
+  /** The comparisons of `typeof subject` with the name of a type. */
+  readonly typeTests: (Pick<Comparison, "node" | "scope"> & { readonly subject: Node })[] = [];
   readonly writes: Write[] = [];
   readonly functions: Set<FunctionNode> = new Set();
   /** The name of the array method, for each function that was its callback. */

@@ -145,6 +145,8 @@ describe("missing values and keys", () => {
     ['Object.keys(s.files).includes("a")', "s.files.keys()"],
     ["s.owner != undefined", undefined],
     ["s.owner !== undefined && s.owner !== null", undefined],
+    ["s.files.a?.cents === null || typeof s.files.a?.cents !== 'number'", undefined],
+    ["s.files.a?.cents === null || typeof s.order !== 'object'", "Compare with undefined"],
     ["s.files.a?.cents !== undefined", undefined],
     ["s.rows[0] !== undefined && s.order.by !== undefined", undefined],
     ["s.files.keys().length < 2 && equal({ ...s.files }, s.files)", undefined],
