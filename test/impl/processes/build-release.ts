@@ -9,9 +9,10 @@ export const RELEASES = {
   "0.6.0": "02165784",
   "0.7.0": "c9d91443",
   "0.8.0": "455d660f",
+  "0.9.0": "9602cbc5",
 } as const;
 
-export const PREVIOUS_RELEASE: string = RELEASES["0.8.0"];
+export const PREVIOUS_RELEASE: string = RELEASES["0.9.0"];
 
 /** Below node_modules, a release finds today's dependencies. */
 const CACHE = join(top, "node_modules/.cache/releases");
