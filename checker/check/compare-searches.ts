@@ -3,16 +3,8 @@ import type { ReferenceSearch } from "../engines/reference/reference-search.ts";
 import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { EngineDifference } from "../model/semantics/engine-difference.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
-import type { Result } from "../result.ts";
-import type { Finding, Search } from "../search/search.ts";
-
-interface VerifiedSearch {
-  readonly result: Result;
-  /** Undefined for a symbolic search or a cluster, of which only the counts are compared. */
-  readonly search: Search | undefined;
-  /** Whether states were left out on purpose, by partial order reduction or merged messages. */
-  readonly isReduced: boolean;
-}
+import type { Finding } from "../search/search.ts";
+import type { Pass } from "./self-checks.ts";
 
 export const rejectFindings = ({ target }: Model, [first]: readonly Finding[]): void => {
   if (first === undefined) return;
@@ -20,9 +12,9 @@ export const rejectFindings = ({ target }: Model, [first]: readonly Finding[]): 
   throw new EngineDifference(target, `finds ${what}`, first.run());
 };
 
+/** Of a symbolic search or a cluster, only the counts are compared. */
 export const compareSearches = (
-  model: Model,
-  { result, search, isReduced }: VerifiedSearch,
+  { model, evidence: { counts, properties }, search, isReduced }: Pass,
   reference: ReferenceSearch,
   getKey: (state: PlainState) => string,
 ): void => {
@@ -39,16 +31,16 @@ export const compareSearches = (
     if (indexes.has(undefined)) reject("does not reach all of its states");
   }
   if (!isReduced) {
-    compareCount("states", reference.states, result.states);
+    compareCount("states", reference.states, counts.states);
     for (const { name } of model.actions)
-      compareCount(`steps of ${name}`, reference.taken[name], result.actions[name]);
-    compareCount("transitions", reference.generated, result.generated);
+      compareCount(`steps of ${name}`, reference.taken[name], counts.taken[name]);
+    compareCount("transitions", reference.generated, counts.generated);
   }
   const declared = listDeclaredWitnesses(model);
   for (const witness of model.witnesses) {
     const { name } = witness;
     const reached = reference.witnessed.get(name);
-    const isClaimed = declared.includes(witness) && result.properties[name].verdict === "verified";
+    const isClaimed = declared.includes(witness) && properties[name].verdict === "verified";
     if (reached && !isClaimed) reject(`reaches the witness ${name}`, reached.run());
     if (!reached && isClaimed) reject(`does not reach the witness ${name}`);
   }

@@ -7,7 +7,7 @@ import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
 import { createReferenceSearch } from "../engines/reference/reference-search.ts";
 import type { SymbolicTuning } from "../engines/symbolic/tuning.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { CheckOptions, ReductionReport, SingleThreadReason } from "../result.ts";
+import type { CheckOptions, ReductionReport, Result, SingleThreadReason } from "../result.ts";
 import type { Search } from "../search/search.ts";
 import { createWorkerPool, importTranslator } from "./node-features.ts";
 
@@ -96,4 +96,16 @@ export const createEngine = async (model: Model, options: EngineOptions): Promis
   const pool = await createWorkerPool(model, options, workers);
   if ("why" in pool) return { search: await createSearch(engine, model), alone: pool };
   return { search: await createSearch(engine, model, pool) };
+};
+
+/** Reports how many threads searched, if the caller asked for more than one. */
+export const describeWorkers = (
+  { search, alone }: Engine,
+  { workers = 1 }: CheckOptions,
+): Pick<Result, "workers"> => {
+  if (workers === 1) return {};
+  const { threads, alone: reason } = search.threads ?? { threads: 1, alone };
+  return {
+    workers: { asked: workers, used: threads, ...(reason === undefined ? {} : { alone: reason }) },
+  };
 };

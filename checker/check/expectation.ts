@@ -2,28 +2,32 @@
 // some options leave a part of it without meaning. The result then names that part.
 
 import type { Model } from "../model/definition/model.ts";
-import type { CheckOptions, Mismatch, Result, Verdict } from "../result.ts";
+import type { CheckOptions, Mismatch, Result } from "../result.ts";
 import { CHECK_OPTIONS } from "../search/check-options.ts";
-import type { SearchOutcome } from "../search/run-search.ts";
-import type { SearchSummary } from "../search/search.ts";
+import type { Evidence } from "./evidence.ts";
 import { MERGED_ENGINE_USED, PROPERTIES_SELECTED } from "./skipped-checks.ts";
+import { decideVerdict } from "./verdict.ts";
 
 const COUNTS = ["states", "generated", "depth"] as const;
 
 export interface ComparedSearch {
   readonly model: Model;
-  readonly search: SearchSummary;
-  readonly ending: SearchOutcome;
+  readonly evidence: Evidence;
   readonly options: CheckOptions;
 }
 
-/** `broken` is the property that failed first, if any did. */
 export const compareWithExpectation = (
   compared: ComparedSearch,
-  verdict: Verdict,
-  broken: string | undefined,
 ): Pick<Result, "mismatches" | "skipped"> => {
-  const expect = compared.model.instance.options.expect ?? {};
+  const { model, evidence } = compared;
+  const decision = decideVerdict(model, evidence);
+  const { engine } = evidence.counts;
+  // These engines leave whole kinds of property open, and still finish their own search.
+  const isFinished = decision.cause === "open" && (engine === "symbolic" || engine === "merged");
+  const verdict = isFinished ? "verified" : decision.verdict;
+  if (verdict === "error" || verdict === "incomplete") return { mismatches: [] };
+  const broken = "property" in decision ? decision.property : undefined;
+  const expect = model.instance.options.expect ?? {};
   const mismatches: Mismatch[] = [];
   const skipped = new Map<string, string[]>();
   const addDifference = (mismatch: Mismatch, reason: string | undefined): void => {
@@ -37,7 +41,7 @@ export const compareWithExpectation = (
       explainOtherBreak(compared, expect.breaks),
     );
   for (const what of COUNTS) {
-    const [expected, found] = [expect[what], compared.search[what]];
+    const [expected, found] = [expect[what], evidence.counts[what]];
     if (expected !== undefined && expected !== found)
       addDifference({ what, expected, found }, explainOtherCount(compared, what));
   }
@@ -54,10 +58,10 @@ export const compareWithExpectation = (
 
 /** Returns why this search may rightly find another property broken first, or else undefined. */
 const explainOtherBreak = (compared: ComparedSearch, expected: string): string | undefined => {
-  const { search, options } = compared;
+  const { evidence, options } = compared;
+  const { counts: search, violations: findings } = evidence;
   if (options.properties?.includes(expected) === false) return PROPERTIES_SELECTED;
   if (search.engine === "merged") return "the merged engine finds violations in another order";
-  const { findings } = search;
   const isTied = findings.some(
     ({ property, depth }) => property === expected && depth === findings[0].depth,
   );
@@ -68,26 +72,34 @@ const explainOtherBreak = (compared: ComparedSearch, expected: string): string |
 
 /** Returns why this search may rightly have another count, or else undefined. */
 const explainOtherCount = (compared: ComparedSearch, what: string): string | undefined => {
-  const { model, search, options } = compared;
+  const { model, evidence, options } = compared;
+  const search = evidence.counts;
   if (options.properties !== undefined) return PROPERTIES_SELECTED;
   if (search.engine === "merged") return MERGED_ENGINE_USED;
   if (changesSymmetry(compared))
     return `the recorded search is ${model.instance.options.symmetry ? "with" : "without"} symmetry`;
-  if (options.keepGoing && search.findings.length > 0)
+  if (
+    options.keepGoing &&
+    evidence.violations.some(({ loop, goal }) => loop === undefined && !goal)
+  )
     return "the search went on after the first violation";
   if (what === "depth" && search.depth === 0)
     return "the symbolic engine did not go through all levels";
   return explainPartialSearch(compared);
 };
 
-const changesSymmetry = ({ model, search, options }: ComparedSearch): boolean => {
+const changesSymmetry = ({ model, evidence, options }: ComparedSearch): boolean => {
   const { symmetry: recorded = false } = model.instance.options;
-  return (search.engine !== "symbolic" && (options.symmetry ?? recorded)) !== recorded;
+  return (evidence.counts.engine !== "symbolic" && (options.symmetry ?? recorded)) !== recorded;
 };
 
-const explainPartialSearch = ({ ending, options }: ComparedSearch): string | undefined => {
+const explainPartialSearch = ({ model, evidence, options }: ComparedSearch): string | undefined => {
+  const { ending, unchecked = [] } = evidence;
   if (ending !== "exhausted" && ending !== "violated") return "the search was stopped early";
   for (const [name, { skipsExpect }] of CHECK_OPTIONS)
     if (options[name] && skipsExpect !== undefined) return skipsExpect;
+  // The recorded search may have stopped at a property that this one did not check.
+  if (unchecked.length > 0 && model.instance.options.expect?.verdict === "violated")
+    return `the symbolic engine did not check ${unchecked.join(", ")}`;
   return undefined;
 };

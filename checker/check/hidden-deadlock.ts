@@ -5,9 +5,10 @@ import type { Model, ModelAction } from "../model/definition/model.ts";
 import { canProtocolAct, isWaitingForClock } from "../model/semantics/clocks.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
-import type { CheckOptions, Result } from "../result.ts";
 import { runInSlices } from "../search/run-search.ts";
 import type { Search } from "../search/search.ts";
+import type { Confirmation } from "./evidence.ts";
+import type { Pass } from "./self-checks.ts";
 import { MAX_FINISH_CHECK_STATES } from "./self-checks.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
@@ -63,27 +64,23 @@ const ADVICE = "An action with environment: true does not count as progress";
  * Adds a line to the `assumptions` of a verified result. Without a `search` that has all states at
  * hand, or at a limit, the line says only that a fault may hide a deadlock.
  */
-export const noteHiddenDeadlock = async (
-  model: Model,
-  result: Result,
-  options: CheckOptions,
-  search?: Search,
-): Promise<Result> => {
+export const noteHiddenDeadlock = async (pass: Pass): Promise<Confirmation> => {
+  const { model, options, evidence, search, isReduced } = pass;
   const suspects = model.actions.filter(mayHideDeadlock);
-  if (result.verdict !== "verified" || !model.deadlock || suspects.length === 0) return result;
+  if (!model.deadlock || suspects.length === 0) return {};
   const scan =
-    search && result.states <= MAX_FINISH_CHECK_STATES
+    search && !isReduced && search.states <= MAX_FINISH_CHECK_STATES
       ? await runInSlices(search, () => findHidingFaults(model, search), {
           limits: options,
-          elapsedSeconds: result.seconds,
+          elapsedSeconds: evidence.seconds,
           getBytes: (bytes) => bytes,
         })
       : undefined;
   // A step with `faultWhen` nearly always has another outcome, so it is named only on evidence.
   const faults = scan?.value ?? suspects.filter(({ role }) => role === "fault");
-  if (faults.length === 0) return result;
+  if (faults.length === 0) return {};
   const claim = scan?.value
     ? `"no deadlock" rests on a fault (${formatNames(faults)}): in some state, nothing else makes progress`
     : `"no deadlock" may rest on a fault (${formatNames(faults)}); that was not decided`;
-  return { ...result, assumptions: [...(result.assumptions ?? []), `${claim}. ${ADVICE}`] };
+  return { assumptions: [`${claim}. ${ADVICE}`] };
 };

@@ -2,14 +2,16 @@
 import { getProgramChecks } from "../../specs/language/process-metadata.ts";
 import type { Model } from "../model/definition/model.ts";
 import { listEnabledProperties } from "../model/definition/properties.ts";
-import type { CheckOptions, Result, SkippedCheck } from "../result.ts";
+import type { CheckOptions, SkippedCheck } from "../result.ts";
+import type { Confirmation, Evidence } from "./evidence.ts";
 
 /**
  * Records that a check was left out. The message has the form "WHAT, because WHY", and a report joins
- * those with the same reason. This edits the result, to keep the `stack` of an error.
+ * those with the same reason.
  */
-export const addSkipped = (result: Result, check: SkippedCheck["check"], message: string): Result =>
-  Object.assign(result, { skipped: [...(result.skipped ?? []), { check, message }] });
+export const skipCheck = (check: SkippedCheck["check"], message: string): Confirmation => ({
+  skipped: [{ check, message }],
+});
 
 export const PROPERTIES_SELECTED = "only some properties were selected";
 export const MERGED_ENGINE_USED = "messages were merged";
@@ -24,14 +26,15 @@ export const explainAllowedDeadlock = ({ instance }: Model): string | undefined 
  * Names what the options of the check and of the instance have left out of a verified result.
  * self-checks.ts has the messages of the checks with limits of their own.
  */
-export const addSkippedByOptions = (
+export const listSkippedByOptions = (
   model: Model,
-  result: Result,
+  evidence: Evidence,
   options: CheckOptions,
-): Result => {
-  if (result.verdict !== "verified") return result;
+): SkippedCheck[] => {
+  const skipped: SkippedCheck[] = [];
   const add = (check: SkippedCheck["check"], names: readonly string[], reason: string): void => {
-    if (names.length > 0) addSkipped(result, check, `${names.join(", ")}, because ${reason}`);
+    if (names.length > 0)
+      skipped.push({ check, message: `${names.join(", ")}, because ${reason}` });
   };
   const { properties } = options;
   if (properties !== undefined) {
@@ -43,17 +46,17 @@ export const addSkippedByOptions = (
   if (!model.deadlock)
     add("deadlock", ["the deadlock check"], explainAllowedDeadlock(model) ?? PROPERTIES_SELECTED);
   const unreached = (model.instance.options.optionalWitnesses ?? [])
-    .filter((name) => result.properties[name]?.verdict === "unwitnessed")
+    .filter((name) => evidence.properties[name]?.verdict === "unwitnessed")
     .map((name) => `the unreached witness ${name}`);
   add("witnesses", unreached, "it is optional in this instance");
-  if (result.strength === undefined)
-    add("coverage", ["the coverage notes"], describePartialEngine(result, options));
-  return result;
+  if (evidence.strength === undefined)
+    add("coverage", ["the coverage notes"], describePartialEngine(evidence, options));
+  return skipped;
 };
 
 /** Returns why a search that does not have every state at hand leaves a check out. */
 export const describePartialEngine = (
-  { merged }: Result,
+  { merged }: Evidence,
   { engine, cluster }: CheckOptions,
 ): string => {
   if (merged !== undefined) return MERGED_ENGINE_USED;

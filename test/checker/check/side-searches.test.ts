@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isFullyDecided } from "../../../checker/check/merged-result.ts";
+import { isFullyDecided } from "../../../checker/check/merged-evidence.ts";
 import {
   SIDE_SEARCH_OPTION,
   type SideSearchOptions,

@@ -2,7 +2,9 @@
 // They run on this thread, start at the first state, and take very small windows.
 import { expect, test } from "vitest";
 import { buildResult } from "../../../../../checker/check/build-result.ts";
-import { checkFinishing } from "../../../../../checker/check/finish-check.ts";
+import { confirmPass } from "../../../../../checker/check/confirm.ts";
+import { collectEvidence } from "../../../../../checker/check/evidence.ts";
+import { decideVerdict } from "../../../../../checker/check/verdict.ts";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { DEFAULT_TUNING } from "../../../../../checker/engines/compiled/kernel/tuning.ts";
 import type { WorkerSupply } from "../../../../../checker/engines/compiled/threads/optional-workers.ts";
@@ -103,13 +105,17 @@ const runCheck = async (model: Model, supply?: WorkerSupply, limits = UNLIMITED)
   }
   const liveness =
     ending === "exhausted" ? await runLiveness(model, search, 0, {}) : LIVENESS_NOT_CHECKED;
-  const built = buildResult(
+  const evidence = collectEvidence(
     model,
     search,
     { ending, safetyEnding: ending, liveness, seconds: 0 },
     {},
   );
-  const { bytesPerState: _, symmetric, ...result } = await checkFinishing(model, search, built, {});
+  const isPass = decideVerdict(model, evidence).verdict === "verified";
+  const confirmation = isPass
+    ? await confirmPass({ ...model, skipsConfirmation: true }, { evidence, search }, {})
+    : {};
+  const { bytesPerState: _, symmetric, ...result } = buildResult(model, evidence, {}, confirmation);
   return { ...result, sampled: symmetric?.sampled };
 };
 

@@ -1,0 +1,47 @@
+// What an engine hands to the later stages of a check.
+import type { CheckOptions, Result } from "../result.ts";
+import type { ExploredGraph } from "../search/liveness/explored-graph.ts";
+import type { Search } from "../search/search.ts";
+import type { Evidence } from "./evidence.ts";
+
+export interface EngineRun {
+  readonly evidence: Evidence;
+  /** The fields of the result that say how the engine ran. They have no part in the verdict. */
+  readonly details?: Pick<
+    Result,
+    | "workers"
+    | "partialOrder"
+    | "checkpoint"
+    | "profile"
+    | "width"
+    | "time"
+    | "exactStates"
+    | "exactGenerated"
+  >;
+  /** The search, if it keeps real states in this process. The caller must end it. */
+  readonly search?: Search | undefined;
+  /** The graph on which that search has checked liveness. */
+  readonly graph?: ExploredGraph | undefined;
+}
+
+/** Returns the options for the rest of a check that has already run for some seconds. */
+export const skipSeconds = (options: CheckOptions, elapsed: number): CheckOptions => {
+  const { seconds, onProgress } = options;
+  return {
+    ...options,
+    ...(seconds !== undefined && { seconds: seconds - elapsed }),
+    ...(onProgress && {
+      onProgress: (progress) => onProgress({ ...progress, seconds: progress.seconds + elapsed }),
+    }),
+  };
+};
+
+/** Runs an engine in what is left of the time limit. The earlier seconds count as its own. */
+export const runAfter = async (
+  elapsedSeconds: number,
+  options: CheckOptions,
+  start: (options: CheckOptions) => Promise<EngineRun>,
+): Promise<EngineRun> => {
+  const run = await start(skipSeconds(options, elapsedSeconds));
+  return { ...run, evidence: { ...run.evidence, seconds: run.evidence.seconds + elapsedSeconds } };
+};
