@@ -29,7 +29,13 @@ export const NO_GROWTH_OPTION: unique symbol = Symbol("no growth report");
 export const buildGrowth = async (
   model: Model,
   search: Search,
-  { verdict, stoppedBy, states, seconds, merged }: Result,
+  {
+    verdict,
+    stoppedBy,
+    states,
+    seconds,
+    merged,
+  }: Pick<Result, "verdict" | "stoppedBy" | "states" | "seconds" | "merged">,
   options: CheckOptions,
 ): Promise<Pick<Result, "growth">> => {
   const isTooLarge =

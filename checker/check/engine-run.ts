@@ -20,6 +20,8 @@ export interface EngineRun {
   >;
   /** The search, if it keeps real states in this process. The caller must end it. */
   readonly search?: Search | undefined;
+  /** The advice of a search that was ended to free its memory. It applies if no verdict is reached. */
+  readonly advice?: Pick<Result, "growth">;
   /** The graph on which that search has checked liveness. */
   readonly graph?: ExploredGraph | undefined;
 }

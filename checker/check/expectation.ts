@@ -61,7 +61,9 @@ const explainOtherBreak = (compared: ComparedSearch, expected: string): string |
   const { evidence, options } = compared;
   const { counts: search, violations: findings } = evidence;
   if (options.properties?.includes(expected) === false) return PROPERTIES_SELECTED;
-  if (search.engine === "merged") return "the merged engine finds violations in another order";
+  // The merged engine puts the expected violation first if it finds it. If an engine cannot look for
+  // it, the difference stands unless the exact search removes it (recorded-search.ts).
+  if (search.engine === "merged" || evidence.unchecked?.includes(expected)) return undefined;
   const isTied = findings.some(
     ({ property, depth }) => property === expected && depth === findings[0].depth,
   );

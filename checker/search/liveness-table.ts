@@ -90,7 +90,7 @@ export class LivenessRecorder {
 }
 
 /** A liveness property describes whole runs, so it must be of the same kind in every state. */
-const validateObligation = (
+export const validateObligation = (
   obligation: Obligation,
   expectedKind: LivenessTable["kind"] | undefined,
 ): Obligation => {

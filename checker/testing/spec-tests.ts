@@ -9,6 +9,7 @@ import { listInstances } from "../loader/exported-instances.ts";
 import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { buildProperties, DEADLOCK } from "../model/definition/properties.ts";
 import { hasSiblingIn } from "../report/caveat-text.ts";
+import { listMergedAdvice } from "../report/merged-text.ts";
 import { formatProgress } from "../report/progress-text.ts";
 import type { Progress, Result } from "../result.ts";
 import { assertKilled, assertRecorded, printCaveats } from "./assertions.ts";
@@ -147,10 +148,15 @@ const checkToCompletion = async (
 /** Logs the progress of a long search at regular intervals. */
 const createProgressLogger = ({ target }: AnyInstance) => {
   let lastLogSeconds = 0;
+  const printedNotices = new Set<string>();
   return (progress: Progress): void => {
     if (progress.seconds - lastLogSeconds < PROGRESS_INTERVAL_SECONDS) return;
     lastLogSeconds = progress.seconds;
     console.log(formatProgress(target, progress, 200));
+    for (const notice of listMergedAdvice(target, progress)) {
+      if (!printedNotices.has(notice)) console.log(notice);
+      printedNotices.add(notice);
+    }
   };
 };
 const PROGRESS_INTERVAL_SECONDS = 10;

@@ -1,6 +1,7 @@
 // Tests a complete merged graph on random real runs: it must cover each of their states. The runs are
-// the same every time. They also reach most witnesses, and meet an overflow that is common.
+// the same every time. They also reach most witnesses and premises, and meet an overflow that is common.
 import { mix } from "../../model/audit/novelty.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
 import type { MergedGraph } from "./merged-graph.ts";
 import type { RealSteps } from "./real-steps.ts";
@@ -14,6 +15,7 @@ const MAX_STEPS = 20_000;
 export function* findUncoveredRun(
   real: RealSteps,
   graph: MergedGraph,
+  checkGoals: (state: PlainState) => void,
 ): Generator<void, readonly Int32Array[] | undefined> {
   let draws = 0;
   const pick = <T>(items: readonly T[]): T => items[(mix(mix(1, ++draws), 1) >> 4) % items.length];
@@ -22,7 +24,9 @@ export function* findUncoveredRun(
   for (let step = 0; step < stepCount; step++) {
     if (run.length === 0) run.push(pick(real.initials));
     const last = run[run.length - 1];
-    if (!graph.covers(last, real.decode(last))) return run;
+    const state = real.decode(last);
+    if (!graph.covers(last, state)) return run;
+    checkGoals(state);
     // An action is picked before its arguments, or losses would crowd out everything else.
     const successorsByAction = new Map<number, Int32Array[]>();
     CURRENT.set(last);

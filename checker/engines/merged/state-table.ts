@@ -43,6 +43,10 @@ export class StateTable {
     for (let i = 0; i < width; i++) into[i] = this.#words[state * width + i];
   }
 
+  copy(state: number): Int32Array {
+    return this.#words.slice(state * this.width, (state + 1) * this.width);
+  }
+
   /** Frees the states, and keeps their count. */
   release(): void {
     this.#words = this.#slots = new Int32Array(0);

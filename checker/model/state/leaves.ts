@@ -84,3 +84,7 @@ export const listLossyNetworks = memoizeByObject((variables: Variables): readonl
     .filter(({ schema }, i, all) => all.findIndex((other) => other.schema === schema) === i)
     .map(({ group, schema }) => ({ name: `${group}.atMost`, schema })),
 );
+
+/** Whether the spec says of some network that it is full only because the search must be finite. */
+export const assumesRoom = (variables: Parameters<typeof listLeaves>[0]): boolean =>
+  listLeaves(variables).some(({ schema }) => schema.kind === "network" && schema.assumeRoom);

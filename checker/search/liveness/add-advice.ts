@@ -8,7 +8,7 @@
 // - describe-advice.ts converts the rest for the result, and finds the faults that it relies on.
 import { isAwaitable } from "../../model/definition/fairness.ts";
 import type { Model } from "../../model/definition/model.ts";
-import type { Finding, Search } from "../search.ts";
+import type { Finding, GraphSource } from "../search.ts";
 import { cutFrontier } from "../state-graph.ts";
 import { AssumptionChecker, type Assumptions } from "./assumptions.ts";
 import { isCutByBounds } from "./bounded-runs.ts";
@@ -20,7 +20,7 @@ import { ArgumentLabels } from "./labels.ts";
 import { minimizeAdvice } from "./minimize-advice.ts";
 
 interface AdviceContext {
-  readonly search: Search;
+  readonly search: GraphSource;
   readonly checker: AssumptionChecker;
   readonly candidates: readonly Candidate[];
   /** The cases of every property, whether it is violated or not. */
@@ -32,7 +32,7 @@ interface AdviceContext {
 /** This needs a second graph of the first `states`, whose labels distinguish all arguments. */
 export function* addAdvice(
   model: Model,
-  search: Search,
+  search: GraphSource,
   before: Required<LivenessProgress>,
   casesOf: AdviceContext["casesOf"],
   states = search.states,

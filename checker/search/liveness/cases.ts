@@ -5,10 +5,9 @@ import { toJson } from "../../model/semantics/json.ts";
 import { getPropertyGoal } from "../../model/semantics/reachability.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import type { LivenessTable } from "../liveness-table.ts";
-import type { Finding, Search } from "../search.ts";
+import type { Finding, GraphSource, Search } from "../search.ts";
 import { AbstractFairness } from "./abstract-fairness.ts";
 import type { PropertyCase } from "./assumptions.ts";
-import type { ExploredGraph } from "./explored-graph.ts";
 import type { FairnessConstraints } from "./fairness.ts";
 import { type DropFreeLassos, expectsViolation } from "./full-networks.ts";
 import type { ArgumentLabels, StepLabels } from "./labels.ts";
@@ -102,22 +101,32 @@ export const formatCase = ({ name, choice }: LivenessProperty): string =>
     ? name
     : `${name}(${choice.map(({ domain, value }) => formatValue(domain, value)).join(", ")})`;
 
+/** Names some cases. If they are all those of a property, its name stands for them. */
+export const formatCases = ({ liveness }: Model, selected: readonly LivenessProperty[]): string[] =>
+  distinctNames(selected).flatMap((name) => {
+    const isCase = (property: LivenessProperty) => property.name === name;
+    const cases = selected.filter(isCase);
+    return cases.length === liveness.filter(isCase).length ? [name] : cases.map(formatCase);
+  });
+
 /** A `forEach` property appears once per value, always under the same name. */
 export const distinctNames = (liveness: readonly LivenessProperty[]): string[] => [
   ...new Set(liveness.map(({ name }) => name)),
 ];
 
 export const buildFinding = (
-  search: Search,
+  search: GraphSource,
   { identity }: ReportedCase,
   { stem, cycle }: Lasso,
   labels: StepLabels | ArgumentLabels,
 ): Finding => {
-  const states = [...stem, ...unrollCycle(cycle)];
+  // The states are decoded now, so that the finding does not keep the search in memory.
+  const states: PlainState[] = [];
+  for (const state of [...stem, ...unrollCycle(cycle)]) states.push(search.stateAt(state));
   return {
     ...identity,
     depth: states.length,
-    run: () => states.map((state) => search.stateAt(state)),
+    run: () => states,
     loop: stem.length - 1,
     isTaken: (step, action, args) =>
       step < stem.length || labels.intern(action, args) === cycle.labels[step - stem.length],
@@ -131,7 +140,7 @@ export const buildFinding = (
  * Until that is known, the finding stands as undecided, so that a limit still leaves its loop.
  */
 export function* addFinding(
-  { model, search, labels }: Pick<ExploredGraph, "model" | "search" | "labels">,
+  { model, search, labels }: { model: Model; search: GraphSource; labels: StepLabels },
   { findings, bytes }: { readonly findings: Finding[]; readonly bytes: number },
   violated: ReportedCase,
   first: Lasso,

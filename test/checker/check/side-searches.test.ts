@@ -6,9 +6,9 @@ import {
 } from "../../../checker/check/side-searches.ts";
 import { check, resultText } from "../../../checker/index.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { formatMergedNotice } from "../../../checker/report/merged-text.ts";
+import { listMergedNotices } from "../../../checker/report/merged-text.ts";
 import type { Progress } from "../../../checker/result.ts";
-import { loses, mutant } from "../../../specs/language/index.ts";
+import { loses, mapOf, mutant, range } from "../../../specs/language/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { buildReplication } from "../engines/merged/replication.ts";
 import { buildRequests, MAY_END, receive } from "../engines/merged/requests.ts";
@@ -31,7 +31,25 @@ test("a search that stops at the limit of states gets the merged verdict, and ke
   expect(result).toMatchObject({ verdict: "verified", engine: "compiled", states: 300_000 });
   expect(result.stoppedBy).toBeUndefined();
   expect(resultText(result)).toMatch(/the network's overflow/);
-  expect(resultText(result)).toContain("To skip it, use --engine merged");
+  expect(resultText(result)).toContain("The last line counts the exact search");
+});
+
+test("a search whose network multiplies nothing is not merged", async () => {
+  const Counter = range(0, 7);
+  const parts = () => ({
+    state: { counts: mapOf(Counter, Counter) },
+    init: { counts: 0 },
+    actions: {
+      count: {
+        params: { i: Counter },
+        guard: (s: Untyped, { i }: Untyped) => s.counts[i] < 7,
+        effect: (s: Untyped, { i }: Untyped) => void s.counts[i]++,
+      },
+    },
+  });
+  const { generated, merged } = await check(buildRequests({ parts }), { states: 150_000 });
+  expect(generated).toBeGreaterThan(500_000);
+  expect(merged).toBeUndefined();
 });
 
 test("a small limit of states leaves no budget for a side search", async () => {
@@ -71,15 +89,18 @@ test("a violation that needs a fault is found with merged messages", async () =>
 test("a proof is reported at once, and is the verdict after an interruption", async () => {
   const controller = new AbortController();
   const notices: string[] = [];
-  const onProgress = ({ merged }: Progress) => {
-    if (merged === undefined || !isFullyDecided(merged)) return;
-    notices.push(formatMergedNotice("replication", merged));
+  const onProgress = (progress: Progress) => {
+    if (progress.merged === undefined || !isFullyDecided(progress.merged)) return;
+    notices.push(...listMergedNotices("replication", progress));
     controller.abort();
   };
   const tuning = { [SIDE_SEARCH_OPTION]: { firstTurnStates: 20_000, factor: 100 } };
   const result = await check(correct, { ...tuning, onProgress, signal: controller.signal });
   expect(result.verdict).toBe("verified");
-  expect(notices).toEqual([expect.stringMatching(/isOnMajority, no deadlock.*--engine merged/)]);
+  expect(notices).toEqual([
+    expect.stringContaining("isOnMajority, no deadlock"),
+    expect.stringContaining('engine: "auto",'),
+  ]);
 });
 
 test("if only liveness is open, the result says that first", async () => {

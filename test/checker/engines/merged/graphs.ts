@@ -17,5 +17,11 @@ export const buildGraphs = (original: Model, maxStates = Number.POSITIVE_INFINIT
     while (graph.waitingCount > 0 && graph.table.count < maxStates) graph.expandNext();
     return graph;
   });
-  return { layout: real.layout, graphs: graphs.filter(({ waitingCount }) => waitingCount === 0) };
+  return {
+    model,
+    real,
+    steps,
+    layout: real.layout,
+    graphs: graphs.filter(({ waitingCount }) => waitingCount === 0),
+  };
 };

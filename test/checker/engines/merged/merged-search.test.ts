@@ -91,13 +91,6 @@ test("the run to a selected witness is short", async () => {
   expect(witnessRuns![0].steps).toHaveLength(9);
 });
 
-test("liveness stays open, and the verdict is incomplete", async () => {
-  const result = await check(buildReplication({ quorum: 2, hasLiveness: true }), MERGED);
-  expect(result.verdict).toBe("incomplete");
-  expect(result.message).toMatch(/^only liveness is open: writes/);
-  expect(result.properties.isOnMajority.verdict).toBe("verified");
-});
-
 test.for([
   ["states", { states: 50 }],
   ["memory", { memory: 0.01 }],
@@ -116,8 +109,8 @@ test.for([{ workers: 2 }, { symmetry: true }, { checkpoint: "saved" }])(
   },
 );
 
-test("recorded counts are not compared with merged states, and the result says so", async () => {
-  const recorded = buildRequests({ options: { ...MAY_END, expect: { states: 1_000 } } });
+test("recorded counts of a search that is too large to repeat are named as skipped", async () => {
+  const recorded = buildRequests({ options: { ...MAY_END, expect: { states: 2_000_000 } } });
   const { mismatches, skipped } = await check(recorded, MERGED);
   expect(mismatches).toEqual([]);
   expect(skipped).toContainEqual(expect.objectContaining({ check: "expect" }));

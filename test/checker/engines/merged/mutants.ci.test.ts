@@ -15,10 +15,12 @@ import { sampleEvenly } from "../../../support/sample-evenly.ts";
 /** This is about a quarter of a second. A limit on work gives the same result on every machine. */
 const MAX_WORK = isLarge ? 5_000_000 : 1_000_000;
 
+const hasNetwork = ({ spec }: Mutant<AnySpec>) =>
+  Object.values<{ kind: string }>(spec.state).some(({ kind }) => kind === "network");
+
 const breaksSafety = (mutant: Mutant<AnySpec>) => {
-  const { invariants = {}, steps = {}, state } = mutant.spec;
-  const hasNetwork = Object.values<{ kind: string }>(state).some(({ kind }) => kind === "network");
-  return hasNetwork && (mutant.breaks in invariants || mutant.breaks in steps);
+  const { invariants = {}, steps = {} } = mutant.spec;
+  return hasNetwork(mutant) && (mutant.breaks in invariants || mutant.breaks in steps);
 };
 
 const protocols = await Promise.all(catalogue.map(async ({ load }) => protocolOf(await load())));
@@ -39,7 +41,7 @@ test("merged messages prove no property that a mutant breaks, and find most of t
     search.maxWork = MAX_WORK;
     const { ending } = await runSearch(search, {});
     expect(ending, name).toBeTypeOf("string");
-    expect([...search.proved], name).not.toContain(mutant.breaks);
+    expect(search.isProved(mutant.breaks), name).toBe(false);
     for (const { kind, property, run } of search.findings) {
       // This throws unless the reference engine can take the steps, and sees the violation too.
       buildTrace(model, run(), { verdict: "violated", kind, property });
@@ -47,4 +49,26 @@ test("merged messages prove no property that a mutant breaks, and find most of t
     }
   }
   expect(found).toBeGreaterThan(mutants.length / 2);
+});
+
+test("merged messages prove no liveness property that a mutant breaks", async () => {
+  const breaksLiveness = (mutant: Mutant<AnySpec>) =>
+    hasNetwork(mutant) && mutant.breaks in (mutant.spec.liveness ?? {});
+  const all = protocols.flatMap(({ mutants }) => mutants.filter(breaksLiveness));
+  let attempts = 0;
+  for (const mutant of all) {
+    const name = `${mutant.target}: ${mutant.mutant}`;
+    const search = new MergedSearch({
+      ...buildModel(mutant, [mutant.breaks], false),
+      skipsAudits: true,
+    });
+    // A real loop would end the search before the graph with pairs is tried.
+    search.areRealLoopsKnown = true;
+    search.maxWork = MAX_WORK;
+    const { ending } = await runSearch(search, {});
+    expect(ending, name).toBeTypeOf("string");
+    expect([...search.liveness.proofs.keys(), ...search.liveness.provedWithRoom], name).toEqual([]);
+    attempts += search.liveness.obstacles.size;
+  }
+  expect(attempts).toBeGreaterThan(all.length / 3);
 });

@@ -17,9 +17,10 @@ import {
 interface Constants {
   readonly quorum: number;
   readonly hasLiveness?: boolean;
+  readonly assumeRoom?: boolean;
 }
 
-const replication = ({ quorum, hasLiveness = false }: Constants) => {
+const replication = ({ quorum, hasLiveness = false, assumeRoom = false }: Constants) => {
   const Replica = ids("replica", 3);
   const Primary = oneOf("primary");
   const Version = range(0, 2);
@@ -30,6 +31,7 @@ const replication = ({ quorum, hasLiveness = false }: Constants) => {
     },
     atMost: 6,
     whenFull: "loseNewest",
+    assumeRoom,
   });
   const versions = mapOf(Replica, Version);
   return spec({

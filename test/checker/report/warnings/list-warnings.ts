@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { transformSync } from "esbuild";
 import { listSpecWarnings } from "../../../../checker/report/warnings/spec-warnings.ts";
 import * as language from "../../../../specs/language/index.ts";
+import { blocks } from "../../../docs/pages.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 /**
@@ -42,3 +43,15 @@ export const examineSource = (
     warnings: [...new Set(specs.flatMap((one) => listSpecWarnings(file, one, folder)))],
   };
 };
+
+/** Runs the files of the manual that an example imports, and returns their exports. */
+const loadImports = (source: string): Record<string, object> =>
+  Object.fromEntries(
+    blocks
+      .filter(({ kind, name }) => kind === "file" && source.includes(`from "./${name}"`))
+      .map(({ name, text }) => [`./${name}`, examineSource(text, loadImports(text)).exports]),
+  );
+
+/** Runs an example of the manual. One that is a test file only has to build its spec. */
+export const examineExample = (source: string) =>
+  examineSource(source, { ...loadImports(source), vitest: { test: () => {} } });

@@ -8,7 +8,7 @@ import { listSpecWarnings } from "../../../../checker/report/warnings/spec-warni
 import { catalogue } from "../../../../specs/index.ts";
 import { blocks } from "../../../docs/pages.ts";
 import { isInstance } from "../../../support/is-instance.ts";
-import { examineSource } from "./list-warnings.ts";
+import { examineExample } from "./list-warnings.ts";
 
 test("no instance of the catalogue gets a warning", async () => {
   const warnings = new Set<string>();
@@ -28,22 +28,10 @@ const examples = blocks.filter(
   ({ kind, text }) => (kind === "file" || kind === "draft") && /\b(spec|program)\(\{/.test(text),
 );
 
-/** Runs the files of the manual that an example imports, and returns their exports. */
-const loadImports = (source: string): Record<string, object> =>
-  Object.fromEntries(
-    blocks
-      .filter(({ kind, name }) => kind === "file" && source.includes(`from "./${name}"`))
-      .map(({ name, text }) => [`./${name}`, examineSource(text, loadImports(text)).exports]),
-  );
-
 test("no spec of the manual gets a warning", async () => {
   expect(examples.length).toBeGreaterThan(10);
   for (const { page, name, text } of examples) {
-    // An example that is a test file only has to build its spec.
-    const { specs, warnings } = examineSource(text, {
-      ...loadImports(text),
-      vitest: { test: () => {} },
-    });
+    const { specs, warnings } = examineExample(text);
     expect(specs.length, `${page}: ${name}`).toBeGreaterThan(0);
     expect(warnings, `${page}: ${name}`).toEqual([]);
     if (!/setOf|partialMapOf|parts:|messages:|sentMessages/.test(text)) continue;
