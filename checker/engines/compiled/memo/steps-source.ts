@@ -114,7 +114,8 @@ export const compileSteps = (actions: MemoizedActions): (() => void) => {
   const networks = MessageClusters.forNetworks(actions);
   const functions: string[] = [];
   const calls = actions.instances.flatMap((instances, action) => {
-    if (instances === undefined || actions.isTranslated(action)) return `take(${action});`;
+    if (instances === undefined || "combined" in instances || actions.isTranslated(action))
+      return `take(${action});`;
     const isEnvironment = actions.isEnvironment(action);
     if ("receiving" in instances) {
       const network = networks.find((clusters) => clusters.has(action));

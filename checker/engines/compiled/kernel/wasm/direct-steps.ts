@@ -1,6 +1,7 @@
 // Lets the module take the steps of an action whose memo is dropped or frozen, so that the other
 // actions keep their speed. In the module, the action gets a memo that always misses. JavaScript
 // then takes its steps, and writes each successor into a step record that is used only once.
+// An action with combined instances goes the same way, and JavaScript takes its steps from its memo.
 import { type Model, needsStateGraph } from "../../../../model/definition/model.ts";
 import { InternedStep } from "../../memo/action-instances.ts";
 import { LOSSES } from "../../state/encoding/losses.ts";

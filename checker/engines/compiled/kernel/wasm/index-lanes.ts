@@ -19,7 +19,7 @@ const listInstanceWords = ({ present, tree, guard }: ActionInstance): number[] =
 const listActionWords = ({ instances }: WasmHost["actions"]): number[] =>
   instances
     .flatMap((one) => {
-      if (one === undefined) return [];
+      if (one === undefined || "combined" in one) return [];
       return "listed" in one ? one.listed : [...one.receiving.known.values()].flat();
     })
     .flatMap(listInstanceWords);
