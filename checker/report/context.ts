@@ -5,11 +5,14 @@ import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { DECLARED } from "../../specs/language/spec.ts";
 import { buildAssumptions, listOldBuildWarnings } from "../loader/build-assumptions.ts";
 import { isFromCatalogue } from "../loader/catalogue-origin.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { describeScenario } from "../model/definition/scenario.ts";
+import type { PileUpRemedy } from "../model/state/pile-up-text.ts";
 import type { Trace } from "../result.ts";
 import { getTrivialGoals } from "../search/liveness/trivial-goals.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
+import { listPileUpRemedies } from "./pile-up-remedies.ts";
 import { removeAcceptedWarnings } from "./source/accepted-warnings.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "./source/definitions.ts";
 import {
@@ -39,6 +42,8 @@ export interface ReportContext {
   readonly findDefinition: DefinitionFinder;
   /** Describes the messages that steps received from a network that never removes them. */
   readonly formatReceived?: (trace: Trace, hidden?: readonly string[]) => ReceivedLines;
+  /** For a loop that needs a full network, lists the edits that would leave fewer messages in it. */
+  readonly listRemedies?: (trace: Trace) => readonly PileUpRemedy[] | undefined;
   readonly locateError?: ErrorLocator;
   /** Lists the likely mistakes in the source of the spec, followed by one about `stuckRun`. */
   readonly listWarnings?: (stuckRun?: Trace) => readonly string[];
@@ -82,6 +87,8 @@ export const createReportContext = (
     exemptWitnesses: listExemptWitnesses(instance.options),
     scenario: describeScenario(instance),
     formatReceived: createReceivedFormatter(instance),
+    listRemedies: (trace) =>
+      listPileUpRemedies(trace, () => buildModel(instance, undefined, false)),
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),

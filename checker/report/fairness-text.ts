@@ -6,6 +6,7 @@ import { getActionRole } from "../../specs/language/role.ts";
 import { EARLY, formatOutcome } from "../model/definition/fairness.ts";
 import { FAULT_WHEN_ADVICE, ROLE_CHOICES } from "../model/definition/roles.ts";
 import type { Schema } from "../model/schema/schema.ts";
+import { describeSkippingCopies, type PileUpRemedy } from "../model/state/pile-up-text.ts";
 import type { FairnessSuggestion, Json, ViolationExplanation } from "../result.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
@@ -26,10 +27,11 @@ export const describeFairnessAdvice = (
   why: ViolationExplanation,
   spec?: AnySpec,
   property?: string,
+  remedies?: readonly PileUpRemedy[],
 ): FairnessAdvice[] => {
   // Only an infinite run has this field.
   if (why.sufficient === undefined) return [];
-  if (why.needsFullNetwork) return [...describeFullNetworks(why), ...HOW_TO_DECIDE];
+  if (why.needsFullNetwork) return [...describeFullNetworks(why), ...describeHowToDecide(remedies)];
   const starvation = describeStarvation(why, spec);
   const advice =
     spec !== undefined && assumesNothing(spec)
@@ -61,22 +63,22 @@ const DECLARE_ROLES: readonly FairnessAdvice[] = [
   "- faultWhen: ({ lost }) => lost for the choices of a step that are transient failures. A permanent failure belongs in the state",
 ].map((summary) => ({ summary, literals: [] }));
 
-const HOW_TO_DECIDE: readonly FairnessAdvice[] = [
-  {
-    summary:
-      "this loop may be an artefact of the bound: a real network has more room, and would deliver what is dropped here. But a real livelock may also need more room than this one has",
-    literals: [],
-  },
-  {
-    summary:
-      "to decide it, send each retry and heartbeat only if no copy is in flight, and then raise atMost until nothing is cut off:",
-    literals: ["if (!s.network.has(message)) s.network.send(message);"],
-  },
-  {
-    summary:
-      "that leaves out the runs with two equal messages in flight, so also check your invariants without it",
-    literals: [],
-  },
+/** A result that is formatted without its instance cannot tell what the spec already does. */
+const GENERAL_REMEDY = describeSkippingCopies("network", ["any retry that still piles up"]);
+
+const describeHowToDecide = (
+  remedies: readonly PileUpRemedy[] = [GENERAL_REMEDY],
+): FairnessAdvice[] => [
+  createRemark(
+    "this loop may be an artefact of the bound: a real network has more room, and would deliver what is dropped here. But a real livelock may also need more room than this one has",
+  ),
+  createRemark(
+    `to decide it, ${remedies.length > 0 ? "keep messages from piling up, and then " : ""}raise atMost until nothing is cut off`,
+  ),
+  ...remedies.flatMap(({ instruction, code, caveat }) => [
+    { ...createRemark(`${instruction}:`), literals: [code] },
+    createRemark(`that ${caveat}`),
+  ]),
 ];
 
 const formatClaim = (why: ViolationExplanation): string => {

@@ -12,11 +12,8 @@ import { MIN_FACTOR, measureFactor, measureFactors } from "./factors.ts";
 import { suggestMergedEngine } from "./merged-advice.ts";
 import { suggestFewerMessages } from "./network-advice.ts";
 import { sampleRuns } from "./probes.ts";
-import {
-  listStateTypes,
-  suggestSmallerConstants,
-  suggestSmallerVariables,
-} from "./smaller-models.ts";
+import { suggestSmallerConstants } from "./smaller-constants.ts";
+import { listStateTypes, suggestSmallerVariables } from "./smaller-models.ts";
 import { suggestSymmetry } from "./symmetry-advice.ts";
 
 /** The symbolic engine loses with few processes (docs/how-to/symbolic.md). */

@@ -18,7 +18,7 @@ const SAMPLED_STATES = 200;
 const SAMPLED_RUNS = 16;
 /** A longer run takes too long to decode. */
 const MAX_SAMPLED_DEPTH = 1_000;
-const PROBE_TIMEOUT_MS = 5_000;
+export const PROBE_TIMEOUT_MS = 5_000;
 
 export type SampledRuns = readonly (readonly PlainState[])[];
 

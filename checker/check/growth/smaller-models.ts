@@ -1,16 +1,7 @@
-// Suggests smaller types and constants for the parts of the state that multiply it most.
-import { getSpecFunction } from "../../../specs/language/instance.ts";
-import { formatConstantsArgument } from "../../model/definition/constants-text.ts";
+// Suggests smaller types for the parts of the state that multiply it most.
 import type { Model } from "../../model/definition/model.ts";
-import { formatSchema } from "../../model/schema/format.ts";
-import {
-  countValues,
-  isScalar,
-  listChildSchemas,
-  type Schema,
-  type Untyped,
-} from "../../model/schema/schema.ts";
-import { buildVariables, type Variables } from "../../model/schema/variables.ts";
+import { listChildSchemas, type Schema, type Untyped } from "../../model/schema/schema.ts";
+import type { Variables } from "../../model/schema/variables.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import type { GrowthFactor } from "../../result.ts";
@@ -18,11 +9,9 @@ import { MIN_FACTOR_TO_CHANGE_MODEL } from "./factors.ts";
 import type { SampledRuns } from "./probes.ts";
 import { mayAffectSteps } from "./step-dependence.ts";
 
-const MAX_CONSTANTS = 3;
-
 export const getLeafName = ({ group }: StateLeaf): string => group.replaceAll("[]", "");
 
-const findLeaves = (variables: Variables, name: string): StateLeaf[] =>
+export const findLeaves = (variables: Variables, name: string): StateLeaf[] =>
   listLeaves(variables).filter((leaf) => `${getLeafName(leaf)}.`.startsWith(`${name}.`));
 
 export const suggestSmallerVariables = (
@@ -75,14 +64,6 @@ const describeVariable = (
   return undefined;
 };
 
-const describeTypes = (variables: Variables, name: string): string =>
-  findLeaves(variables, name)
-    .map(
-      ({ schema }) =>
-        `${formatSchema(schema)} ${countValues(schema)} ${Reflect.get(schema, "atMost")}`,
-    )
-    .join();
-
 const listTypes = (schema: Schema): Schema[] => [
   schema,
   ...listChildSchemas(schema).flatMap(listTypes),
@@ -91,41 +72,3 @@ const listTypes = (schema: Schema): Schema[] => [
 export const listStateTypes = (variables: Variables): Schema[] => [
   ...new Set(variables.flatMap(({ schema }) => listTypes(schema))),
 ];
-
-/** With one process, key or value of a kind, the races between them would disappear. */
-const countSingletons = (variables: Variables): number =>
-  listStateTypes(variables).filter((type) => isScalar(type) && type.values.length === 1).length;
-
-/** Builds the spec with each whole-number constant lowered by one, to see which types shrink. */
-export const suggestSmallerConstants = (
-  { instance, variables }: Model,
-  factors: readonly GrowthFactor[],
-): string[] => {
-  const createSpec = getSpecFunction(instance);
-  if (createSpec === undefined) return [];
-  const candidates = Object.entries(instance.constants ?? {}).flatMap(([name, value]) => {
-    if (typeof value !== "number" || !Number.isInteger(value) || value < 2) return [];
-    const constants = { ...(instance.constants as object), [name]: value - 1 };
-    try {
-      const smaller = buildVariables(createSpec(constants));
-      const shrunk = factors.filter(
-        ({ of }) => describeTypes(smaller, of) !== describeTypes(variables, of),
-      );
-      const losesRaces = countSingletons(smaller) > countSingletons(variables);
-      const gain = shrunk.reduce((product, { factor }) => product * factor, 1);
-      return shrunk.length === 0 ? [] : [{ name, value, constants, shrunk, losesRaces, gain }];
-    } catch {
-      // The spec rejects this value.
-      return [];
-    }
-  });
-  return candidates
-    .sort(
-      (one, other) => Number(one.losesRaces) - Number(other.losesRaces) || other.gain - one.gain,
-    )
-    .slice(0, MAX_CONSTANTS)
-    .map(({ name, value, constants, shrunk, losesRaces }) => {
-      const hidden = `every ${losesRaces ? "race or other bug" : "bug"} that needs ${name}=${value}`;
-      return `lowering ${name} shrinks ${shrunk.map(({ of }) => of).join(", ")}, but hides ${hidden}: --constants ${formatConstantsArgument(constants)}`;
-    });
-};

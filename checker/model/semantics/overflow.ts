@@ -65,7 +65,8 @@ export const findCutStep = (
   }
 };
 
-const findBound = (
+/** Returns the first bound that cuts a step off. */
+export const findBound = (
   model: Model,
   before: PlainState,
   after: PlainState,

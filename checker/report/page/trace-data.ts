@@ -10,6 +10,7 @@ import { NO_COLORS } from "../colors.ts";
 import { createReportContext, findInstanceModule, type ReportContext } from "../context.ts";
 import { explainViolation, formatReasons } from "../explanation.ts";
 import { describeFairnessAdvice } from "../fairness-text.ts";
+import { listPileUpRemedies } from "../pile-up-remedies.ts";
 import { formatPartCalls } from "../process-text.ts";
 import { getShownShapes, getShownState } from "../shown-state.ts";
 import type { DefinitionFinder } from "../source/definitions.ts";
@@ -50,7 +51,14 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
     actions: Object.fromEntries(actions),
     ...sources.explain(trace),
     because: buildReasons(trace, model.spec, definition?.original ?? (() => undefined)),
-    fairness: trace.why && describeFairnessAdvice(trace.why, model.spec, trace.property),
+    fairness:
+      trace.why &&
+      describeFairnessAdvice(
+        trace.why,
+        model.spec,
+        trace.property,
+        listPileUpRemedies(trace, () => model),
+      ),
   };
   const steps = trace.steps.map(({ action, args }, i) => ({
     action,

@@ -15,6 +15,7 @@ import {
   ordered,
   range,
   record,
+  setOf,
   spec,
   unordered,
   when,
@@ -285,4 +286,36 @@ test("a counter that a step compares is not called history", async () => {
   expect(advice.filter((line) => line.includes("node.epoch"))).toEqual([
     "stopping node.epoch at a lower value leaves fewer states, but hides every bug that needs a higher one",
   ]);
+});
+
+describe("the advice on constants", () => {
+  /** The last process to arrive finds no room, if `room` is less than `processes`. */
+  const barrier = (c: { processes: number; room?: number; needsFour?: boolean }) => {
+    if (c.needsFour && c.processes < 4) throw new Error("too few processes");
+    const Process = ids("process", c.processes);
+    return spec({
+      name: "barrier",
+      state: { arrived: setOf(Process, { atMost: c.room ?? c.processes }) },
+      init: { arrived: [] },
+      actions: { arrive: { params: { p: Process }, effect: (s, { p }) => void s.arrived.add(p) } },
+    });
+  };
+
+  test("lowers 200 processes to 3", async () => {
+    const advice = await listAdvice(instance(barrier, { processes: 200 }));
+    expect(advice).toContain(
+      "lowering processes shrinks arrived, but hides every bug that needs processes above 3: --constants processes=3",
+    );
+    expect(advice.join()).not.toContain("Infinity");
+  });
+
+  test("skips a value that the spec rejects", async () => {
+    const target = instance(barrier, { processes: 12, needsFour: true });
+    expect(await findAdvice(target, "lowering")).toContain("--constants processes=4,");
+  });
+
+  test("does not lower a capacity whose overflow would ask to raise it again", async () => {
+    const advice = await listAdvice(instance(barrier, { processes: 12, room: 12 }));
+    expect(advice.join().match(/lowering \w+/g)).toEqual(["lowering processes"]);
+  });
 });

@@ -197,7 +197,7 @@ describe("a bag", () => {
         for (const one of [ping(0, 1), ping(1, 0), ping(2, 0), message]) draft.send(one);
       });
     expect(send(ping(0, 1))).toThrow("if (!s.network.has(message)) s.network.send(message);");
-    expect(send(ping(0, 2))).toThrow("Raise atMost, or limit the size in a guard");
+    expect(send(ping(0, 2))).toThrow(/Raise atMost\. .* starve a sender\.$/);
   });
 
   test("rejects overflow unless it is loseNewest, and rejects absent or invalid messages", () => {
