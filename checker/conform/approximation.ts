@@ -1,13 +1,27 @@
 // Follows a view that does not show the spec's network, in runs too long for exact inference.
 //
-// Exact inference keeps one candidate for each set of messages that may be in flight. If a node may
-// or may not have resent each of ten messages, that makes 1,024 candidates. Two approximations keep
-// this cheap. Both allow more runs than the spec does, so they may miss a bug but never invent one:
+// Take an election whose view shows each node's vote and the winner, but no messages. Exact
+// inference keeps one candidate for each set of messages that may be in flight, and ten messages
+// that may or may not have been lost make 1,024. This file instead keeps one *pool* of all the
+// messages that may have been sent (message-pool.ts), and never takes one out:
 //
-// 1. Each unobserved network becomes a pool of all the messages that may have been sent
-//    (message-pool.ts). The search for steps is repeated until it sends no new message.
-// 2. If one change still takes too much work, as when the nodes' memory is unobserved too, no more
-//    steps are inferred in that run. Only the invariants over what the view shows are checked.
+//   the view shows    inferred step       the pool gains
+//   a votes for a     stand(a)            Ask a→a, Ask a→b, Ask a→c
+//   b votes for a     vote(Ask a→b)       Granted b→a, and Granted a→a from vote(Ask a→a)
+//   c has won         none: it diverges, because the pool has no Granted for c
+//
+// vote(Ask a→a) changes nothing in the view, so it may have happened, and its message is pooled. A
+// new message may enable further steps, so the search is repeated until the pool stops growing.
+//
+// The `precision` of a run's states only ever falls:
+//
+//   exact    The initial states, whose networks are real.
+//   pooled   The states from the first change of the view on, as above.
+//   shown    The states after a change that took too much work, as when the nodes' memory is
+//            unobserved too. No more steps are inferred. Only the invariants over what the view
+//            shows are checked.
+//
+// The last two allow more runs than the spec does, so they may miss a bug but never invent one.
 //
 // A quick search also leaves out unlikely arguments and sets of messages, so it can invent a
 // divergence. Its caller must confirm one with `runThoroughly` before reporting it.
@@ -34,12 +48,8 @@ const MAX_THOROUGH_WORK = 500_000;
 /** The first values of a large domain are tried too, to learn whether the view shows the argument. */
 const PROBED_VALUE_COUNT = 3;
 
-/** These begin the keys of the states of each approximation. */
-const POOLED_PREFIX = "pooled ";
-const SHOWN_PREFIX = "shown ";
-
 /** Whether only the observed parts of this state are known, because no steps were inferred. */
-export const isShownOnly = ({ key }: SpecState): boolean => key.startsWith(SHOWN_PREFIX);
+export const isShownOnly = ({ precision }: SpecState): boolean => precision === "shown";
 
 /** A violated invariant is a fact about the view, whichever steps were tried. */
 export const needsConfirmation = ({ broken }: Divergence): boolean => broken === undefined;
@@ -128,8 +138,8 @@ export class Approximation {
     let paths = isShownOnly(from[0]) ? undefined : this.#search(states, from, change, maxStates);
     if (paths === undefined || paths.capped) {
       this.changes.skipped++;
-      const key = SHOWN_PREFIX + change.leaves.map((leaf) => leaf.key).join("");
-      paths = endAt([states.intern(assignParts(from[0].state, missing), key)]);
+      const key = change.leaves.map((leaf) => leaf.key).join("");
+      paths = endAt([states.internAs("shown", assignParts(from[0].state, missing), key)]);
     } else this.changes.inferred++;
     // All ends agree in what the view shows.
     let violated: readonly string[] | undefined;
@@ -214,7 +224,7 @@ export class Approximation {
 
   #intern(states: SpecStateCache, state: PlainState): SpecState {
     const pools = this.networks.map((name) => getPoolKey(state[name] as MessagePool));
-    return states.intern(state, `${POOLED_PREFIX}${this.#getKey(state)}${pools.join("|")}`);
+    return states.internAs("pooled", state, this.#getKey(state) + pools.join("|"));
   }
 
   readonly #getKey = memoizeByObject((state: PlainState): string =>
