@@ -139,6 +139,11 @@ export interface Divergence {
   /** For a table's view: steps that would explain the change, if their message had been sent. */
   readonly unsent?: readonly NamedStep[];
   /**
+   * Set beside `unsent` if a single false condition keeps the first attempt in `closest` from making
+   * the change. That is a likelier cause than a message which was only guessed.
+   */
+  readonly blamesGuard?: true;
+  /**
    * Set if steps were not inferred exactly, because a table's view leaves out too much. An invariant
    * was then checked on the observed values alone, and `broken` has only those, by their paths.
    */

@@ -1,5 +1,10 @@
 // Says why no steps of the spec explain a change of the view: which fields are left over, and what
 // is wrong with the steps that come closest to changing them.
+//
+// The state to explain from matters. Suppose that the code picks the team {x, y} in one record,
+// although y is not trusted. The search gets as far as the team {x}, where `pick({x, y})` also fails
+// because a team is already set. But the code never had that team. So a step that makes the whole
+// change is looked for in several states, and the one with the fewest false conditions is blamed.
 import { ignoreSpecErrors } from "../model/call-spec.ts";
 import type { Arguments, GuardCondition, Model, ModelAction } from "../model/definition/model.ts";
 import { fitsLargerBounds, runWithoutLimits } from "../model/schema/bounds.ts";
@@ -25,6 +30,8 @@ import { type InferredPaths, narrowActions } from "./step-search.ts";
 import { approaches, isChanged } from "./view-change.ts";
 
 const MAX_ACTIONS_SHOWN = 3;
+/** All steps are tried in the closest state, and in this many of those that the search found first. */
+const MAX_EARLY_STATES = 4;
 
 /** A step that would change a field that is left over. */
 interface NearMiss {
@@ -102,13 +109,53 @@ export const findBlockingBound = (model: Model, paths: InferredPaths): string | 
   return step && `${formatStep(model, step.action, step.args)} overflows an unobserved variable.`;
 };
 
+interface RankedMiss extends NearMiss {
+  /** The number of false conditions, if only they keep the step from making the whole change. */
+  readonly falseCount: number;
+}
+
+/** The `falseCount` of any other step. */
+const UNRANKED = Number.MAX_SAFE_INTEGER;
+
+/** Puts the steps with the fewest false conditions first, and otherwise keeps the order. */
+const rankNearMisses = (
+  model: Model,
+  paths: InferredPaths,
+  state: PlainState,
+  findFailed: GuardCheck,
+): RankedMiss[] => {
+  const countFalse = ({ action, args, next, failed, distance }: NearMiss): number => {
+    if (!failed || distance > 0 || !paths.change.passesThrough(next)) return UNRANKED;
+    // A condition may throw where an earlier one is false.
+    return action.conditions.filter((condition) =>
+      ignoreSpecErrors(() => findFailed({ ...action, conditions: [condition] }, state, args)),
+    ).length;
+  };
+  return listNearMisses(model, paths, state, findFailed)
+    .map((miss) => ({ ...miss, falseCount: countFalse(miss) }))
+    .sort((one, other) => one.falseCount - other.falseCount);
+};
+
+/** Of equally good states, the earliest is the likeliest to be one that the code was in. */
+const chooseState = (model: Model, paths: InferredPaths, findFailed: GuardCheck) => {
+  const closest = findClosestState(paths);
+  const early = paths.reached.slice(0, MAX_EARLY_STATES).map(({ state }) => state);
+  return [...new Set([...early, closest])]
+    .map((state) => {
+      const misses = rankNearMisses(model, paths, state, findFailed);
+      return { state, misses, falseCount: misses[0]?.falseCount ?? UNRANKED };
+    })
+    .filter(({ state, falseCount }) => state === closest || falseCount < UNRANKED)
+    .reduce((best, other) => (other.falseCount < best.falseCount ? other : best));
+};
+
 export const explainChange = (
   model: Model,
   paths: InferredPaths,
   after: ObservedValues,
-  findFailed?: GuardCheck,
-): Pick<Divergence, "closest" | "unexplained"> => {
-  const state = findClosestState(paths);
+  findFailed: GuardCheck,
+): Pick<Divergence, "closest" | "unexplained" | "blamesGuard"> => {
+  const { state, misses, falseCount } = chooseState(model, paths, findFailed);
   const toAttempt = ({ action, args, next, failed }: NearMiss): Attempt => {
     const way = [formatNamedAction({ action, args })];
     const json = argumentsToJson(action, args);
@@ -121,12 +168,12 @@ export const explainChange = (
     const refusals = [{ args: json, ...describeCondition(failed), ...details }];
     return { way, stuck: 0, outcome: { kind: "refused", refusals } };
   };
-  const misses = listNearMisses(model, paths, state, findFailed);
   const attempts = [...new Set(misses.map(({ action }) => action))]
     .slice(0, MAX_ACTIONS_SHOWN)
     .map((action) => toAttempt(misses.find((miss) => miss.action === action)!));
   return {
     closest: [{ state: {}, enabled: [], attempts }],
     unexplained: listDifferences(after, state),
+    ...(falseCount === 1 && { blamesGuard: true }),
   };
 };
