@@ -2,13 +2,14 @@
 
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
 import type { NodeId, Protocol } from "../../../impl/runtime/core.ts";
-import type { Simulation } from "../../../impl/runtime/simulator/simulation.ts";
+import type { Simulation, Tolerance } from "../../../impl/runtime/simulator/simulation.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
+import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import { createSimulation, createSwarmSource } from "./plan-run.ts";
 import { repeatUnanswered } from "./repeated-requests.ts";
 
-export interface FreezeOptions<Command> {
+export interface FreezeOptions<Command, State = unknown> {
   /**
    * Uses the simulation of conformance plans. Messages arrive again much later, the cluster must
    * recover from several storms of faults, and a client repeats a request that got no reply.
@@ -19,6 +20,12 @@ export interface FreezeOptions<Command> {
    * stalled disk (default: 0).
    */
   readonly toleratedCrashes?: number;
+  /**
+   * Replaces `toleratedCrashes` where it matters which nodes are down, as in a plan. `allows` is
+   * given the states of the other nodes. This spares a controller:
+   * `{ allows: (down) => down.length <= 1 && !down.includes("a") }`.
+   */
+  readonly tolerance?: Tolerance<Readonly<Record<NodeId, State>>>;
   /**
    * With `freezes`: whether a node may rightly leave this command unanswered, such as a request for
    * a lock that is taken. Its client then moves on to another command.
@@ -55,7 +62,7 @@ export const validateFreezeOptions = (
   const { nodes, freezes = false, toleratedCrashes = 0 } = row;
   if (typeof freezes !== "boolean")
     throw new SpecError(`freezes: expected true or false, got ${JSON.stringify(freezes)}.`);
-  for (const option of ["toleratedCrashes", "mayWait"] as const)
+  for (const option of ["toleratedCrashes", "tolerance", "mayWait"] as const)
     if (!freezes && row[option] !== undefined)
       throw new SpecError(`${option} has no effect in this row. Add \`freezes: true\` to it.`);
   const isInRange = toleratedCrashes >= 0 && toleratedCrashes < nodes;
@@ -63,12 +70,50 @@ export const validateFreezeOptions = (
     throw new SpecError(
       `toleratedCrashes: expected a whole number from 0 to ${nodes - 1}, got ${toleratedCrashes}.`,
     );
+  validateTolerance(row);
 };
 
-export const addFreezes = <P extends Protocol>(
+const validateTolerance = ({ tolerance, toleratedCrashes }: FreezeOptions<never>): void => {
+  if (tolerance === undefined) return;
+  if (typeof tolerance?.allows !== "function")
+    throw new SpecError(
+      'tolerance: expected an object with a function, as in { allows: (down) => down.length <= 1 && !down.includes("a") }.',
+    );
+  rejectUnknownMembers("tolerance", tolerance, ["allows", "onChange", "isDynamic"]);
+  if (toleratedCrashes !== undefined)
+    throw new SpecError("tolerance replaces toleratedCrashes, but this row has both. Remove one.");
+};
+
+/** Names the option by which the row demands progress without these nodes. */
+export const explainDemand = (
+  { tolerance, toleratedCrashes }: FreezeOptions<never>,
+  faulty: readonly NodeId[],
+): string => {
+  const demand = `The row demands progress without ${faulty.join(" and ")}`;
+  return tolerance
+    ? `${demand}, because its \`tolerance\` allows that.`
+    : `${demand}, because of \`toleratedCrashes: ${toleratedCrashes}\`. If the design cannot do without one particular node, such as a controller, say which may stay down with \`tolerance: { allows: (down) => … }\`. If another node should take over, this stall is a bug.`;
+};
+
+/** The kit keeps the protocol's own state in the field `state` of a node's core. */
+type KitProtocol = Protocol & { readonly state: { readonly state: unknown } };
+
+const getHealthyStates = <P extends KitProtocol>(
+  { nodes }: Cluster<P>,
+  faulty: readonly NodeId[],
+) =>
+  Object.fromEntries(
+    Object.entries(nodes).flatMap(([node, { core }]) =>
+      core && !faulty.includes(node) ? [[node, core.state]] : [],
+    ),
+  );
+
+/** `onFaulty` receives the nodes that the others must do without, whenever they change. */
+export const addFreezes = <P extends KitProtocol>(
   simulation: Simulation<P>,
-  { toleratedCrashes = 0, mayWait }: FreezeOptions<P["command"]>,
+  { toleratedCrashes = 0, tolerance, mayWait }: FreezeOptions<P["command"]>,
   { seed, seeksStalls }: { readonly seed: number; readonly seeksStalls?: true },
+  onFaulty: (nodes: readonly NodeId[]) => void,
 ): Simulation<P> => {
   let faulty: readonly NodeId[] = [];
   let cluster: Cluster<P> | undefined;
@@ -93,12 +138,19 @@ export const addFreezes = <P extends Protocol>(
     lastingFaults: { freezes: FREEZES_PER_RUN, isFullyObserved: true },
     ...(seeksStalls && STALL_RUN),
     tolerance: {
+      ...tolerance,
       allows: (nodes, current) => {
         cluster = current;
-        return nodes.length <= toleratedCrashes;
+        if (tolerance === undefined) return nodes.length <= toleratedCrashes;
+        return requireSync(
+          tolerance.allows(nodes, getHealthyStates(current, nodes)),
+          "tolerance.allows",
+        );
       },
       onChange: (nodes) => {
         faulty = nodes;
+        onFaulty(nodes);
+        tolerance?.onChange?.(nodes);
       },
     },
   };

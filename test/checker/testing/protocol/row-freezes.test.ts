@@ -1,10 +1,11 @@
 // A simulated row with `freezes: true` must find stalls and late duplicates, and pass correct code.
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import {
   mutate,
   natural,
   type ProtocolMutation,
   protocol,
+  type RequestId,
   schema,
 } from "../../../../impl/entries/kit.ts";
 import { SpecError } from "../../../../specs/language/spec-error.ts";
@@ -111,6 +112,87 @@ describe("a correct chain", () => {
     ).rejects.toThrow(/diverges.*shrunk from/));
 });
 
+describe("a group that needs its controller a, and one of the workers b and c", () => {
+  const groupSchema = schema({
+    config: {},
+    messages: { Work: { id: natural }, Done: { id: natural } },
+    records: {},
+    commands: { run: { id: natural } },
+    results: { ok: {} },
+    timers: {},
+  });
+  const createGroup = (workers: string[]) =>
+    protocol(
+      { name: "group", version: 1, schema: groupSchema },
+      {
+        initial: () => ({ jobs: {} as Record<number, { request: RequestId; done: string[] }> }),
+        apply: {},
+        checkpoint: () => [],
+        serve: {
+          run: (node, { id }, request) => {
+            node.state.jobs[id] = { request, done: [] };
+            node.sendAll(["a", ...workers], { type: "Work", id });
+          },
+        },
+        receive: {
+          Work: (node, { id }, from) => node.send(from, { type: "Done", id }),
+          Done: (node, { id }, from) => {
+            const job = node.state.jobs[id];
+            if (job === undefined || job.done.includes(from)) return;
+            job.done.push(from);
+            if (!job.done.includes("a") || job.done.length < 2) return;
+            node.reply(job.request, { type: "ok" });
+            delete node.state.jobs[id];
+          },
+        },
+        expire: {},
+      },
+    );
+  const runGroup = (workers: string[], options: object) =>
+    runTable({
+      protocol: createGroup(workers),
+      model: anyResult,
+      simulated: {
+        ...writes,
+        freezes: true,
+        next: (_: unknown, id: number) => ({ type: "run", id }),
+        ...options,
+      },
+    });
+  const tolerance = { allows: (down: string[]) => down.length <= 1 && !down.includes("a") };
+
+  test("stalls if any node may die, and the report names `tolerance`", () =>
+    expect(runGroup(["b", "c"], { toleratedCrashes: 1 })).rejects.toThrow(
+      /no progress.*\n.*without a, because of `toleratedCrashes: 1`.*`tolerance: /,
+    ));
+
+  test("passes if only a worker may die", async () =>
+    expect(await runGroup(["b", "c"], { tolerance })).toEqual([]));
+
+  test("still stalls if it never turns to the second worker", () =>
+    expect(runGroup(["b"], { tolerance })).rejects.toThrow(
+      /no progress.*\n.*without b, because its `tolerance` allows/,
+    ));
+
+  test("is not advised to tolerate less if it stalls with all nodes up", () =>
+    expect(runGroup([], { toleratedCrashes: 1 })).rejects.toThrow(/no progress(?!.*toleran)/s));
+
+  test("shows `allows` the states of the other nodes", async () => {
+    const allows = vi.fn(tolerance.allows);
+    await runGroup(["b", "c"], { seeds: 1, tolerance: { allows } });
+    const state = { jobs: expect.any(Object) };
+    expect(allows).toHaveBeenCalledWith(["b"], { a: state, c: state });
+  });
+
+  test("gets the second run that looks for stalls, if the row has `failures`", async () => {
+    const onChange = vi.fn();
+    const options = { seeds: 1, failures: { results: [] }, tolerance: { ...tolerance, onChange } };
+    await runGroup(["b", "c"], options);
+    // The first run has at most four freezes.
+    expect(onChange.mock.calls.filter(([down]) => down.length > 0).length).toBeGreaterThan(4);
+  });
+});
+
 describe("an inbox that drops duplicates", () => {
   const inboxSchema = schema({
     config: {},
@@ -215,6 +297,11 @@ test("a row in which nothing happens says that no timer fires", async () => {
 test.each<[string, object]>([
   ["freezes: expected true or false, got 3", { freezes: 3 }],
   ["toleratedCrashes has no effect", { toleratedCrashes: 1 }],
+  ["tolerance has no effect", { tolerance: { allows: () => true } }],
+  ["tolerance: expected", { freezes: true, tolerance: () => true }],
+  ["Remove one", { freezes: true, toleratedCrashes: 1, tolerance: { allows: () => true } }],
+  ["allows returned a promise", { freezes: true, tolerance: { allows: async () => true } }],
+  ["allows refused each", { freezes: true, seeds: 1, tolerance: { allows: () => false } }],
   ["mayWait has no effect", { mayWait: () => true }],
   ["from 0 to 2, got 3", { freezes: true, toleratedCrashes: 3 }],
   ["mayWait returned a promise", { freezes: true, mayWait: async () => true }],
