@@ -67,9 +67,15 @@ export interface Annotations {
   readonly lanes?: readonly { readonly name: string; readonly heading: string }[] | undefined;
 }
 
+/** The process of one lane. No other lane has its name. */
+export interface LaneProcess extends Process {
+  /** Its records in further maps with the same keys, such as `["disk", "node1"]`. */
+  readonly alsoAt?: readonly Process["at"][];
+}
+
 /** The facts that were derived from a trace and its spec. */
 export interface TraceFacts {
-  readonly processes: readonly Process[];
+  readonly processes: readonly LaneProcess[];
   readonly shapes: Readonly<Record<string, Shape>>;
   /** The members of each state that are derived values, and not variables. */
   readonly derived?: readonly string[];

@@ -148,3 +148,26 @@ test("a table that processes write to is a column, and not a group of processes"
   expect(data.facts.processes).toEqual([{ name: "worker1", at: ["worker", "worker1"] }]);
   expect(buildColumns(data, states)).toMatchObject([{ name: "job", reads: ["job1.runs: 1"] }]);
 });
+
+test("maps with numbers as keys share their lanes only if they use the same range", async () => {
+  const [Node, Client] = [range(0, 0), range(0, 0)];
+  const counter = record({ count: range(0, 1) });
+  const numbered = () =>
+    spec({
+      name: "numbered",
+      state: {
+        memory: mapOf(Node, counter),
+        disk: mapOf(Node, counter),
+        client: mapOf(Client, counter),
+      },
+      init: { memory: { count: 0 }, disk: { count: 0 }, client: { count: 0 } },
+      actions: { send: { effect: (s) => void (s.client[0].count = 1) } },
+      invariants: { idle: (s) => s.client[0].count === 0 },
+    });
+  const { data } = await loadPage(instance(numbered, {}));
+  expect(data.facts.processes).toEqual([
+    { name: "0", at: ["memory", "0"], alsoAt: [["disk", "0"]] },
+    { name: "client 0", at: ["client", "0"] },
+  ]);
+  expect(data.facts.steps[1].by).toBe("client 0");
+});

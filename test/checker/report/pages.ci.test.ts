@@ -43,6 +43,7 @@ import { withActions } from "./lost-update.ts";
 import { ring } from "./ring.ts";
 import { sending } from "./sending.ts";
 import { twoClerks } from "./shop.ts";
+import { twoMaps } from "./two-maps.ts";
 import { wideCluster } from "./wide-cluster.ts";
 
 const folder = temporaryFolder("suite");
@@ -170,6 +171,29 @@ describe("in Chromium", () => {
       const labels = page.locator(".steps").getByText("grantVote").filter({ visible: true });
       expect(await labels.count()).toBe(1);
     }
+    expect(problems).toEqual([]);
+    await page.close();
+  });
+
+  test("two maps with the same ids share a lane for each id, and a message leaves its sender's", async () => {
+    const trace = await findTrace(twoMaps, "remembers");
+    const html = renderTracePage(trace, twoMaps, NO_SOURCES, "quorate replay");
+    const { page, problems } = await openPage(browser, savePage("two-maps.html", html));
+    const sender = page.locator('[data-name=node2] [data-step="1"]');
+    const receiver = page.locator('[data-name=node1] [data-step="2"]');
+    expect(await sender.textContent()).toMatch(/memory\.voted=true.*disk\.voted=true/);
+    expect(await receiver.textContent()).toContain("disk.voted=true");
+    expect(await page.locator(".lanes .transfer").count()).toBe(0);
+    const arrow = (await page.locator(".message .hit").boundingBox())!;
+    for (const [box, x] of [
+      [receiver, arrow.x],
+      [sender, arrow.x + arrow.width],
+    ] as const) {
+      const { x: left, width } = (await box.boundingBox())!;
+      expect(Math.abs(x - (left + width / 2))).toBeLessThan(width);
+    }
+    expect(await page.locator(".why").innerText()).toMatch(/disk\[node1\]\s+voted=true/);
+    expect(await page.locator(".step").innerText()).toContain("disk[node1]");
     expect(problems).toEqual([]);
     await page.close();
   });

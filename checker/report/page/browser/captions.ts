@@ -4,8 +4,8 @@
 import { INTERNAL } from "../../../../specs/language/process-metadata.ts";
 import type { Json, StateRead } from "../../../result.ts";
 import { keepReadRows } from "../../read-rows.ts";
-import type { Process, Shape } from "../../state-shape.ts";
-import type { State, TraceData, TraceFacts } from "../page-data.ts";
+import type { Shape } from "../../state-shape.ts";
+import type { LaneProcess, State, TraceData, TraceFacts } from "../page-data.ts";
 import {
   type Change,
   formatMapKey,
@@ -21,7 +21,7 @@ import {
   subtract,
 } from "../values.ts";
 import { isHidden, listShownReads, omitHiddenFields } from "./hidden.ts";
-import { type FieldValue, getProcessShape } from "./process-state.ts";
+import { type FieldValue, getProcessShape, listRecords, qualifyField } from "./process-state.ts";
 
 /** The name of a process. The lane `undefined` has the steps that no process takes. */
 export type LaneName = string | undefined;
@@ -79,7 +79,10 @@ export const describeAction = (
 /** Lists the variables that are neither processes nor networks. A record is split into fields. */
 const listSharedVariables = ({ shapes, processes }: TraceFacts) =>
   Object.entries(shapes)
-    .filter(([name, { kind }]) => kind !== "network" && !processes.some((p) => p.at[0] === name))
+    .filter(
+      ([name, { kind }]) =>
+        kind !== "network" && !processes.flatMap(listRecords).some(({ at }) => at[0] === name),
+    )
     .flatMap(([name, shape]) =>
       shape.fields === undefined
         ? [{ path: [name], shape }]
@@ -191,8 +194,12 @@ export const mergeColumns = (columns: readonly Track[], name: string): Track => 
 };
 
 /** Describes what the property read of one process. */
-export const describeProcessReads = (data: TraceData, process: Process): string[] =>
-  describeReads(listShownReads(data), process.at, getProcessShape(data, process), "=");
+export const describeProcessReads = (data: TraceData, process: LaneProcess): string[] =>
+  listRecords(process).flatMap((record) =>
+    describeReads(listShownReads(data), record.at, getProcessShape(data, record), "=").map((text) =>
+      qualifyField(process, record, text),
+    ),
+  );
 
 /** The processes and other values for which the property fails. */
 export const listCulprits = ({ facts }: TraceData): ReadonlySet<string> =>
@@ -217,10 +224,11 @@ export const groupReads = (data: TraceData): ReadGroup[] => {
     ...listSharedVariables(data.facts).map(({ path }) => path),
     ...networks.map((name) => [name]),
   ];
+  const ofCulprits = processes.filter(({ name }) => culprits.has(name)).flatMap(listRecords);
   const owners = [
-    ...processes.filter(({ name }) => culprits.has(name)),
+    ...ofCulprits,
     ...variables.map((at) => ({ name: at.join("."), at })),
-    ...processes.filter(({ name }) => !culprits.has(name)),
+    ...processes.filter(({ name }) => !culprits.has(name)).flatMap(listRecords),
   ];
   // A step property reads two states.
   return owners.flatMap(({ name, at }) =>
@@ -228,7 +236,8 @@ export const groupReads = (data: TraceData): ReadGroup[] => {
       const reads = data.why?.reads?.filter((read) => read.state === state) ?? [];
       const values = describeReads(reads, at, getShapeAtPath(shapes[at[0]], at.slice(1)), "=");
       const label = state === undefined ? name : `${name} ${state}`;
-      return values.length === 0 ? [] : [{ name: label, isCulprit: culprits.has(name), values }];
+      const isCulprit = culprits.has(name) || ofCulprits.some((one) => one.name === name);
+      return values.length === 0 ? [] : [{ name: label, isCulprit, values }];
     }),
   );
 };

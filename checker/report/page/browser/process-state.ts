@@ -2,7 +2,7 @@
 
 import type { Json } from "../../../result.ts";
 import type { Process, Shape } from "../../state-shape.ts";
-import type { State, TraceData } from "../page-data.ts";
+import type { LaneProcess, State, TraceData } from "../page-data.ts";
 import {
   formatNewValue,
   formatValue,
@@ -21,6 +21,19 @@ export interface FieldValue {
 }
 
 const PROGRAM_COUNTERS = ["at", "pc"];
+
+/** Lists the records of a process. If it has several, each is named by its path: `disk[node1]`. */
+export const listRecords = (process: LaneProcess): Process[] =>
+  process.alsoAt === undefined
+    ? [process]
+    : [process.at, ...process.alsoAt].map((at) => ({
+        name: at.length === 1 ? at[0] : `${at[0]}[${at[1]}]`,
+        at,
+      }));
+
+/** Two records of a process may have a field of the same name, so its lane writes `disk.term=1`. */
+export const qualifyField = ({ alsoAt }: LaneProcess, record: Process, text: string): string =>
+  alsoAt === undefined ? text : `${record.at[0]}.${text}`;
 
 export const getProcessShape = ({ facts }: TraceData, { at }: Process): Shape | undefined =>
   at.length === 1 ? facts.shapes[at[0]] : facts.shapes[at[0]]?.of;
@@ -67,6 +80,19 @@ const describeField = (
  * that have one value throughout.
  */
 export const listFieldValues = (
+  data: TraceData,
+  states: readonly State[],
+  process: LaneProcess,
+): FieldValue[][] => {
+  const byRecord = listRecords(process).map((record) =>
+    listRecordValues(data, states, record).map((fields) =>
+      fields.map(({ value, text }) => ({ value, text: qualifyField(process, record, text) })),
+    ),
+  );
+  return states.map((_, step) => byRecord.flatMap((steps) => steps[step]));
+};
+
+const listRecordValues = (
   data: TraceData,
   states: readonly State[],
   process: Process,

@@ -17,6 +17,7 @@ import {
 import { renderTables } from "./database-tables.ts";
 import { type Child, code, el, toNodes } from "./dom.ts";
 import type { ExplorePanel } from "./explore-panel.ts";
+import { listRecords } from "./process-state.ts";
 import { renderVariable } from "./state-table.ts";
 import { renderWhy } from "./why.ts";
 
@@ -35,10 +36,11 @@ const renderChanges = (
   now: State,
   hasCalls: boolean,
 ) => {
+  const records = processes.flatMap(listRecords);
   const groups = [
-    ...processes,
+    ...records,
     ...Object.keys(now)
-      .filter((name) => !processes.some(({ at }) => at[0] === name))
+      .filter((name) => !records.some(({ at }) => at[0] === name))
       .map((name) => ({ name, at: [name] })),
   ];
   return groups.flatMap(({ name, at: path }) => {
