@@ -25,6 +25,21 @@ const VERSIONS = {
 
 export type Packages = Record<keyof typeof VERSIONS, Library>;
 
+/** Makes the folder a project with these dependencies. */
+export const installPackages = (folder: string, dependencies: Record<string, string>): void => {
+  const manifest = { private: true, type: "module", dependencies };
+  writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
+  const flags = [
+    "--prefer-offline",
+    "--no-audit",
+    "--no-fund",
+    "--ignore-scripts",
+    "--legacy-peer-deps",
+  ];
+  const { status, output } = run(folder, "npm", "install", ...flags);
+  if (status !== 0) throw new Error(`npm install failed:\n${output}`);
+};
+
 /** Installs the packages into a temporary folder, loads them, and removes the folder. */
 export const loadPackages = async (): Promise<Packages> => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bugs-"));
@@ -33,16 +48,7 @@ export const loadPackages = async (): Promise<Packages> => {
     const dependencies = Object.fromEntries(
       entries.map(([alias, version]) => [alias.toLowerCase(), `npm:${version}`]),
     );
-    writeFileSync(join(folder, "package.json"), JSON.stringify({ private: true, dependencies }));
-    const flags = [
-      "--prefer-offline",
-      "--no-audit",
-      "--no-fund",
-      "--ignore-scripts",
-      "--legacy-peer-deps",
-    ];
-    const { status, output } = run(folder, "npm", "install", ...flags);
-    if (status !== 0) throw new Error(`npm install failed:\n${output}`);
+    installPackages(folder, dependencies);
     const lines = entries.map(([alias]) => `export * as ${alias} from "${alias.toLowerCase()}";`);
     // Under node_modules, Vitest leaves the file to Node.
     const index = join(folder, "node_modules", "index.mjs");
