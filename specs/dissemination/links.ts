@@ -58,6 +58,9 @@ export const links = ({ link, messages }: Links) => {
   };
   type State = Read<typeof state>;
 
+  /** Only a fair-loss link gives a message up. */
+  const isLost = (s: State, message: (typeof Message.values)[number]) => !isStubborn && !s.network.has(data(message));
+
   return spec({
     name: "links",
 
@@ -122,6 +125,9 @@ export const links = ({ link, messages }: Links) => {
 
     /** A fair-loss link may lose a message that is sent once. */
     terminal: (s) => !isStubborn && s.network.size === 0,
+
+    /** A run of real code may end once all that it sent is delivered or, on a fair-loss link, lost. */
+    finished: (s) => s.sender.sent.every((message) => s.receiver.delivered.has(message) || isLost(s, message)),
 
     invariants: {
       /** Only messages that were sent are delivered. */
