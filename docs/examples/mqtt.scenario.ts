@@ -53,7 +53,7 @@ const connect = async (wire: Wire, clientId: string, delayMs: number) => {
   return new MqttClient(() => open("broker"), { clientId, clean: false, keepalive: 0 });
 };
 
-export const mqtt = scenario(
+export const exactlyOnce = scenario(
   async (world) => {
     const options = { names: { site: ["pub", "sub"] }, complete: true };
     const spec = follow(links, { link: "perfect", messages }, options);

@@ -31,7 +31,9 @@ export const runLine = (folder: string, line: string): CommandResult => {
   return { status, output: removeProgress(stdout) };
 };
 
-const install = (folder: string): void => {
+/** Puts the built package into a new folder. */
+export const installQuorate = (folder: string): void => {
+  mkdirSync(folder);
   for (const source of ["package.json", "specs"])
     cpSync(join(TOP, source), join(folder, source), { recursive: true });
   copyFolder(packageDist(), join(folder, "dist"));
@@ -45,8 +47,7 @@ export const createProject = (
   const folder = join(mkdtempSync(join(tmpdir(), "quorate-readme-")), "project");
   const modules = join(folder, "node_modules");
   mkdirSync(join(modules, ".bin"), { recursive: true });
-  mkdirSync(join(modules, "quorate"));
-  install(join(modules, "quorate"));
+  installQuorate(join(modules, "quorate"));
   symlinkSync("../quorate/dist/checker/cli/main.js", join(modules, ".bin/quorate"));
   for (const name of [
     "vitest",

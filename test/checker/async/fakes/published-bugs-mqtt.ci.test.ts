@@ -1,16 +1,16 @@
 // Runs the manual's example of an existing library, docs/examples/mqtt.scenario.ts, as a user would.
-import { symlinkSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { builtCommand } from "../../../build.setup.ts";
-import { BUILD_FOLDER } from "../../../built-paths.ts";
 import { textOf } from "../../../docs/pages.ts";
+import { installQuorate } from "../../../docs/project.ts";
 import { isLarge } from "../../../large.ts";
 import { run } from "../../../package/install.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { installPackages } from "./published-bugs.ts";
 
 const EXAMPLE = textOf("docs/examples/mqtt.scenario.ts");
+const COMMAND = "node_modules/quorate/dist/checker/cli/main.js";
 const folder = temporaryFolder("suite");
 
 beforeAll(() => {
@@ -21,12 +21,12 @@ beforeAll(() => {
     "aedes-persistence": "11.0.0",
     "aedes-old": "npm:aedes@0.51.3",
   });
-  symlinkSync(BUILD_FOLDER, join(folder, "node_modules/quorate"), "dir");
+  installQuorate(join(folder, "node_modules/quorate"));
 });
 
 const checkScenario = (text: string) => {
   writeFileSync(join(folder, "mqtt.scenario.ts"), text);
-  return run(folder, process.execPath, builtCommand, "check", "mqtt.scenario.ts");
+  return run(folder, process.execPath, COMMAND, "check", "mqtt.scenario.ts");
 };
 
 test("aedes 1.2.0 loses a message in the example, as the guide says", () => {
