@@ -1,28 +1,96 @@
-// Measures whole commands with `--engine merged`, on two designs that the exact search cannot finish.
-import { readFileSync } from "node:fs";
+// Measures the CPU time of whole commands, with one thread, until protocols with messages have a verdict.
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { median } from "./figures.ts";
-import { measureCheck, withProjects } from "./projects.ts";
+import { type CommandCost, measureCheck, withProjects } from "./projects.ts";
 import { abbreviate, formatTable } from "./table.ts";
 
-const DESIGNS = ["async-commit.ts", "view-change.ts"];
+const FOLDER = join(import.meta.dirname, "merged");
+const DESIGNS = [
+  "async-commit",
+  "view-change",
+  "slot-migration",
+  "push-cursor",
+  "gossip-incarnation",
+];
+const TARGETS = [
+  ...DESIGNS.flatMap((name) => [`${name}.ts#bug`, `${name}.ts#fix`]),
+  "crowded-retries.ts#crowded",
+  "crowded-retries.ts#once",
+];
+/** The last release decides these too, because they have no liveness property. */
+const RELEASED_TARGETS = ["async-commit.ts#fix", "view-change.ts#fix"];
+/** Here the nodes' own states are many, which merging does not help with. */
+const LARGE_TARGET = "price-boards.ts#flaky";
+
+const MAX_EXACT_SECONDS = 60;
+const MAX_MEDIAN_RATIO = 2;
+const MAX_RATIO = 4;
 
 const readDesign = (name: string): [string, string] => {
-  const text = readFileSync(join(import.meta.dirname, "merged", name), "utf8");
-  return [name, text.replace(/"[./]+specs\/language\/index\.ts"/, '"quorate"')];
+  const text = readFileSync(join(FOLDER, name), "utf8");
+  return [name, text.replaceAll(/"[./]+specs\/language\/index\.ts"/g, '"quorate"')];
 };
 
-const measureRow = (target: string, project: string, runs: number): string[] => {
-  const args = [`./${target}`, "--engine", "merged"];
-  const costs = Array.from({ length: runs }, () => measureCheck(project, args));
-  const { states, generated, cpuSeconds } = median(costs, (cost) => cost.cpuSeconds);
-  return [target, abbreviate(states), abbreviate(generated), cpuSeconds.toFixed(1)];
+/** A search that ends without a verdict is not repeated. */
+const measure = (project: string, target: string, engine: string, runs: number): CommandCost => {
+  const limit = engine === "compiled" ? ["--time", `${MAX_EXACT_SECONDS}`] : [];
+  const run = () =>
+    measureCheck(project, [`./${target}`, "--engine", engine, "--workers", "1", ...limit]);
+  const first = run();
+  if (first.verdict === "incomplete") return first;
+  return median([first, ...Array.from({ length: runs - 1 }, run)], (cost) => cost.cpuSeconds);
 };
 
-export const benchMerged = (runs: number): string => {
-  const targets = DESIGNS.flatMap((name) => [`${name}#bug`, `${name}#fix`]);
-  const rows = withProjects(Object.fromEntries(DESIGNS.map(readDesign)), undefined, ([project]) =>
-    targets.map((target) => measureRow(target, project, runs)),
+const getSeconds = ({ verdict, cpuSeconds }: CommandCost): number =>
+  verdict === "incomplete" ? Number.POSITIVE_INFINITY : cpuSeconds;
+
+const formatCost = ({ verdict, cpuSeconds, states }: CommandCost): string =>
+  verdict === "incomplete" ? `open after ${abbreviate(states)} states` : cpuSeconds.toFixed(1);
+
+const compareEngines = (project: string, runs: number): string => {
+  const ratios: number[] = [];
+  const rows = TARGETS.map((target) => {
+    const costs = ["auto", "merged", "compiled"].map((engine) =>
+      measure(project, target, engine, runs),
+    );
+    const [auto, merged, exact] = costs;
+    const ratio = getSeconds(auto) / Math.min(getSeconds(merged), getSeconds(exact));
+    ratios.push(ratio);
+    return [
+      target,
+      auto.verdict,
+      abbreviate(merged.states),
+      ...costs.map(formatCost),
+      ratio.toFixed(2),
+    ];
+  });
+  const [middle, largest] = [median(ratios, (ratio) => ratio), Math.max(...ratios)];
+  const isMet = middle <= MAX_MEDIAN_RATIO && largest <= MAX_RATIO;
+  const header = ["design", "verdict", "merged states", "auto", "merged", "exact", "auto / better"];
+  return `${formatTable([header, ...rows])}\nauto / better: median ${middle.toFixed(2)}, largest ${largest.toFixed(2)}; the target of ${MAX_MEDIAN_RATIO} and ${MAX_RATIO} is ${isMet ? "met" : "not met"}`;
+};
+
+const compareReleases = (projects: readonly string[], runs: number): string => {
+  const rows = RELEASED_TARGETS.map((target) => {
+    const [own, released] = projects.map((project) => measure(project, target, "merged", runs));
+    return [
+      target,
+      formatCost(own),
+      formatCost(released),
+      (getSeconds(released) / getSeconds(own)).toFixed(2),
+    ];
+  });
+  const large = [
+    LARGE_TARGET,
+    formatCost(measure(projects[0], LARGE_TARGET, "merged", runs)),
+    "",
+    "",
+  ];
+  return formatTable([["--engine merged", "CPU s", "last release", "speed-up"], ...rows, large]);
+};
+
+export const benchMerged = (runs: number, release: string): string =>
+  withProjects(Object.fromEntries(readdirSync(FOLDER).map(readDesign)), release, (projects) =>
+    [compareEngines(projects[0], runs), compareReleases(projects, runs)].join("\n\n"),
   );
-  return formatTable([["design", "merged states", "steps", "CPU s"], ...rows]);
-};

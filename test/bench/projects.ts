@@ -62,6 +62,7 @@ export interface CommandCost {
   readonly cpuSeconds: number;
   readonly wallSeconds: number;
   readonly stderr: string;
+  readonly verdict: string;
   readonly states: number;
   readonly generated: number;
 }
@@ -81,13 +82,14 @@ export const measureCheck = (
     cwd,
     encoding: "utf8",
   });
-  const verdict = /^(?:verified|violated|incomplete) .* states=(\d+) generated=(\d+)/m.exec(stdout);
+  const verdict = /^(verified|violated|incomplete) .* states=(\d+) generated=(\d+)/m.exec(stdout);
   if (verdict === null) throw new Error(`${args[0]} failed: ${stderr}${stdout}`);
   return {
     cpuSeconds: Number(stderr.split("cpu=").at(-1)) / 1e6,
     wallSeconds: (performance.now() - startMs) / 1_000,
     stderr,
-    states: Number(verdict[1]),
-    generated: Number(verdict[2]),
+    verdict: verdict[1],
+    states: Number(verdict[2]),
+    generated: Number(verdict[3]),
   };
 };

@@ -69,7 +69,8 @@ if (values.only === "second-opinion") process.exit();
 if (values.only === "realistic" || values.only === "")
   console.log(`${benchRealistic(runs, getRelease())}\n`);
 if (values.only === "realistic") process.exit();
-if (values.only === "merged" || values.only === "") console.log(`${benchMerged(runs)}\n`);
+if (values.only === "merged" || values.only === "")
+  console.log(`${benchMerged(runs, getRelease())}\n`);
 if (values.only === "merged") process.exit();
 if (values.only === "cores" || values.only === "")
   console.log(`${benchCores(runs, getRelease())}\n`);

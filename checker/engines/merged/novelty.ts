@@ -13,6 +13,7 @@ import { currentStore } from "../compiled/state/encoding/words.ts";
 import type { NetworkVariable } from "./refusals.ts";
 
 const SEEN_BITS = 2 ** 25;
+const BITS_PER_CACHE_LINE = 512;
 
 export class MessageNovelty {
   readonly #networks: readonly NetworkVariable[];
@@ -35,9 +36,10 @@ export class MessageNovelty {
     const features = this.#listFeatures();
     let isNovel = false;
     for (let i = 0; i < features.length; i++) {
-      const first = mix(mergedState + 1, features[i]);
+      // The pairs of one message share a line of the CPU's cache.
+      const first = mix(mergedState + 1, features[i]) & (SEEN_BITS - 1);
       for (let k = i; k < features.length; k++) {
-        const bit = mix(first, features[k]) % SEEN_BITS;
+        const bit = first ^ (features[k] & (BITS_PER_CACHE_LINE - 1));
         isNovel ||= (this.#seen[bit >> 5] & (1 << bit)) === 0;
         this.#seen[bit >> 5] |= 1 << bit;
       }
