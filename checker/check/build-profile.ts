@@ -9,6 +9,7 @@ import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, Result } from "../result.ts";
 import type { Cost, Search, SearchTimes } from "../search/search.ts";
 import { findCapturedConstants } from "./node-features.ts";
+import { needsExactSearch } from "./side-budgets.ts";
 
 const MAX_PROFILE_ENTRIES = 5;
 /** With fewer paths, a memo is as good as a diagram, so its lack needs no explanation. */
@@ -49,7 +50,10 @@ export const buildGrowth = async (
     isHurried ? MAX_HURRIED_STATES : MAX_MEASURED_STATES,
   );
   const sources = PROGRAM_CHECKS in model.spec ? await listSources(model) : undefined;
-  return { growth: explainGrowth(model, search, counter, sources, merged) };
+  const hasAuto = options.engine === "auto" || model.instance.options.engine === "auto";
+  const mayMerge =
+    !hasAuto && !merged?.isFinished && !needsExactSearch(model, { ...options, profile: false });
+  return { growth: explainGrowth(model, search, counter, sources, mayMerge) };
 };
 
 /** A search of up to this many states is too short for advice that nobody asked for. */

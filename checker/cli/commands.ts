@@ -75,7 +75,7 @@ line for each protocol. With several targets, the last line counts those whose r
 Exit status (the first that applies to any target):
   2  an error in a spec or in the arguments
   1  an unexpected verdict, unexpected counts, or a warning with --fail-on-warnings
-  3  incomplete: stopped by a limit or Ctrl-C
+  3  incomplete: something is not decided, usually after a limit or Ctrl-C
   0  every result is as expected`,
   options: checkOptions,
   load: async () => {

@@ -52,7 +52,7 @@ describe("check", () => {
     [
       "an unknown engine",
       { engine: "steam" as "compiled" },
-      'unknown engine "steam". Use "compiled", "reference", "symbolic" or "merged".',
+      'unknown engine "steam". Use "compiled", "reference", "symbolic", "merged" or "auto".',
     ],
   ])("returns an error for %s", async (_name, options, message) => {
     const result = await check(counting(6), options);

@@ -4,7 +4,7 @@
 // the locals that dead-locals.ts finds, and symmetry. The rest changes what is checked, so each line
 // says which bugs it hides. probes.ts lets the advice try the spec's code on sampled states.
 import { hasLiveness, type Model } from "../../model/definition/model.ts";
-import type { GrowthReport, MergedReport } from "../../result.ts";
+import type { GrowthReport } from "../../result.ts";
 import type { ProjectionCounter, Search, StatePart } from "../../search/search.ts";
 import { formatNewBound } from "./bound-text.ts";
 import { type DeadLocal, findDeadLocals } from "./dead-locals.ts";
@@ -20,20 +20,20 @@ import { suggestSymmetry } from "./symmetry-advice.ts";
 const MIN_SYMBOLIC_PROCESSES = 5;
 
 /**
- * `sources` has the text of the spec's functions and their helpers, if that could be read. `merged`
- * is set if the check has already tried the merged engine.
+ * `sources` has the text of the spec's functions and their helpers, if that could be read. `mayMerge`
+ * is false if the engine "auto" would make the same search.
  */
 export const explainGrowth = (
   model: Model,
   search: Search,
   counter: ProjectionCounter,
   sources: readonly string[] | undefined,
-  merged: MergedReport | undefined,
+  mayMerge: boolean,
 ): GrowthReport => {
   const factors = measureFactors(model, counter);
   const runs = sampleRuns(search);
   const advice = [
-    ...(merged?.isFinished ? [] : suggestMergedEngine(model, runs, factors)),
+    ...(mayMerge ? suggestMergedEngine(model, runs, factors) : []),
     ...(sources ? suggestResets(findDeadLocals(model, sources), counter) : []),
     ...suggestSymmetry(model, search),
     ...suggestSymbolicEngine(model, search),

@@ -1,10 +1,9 @@
-// Offers `--engine merged` if the messages in flight multiply the states, and that engine can search
-// the spec.
+// Offers the engine "auto" if the messages in flight multiply the states, and the spec can be merged.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { replaceNetworks } from "../../engines/merged/hidden-state.ts";
 import { findRefusal, listNetworks } from "../../engines/merged/refusals.ts";
 import { isFromCatalogue } from "../../loader/catalogue-origin.ts";
-import { listLivenessNames, type Model, type ModelAction } from "../../model/definition/model.ts";
+import type { Model, ModelAction } from "../../model/definition/model.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { applyOrCut } from "../../model/semantics/overflow.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
@@ -12,7 +11,7 @@ import type { GrowthFactor } from "../../result.ts";
 import { MIN_FACTOR_TO_CHANGE_MODEL } from "./factors.ts";
 import { type SampledRuns, tryProbe } from "./probes.ts";
 
-const NETWORK_WRITES: readonly PropertyKey[] = ["add", "send", "consume", "reply", "clear"];
+const MERGED_METHODS: readonly PropertyKey[] = ["add", "send", "has", "consume", "reply", "clear"];
 
 export const suggestMergedEngine = (
   model: Model,
@@ -24,15 +23,17 @@ export const suggestMergedEngine = (
   );
   // The guards of most built-in specs query their messages, which merging cannot answer.
   if (!isCostly || isFromCatalogue(model) || findRefusal(model) !== undefined) return [];
-  if (model.invariants.length + model.steps.length === 0 && !model.deadlock) return [];
+  if (model.invariants.length + model.steps.length + model.liveness.length === 0 && !model.deadlock)
+    return [];
   if (mayEffectReadNetwork(model, runs)) return [];
-  const undecided = new Set([
-    ...listLivenessNames(model),
-    ...model.refinements.map(({ name }) => name),
-  ]);
-  const caveat = undecided.size > 0 ? `. It cannot decide ${[...undecided].join(", ")}` : "";
+  const undecided = new Set(
+    [...model.liveness.filter(({ isReachability }) => isReachability), ...model.refinements].map(
+      ({ name }) => name,
+    ),
+  );
+  const caveat = undecided.size > 0 ? `, but cannot decide ${[...undecided].join(", ")}` : "";
   return [
-    `--engine merged counts states that differ only in their messages as one, and hides no bug${caveat}`,
+    `--engine auto also counts states that differ only in their messages as one. That hides no bug${caveat}. Add to the instance's options: engine: "auto",`,
   ];
 };
 
@@ -45,7 +46,7 @@ const mayEffectReadNetwork = (model: Model, runs: SampledRuns): boolean => {
       {},
       {
         get: (_, member) => {
-          hasRead ||= !NETWORK_WRITES.includes(member);
+          hasRead ||= !MERGED_METHODS.includes(member);
           const value = network[member];
           return typeof value === "function" ? value.bind(network) : value;
         },

@@ -43,10 +43,18 @@ interface Design {
   readonly isOrdered?: boolean;
   readonly isLive?: boolean;
   readonly avoidsCopies?: boolean;
+  readonly countsMessages?: boolean;
 }
 
 /** A primary sends each of its writes to all three replicas. */
-const replication = ({ bug, whenFull, isOrdered, isLive, avoidsCopies }: Design) => {
+const replication = ({
+  bug,
+  whenFull,
+  isOrdered,
+  isLive,
+  avoidsCopies,
+  countsMessages,
+}: Design) => {
   const Replica = ids("replica", 3);
   const Version = range(0, 3);
   const replica = mapOf(Replica, record({ up: boolean, stored: Version }));
@@ -66,6 +74,7 @@ const replication = ({ bug, whenFull, isOrdered, isLive, avoidsCopies }: Design)
           s.latest++;
           for (const to of Replica.values) {
             const write = { type: "Write", from: "primary", to, version: s.latest } as const;
+            if (countsMessages && s.network.size >= 9) return;
             if (!avoidsCopies || !s.network.has(write)) s.network.send(write);
           }
         },
@@ -99,26 +108,28 @@ const replication = ({ bug, whenFull, isOrdered, isLive, avoidsCopies }: Design)
   });
 };
 
-describe("the advice on the merged engine", () => {
-  test("comes first, and that engine then tells the broken design from the correct one", async () => {
-    const [first] = await listAdvice(instance(replication, {}));
-    expect(first).toMatch(/^--engine merged .* hides no bug$/);
+describe("the advice on the engine auto", () => {
+  test("comes first, and its line then tells the broken design from the correct one", async () => {
+    const [first] = await listAdvice(instance(replication, { avoidsCopies: true }));
+    expect(first).toMatch(/^--engine auto .* hides no bug\./);
     const getVerdict = async (design: Design) =>
-      (await checkQuickly(instance(replication, design), { engine: "merged" })).verdict;
-    expect(await getVerdict({})).toBe("verified");
+      (
+        await checkQuickly(instance(replication, design, readOptions(first)), {
+          states: MAX_STATES,
+        })
+      ).verdict;
+    expect(await getVerdict({ avoidsCopies: true })).toBe("verified");
     expect(await getVerdict({ bug: "staleWrite" })).toBe("violated");
   });
 
-  test("names the liveness properties that it leaves open", async () => {
-    expect(await findAdvice(instance(replication, { isLive: true }), "merged")).toContain(
-      "It cannot decide allWritten",
-    );
-  });
-
-  test("is left out if an effect reads the network, where that engine gives up", async () => {
-    const target = instance(replication, { avoidsCopies: true });
-    expect(await findAdvice(target, "merged")).toBeUndefined();
-    expect((await checkQuickly(target, { engine: "merged" })).verdict).not.toBe("verified");
+  test.for<[string, Design, object]>([
+    ["the instance has it already", {}, { engine: "auto" }],
+    ["the instance records its counts", {}, { expect: { depth: 20 } }],
+    ["an effect reads the network", { countsMessages: true }, {}],
+  ])("is left out if %s", async ([, design, options]) => {
+    expect(
+      await findAdvice(instance(replication, design, options), "--engine auto"),
+    ).toBeUndefined();
   });
 });
 
