@@ -9,6 +9,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { ignorePromise } from "../../specs/language/synchronous.ts";
 import { UnknownFieldError } from "../../specs/language/types/intern.ts";
 import { COLLECTION_METHODS_HINT, StateReadError } from "./state/read-errors.ts";
+import { withStateCloning } from "./structured-clone.ts";
 
 const FROZEN_WRITE_MESSAGE =
   /read only|not extensible|Cannot delete property|object is not writable|only a getter/;
@@ -26,11 +27,20 @@ export const callSpec = <T>(
   states: readonly unknown[] = [],
 ): T => {
   try {
-    return run();
+    return withStateCloning(run);
   } catch (error) {
-    throw new SpecError(`${location()}: ${explainError(error, role, states)}`, { cause: error });
+    const explanation = explainError(error, role, states);
+    const advice = explanation.includes("structuredClone") ? "" : suggestStructuredClone(error);
+    throw new SpecError(`${location()}: ${explanation}${advice}`, { cause: error });
   }
 };
+
+/** A library that copies probes for members such as `length`, which a record of the state lacks. */
+const suggestStructuredClone = (error: unknown): string =>
+  error instanceof Error &&
+  /^\s+at \S*clone\S* \(.*node_modules.(?!quorate)/im.test(error.stack ?? "")
+    ? " This library cannot copy a part of the state. Call structuredClone(value) instead."
+    : "";
 
 const explainError = (error: unknown, role: string, states: readonly unknown[]): string => {
   if (error instanceof StateReadError) return error.messageIn(states);
@@ -45,8 +55,8 @@ const explainError = (error: unknown, role: string, states: readonly unknown[]):
   if (error instanceof TypeError && REVOKED_PROXY_MESSAGE.test(error.message)) {
     return `the ${role} uses the state of an earlier step. The state that an effect is given is valid only during that call, so do not store any part of it.`;
   }
-  if (error instanceof Error && error.name === "DataCloneError")
-    return `the ${role} clones a part of the state (${thrown}). Only an effect can, by calling structuredClone under that name. Elsewhere, copy with a spread.`;
+  if (error instanceof Error && error.message.includes("could not be cloned"))
+    return `the ${role} clones a part of the state (${thrown}). Call structuredClone under that name, or copy with a spread.`;
   if (!(error instanceof TypeError && FROZEN_WRITE_MESSAGE.test(error.message)))
     return `the ${role} threw ${thrown}${suggestCollectionMethods(error)}`;
   if (role === "effect")
@@ -130,7 +140,7 @@ const suggestPredicateFix = (result: unknown): string => {
  */
 export const tryPredicate = (predicate: () => unknown): unknown => {
   try {
-    const result = predicate();
+    const result = withStateCloning(predicate);
     return ignorePromise(result) ? undefined : result;
   } catch {
     return undefined;

@@ -1,6 +1,7 @@
 // Lets a report run code of the spec that may never return. Only Node can end such code, and this
 // folder must also run in a browser, so search/watchdog.ts supplies the means.
 import { restoreCopyingLibraries } from "./effects/libraries.ts";
+import { withStateCloning } from "./structured-clone.ts";
 
 type TimedRunner = <T>(run: () => T, timeoutMs: number, createError: () => Error) => T;
 
@@ -14,7 +15,7 @@ export const setTimedRunner = (runner: TimedRunner): void => {
 export const tryWithTimeout = <T>(run: () => T, timeoutMs: number): T | undefined => {
   const timeout = new Error("the spec's code did not return");
   try {
-    return runWithTimeout(run, timeoutMs, () => timeout);
+    return withStateCloning(() => runWithTimeout(run, timeoutMs, () => timeout));
   } catch (error) {
     if (error !== timeout) throw error;
     // An effect that was terminated has not run its `finally` blocks.

@@ -33,6 +33,7 @@ const PHRASES_BY_SECTION: Readonly<Record<string, readonly string[]>> = {
     "cannot tell two equal",
     "equal(a, b)",
   ],
+  "copy-with-structuredclone": ["Call structuredClone"],
   "sets-do-not-remember-their-order": ["a Set or a Map", "not in order of arrival"],
   "storing-a-value-copies-it": ["state holds a copy", "shared between calls"],
   "some-values-are-read-only": ["modifies an immutable value", "Only effects may write"],

@@ -5,6 +5,7 @@
 import { setAuditTimer } from "../model/audit/function-audit.ts";
 import { setCryptoModule } from "../model/audit/outside-world.ts";
 import { endAudit } from "../model/audit/spec-audit.ts";
+import { withStateCloning } from "../model/structured-clone.ts";
 import { setTimedRunner } from "../model/timeout.ts";
 import { cryptoModule, getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
 
@@ -55,10 +56,11 @@ const MIN_CPU_SHARE = 0.05;
  */
 export const runWithWatchdog = <T>(run: () => T, timeoutMs = WATCHDOG_MS): T => {
   const cpuBeforeMs = getCpuTimeMs();
-  return runWithTimeout(run, timeoutMs, () => {
+  const createError = (): Error => {
     for (const cleanUp of cleanups) cleanUp();
     return getCpuTimeMs() - cpuBeforeMs < MIN_CPU_SHARE * timeoutMs
       ? new Suspended()
       : new WatchdogTimeout(timeoutMs);
-  });
+  };
+  return withStateCloning(() => runWithTimeout(run, timeoutMs, createError));
 };

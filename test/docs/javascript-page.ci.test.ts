@@ -31,6 +31,7 @@ const [{ text: declarations }] = blocksOf("file").filter(({ page }) => page === 
 
 const formatSpec = (example: string): string => `
 import { isDeepStrictEqual } from "node:util";
+import { deserialize, serialize } from "node:v8";
 import { equal, instance, program } from "quorate";
 ${declarations}
 const outside = { sold: 0 };

@@ -3,6 +3,7 @@
 import assert from "node:assert";
 import { inspect, isDeepStrictEqual } from "node:util";
 import { runInNewContext } from "node:vm";
+import { cloneState, nativeClone } from "../../model/structured-clone.ts";
 
 const GLOBALS = `Object Function Array String Number Boolean BigInt Symbol Math JSON Reflect Proxy RegExp Map Set WeakMap WeakSet
   Int8Array Uint8Array Int16Array Uint16Array Int32Array Uint32Array Float32Array Float64Array BigInt64Array BigUint64Array
@@ -85,13 +86,14 @@ export const listBuiltIns = (): BuiltIns => {
   }
   const nodeBuiltIns = {
     console,
-    structuredClone,
+    structuredClone: nativeClone,
     inspect,
     isDeepStrictEqual,
     assert,
     strictAssert: assert.strict,
   };
   for (const [name, value] of Object.entries(nodeBuiltIns)) names.set(value, name);
+  names.set(cloneState, "structuredClone");
   for (const [name, value] of Object.entries(assert))
     if (!names.has(value)) names.set(value, `assert.${name}`);
   // Domains such as `majorities(Node)` create weak references when they intern their values. The

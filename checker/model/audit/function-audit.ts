@@ -8,11 +8,12 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { restoreCopyingLibraries } from "../effects/libraries.ts";
 import type { ScalarSchema } from "../schema/schema.ts";
 import { DETERMINISM_ADVICE } from "../semantics/determinism.ts";
+import { CopyAudit } from "./copy-audit.ts";
 import type { IdConstant } from "./id-constants.ts";
 import { Iterations, type Variation } from "./iterations.ts";
 import type { OrderAudit } from "./order-audit.ts";
 import { OutsideWorld, restoreOutsideWorld, SAMPLE_COUNT } from "./outside-world.ts";
-import { DOMAIN_SOURCE, restoreDomains, ShadowRun } from "./shadow-run.ts";
+import { DOMAIN_SOURCE, restoreDomains, type ShadowCall, ShadowRun } from "./shadow-run.ts";
 
 const FALSY_ID: unknown = BigInt(0);
 const TRUTHY_ID: unknown = Object(FALSY_ID);
@@ -42,8 +43,6 @@ export const setAuditTimer = (platform: AuditTimer): void => {
   timer = platform;
 };
 
-export type ShadowCall = (run: ShadowRun) => unknown;
-
 /** The constants to examine. An audit adds those with a 0 that is tested, but may be a number. */
 export interface ConstantAudit {
   readonly constants: readonly IdConstant[];
@@ -55,6 +54,9 @@ export class FunctionAudit {
   work = 0;
   /** If it is set, it receives the name of every member that a call accesses. */
   accessed: Set<unknown> | undefined;
+  readonly copies: CopyAudit;
+  /** Whether the next calls are outside the sample, and come here only for their deep copies. */
+  checksOnlyCopies = false;
   readonly #domains: readonly ScalarSchema[];
   /** For each combination of sources of first ids, whether the runs with stand-ins have ended. */
   readonly #terminates = new Map<string, boolean>();
@@ -67,7 +69,9 @@ export class FunctionAudit {
     domains: readonly ScalarSchema[],
     constantAudit?: ConstantAudit,
     orderAudit?: OrderAudit,
+    copies: CopyAudit = new CopyAudit(),
   ) {
+    this.copies = copies;
     this.#orderAudit = orderAudit;
     this.#constantAudit = constantAudit;
     this.#domains = domains;
@@ -76,6 +80,8 @@ export class FunctionAudit {
   /** Returns the function's result. Throws if it hides an error or tests the truth of an id. */
   check(call: ShadowCall): unknown {
     const real = this.#runWithListEdits(call);
+    this.copies.check(call, real);
+    if (this.checksOnlyCopies) return real.result;
     if (this.accessed) for (const entry of real.log) this.accessed.add(entry);
     if (real.valueListings.length > 0) this.#noteValueListings(call, real);
     if (real.classifiedParts.size > 0) this.#rejectPrototypeTest(call, real);
@@ -94,7 +100,7 @@ export class FunctionAudit {
   #runWithListEdits(call: ShadowCall): ShadowRun {
     this.#editableLists.clear();
     for (;;) {
-      const run = this.#runInIsolation(call);
+      const run = this.checksOnlyCopies ? this.#run(call) : this.#runInIsolation(call);
       if (run.hiddenError !== undefined) throw run.hiddenError;
       if (run.rejectedList === undefined || this.#editableLists.has(run.rejectedList)) return run;
       this.#editableLists.add(run.rejectedList);
@@ -232,7 +238,9 @@ export class FunctionAudit {
 
   #execute(run: ShadowRun, call: ShadowCall): ShadowRun {
     run.editableLists = this.#editableLists;
-    this.work += WORK_PER_RUN + run.execute(call, this.#domains).log.length;
+    if (!run.hasStandIns) run.onTraversal = this.copies.noteTraversal;
+    run.execute(call, this.#domains);
+    if (!this.checksOnlyCopies) this.work += WORK_PER_RUN + run.log.length;
     return run;
   }
 }

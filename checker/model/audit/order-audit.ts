@@ -91,7 +91,7 @@ export class OrderAudit {
   }
 }
 
-const hasSameOutcome = (one: ShadowRun, other: ShadowRun): boolean => {
+export const hasSameOutcome = (one: ShadowRun, other: ShadowRun): boolean => {
   if (one.hasThrown || other.hasThrown) return one.hasThrown === other.hasThrown;
   const getValue = (run: ShadowRun): unknown => run.restore(run.outcome?.value ?? run.result);
   return isSameValue(one.outcome?.type, getValue(one), getValue(other));

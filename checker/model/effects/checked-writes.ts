@@ -10,6 +10,7 @@ import type { Arguments, ModelAction } from "../definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
 import type { Schema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
+import { IS_WORKING_COPY } from "../structured-clone.ts";
 
 /** Creating an error takes longer than most effects, and this one is never shown. */
 const RERUN_REQUEST = new Error("a draft cannot make this write");
@@ -133,9 +134,6 @@ export const SEARCH_METHODS: ReadonlySet<PropertyKey> = new Set([
 
 /** The lists and maps that effects are given. They may be edited after they were copied. */
 export const DRAFT_ARRAYS: WeakSet<object> = new WeakSet();
-
-/** Marks the lists and maps of a working copy, which are too many to add to a weak set. */
-export const IS_WORKING_COPY: unique symbol = Symbol("working copy");
 
 const listItems = (container: object): readonly unknown[] =>
   Array.isArray(container) ? container : Object.values(container);

@@ -12,13 +12,8 @@ import { formatUnknown } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import type { MapSchema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
-import {
-  IS_WORKING_COPY,
-  isLiteral,
-  isObject,
-  noteStored,
-  SEARCH_METHODS,
-} from "./checked-writes.ts";
+import { IS_WORKING_COPY } from "../structured-clone.ts";
+import { isLiteral, isObject, noteStored, SEARCH_METHODS } from "./checked-writes.ts";
 import { Collection } from "./collections.ts";
 import type { EffectRun } from "./effect-run.ts";
 import { freezeProxyTarget, withCopyingLibraries } from "./libraries.ts";

@@ -2,6 +2,7 @@
 // as they are on concrete arguments. All others are refused.
 import assert from "node:assert";
 import { isInterned } from "../../../specs/language/types/intern.ts";
+import { cloneState, nativeClone } from "../../model/structured-clone.ts";
 import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 import { ListView, MapView, RecordView } from "../state/views.ts";
@@ -221,7 +222,8 @@ const FUNCTIONS = new Map<unknown, (...args: unknown[]) => unknown>([
   [assert.strict, assertTruthy],
   [assert.strictEqual, (a, b) => assertTruthy(isSameValue(a, b))],
   [Array.from, createArray],
-  [structuredClone, cloneUnshared],
+  [nativeClone, cloneUnshared],
+  [cloneState, cloneUnshared],
   [Object.is, isIdentical],
   [Object.keys, mapEntries((key) => key)],
   [Object.values, mapEntries((_, value) => value)],

@@ -74,8 +74,8 @@ export class SideEffectCheck {
     const builtIn = this.#builtIns.names.get(value);
     if (value === Function.prototype) return [];
     if (isNative(value)) return isPureBuiltIn(value.name) ? [] : (builtIn ?? value.name);
-    // The content of a WeakMap cannot be listed, and structuredClone rejects a lazy array.
-    if (value === Reflect || value === WeakMap.prototype || value === structuredClone)
+    // The content of a WeakMap cannot be listed, and a native clone rejects a lazy array.
+    if (value === Reflect || value === WeakMap.prototype || builtIn === "structuredClone")
       return builtIn!;
     if (this.#isTrusted(value) || ArrayBuffer.isView(value)) return [];
     if (remembersPosition(value)) return String(value);

@@ -21,8 +21,6 @@ export const differsFromJavaScript = (kind: Kind, { read }: Cell): boolean => {
 };
 
 export const isExpectedError = (kind: Kind, { read, write }: Cell, message: string): boolean => {
-  if (message.includes("clones a part of the state"))
-    return write === undefined && kind.element?.type.kind === "set";
   if (message.includes("compares it with ==="))
     return (
       (write === ROW_EDIT || (write !== undefined && isImmutable(kind))) &&
@@ -37,8 +35,7 @@ export const isExpectedError = (kind: Kind, { read, write }: Cell, message: stri
 };
 
 /** Any other rerun would hide that a draft throws, and would keep its result from being compared. */
-export const mayRerun = (kind: Kind, { read, write }: Cell): boolean => {
-  if (read.includes("structuredClone")) return true;
+export const mayRerun = (kind: Kind, { write }: Cell): boolean => {
   if (write === undefined) return false;
   if (kind.home.isShared || write.includes("delete V")) return true;
   if (write === ROW_EDIT) return !hasMutableElements(kind);

@@ -52,6 +52,7 @@ const wideState = {
   wide: optional(record({ n: range(0, 70_000) })),
   cart: optional(Cart),
   carts: listOf(Cart, { atMost: 6 }),
+  sheet: optional(mapOf(Node, Row)),
   queues: mapOf(Node, optional(listOf(Count, { atMost: 8 }))),
 };
 
@@ -77,10 +78,11 @@ const createWideData = (): Untyped => ({
   wide: { n: 0 },
   cart: createCart(),
   carts: [createCart()],
+  sheet: [{ n: 0 }, { n: 0 }],
   queues: [[1], [1]],
 });
 
-const usesWideState = (body: string): boolean => /s\.(wide|cart|queues)/.test(body);
+const usesWideState = (body: string): boolean => /s\.(wide|cart|sheet|queues)/.test(body);
 
 /**
  * The functions `copy`, `same` and `truth` that the effects call. They mark the three rules in

@@ -162,6 +162,32 @@ const effectOnCollections = fc
     [`const held = ${held}, heldCounts = held.counts`, ...statements].join("; "),
   );
 
+/** These copy a value with two equal rows, edit one row of the copy, and store both. */
+const effectOnCopy = fc
+  .tuple(
+    fc.constantFrom(
+      "s.sheet",
+      "s.cache",
+      "s.rows",
+      "[s.a, s.b]",
+      "[s.nested.row, ...s.list]",
+      "(s.list.push({ n: 0 }), s.list)",
+      "(s.cart = { ...s.cart, rows: [{ n: 1 }, { n: 1 }] }, s.cart.rows)",
+    ),
+    fc.constantFrom(
+      "structuredClone(ROWS)",
+      "structuredClone({ rows: ROWS }).rows",
+      "structuredClone(new Map([[0, ROWS]])).get(0)",
+      "JSON.parse(JSON.stringify(ROWS))",
+    ),
+    fc.constantFrom(0, 1),
+    fc.constantFrom("", "s.b.n = 0", "s.row = { n: 3 }"),
+  )
+  .map(
+    ([rows, copy, edited, other]) =>
+      `const rows = ${copy.replace("ROWS", rows)}; rows[${edited}].n = 2; ${other}; s.pair = [rows[0].n, rows[1].n]`,
+  );
+
 /** The generator includes these mistakes on purpose: editing a tuple, and testing an id's truth. */
 const DELIBERATE_MISTAKE = /s\.pair\[0\] =|truth\(/;
 
@@ -175,6 +201,7 @@ test.each([
   ],
   ["edits of nested lists and sets", effectOnCollections, 12, 0.7],
   ["edits of a stored object", effectWithOwnObject, 20, 0.9],
+  ["edits of a copy with equal rows", effectOnCopy, 12, 0.99],
 ])(
   "generated %s compute what JavaScript does, or are refused in every mode",
   async (_, effect, count, minAccepted) => {

@@ -25,6 +25,7 @@ const createProject = (release = "1d859d69") => {
     "late-owner.mjs",
     "late-payout.mjs",
     "late-close.mjs",
+    "late-signature.mjs",
     "rows.mjs",
   ])
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
@@ -112,6 +113,7 @@ test("a released checkpoint that verified a truth test of an id leads to an erro
 test.for([
   ["counted equal messages once", "11b5da1a", "./late-payout.mjs"],
   ["misread the size of a partial map", "0.4.0", "./late-close.mjs"],
+  ["tied the equal rows of a clone", "0.9.0", "./late-signature.mjs"],
 ])("a released checkpoint that %s leads to the violation", async ([, release, file]) => {
   const args = ["check", file, "--checkpoint", "saved", "--json"];
   const { stdout } = await runCli(createProject(release).cwd, ...args);

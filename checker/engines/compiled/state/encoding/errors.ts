@@ -2,6 +2,7 @@
 //
 // The reference engine does not throw some of them at the same point. If a spec caught one, the two
 // engines would diverge, so such errors are "uncatchable": they are thrown again afterwards.
+import { withStateCloning } from "../../../../model/structured-clone.ts";
 
 /** Holds the last uncatchable error until the spec function that caused it has returned. */
 export const UNCATCHABLE: { error: Error | undefined } = { error: undefined };
@@ -15,7 +16,7 @@ export const throwUncatchable = (error: Error): never => {
 /** Runs a function of the spec, and rethrows any uncatchable error that it swallowed. */
 export const runAndRethrowCaught = <T>(run: () => T): T => {
   UNCATCHABLE.error = undefined;
-  const result = run();
+  const result = withStateCloning(run);
   if (UNCATCHABLE.error !== undefined) throw UNCATCHABLE.error;
   return result;
 };

@@ -1,4 +1,6 @@
 // Invalid constructs: assignments that no engine can make, and invalid guards.
+
+import { deserialize, serialize } from "node:v8";
 import {
   type InvalidConstructs,
   rejectedByBoth,
@@ -103,8 +105,8 @@ export const INVALID_GUARDS: InvalidConstructs = {
     { guard: serverGuard((_self, s) => !s.few.has({ type: "Told" })) },
     /few\.has: unknown message type Told/,
   ),
-  "a record cloned": rejectedByBoth(
-    { guard: serverGuard((self) => structuredClone(self).term === 0) },
+  "a record cloned by native code": rejectedByBoth(
+    { guard: serverGuard((self) => deserialize(serialize(self)).term === 0) },
     /could not be cloned/,
   ),
   "a guard that assigns": rejectedByBoth(
