@@ -8,7 +8,9 @@ import { trackAssertion } from "../testing/pending-assertions.ts";
 import type { ScenarioDefinition } from "./definition.ts";
 import { explore } from "./explore.ts";
 import { buildUnobservedRows, scenarioText } from "./report/scenario-text.ts";
+import { formatLocation } from "./report/step-text.ts";
 import type { ExploreOptions, ScenarioResult } from "./result.ts";
+import { HELD_TIMER_ASSUMPTION } from "./run/held-timers.ts";
 import type { Scenario } from "./world.ts";
 
 /**
@@ -30,11 +32,15 @@ export const assertVerified = (
     printCaveats(result);
   });
 
-/** State that was not observed is no sign of a mistake, so it gets one line and no warning. */
+/** Unobserved state and a held timer are no signs of a mistake, so each gets one line and no warning. */
 const printCaveats = (result: ScenarioResult): void => {
-  if (result.verdict !== "verified" || result.warnings !== undefined)
+  if (result.verdict !== "verified" || result.warnings !== undefined) {
     console.warn(scenarioText(result));
-  else for (const line of formatRows(buildUnobservedRows(result), NO_COLORS)) console.log(line);
+    return;
+  }
+  const held = result.touchedAssumptions?.find(({ text }) => text === HELD_TIMER_ASSUMPTION);
+  if (held) console.log(`  assumes  ${held.text}${held.at ? `  ${formatLocation(held.at)}` : ""}`);
+  for (const line of formatRows(buildUnobservedRows(result), NO_COLORS)) console.log(line);
 };
 
 /**
