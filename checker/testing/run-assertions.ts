@@ -18,7 +18,12 @@ import { buildTraceHeader } from "../trace/build-trace.ts";
 import { confirmEnd, ReplayMismatch } from "../trace/confirm-trace.ts";
 import { buildClaimedTrace, type Claim, findSimilarRun } from "../trace/similar-run.ts";
 import { Walker } from "../trace/walker.ts";
-import { findArguments, fitStep, type WrittenStep } from "../trace/written-steps.ts";
+import {
+  findArguments,
+  fitStep,
+  fitsWiderDomains,
+  type WrittenStep,
+} from "../trace/written-steps.ts";
 
 /** A run written as its steps. The states follow from them. */
 export interface WrittenRun<D extends AnySpec = AnySpec> {
@@ -92,8 +97,10 @@ const fitRun = (
       return fitStep(model, { action, args });
     } catch (error) {
       if (!(error instanceof SpecError)) throw error;
+      // No state offers such arguments, so the step counts as disabled.
+      if (fitsWiderDomains(model, { action, args })) return { action, args };
       throw new SpecError(
-        `${instance.target}: step ${index + 1}, ${action}, does not fit the spec: ${error.message}\nUpdate the step. If the bug is still there, quorate replay --emit-test can write the test again.`,
+        `${instance.target}: step ${index + 1}, ${action}, does not fit the spec: ${error.message}\nUpdate the step. If the bug is still there, quorate replay --emit-test can write the test again. If it is fixed, you can delete this test.`,
       );
     }
   });

@@ -2,6 +2,7 @@
 
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { findPartType } from "../model/audit/shadow-run.ts";
 import { ignoreSpecErrors } from "../model/call-spec.ts";
 import {
   type Arguments,
@@ -9,7 +10,7 @@ import {
   type Model,
   type ModelAction,
 } from "../model/definition/model.ts";
-import type { Schema } from "../model/schema/schema.ts";
+import { extendsType, isScalar, type Schema } from "../model/schema/schema.ts";
 import { argumentsToJson, fromJson, toJson } from "../model/semantics/json.ts";
 import { listArguments } from "../model/semantics/step.ts";
 import { buildValue } from "../model/state/build-state.ts";
@@ -67,6 +68,40 @@ const findUnknownField = (written: Json, fitted: Json): string | undefined => {
     if (inner !== undefined) return `${name}.${inner}`;
   }
   return undefined;
+};
+
+/**
+ * Whether the step would fit if the domains of its scalars had more values. A fix may take a bad
+ * amount out of a range, and has then disabled the step.
+ */
+export const fitsWiderDomains = (model: Model, step: WrittenStep): boolean => {
+  const { parameters = [] } = model.actions.find(({ name }) => name === step.action) ?? {};
+  const args = { ...step.args };
+  for (const { name, source } of parameters)
+    args[name] = replaceScalars(getParameterSchema(source), args[name]);
+  return ignoreSpecErrors(() => fitStep(model, { ...step, args })) !== undefined;
+};
+
+/** Replaces each scalar by a value of the same kind from its domain, if there is one. */
+const replaceScalars = (schema: Schema | undefined, json: Json): Json => {
+  if (schema === undefined || ignoreSpecErrors(() => fitValue(schema, json, "")) !== undefined)
+    return json;
+  if (extendsType(schema)) return replaceScalars(schema.of, json);
+  if (Array.isArray(json))
+    return json.map((item, i) => replaceScalars(findPartType(schema, json, String(i)), item));
+  if (isRecord(json))
+    return Object.fromEntries(
+      Object.entries(json).map(([name, field]) => [
+        name,
+        replaceScalars(findPartType(schema, json, name), field),
+      ]),
+    );
+  if (!isScalar(schema) || schema.values.length === 0) return json;
+  const sample = toJson(schema, schema.values[0]);
+  // Ids with another name are of another kind, but node3 is like node1.
+  const getKind = (value: Json) =>
+    schema.kind === "ids" ? String(value).replace(/\d+$/, "") : typeof value;
+  return json === null || getKind(json) === getKind(sample) ? sample : json;
 };
 
 /** Returns undefined if the state does not offer the arguments, such as a message not in flight. */

@@ -108,6 +108,30 @@ const door = (hasLatch: boolean) =>
     }),
   );
 
+/** Using a token is always enabled, but does harm only once the token has expired. */
+const token = (startsExpired: boolean) =>
+  toInstance(() =>
+    spec({
+      name: "token",
+      state: { isExpired: boolean, isRevoked: boolean },
+      init: { isExpired: startsExpired, isRevoked: false },
+      actions: {
+        use: { effect: (s) => void (s.isRevoked = s.isExpired) },
+        expire: { when: !startsExpired, effect: (s) => void (s.isExpired = true) },
+      },
+      invariants: { valid: (s) => !s.isRevoked },
+    }),
+  );
+
+/** Only the first of the values sends a charge. */
+const narrowing = (wide: Loose, narrow: Loose): [Instance<AnySpec>, Instance<AnySpec>] => {
+  const canSend = (_: Loose, { value }: Loose) => value === wide.values[0];
+  return [
+    payments({ sendParams: { value: wide }, canSend }),
+    payments({ sendParams: { value: narrow }, canSend }),
+  ];
+};
+
 /** A worker toggles a flag for ever, and never finishes. */
 const spinning = (rounds: number) =>
   toInstance(() =>
@@ -187,6 +211,19 @@ describe.each<[string, Instance<AnySpec>, Instance<AnySpec>, string]>([
     payments({ sendParams: { urgent }, canSend: (_, args) => args.urgent }),
     SIMILAR,
   ],
+  ["the bug comes to need a new first step", token(true), token(false), SIMILAR],
+  [
+    "a parameter loses only the written value",
+    payments({ sendParams: { amount } }),
+    payments({ sendParams: { amount: range(2, 2) } }),
+    SIMILAR,
+  ],
+  [
+    "a parameter changes its type",
+    payments({ sendParams: { amount } }),
+    payments({ sendParams: { amount: boolean } }),
+    "you can delete this test",
+  ],
   ["a loop needs more rounds to repeat", spinning(0), spinning(3), SIMILAR],
 ])("after %s", (_, before, after, message) => {
   test("assertAvoids still throws", async () => {
@@ -207,8 +244,19 @@ test("a trace that is replayed by its steps says so, and comes back with its new
   expect(replay(trace!, after)).toEqual({ confirmed: true, message: expect.any(String) });
 });
 
-test.each([
+test.each<[string, Instance<AnySpec>, Instance<AnySpec>]>([
   ["disables a step", payments(), payments({ maxSent: 1 })],
+  ["narrows a range", ...narrowing(range(-1, 1), range(0, 1))],
+  ["removes an alternative", ...narrowing(oneOf("twice", "once"), oneOf("once"))],
+  [
+    "narrows a field of a message",
+    payments(),
+    payments({
+      fields: { amount: range(2, 2), urgent },
+      values: { amount: 2, urgent: false },
+      maxSent: 1,
+    }),
+  ],
   ["changes an effect", payments(), payments({ onCharge: (s) => (s.charged = 1) })],
   [
     "comes with a new step",
