@@ -12,11 +12,13 @@ const findModule = (
   edited: string,
   files: ProjectFiles = {},
   subpath = "",
+  hasSrc = true,
 ): string => {
   const root = realpathSync(temporaryFolder());
   const folder = join(root, "core");
   const manifest = JSON.stringify({ exports: { [`.${subpath}`]: `./${built}` } });
   const all = { "package.json": manifest, "src/index.ts": "", [built]: "", [edited]: "", ...files };
+  if (!hasSrc) Reflect.deleteProperty(all, "src/index.ts");
   writeFiles(folder, all);
   writeFiles(root, { "node_modules/core": "-> ../core" });
   [...Object.keys(all), built, edited].forEach((file, i) => {
@@ -106,3 +108,23 @@ test("types lead to the source of a bundle with another name", () => {
   const files = { "package.json": '{ "main": "dist/bundle.js", "types": "dist/index.d.ts" }' };
   expect(findModule("dist/bundle.js", "src/index.ts", files)).toBe("src/index.ts");
 });
+
+const withRoot = (rootDir: string) => ({
+  "tsconfig.json": JSON.stringify({ compilerOptions: { rootDir } }),
+});
+
+test.for<[string, string, boolean, ProjectFiles]>([
+  ["index.js", "index.test-d.ts", false, {}],
+  ["lib/index.js", "prisma/seed.ts", false, {}],
+  ["dist/bundle.js", "prisma/seed.ts", false, { "src/main.ts": "" }],
+  ["dist/bundle.js", "prisma/seed.ts", false, { "src/main.ts": "", ...withRoot(".") }],
+  ["dist/bundle.js", "src/main.test-d.ts", false, { "src/main.ts": "" }],
+  ["dist/index.js", "prisma/seed.ts", false, { "index.ts": "" }],
+  ["dist/index.js", "rules/limit.ts", true, { "index.ts": 'import "./rules/limit.ts";' }],
+  ["dist/bundle.js", "shared/limit.ts", true, { "src/main.ts": 'import "../shared/limit.ts";' }],
+  ["bundle.js", "code/main.ts", true, withRoot("code")],
+  ["bundle.js", "lib/main.ts", true, {}],
+  ["dist/bundle.js", "anywhere/main.ts", true, {}],
+])("%s, after an edit of %s, is reported as old: %s", ([built, edited, isOld, files]) =>
+  expect(findModule(built, edited, files, "", false)).toBe(isOld ? `${built} (old)` : built),
+);
