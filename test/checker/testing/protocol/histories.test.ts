@@ -2,7 +2,7 @@
 // request may or may not have taken effect. `after` lists the operations that ended before this one
 // began. The model is a number, and each call returns its previous value.
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import {
   type ClientOperation,
   findHistoryViolation,
@@ -108,19 +108,22 @@ test("a violation shows only the operations at which every order gets stuck", ()
   ]);
 });
 
-test("a search that reaches its limit is an error, which counts the open results", () => {
+test("a long search prints advice, which counts the open results, and goes on to its verdict", () => {
   const sum: Model<number, Call> = {
     ...model,
     apply: (state, { n }) => ({ state: state + n, result: { type: "was", n: state } }),
     open: ["busy"],
   };
-  const refused = Array.from({ length: 40 }, (_, i) => ({
+  const refused = Array.from({ length: 17 }, (_, i) => ({
     call: { type: "add", n: 2 ** i },
     result: { type: "busy" },
   }));
   const read = { call: { type: "add", n: 0 }, result: { type: "was", n: -1 } };
   const history = createSequence([...refused, read]);
-  expect(() => findHistoryViolation(history, sum as Model<number>)).toThrow(/busy: 40.*`undone`/);
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  expect(findHistoryViolation(history, sum as Model<number>)).toContain("not linearizable");
+  expect(write.mock.calls).toEqual([[expect.stringMatching(/busy: 17.*`undone`/)]]);
   const withUndone = { ...sum, open: [], undone: ["busy"] };
   expect(findHistoryViolation(history, withUndone as Model<number>)).toContain("not linearizable");
 });
