@@ -9,8 +9,8 @@
 import { failOnExit, setRealTimeout, yieldToEventLoop } from "../platform/runtime.ts";
 import { listExternalFrames } from "../report/source/error-location.ts";
 
-/** Called when the assertion has ended, with its error if it failed. */
-type Release = (failure?: unknown) => void;
+/** Called when the assertion has ended, with its error if it failed. It may hold the result back. */
+type Release = (failure?: unknown) => unknown;
 
 const failures = new WeakSet<object>();
 
@@ -34,11 +34,11 @@ export const trackAssertion = async <T>(
   const release: Release = holdVitest(unfinished) ?? holdJest(unfinished) ?? failOnExit(unfinished);
   try {
     const result = await run();
-    release(findFailure?.(result));
+    await release(findFailure?.(result));
     return result;
   } catch (error) {
     failures.add(Object(error));
-    release(error);
+    await release(error);
     throw error;
   }
 };
@@ -112,6 +112,8 @@ interface JestState {
   readonly currentlyRunningTest: { readonly concurrent?: boolean } | null;
   /** A file fails if it ends with one of these. */
   unhandledErrors: unknown[];
+  /** The real `process`. Jest listens to its errors only while the file runs. */
+  readonly parentProcess?: { listeners(event: string): unknown[] };
 }
 
 /** Lists the error until the assertion ends. A failure after the end of its test takes its place. */
@@ -123,10 +125,15 @@ const holdJest = (unfinished: Error): Release | undefined => {
   if (state?.unhandledErrors === undefined) return undefined;
   const caller = state.currentlyRunningTest;
   state.unhandledErrors.push(unfinished);
+  const listHandlers = () => state.parentProcess?.listeners("uncaughtException") ?? [];
+  const [handler] = listHandlers();
   return (failure) => {
+    // The file has ended with `unfinished`. A rejection now would end Jest before it prints that.
+    if (handler !== undefined && !listHandlers().includes(handler)) return new Promise(() => {});
     state.unhandledErrors = state.unhandledErrors.filter((error) => error !== unfinished);
     const current = state.currentlyRunningTest;
     const isLate = current !== caller && !caller?.concurrent && !current?.concurrent;
     if (failure !== undefined && isLate) state.unhandledErrors.push(failure);
+    return undefined;
   };
 };

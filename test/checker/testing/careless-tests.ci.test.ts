@@ -96,3 +96,30 @@ test.each([
   },
   100_000,
 );
+
+test("Jest reports assertions that outlive its last test, and does not crash", () => {
+  const source = `import { assertHolds, boolean, instance, spec, specMatchers } from "quorate";
+expect.extend(specMatchers);
+const broken = instance(() => spec({
+  name: "lamp",
+  state: { on: boolean },
+  init: { on: false },
+  actions: { flip: { effect: (s) => void (s.on = !s.on) } },
+  invariants: { off: (s) => !s.on },
+}), {});
+test("no await", () => void expect(broken).toHold());
+afterAll(() => void assertHolds(broken));
+`;
+  writeFileSync(join(cwd, "last.test.js"), source);
+  const args = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--transform={}"];
+  const { status, stderr } = spawnSync(process.execPath, [...args, "last.test.js"], {
+    cwd,
+    encoding: "utf8",
+    timeout: 90_000,
+  });
+  expect(stderr).toMatch(
+    /toHold was still running.*Put await.*assertHolds was still.*Test Suites:/s,
+  );
+  expect(stderr).not.toContain(`Node.js ${process.version}`);
+  expect(status).toBe(1);
+}, 100_000);
