@@ -94,7 +94,7 @@ export const worker: CommandRow<WorkerFlags> = {
   usage: "worker",
   description: "run a worker for check --cluster, until Ctrl-C",
   helpText: `Start one worker per core, in a copy of the project. Workers can join or be killed at any time.
-Install these packages first: npm install bullmq ioredis @duckdb/node-api
+It needs the packages bullmq, ioredis and @duckdb/node-api.
 
 Example:
   quorate worker --cluster redis://localhost:6379 --store ./states &
@@ -136,7 +136,7 @@ It proves a refinement if --property names it.
 It does not cover deadlock, liveness, database or queue.
 A protocol's name selects its built-in proofs, or its instances with the option proof, if it has any.
 Otherwise, and for a common name such as 2pc, it selects the proof of the spec that the code follows.
-Install the solver first: npm install --save-dev z3-solver
+It needs the package z3-solver.
 
 Examples:
   quorate prove two-phase-commit

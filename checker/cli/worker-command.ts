@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { startClusterWorker } from "../engines/cluster/cluster-worker.ts";
+import { addPeerAdvice } from "../engines/cluster/peers.ts";
 import { escapeControlCharacters } from "../report/text-layout.ts";
 import type { WorkerFlags } from "./flags.ts";
 import { listenForInterrupt } from "./interrupt.ts";
@@ -13,7 +14,9 @@ export const workerCommand = async (
   if (!cluster || !store)
     throw new SpecError("a worker needs --cluster redis://HOST:PORT and --store DIR");
   const log = (line: string) => void process.stderr.write(`${escapeControlCharacters(line)}\n`);
-  const stop = await startClusterWorker({ redis: cluster, store, memory, log });
+  const stop = await startClusterWorker({ redis: cluster, store, memory, log }).catch((error) => {
+    throw addPeerAdvice(error);
+  });
   const { signal, release } = listenForInterrupt(() =>
     log("stopping after the current job. Press Ctrl-C again to exit immediately."),
   );

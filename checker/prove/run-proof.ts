@@ -7,6 +7,7 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { getSpecFunction } from "../../specs/language/instance.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { addVersionAdvice } from "../platform/optional-packages.ts";
 import {
   realClock,
   setRealInterval,
@@ -81,7 +82,8 @@ class ProofRun {
     try {
       return await this.#conclude();
     } catch (error) {
-      if (!this.#stop.signal.aborted) throw error;
+      if (!this.#stop.signal.aborted)
+        throw addVersionAdvice(error, "z3-solver", this.solver.version);
       return this.#describeStop();
     } finally {
       cancelTimeout();

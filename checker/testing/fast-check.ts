@@ -2,6 +2,7 @@
 // drives a real system along one. It needs fast-check.
 
 import type { Arbitrary, Random, Value } from "fast-check";
+// An older version may lack an export, so none is imported by name.
 import * as fastCheck from "fast-check";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -22,14 +23,11 @@ import type { Tour } from "../conform/tours/tours.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import { isActionEnabled, listArguments } from "../model/semantics/step.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
-import { requireMinVersion } from "../platform/optional-packages.ts";
+import { withVersionAdvice } from "../platform/optional-packages.ts";
 import { formatTourDivergence } from "../report/conformance-text.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../report/context.ts";
 import { formatAction } from "../report/value-text.ts";
 import { trackAssertion } from "./pending-assertions.ts";
-
-// An older version may lack an export, so none is imported by name before this check.
-requireMinVersion("quorate/fast-check", "fast-check", fastCheck.__version);
 
 /** A run of a spec: an initial state, and steps from there, each with the state after it. */
 export interface SpecTrace<D extends AnySpec> extends Tour<D> {
@@ -159,7 +157,7 @@ class TraceArbitrary extends fastCheck.Arbitrary<AnyTrace> {
       steps,
       [fastCheck.toStringMethod]: describe,
     };
-    return new fastCheck.Value(trace, taken);
+    return withVersionAdvice("fast-check", () => new fastCheck.Value(trace, taken));
   }
 
   private *listSimpler(

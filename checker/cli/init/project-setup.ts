@@ -4,46 +4,14 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import { readManifest } from "../../loader/project/packages.ts";
 import { type Tsconfig, TsconfigReader } from "../../loader/project/tsconfigs.ts";
-import { toPortablePath } from "../paths.ts";
-
-export type ManagerName = "npm" | "pnpm" | "yarn" | "bun";
-
-export interface PackageManager {
-  readonly name: ManagerName;
-  readonly lockFiles: readonly string[];
-  /** The prefix that runs the command of an installed package. */
-  readonly run: string;
-  /** The prefix that runs a package, and downloads it if necessary. */
-  readonly download: string;
-  /** The command that adds a development dependency. */
-  readonly add: string;
-}
-
-const NPM: PackageManager = {
-  name: "npm",
-  lockFiles: ["package-lock.json", "npm-shrinkwrap.json"],
-  run: "npx",
-  download: "npx",
-  add: "npm install --save-dev",
-};
-const PACKAGE_MANAGERS: readonly PackageManager[] = [
-  {
-    name: "pnpm",
-    lockFiles: ["pnpm-lock.yaml"],
-    run: "pnpm exec",
-    download: "pnpm dlx",
-    add: "pnpm add --save-dev",
-  },
-  { name: "yarn", lockFiles: ["yarn.lock"], run: "yarn", download: "npx", add: "yarn add --dev" },
-  {
-    name: "bun",
-    lockFiles: ["bun.lock", "bun.lockb"],
-    run: "bunx",
-    download: "bunx",
-    add: "bun add --dev",
-  },
+import {
+  findManagerIn,
+  type ManagerName,
   NPM,
-];
+  PACKAGE_MANAGERS,
+  type PackageManager,
+} from "../../platform/package-managers.ts";
+import { toPortablePath } from "../paths.ts";
 
 export interface ProjectSetup {
   /** The folder of the package that gets the specs. */
@@ -78,12 +46,8 @@ export const inspectProject = (packageFolder: string): ProjectSetup => {
     findLockFile(packageFolder) === undefined
       ? (folders.find(isWorkspaceRoot) ?? packageFolder)
       : packageFolder;
-  const lockFile = findLockFile(installFolder);
   const declared = String(readManifest(installFolder)?.packageManager ?? "");
-  const manager =
-    PACKAGE_MANAGERS.find(({ name }) => declared.startsWith(`${name}@`)) ??
-    PACKAGE_MANAGERS.find(({ lockFiles }) => lockFiles.includes(lockFile ?? "")) ??
-    (existsSync(join(installFolder, "pnpm-workspace.yaml")) ? PACKAGE_MANAGERS[0] : NPM);
+  const manager = findManagerIn(installFolder) ?? NPM;
   const own = listDependencies(packageFolder);
   const dependencies = new Map([...listDependencies(installFolder), ...own]);
   const repositoryRoot = folders.find(isRepositoryRoot) ?? installFolder;

@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { Database } from "./database.ts";
 import { ExpanderThread } from "./expander-thread.ts";
 import type { Job, JobResult, StateBatch, SuccessorBatch } from "./jobs.ts";
-import { importBullMq } from "./peers.ts";
+import { addPeerAdvice, importBullMq } from "./peers.ts";
 import { readPlan } from "./plan.ts";
 import { connectToRedis, QUEUE_NAME, type QueuedJob, redactRedisError } from "./redis.ts";
 import { ParquetStore } from "./store.ts";
@@ -84,6 +84,7 @@ export const startClusterWorker = async ({
       return result;
     } catch (error) {
       await closeSearch(search);
+      addPeerAdvice(error);
       const message = `worker ${process.pid} on ${hostname()}: ${error instanceof Error ? error.message : String(error)}`;
       log(message);
       throw new Error(message);

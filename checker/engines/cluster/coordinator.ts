@@ -46,6 +46,7 @@ import { ClusterSearch } from "./cluster-search.ts";
 import { Database } from "./database.ts";
 import { Expander } from "./expander.ts";
 import { openQueue } from "./job-queue.ts";
+import { addPeerAdvice } from "./peers.ts";
 import { createPlan, writePlan } from "./plan.ts";
 import { ParquetStore } from "./store.ts";
 
@@ -146,9 +147,13 @@ export const runClusterCheck = async (
       .run(queue.dispatch, options)
       .catch(
         (thrown: unknown): SearchOutcome =>
-          thrown === stop.signal.reason ? (thrown as SearchOutcome) : { thrown },
+          thrown === stop.signal.reason
+            ? (thrown as SearchOutcome)
+            : { thrown: addPeerAdvice(thrown) },
       );
     return { search, ending, seconds: seconds() };
+  } catch (error) {
+    throw addPeerAdvice(error);
   } finally {
     for (const cleanUp of cleanups.reverse()) await cleanUp();
   }

@@ -3,7 +3,8 @@
 
 import { createHash } from "node:crypto";
 import { createRequire } from "node:module";
-import { requireMinVersion } from "../../../platform/optional-packages.ts";
+import { describeOldVersion } from "../../../platform/optional-packages.ts";
+import { formatInstallCommand } from "../../../platform/package-managers.ts";
 import { formatScore } from "./arguments.ts";
 import { LUA_PRELUDE } from "./lua-prelude.ts";
 import { type Reply, UnsupportedError } from "./protocol.ts";
@@ -33,11 +34,12 @@ const toLiteral = (reply: Reply): string => {
 };
 
 const createLua = async (): Promise<Lua> => {
-  requireMinVersion("a Lua script in the fake Redis", "wasmoon-lua5.1");
   // Jest does not support import() by default.
   const { LuaApi }: typeof import("wasmoon-lua5.1") = createRequire(import.meta.url)(
     "wasmoon-lua5.1",
   );
+  // Scripts run inside a scenario, where no file can be read.
+  const versionAdvice = describeOldVersion("wasmoon-lua5.1");
   const api = await LuaApi.initialize();
   const state = api.luaL_newstate();
   let current: ScriptInput | undefined;
@@ -79,7 +81,10 @@ const createLua = async (): Promise<Lua> => {
     const output = api.lua_tolstring(state, -1, null);
     api.lua_settop(state, 1);
     if (failure !== undefined) throw failure;
-    if (status !== 0) throw new UnsupportedError(`this script (${output})`);
+    if (status !== 0)
+      throw new UnsupportedError(
+        `this script (${output})${versionAdvice ? `. ${versionAdvice}` : ""}`,
+      );
     if (output === "null" && input === undefined) compiled.add(sha);
     return JSON.parse(output);
   };
@@ -95,8 +100,8 @@ export const loadLua = async (create: () => Promise<Lua> = createLua): Promise<v
   try {
     loaded = await create();
   } catch (error) {
-    throw new UnsupportedError(
-      `scripts without Lua. Run: npm install --save-dev wasmoon-lua5.1 (${Object(error).message})`,
-    );
+    const advice =
+      describeOldVersion("wasmoon-lua5.1") ?? `Run: ${formatInstallCommand("wasmoon-lua5.1")}`;
+    throw new UnsupportedError(`scripts without Lua. ${advice} (${Object(error).message})`);
   }
 };

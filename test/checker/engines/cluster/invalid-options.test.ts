@@ -65,6 +65,6 @@ test("a cluster check rejects liveness, and suggests flags that check the other 
 test("importPeer says how to install a missing package", async () => {
   const missing = Object.assign(new Error("Cannot find package"), { code: "ERR_MODULE_NOT_FOUND" });
   await expect(importPeer("bullmq", () => Promise.reject(missing))).rejects.toThrow(
-    /^bullmq is not installed.* npm install bullmq/,
+    /^bullmq is not installed.* npm install --save-dev bullmq/,
   );
 });
