@@ -1,4 +1,19 @@
 // States what a proof shows, with everything that it keeps fixed or takes for granted.
+//
+// A proof starts from one instance, but holds for many. Suppose that an election with the constants
+// `{ nodes: 3, mode: "strict" }` has a set `votes` with an `atMost`, and that only its invariant
+// `oneLeader` was proved. The theorem then says:
+//
+//     properties   oneLeader
+//     varying      nodes                             the formulas have a symbol for this constant
+//     conditions   nodes >= 1                        what the translation required of that symbol
+//     fixed        mode: "strict"                    any other value needs its own proof
+//     assumptions  atMost is large enough in votes   `check` would report an overflow; a proof cannot
+//     omitted      the spec's other properties
+//
+// Start at `stateTheorem`, at the end. Most of the functions above it read one such field off the
+// translated `System`. Two need more work: `describeCuts` asks the solver whether a bound can ever
+// end a run, and `listProvedRefinements` looks for the abstract actions that real steps take.
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { buildAssumptions } from "../loader/build-assumptions.ts";
