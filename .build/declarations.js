@@ -31,13 +31,6 @@ export const compactDeclarations = (file) => {
   writeFileSync(file, shortenImports(text));
 };
 
-/** The compiler indents with four spaces, and inferred types are deeply nested. */
-export const indentDeclarations = (file) =>
-  writeFileSync(
-    file,
-    readFileSync(file, "utf8").replace(/^(?: {4})+/gm, (spaces) => "\t".repeat(spaces.length / 4)),
-  );
-
 /** Removes those of the declaration files that no entry point of the package, and no public path, leads to. */
 export const removeUnreachableDeclarations = (files, publicPaths) => {
   const { exports } = JSON.parse(readFileSync("package.json", "utf8"));
