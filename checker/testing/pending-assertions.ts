@@ -112,8 +112,6 @@ interface JestState {
   readonly currentlyRunningTest: { readonly concurrent?: boolean } | null;
   /** A file fails if it ends with one of these. */
   unhandledErrors: unknown[];
-  /** The real `process`. Jest listens to its errors only while the file runs. */
-  readonly parentProcess?: { listeners(event: string): unknown[] };
 }
 
 /** Lists the error until the assertion ends. A failure after the end of its test takes its place. */
@@ -125,11 +123,17 @@ const holdJest = (unfinished: Error): Release | undefined => {
   if (state?.unhandledErrors === undefined) return undefined;
   const caller = state.currentlyRunningTest;
   state.unhandledErrors.push(unfinished);
-  const listHandlers = () => state.parentProcess?.listeners("uncaughtException") ?? [];
-  const [handler] = listHandlers();
+  // Jest reads the stack only to report the error, which tells that the file has ended.
+  let isReported = false;
+  const { stack } = unfinished;
+  const get = () => {
+    isReported = true;
+    return stack;
+  };
+  Object.defineProperty(unfinished, "stack", { get, set() {} });
   return (failure) => {
-    // The file has ended with `unfinished`. A rejection now would end Jest before it prints that.
-    if (handler !== undefined && !listHandlers().includes(handler)) return new Promise(() => {});
+    // A rejection now would end Jest's process before it prints the report.
+    if (isReported) return new Promise(() => {});
     state.unhandledErrors = state.unhandledErrors.filter((error) => error !== unfinished);
     const current = state.currentlyRunningTest;
     const isLate = current !== caller && !caller?.concurrent && !current?.concurrent;
