@@ -12,13 +12,16 @@ import { sleep } from "./outcomes.ts";
 const HELD_TIMER =
   /no timer fires while world\.later\(\) waits.*late: 1.*held-timers\.test\.ts:\d+/;
 
-const racesWithTimer: Scenario = (world) =>
+const racesWithTimer: Scenario = (world) => {
+  const server = world.remote("server", { ping: () => {} });
+  world.process("other", () => server.ping());
   world.process("app", async () => {
     let hasFired = false;
     setTimeout(() => (hasFired = true), 0);
     await world.later();
     assert(!hasFired);
   });
+};
 
 test("a timer that waits behind later() gets a line, whose option finds the bug", async () => {
   const result = await explore(racesWithTimer);

@@ -244,19 +244,8 @@ test("a trace that is replayed by its steps says so, and comes back with its new
   expect(replay(trace!, after)).toEqual({ confirmed: true, message: expect.any(String) });
 });
 
-test.each<[string, Instance<AnySpec>, Instance<AnySpec>]>([
+test.each([
   ["disables a step", payments(), payments({ maxSent: 1 })],
-  ["narrows a range", ...narrowing(range(-1, 1), range(0, 1))],
-  ["removes an alternative", ...narrowing(oneOf("twice", "once"), oneOf("once"))],
-  [
-    "narrows a field of a message",
-    payments(),
-    payments({
-      fields: { amount: range(2, 2), urgent },
-      values: { amount: 2, urgent: false },
-      maxSent: 1,
-    }),
-  ],
   ["changes an effect", payments(), payments({ onCharge: (s) => (s.charged = 1) })],
   [
     "comes with a new step",
@@ -269,6 +258,24 @@ test.each<[string, Instance<AnySpec>, Instance<AnySpec>]>([
   const { confirmed, note = "" } = replay(trace, fixed);
   expect(confirmed).toBe(false);
   expect(note).not.toContain("cannot be tried");
+});
+
+test.each<[string, Instance<AnySpec>, Instance<AnySpec>]>([
+  ["narrows a range", ...narrowing(range(-1, 1), range(0, 1))],
+  ["removes an alternative", ...narrowing(oneOf("twice", "once"), oneOf("once"))],
+  [
+    "narrows a field of a message",
+    payments(),
+    payments({
+      fields: { amount: range(2, 2), urgent },
+      values: { amount: 2, urgent: false },
+      maxSent: 1,
+    }),
+  ],
+])("assertAvoids fails before a fix that %s, and passes after it", async (_, before, fixed) => {
+  const run = toWrittenRun(await findTrace(before));
+  expect(() => assertAvoids(before, run)).toThrow("chargedOnce does not hold");
+  assertAvoids(fixed, run);
 });
 
 test("an error in a step is thrown, and does not count as a fix", async () => {

@@ -121,7 +121,7 @@ describe.each(Object.entries(PAIRS))("a copy of equal items (%s)", (name, pair) 
         expect(result.message, `${role} ${engine}`).toContain("Call structuredClone");
         // If lodash itself throws, its frames fill the stack. Reports then give the definition's line.
         if (copy === cloneDeep && name !== "lists") continue;
-        expect(findUserFrame(result.stack)?.path).toContain("copy-audit.ci.test");
+        expect(findUserFrame((result as Untyped).stack)?.path).toContain("copy-audit.ci.test");
       }
   });
 });
