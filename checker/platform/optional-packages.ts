@@ -1,7 +1,6 @@
 // The oldest version of each optional package that is tested. package.json accepts any version, because
 // npm would otherwise refuse to install Quorate beside an older one that the project uses itself.
 // An older one often works too, so its version is named only when something fails.
-import { SpecError } from "../../specs/language/spec-error.ts";
 import { findPackageVersion } from "./files.ts";
 import { formatInstallCommand } from "./package-managers.ts";
 
@@ -60,10 +59,4 @@ export const withVersionAdvice = <T>(name: OptionalPackage, run: () => T): T => 
   } catch (error) {
     throw addVersionAdvice(error, name);
   }
-};
-
-/** Throws if the package is too old for the feature. */
-export const requireMinVersion = (feature: string, name: OptionalPackage): void => {
-  const advice = describeOldVersion(name);
-  if (advice !== undefined) throw new SpecError(`${feature}: ${advice}`);
 };

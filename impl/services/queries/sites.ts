@@ -29,20 +29,24 @@ const findPGliteVersion = (): string | undefined => {
  * it.
  */
 export const openDatabase = async (): Promise<PGlite> => {
-  const version = findPGliteVersion();
-  if (version && version.localeCompare(MIN_PGLITE_VERSION, "en", { numeric: true }) < 0)
-    throw new QueryError(
-      `queries need @electric-sql/pglite ${MIN_PGLITE_VERSION} or later, but ${version} is installed. Upgrade it: npm install @electric-sql/pglite@latest`,
-    );
   const { PGlite } = await import("@electric-sql/pglite").catch((cause) => {
     throw new QueryError(
-      "queries need an embedded database, which is not installed: npm install @electric-sql/pglite",
+      "queries need an embedded database, which is not installed. Add the package @electric-sql/pglite to your project.",
       {
         cause,
       },
     );
   });
-  return PGlite.create();
+  try {
+    return await PGlite.create();
+  } catch (cause) {
+    const version = findPGliteVersion() ?? MIN_PGLITE_VERSION;
+    if (version.localeCompare(MIN_PGLITE_VERSION, "en", { numeric: true }) >= 0) throw cause;
+    throw new QueryError(
+      `queries need @electric-sql/pglite ${MIN_PGLITE_VERSION} or later, but ${version} is installed. Upgrade that package.`,
+      { cause },
+    );
+  }
 };
 
 /** Quotes a name if it needs it, as keywords such as `user` and `order` do. */
