@@ -6,8 +6,8 @@ export const createQueryRow = (loadModule: LoadModule): CommandRow<QueryFlags> =
   usage: "query <sql>",
   description: "run SQL over tables whose fragments are at several sites",
   helpText: `The --tables file declares the tables, their rows and their fragments. The sites are simulated: each
-is a schema of one embedded PostgreSQL, and sees only its own fragments. Install that first:
-npm install @electric-sql/pglite
+is a schema of one embedded PostgreSQL, and sees only its own fragments. For that, add the package
+@electric-sql/pglite to your project.
 
 Examples:
   quorate query "select count(*) from orders" --tables shop.json
