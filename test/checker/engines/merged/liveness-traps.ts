@@ -121,6 +121,13 @@ export const TRAPS: Record<string, (isBroken: boolean) => Design> = {
       actions: { ask, serve: serve(net), oldNoise, ...(!isBroken && { skip: skip(net) }) },
     }),
   }),
+  "no initial message blocks a queue": (isBroken) => ({
+    isOrdered: true,
+    parts: (net) => ({
+      init: { net: [NOISE] },
+      actions: { ask, serve: serve(net), ...(!isBroken && { skip: skip(net) }) },
+    }),
+  }),
   "no old message keeps a guard false": (isBroken) => ({
     parts: (net) => ({
       actions: {
@@ -149,7 +156,7 @@ export const TRAPS: Record<string, (isBroken: boolean) => Design> = {
           (s) => (s.done = true),
         ),
       },
-      fairness: { finish: isBroken ? "weak" : "strong" },
+      fairness: { flip: "strong", finish: isBroken ? "weak" : "strong" },
     }),
   }),
   "strong fairness delivers a message whose receiver need never be ready": (isBroken) => ({
