@@ -266,17 +266,22 @@ const checkMutant = async (
       undecided ??= { outcome: "undecided", target, message };
     } else if (result.verdict !== original.verdict) {
       return describeKill(result, original);
-    } else if (result.states > original.states || result.generated > original.generated) {
+    } else if (compareSizes(result, original) > 0) {
       kind = "more";
-    } else if (
-      kind !== "more" &&
-      (result.states < original.states || result.generated < original.generated)
-    ) {
+    } else if (kind !== "more" && compareSizes(result, original) < 0) {
       kind = "fewer";
     }
     if (options.signal?.aborted) break;
   }
   return undecided ?? { outcome: "survived", kind };
+};
+
+/** If merging has ended both exact searches, their counts only say how far each had come. */
+const compareSizes = (result: Result, original: Result): number => {
+  if (result.merged && original.merged && !result.strength && !original.strength)
+    return result.merged.states - original.merged.states;
+  const differences = [result.states - original.states, result.generated - original.generated];
+  return Math.max(...differences) || Math.min(...differences);
 };
 
 const describeKill = (

@@ -1,5 +1,5 @@
 // `quorate` bundles for browsers with vite's default settings, and runs without Node's globals.
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { constants, createContext, runInContext } from "node:vm";
 import { build, createLogger, type Rollup } from "vite";
@@ -10,11 +10,19 @@ import { createProject } from "../docs/project.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
 import { brokenSpec } from "./user-project.ts";
 
-const project = createProject([{ name: "lock.ts", text: brokenSpec }]);
+const retries = readFileSync(
+  join(import.meta.dirname, "../bench/merged/crowded-retries.ts"),
+  "utf8",
+);
+const project = createProject([
+  { name: "lock.ts", text: brokenSpec },
+  { name: "retries.ts", text: retries.replace("../../../specs/language/index.ts", "quorate") },
+]);
 const warnings: string[] = [];
 let quorate: typeof inNode;
 let specs: {
   broken: inNode.Instance<inNode.AnySpec>;
+  crowded: inNode.Instance<inNode.AnySpec>;
   twoPhaseCommit: typeof twoPhaseCommit;
 };
 
@@ -25,7 +33,8 @@ beforeAll(async () => {
     `import * as quorate from "quorate";
      import { twoPhaseCommit } from "quorate/specs/commit/two-phase-commit";
      import { two as broken } from "./lock.ts";
-     globalThis.bundled = { quorate, specs: { broken, twoPhaseCommit } };`,
+     import { crowded } from "./retries.ts";
+     globalThis.bundled = { quorate, specs: { broken, crowded, twoPhaseCommit } };`,
   );
   const record = (message: string) => void warnings.push(message);
   const { output } = (await build({
@@ -72,6 +81,11 @@ test("a check finds a counterexample and prints it", async () => {
   expect(result.verdict, result.message).toBe("violated");
   expect(quorate.resultText(result)).toContain("client[client2].state: idle -> holding");
   await expect(quorate.assertHolds(specs.broken)).rejects.toThrow("exclusive");
+});
+
+test("the engine auto proves liveness with merged messages", async () => {
+  const result = await quorate.check(specs.crowded, { engine: "auto", states: 100 });
+  expect(result, result.message).toMatchObject({ verdict: "verified", states: 100 });
 });
 
 test("a simulation finds it too", async () => {
