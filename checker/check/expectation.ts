@@ -40,6 +40,12 @@ export const compareWithExpectation = (
       { what: "breaks", expected: expect.breaks, found: broken },
       explainOtherBreak(compared, expect.breaks),
     );
+  // Without `verdict`, a pass is expected, so nothing else would show that no property is broken.
+  if (expect.breaks !== undefined && decision.cause === "proof" && expect.verdict === undefined)
+    addDifference(
+      { what: "breaks", expected: expect.breaks, found: "nothing" },
+      compared.options.properties && PROPERTIES_SELECTED,
+    );
   for (const what of COUNTS) {
     const [expected, found] = [expect[what], evidence.counts[what]];
     if (expected !== undefined && expected !== found)

@@ -45,6 +45,7 @@ describe.for(ENGINES)("%s", ([, options]) => {
     expect(await passes({ verdict: "violated", breaks: "storesNoLast" }, BROKEN)).toBe(true);
     expect(await passes({ verdict: "violated", breaks: "holds" }, BROKEN)).toBe(false);
     expect(await passes({ verdict: "violated", breaks: "sends" }, BROKEN)).toBe(false);
+    expect(await passes({ breaks: "storedWasSent" })).toBe(false);
   });
 
   test.for(["states", "generated", "depth"] as const)("checks the count of %s", async (field) => {
