@@ -278,8 +278,11 @@ const checkMutant = async (
 
 /** If merging has ended both exact searches, their counts only say how far each had come. */
 const compareSizes = (result: Result, original: Result): number => {
-  if (result.merged && original.merged && !result.strength && !original.strength)
-    return result.merged.states - original.merged.states;
+  const wasEnded = ({ merged, strength, engine }: Result) =>
+    engine !== "merged" && merged && !strength;
+  // If only the mutant needed merging, nothing shows that it does less.
+  if (wasEnded(result))
+    return wasEnded(original) ? result.merged!.states - original.merged!.states : 1;
   const differences = [result.states - original.states, result.generated - original.generated];
   return Math.max(...differences) || Math.min(...differences);
 };

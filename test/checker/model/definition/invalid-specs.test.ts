@@ -196,7 +196,7 @@ describe("buildModel rejects an invalid spec, and says where and why", () => {
     "loseNewest without an action that loses messages": {
       parts: withVariable(lossy, []),
       message:
-        'sample.state.x has whenFull: "loseNewest", but no action loses its messages. Add loses(x)',
+        'sample.state.x has whenFull: "loseNewest", but no action loses single messages. Add loses(x)',
     },
     "two properties of one name": {
       parts: { more: { invariants: { same: () => true }, steps: { same: () => true } } },
