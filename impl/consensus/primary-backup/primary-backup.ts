@@ -17,8 +17,8 @@
  *             primary-backup-on-disk.ts specifies that, and runs are checked against it.
  * Simplified: The nodes are fixed. Reads are treated like all other operations.
  *
- * conformance/ maps the code to the spec. The plan of random runs lies with the store that they
- * replicate: impl/consensus/primary-backup/conformance/primary-backup-plan.mapping.ts.
+ * conformance/ maps the code to the spec. Start at its plan of random runs,
+ * primary-backup-plan.mapping.ts.
  */
 
 import { dictionary } from "../../kit/fields.ts";

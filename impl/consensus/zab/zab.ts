@@ -16,8 +16,7 @@
  *             whole history in one message. Runs are checked against zab-on-disk.ts.
  * Simplified: The membership is fixed. Reads are transactions too.
  *
- * conformance/ maps the code to the spec. The plan of random runs lies with the store that they
- * replicate: impl/consensus/zab/conformance/zab-plan.mapping.ts.
+ * conformance/ maps the code to the spec. Start at its plan of random runs, zab-plan.mapping.ts.
  */
 
 import { dictionary } from "../../kit/fields.ts";
