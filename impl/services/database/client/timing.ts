@@ -11,14 +11,15 @@ export interface Timing {
   random(): number;
 }
 
+/** It looks the globals up at each call, so that it follows a fake clock that is installed later. */
 export const realTime: Timing = {
-  now: Date.now,
+  now: () => Date.now(),
   sleep: (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds)),
   every: (milliseconds, run) => {
     const timer = setInterval(run, milliseconds);
     return () => clearInterval(timer);
   },
-  random: Math.random,
+  random: () => Math.random(),
 };
 
 /** Sleeps with exponential backoff and jitter. */

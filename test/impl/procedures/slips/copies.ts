@@ -21,9 +21,11 @@ export const copySlips: readonly Slip[] = [
   {
     name: "a node starts on an old copy of its folder",
     services: ALL,
-    prepare: async (hosts) => {
+    prepare: async (hosts, service) => {
       await hosts.use();
       hosts.copy("c", hosts.pathOf("c", "old"));
+      // A spare logs no writes, so its copy would stay current. It does log an election.
+      if (service === "primary-backup") await hosts.start("abc");
     },
     run: (hosts) => hosts.start("c", { folder: "old" }),
     cause: /older copy/,
