@@ -1,6 +1,6 @@
 // Settings that must stay the same for the life of a node's log, though no record contains them.
 // They are saved beside the log at the first start, and compared at every later one.
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { closeSync, constants, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isMatching, P } from "ts-pattern";
 import type { NodeId } from "../core.ts";
@@ -53,8 +53,20 @@ export const saveSettings = (data: string, settings: FixedSettings): void => {
   const values = Object.fromEntries(
     Object.entries(settings).map(([option, { value }]) => [option, value]),
   );
-  writeFileSync(`${file}.new`, `${JSON.stringify(values, null, 2)}\n`, { flush: true });
+  writeDurably(`${file}.new`, `${JSON.stringify(values, null, 2)}\n`);
   renameSync(`${file}.new`, file);
+};
+
+/** Node's permission model disables `fsyncSync`, so there the write itself must sync. */
+const writeDurably = (path: string, text: string): void => {
+  if (!process.permission) return writeFileSync(path, text, { flush: true });
+  const { O_CREAT, O_SYNC, O_TRUNC, O_WRONLY } = constants;
+  const file = openSync(path, O_WRONLY | O_CREAT | O_TRUNC | O_SYNC);
+  try {
+    writeFileSync(file, text);
+  } finally {
+    closeSync(file);
+  }
 };
 
 /** Returns the saved settings by option. @throws SettingsError if they are unreadable. */
