@@ -263,7 +263,7 @@ Examples:
   quorate history run.ndjson --consistency sequential --consistency read-your-writes --json
 
 Exit status (the first that applies to any file):
-  2  an error in the arguments or in a file; the other files are still checked
+  2  an error in the arguments or in a file, or too little memory; other files are still checked
   1  a consistency model is violated; the operations involved are printed
   3  incomplete: a search ran out of time, or no operation succeeded
   0  the histories satisfy every consistency model that was checked`,
