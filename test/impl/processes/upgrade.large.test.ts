@@ -100,13 +100,18 @@ test("a cluster that refuses new keys recovers once its last node is upgraded", 
   const putOnce = (idempotencyKey: string) =>
     oldClient.put({ key: "k", value: "v" }, { idempotencyKey });
   let keys = 0;
+  const firstResults: object[] = [];
   const putNewKeys = async () => {
     const results = await Promise.all(Array.from({ length: 250 }, () => putOnce(`key ${keys++}`)));
+    firstResults.push(...results);
     return results.every(({ type }) => type === "value");
   };
   while (await putNewKeys());
+  // A retry cannot supply the expected result. A follower passes the leader's answer on before it has
+  // applied the write, and until then the old release refuses that key as a new one.
   const recentKey = `key ${keys - 251}`;
-  const recentResult = await putOnce(recentKey);
+  const recentResult = firstResults[keys - 251];
+  expect(recentResult).toMatchObject({ type: "value" });
 
   for (const node of NODES) {
     await until("a node refuses", async () => !(await putNewKeys()), 120_000);
