@@ -4,6 +4,7 @@
 // record. A replay starts from the last checkpoint that is complete, and continues with the ordinary
 // records since its beginning. So protocols need not know that the two were interleaved.
 import type { Lsn } from "../runtime/core.ts";
+import type { CheckpointStream, PagedRecord } from "./protocol.ts";
 import type { Tagged } from "./schema.ts";
 import { estimateSize, reiterable } from "./values.ts";
 
@@ -20,7 +21,7 @@ export const SPEEDUP = 4;
 export const ABANDONED_RECORD = { type: TYPE, step: "record", record: null } as Tagged;
 
 export class StreamedCheckpoint {
-  readonly #records: Iterator<CheckpointRecord>;
+  readonly #records: Iterator<Tagged>;
   /** The characters that are written whenever the disk has caught up. */
   readonly #portionSize: number;
   /** The characters that may be written now. */
@@ -31,8 +32,10 @@ export class StreamedCheckpoint {
   readonly upTo: Lsn;
   /** The characters written so far. */
   size = 0;
+  /** Whether it may be in the middle of a run of fragments, which another run would cut off. */
+  isInRun = false;
 
-  constructor(upTo: Lsn, sources: readonly Iterable<Tagged>[], portionSize: number) {
+  constructor(upTo: Lsn, sources: readonly CheckpointStream<Tagged>[], portionSize: number) {
     this.upTo = upTo;
     this.#portionSize = portionSize;
     this.#records = wrapCheckpoint(sources);
@@ -47,23 +50,45 @@ export class StreamedCheckpoint {
     if (durable >= this.#lastLsn) this.#budget = Math.max(this.#budget, this.#portionSize);
     this.#logSize = logSize;
     while (this.#budget > 0) {
-      const record: CheckpointRecord = this.#records.next().value;
+      const record: Tagged = this.#records.next().value;
       const size = estimateSize(record);
+      this.isInRun = !isWrapper(record);
       this.#lastLsn = write(record);
       this.#budget -= size;
       this.#logSize += size;
       this.size += size;
-      if (record.step === "end") return true;
+      if (isWrapper(record) && record.step === "end") return true;
     }
     return false;
   }
 }
 
-export function* wrapCheckpoint(sources: readonly Iterable<Tagged>[]): Generator<CheckpointRecord> {
+export function* wrapCheckpoint(
+  sources: readonly CheckpointStream<Tagged>[],
+): Generator<CheckpointRecord | Tagged> {
   yield { type: TYPE, step: "begin" };
   for (const source of sources)
-    for (const record of source) yield { type: TYPE, step: "record", record };
+    for (const record of source) {
+      if ("type" in record) yield { type: TYPE, step: "record", record };
+      else yield* wrapPages(record);
+    }
   yield { type: TYPE, step: "end" };
+}
+
+/** Writes one wrapped record as a run of fragments (fragments.ts), with a page in each. */
+function* wrapPages({ record, field, pageCount, readPage }: PagedRecord<Tagged>): Iterable<Tagged> {
+  let index = 0;
+  const createFragment = (path: string[], value: unknown) => ({
+    type: "$fragment",
+    index: index++,
+    count: pageCount + 2,
+    path,
+    value,
+  });
+  yield createFragment([], { type: TYPE, step: "record", record: null });
+  yield createFragment(["record"], { ...record, [field]: null });
+  for (let page = 0; page < pageCount; page++)
+    yield createFragment(["record", field], readPage(page));
 }
 
 interface CheckpointHandlers<S> {

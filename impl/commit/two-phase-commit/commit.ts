@@ -43,7 +43,7 @@ import {
 import { NO_FORGOTTEN_IDS } from "./deduplication.ts";
 import type { CoordinatorNode, ParticipantNode, SiteNode } from "./node.ts";
 import { onDecision, onPrepare, startParticipant } from "./participant.ts";
-import { apply, checkpoint, needsCheckpoint } from "./records.ts";
+import { apply, checkpoint, needsCheckpoint, streamCheckpoint } from "./records.ts";
 import { onRetryTimeout, onStoreRequest, onTransfer } from "./requests.ts";
 import type { Message } from "./schema.ts";
 import { commitSchema, isCommand, isMessage, isResult } from "./schema.ts";
@@ -125,6 +125,7 @@ export const commit = protocol(
 
     apply,
     checkpoint,
+    streamCheckpoint,
     needsCheckpoint,
     synced: (node) => {
       if (node.state.role !== "coordinator") return;

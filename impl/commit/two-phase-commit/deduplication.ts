@@ -81,12 +81,20 @@ const addHashes = (known: ForgottenIds, more: readonly string[]): ForgottenIds =
 };
 
 /** Encodes the ids for log records. Each string stands alone, so a crash may cut off any. */
-export const encodeForgottenIds = ({ hashes }: ForgottenIds): readonly string[] => {
-  let all = "";
+export const encodeForgottenIds = (known: ForgottenIds): readonly string[] => [
+  ...encodeGradually(known),
+];
+
+/** Like `encodeForgottenIds`, but it encodes each string only when that is read. */
+export function* encodeGradually({ hashes }: ForgottenIds): Iterable<string> {
+  const batch: string[] = [];
   for (const [bucket, text] of Object.entries(undraft(hashes)))
-    for (const rest of splitEvery(text, HASH_DIGITS - BUCKET_DIGITS)) all += bucket.slice(1) + rest;
-  return splitEvery(all, MAX_HASHES_PER_RECORD.value * HASH_DIGITS);
-};
+    for (const rest of splitEvery(text, HASH_DIGITS - BUCKET_DIGITS)) {
+      batch.push(bucket.slice(1) + rest);
+      if (batch.length === MAX_HASHES_PER_RECORD.value) yield batch.splice(0).join("");
+    }
+  if (batch.length > 0) yield batch.join("");
+}
 
 export const addEncodedIds = (known: ForgottenIds, text: string): ForgottenIds =>
   addHashes(known, splitEvery(text, HASH_DIGITS));

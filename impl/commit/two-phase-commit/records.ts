@@ -1,11 +1,15 @@
 // The log of two-phase commit: how each record changes the state, and how checkpoints are written.
-import { bucketEntries } from "../../runtime/buckets.ts";
+
+import type { CheckpointStream } from "../../kit/protocol.ts";
+import { BUCKETS, bucketEntries, getValue, listBucket } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import { dropTransaction, putTransaction } from "./coordinator.ts";
 import {
   addEncodedIds,
   encodeForgottenIds,
+  encodeGradually,
   listRemembered,
+  NO_FORGOTTEN_IDS,
   rememberOutcome,
   rememberRecoveredAbort,
   toRemembered,
@@ -13,7 +17,14 @@ import {
 import { applyDecision, getEntry, putAccount, putEntry } from "./participant.ts";
 import { commitRules } from "./rules.ts";
 import type { CommitRecord, CoordinatorCheckpoint, InheritedTransaction } from "./schema.ts";
-import type { Coordinator, Participant, Site, Transaction } from "./state.ts";
+import type {
+  Account,
+  Coordinator,
+  ForgottenIds,
+  Participant,
+  Site,
+  Transaction,
+} from "./state.ts";
 import { latest, toKey } from "./transaction-id.ts";
 
 type RecordHandlers = {
@@ -111,9 +122,12 @@ export const apply: RecordHandlers = {
   fenced: forRole("participant", (state, { term }) => {
     state.term = term;
   }),
-  opened: forRole("participant", (state, { account, amount }, at) =>
-    putAccount({ state }, account, { opened: amount, balance: amount, at, lock: null }),
-  ),
+  opened: forRole("participant", (state, { account, amount }, at) => {
+    // A streamed checkpoint may already hold an account that was opened while it was written.
+    if (getValue(state.accounts, account) === undefined)
+      state.accountCount = countAccounts(state) + 1;
+    putAccount({ state }, account, { opened: amount, balance: amount, at, lock: null });
+  }),
   prepared: forRole("participant", (state, { tx, low, redo, writers, id }, at) => {
     state.low = latest(state.low, low);
     putEntry(
@@ -136,6 +150,7 @@ export const apply: RecordHandlers = {
       else state.joining = joining;
       state.low = latest(state.low, low);
       state.accounts = {};
+      state.accountCount = accounts.length;
       state.transactions = {};
       for (const { account, opened, balance } of accounts)
         putAccount({ state }, account, { opened, balance, at: 0, lock: null });
@@ -144,14 +159,59 @@ export const apply: RecordHandlers = {
   ),
 };
 
+const countAccounts = ({ accountCount = 0 }: Participant): number => accountCount;
+
 /**
- * The threshold grows with the number of forgotten ids, which every checkpoint rewrites. This keeps
- * a checkpoint within a small multiple of what was logged since the last one.
+ * The threshold grows with the forgotten ids or the accounts, which every checkpoint rewrites. This
+ * keeps a checkpoint within a small multiple of what was logged since the last one.
  */
-export const needsCheckpoint = (state: Site, records: number): boolean =>
-  records >
-  state.config.limits.log +
-    (state.role === "coordinator" ? Math.floor(state.remembered.gone.size / 8) : 0);
+export const needsCheckpoint = (state: Site, records: number): boolean => {
+  const { log } = state.config.limits;
+  return state.role === "coordinator"
+    ? records > log + Math.floor(state.remembered.gone.size / 8)
+    : records > Math.max(log, countAccounts(state) / 4);
+};
+
+/** One step writes this many accounts or forgotten ids without a noticeable pause. */
+const MAX_UNSTREAMED_ITEMS = 10_000;
+
+/** Returns the records of `checkpoint` in a form that a large node can write while it serves. */
+export const streamCheckpoint = (state: Site): CheckpointStream<CommitRecord> | undefined => {
+  if (state.role === "participant")
+    return countAccounts(state) > MAX_UNSTREAMED_ITEMS ? streamStore(state) : undefined;
+  const { gone } = state.remembered;
+  if (gone.size <= MAX_UNSTREAMED_ITEMS) return undefined;
+  const remembered = { ...state.remembered, gone: NO_FORGOTTEN_IDS };
+  return streamCoordinator(gone, [...checkpoint({ ...state, remembered })]);
+};
+
+/**
+ * The transactions are saved as they are now, but each account as it is when its page is written.
+ * Suppose that x has 8, and a transfer leaves it 3 before that. A restart then loads 3, and replays
+ * the transfer. That does no harm, because the log holds new balances and not differences.
+ */
+const streamStore = (state: Participant): CheckpointStream<CommitRecord> => [
+  {
+    record: storeCheckpoint({ ...state, accounts: {} }),
+    field: "accounts",
+    pageCount: BUCKETS,
+    readPage: (bucket) => listBucket(state.accounts, bucket).map(toSavedAccount),
+  },
+];
+
+function* streamCoordinator(
+  gone: ForgottenIds,
+  rest: readonly CommitRecord[],
+): Iterable<CommitRecord> {
+  for (const ids of encodeGradually(gone)) yield { type: "forgotten", ids };
+  yield* rest;
+}
+
+const toSavedAccount = ([account, { opened, balance }]: readonly [string, Account]) => ({
+  account,
+  opened,
+  balance,
+});
 
 /** Everything except the forgotten ids goes into one record, so that it is written atomically. */
 export function* checkpoint(state: Site, rules = commitRules): Iterable<CommitRecord> {
@@ -193,10 +253,6 @@ export const storeCheckpoint = (
   ...(state.joining !== undefined && { joining: state.joining }),
   ...(state.since !== undefined && { since: state.since }),
   ...(state.term !== undefined && { term: state.term }),
-  accounts: bucketEntries(state.accounts).map(([account, { opened, balance }]) => ({
-    account,
-    opened,
-    balance,
-  })),
+  accounts: bucketEntries(state.accounts).map(toSavedAccount),
   transactions: rules.kept(Object.values(state.transactions).map(({ at, ...entry }) => entry)),
 });

@@ -108,7 +108,7 @@ const limits = z.object({
   transactions: wholeNumber(1).default(1_000),
   /** At least this many outcomes are remembered. A repeat of an older transfer is refused. */
   results: wholeNumber(1).default(10_000),
-  /** The number of log records after which a node writes a checkpoint. */
+  /** The number of log records between checkpoints. A node with a large state waits longer. */
   log: wholeNumber(1).default(10_000),
 });
 

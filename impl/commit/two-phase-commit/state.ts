@@ -138,6 +138,8 @@ export interface Participant {
   readonly role: "participant";
   readonly config: CommitConfig;
   accounts: Buckets<Account>;
+  /** The number of accounts, which decides how often a checkpoint rewrites them. */
+  accountCount?: number;
   transactions: Record<TransactionKey, ParticipantEntry>;
   /** The termination progress of transactions that are in doubt. */
   doubts: Record<TransactionKey, TerminationProgress>;
