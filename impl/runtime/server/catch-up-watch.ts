@@ -9,6 +9,9 @@ import type { NodeId } from "../core.ts";
 
 const MAX_STALL_SECONDS = 10;
 
+/** Multi-Paxos waits once before it asks for a snapshot, and again before it joins. One is spare. */
+const MAX_STALL_INTERVALS = 3;
+
 /** What a node knows about its catch-up at one heartbeat. */
 export interface CatchUpSample {
   /** The protocol's `catchUpPosition`, which is undefined once the node has caught up. */
@@ -20,12 +23,15 @@ export interface CatchUpSample {
 
 export class CatchUpWatch {
   readonly #beatMs: number;
+  readonly #intervalMs: number;
   #position: string | undefined;
   #unreachable: readonly NodeId[] = [];
   /** The watch counts beats and not time, because a process that was suspended has not stalled. */
   #stalledBeats = 0;
 
-  constructor(beatMs: number) {
+  /** `intervalMs` is the protocol's `catchUpIntervalMs`. */
+  constructor(beatMs: number, intervalMs = 0) {
+    this.#intervalMs = intervalMs;
     this.#beatMs = beatMs;
   }
 
@@ -40,8 +46,11 @@ export class CatchUpWatch {
   }
 
   findAlarm(): string | undefined {
-    if (this.#stalledBeats * this.#beatMs < MAX_STALL_SECONDS * 1_000) return undefined;
-    return `this node is catching up, but has made no progress for at least ${MAX_STALL_SECONDS} seconds. ${this.#explain()}`;
+    // No timer of the protocol explains a peer that is down.
+    const waitMs = this.#unreachable.length > 0 ? 0 : MAX_STALL_INTERVALS * this.#intervalMs;
+    const seconds = Math.max(MAX_STALL_SECONDS, Math.ceil(waitMs / 1_000));
+    if (this.#stalledBeats * this.#beatMs < seconds * 1_000) return undefined;
+    return `this node is catching up, but has made no progress for at least ${seconds} seconds. ${this.#explain()}`;
   }
 
   #explain(): string {

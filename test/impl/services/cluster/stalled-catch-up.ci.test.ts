@@ -10,11 +10,11 @@ import { linkFaults } from "./virtual-network.ts";
 const STALL_MS = 12_000;
 
 /** Restarts a node as its own replacement. Returns the list that collects the alarms in its log. */
-const replace = async ({ start, stop, folderOf }: RunningService, id: string) => {
+const replace = async ({ start, stop, folderOf }: RunningService, id: string, config = {}) => {
   const alarms: string[] = [];
   const log = (line: string) => void (line.includes("no progress") && alarms.push(line));
   await stop(id);
-  await start(id, folderOf(`new-${id}`), { replace: true, log });
+  await start(id, folderOf(`new-${id}`), { replace: true, log, config });
   return alarms;
 };
 
@@ -70,6 +70,30 @@ describe.each(["quorum-store", "cas-paxos", "multi-paxos"])("%s", (name) => {
       for (; (await service.nodes.c.status()).role === "joining"; seconds++) await sleep(1_000);
       expect(seconds * 1_000).toBeGreaterThan(STALL_MS);
       expect(logged).toEqual([]);
+    }));
+});
+
+describe("with election timeouts of 12 to 15 seconds", () => {
+  const config = { election: [12_000, 15_000] };
+
+  test("a replacement of Multi-Paxos joins without an alarm", () =>
+    withService("multi-paxos", "abc", async (service) => {
+      await putKeys(service, 3, 10);
+      const logged = await replace(service, "c", config);
+      await sleep(35_000);
+      expect((await service.nodes.c.status()).role).not.toBe("joining");
+      expect(logged).toEqual([]);
+    }));
+
+  test("a replacement of Multi-Paxos still reports a node that is down, or is catching up too", () =>
+    withService("multi-paxos", "abc", async (service) => {
+      await service.stop("c");
+      await replace(service, "b", config);
+      await sleep(STALL_MS);
+      await expectAlarm(service, "b", "It cannot reach c.");
+      await replace(service, "c", config);
+      await sleep(48_000);
+      await expectAlarm(service, "b", "45 seconds. It reaches all other nodes");
     }));
 });
 
