@@ -7,7 +7,7 @@ import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
 import { kill, type Process } from "../../impl/processes/processes.ts";
 import { built } from "../built.ts";
 import { formatTable } from "../table.ts";
-import { startNode } from "./quorate.ts";
+import { startProbedNode, watchPauses } from "./pause-probe.ts";
 
 const { raft, connect, keyValue } =
   await built<typeof import("../../../impl/entries/raft.ts")>("entries/raft.js");
@@ -22,30 +22,6 @@ const TARGET_PAUSE_MS = 50;
 const BATCH_LENGTH = 64_000;
 const MAX_PHASE_MS = 180_000;
 
-/**
- * Runs in each node, and prints the main thread's CPU time between two turns of the event loop.
- * Unlike wall time, that does not depend on other processes. It needs Linux. A signal starts it, so
- * that it leaves out the time before the node serves.
- */
-const PAUSE_PROBE = `import { readFileSync } from "node:fs";
-  const read = () => readFileSync("/proc/self/schedstat", "utf8").split(" ")[0] / 1e6;
-  process.once("SIGUSR2", () => {
-    let last = read();
-    setInterval(() => {
-      const now = read();
-      if (now - last > 10) console.error("pause " + Math.round(now - last));
-      last = now;
-    }, 5).unref();
-  });`;
-
-const startProbedNode = async (...args: Parameters<typeof startNode>): Promise<Process> => {
-  const before = process.env.NODE_OPTIONS ?? "";
-  process.env.NODE_OPTIONS = `${before} --import=data:text/javascript,${encodeURIComponent(PAUSE_PROBE)}`;
-  const node = startNode(...args);
-  process.env.NODE_OPTIONS = before;
-  return node;
-};
-
 const measureSize = async (name: keyof typeof SIZES, folder: string): Promise<string[][]> => {
   const { keys, valueLength } = SIZES[name];
   const addresses = await Promise.all([0, 1, 2].map(findFreeAddress));
@@ -53,10 +29,7 @@ const measureSize = async (name: keyof typeof SIZES, folder: string): Promise<st
   let pauses: number[] = [];
   const start = async (i: number, ...flags: string[]) => {
     nodes[i] = await startProbedNode("raft", addresses, i, folder, ...flags);
-    nodes[i].child.kill("SIGUSR2");
-    nodes[i].child.stderr?.on("data", (text) => {
-      for (const [, ms] of String(text).matchAll(/^pause (\d+)/gm)) pauses.push(Number(ms));
-    });
+    watchPauses(nodes[i], (ms) => pauses.push(ms));
   };
   const client = connect(raft(keyValue), { at: addresses.map(formatAddress), timeoutMs: 120_000 });
   const readStatus = async (i: number) => (await requestStatus(addresses[i], 60_000)).also ?? {};

@@ -16,7 +16,7 @@ export interface Measurement {
 }
 
 /** Microseconds that a process has used; a tick is a hundredth of a second. */
-const readCpuTime = ({ child }: Process): number => {
+export const readCpuTime = ({ child }: Process): number => {
   const path = `/proc/${child.pid}/stat`;
   if (!existsSync(path)) return Number.NaN;
   const fields = readFileSync(path, "utf8").split(") ")[1].split(" ");

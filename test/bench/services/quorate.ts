@@ -35,35 +35,42 @@ export const connectors: Readonly<Record<string, (at: readonly Address[]) => Cli
   "quorum-store": (at) => connectStore({ at }),
 };
 
-const main = join(import.meta.dirname, "../../../dist/checker/cli/main.js");
+export const OWN_PACKAGE: string = join(import.meta.dirname, "../../..");
 
-/** Starts node `i` and waits until it is ready. It is killed when this process exits. */
-export const startNode = async (
-  name: string,
-  at: readonly Address[],
-  i: number,
-  folder: string,
-  ...flags: string[]
-): Promise<Process> => {
-  const peers = at.map((address, other) => `n${other}=${formatAddress(address)}`).join();
-  const node = spawnProcess(process.execPath, [
-    main,
-    "run",
-    name,
-    "--id",
-    `n${i}`,
-    "--peers",
-    peers,
-    "--data",
-    join(folder, `n${i}`),
-    ...flags,
-  ]);
-  const end = () => node.child.kill("SIGKILL");
-  process.once("exit", end);
-  void node.ended.then(() => process.off("exit", end));
-  await node.waitFor(({ stdout }) => stdout.includes("is ready") || undefined);
-  return node;
-};
+/**
+ * Returns a function that starts node `i` from the package in `root`, and waits until it is ready.
+ * The node is killed when this process exits.
+ */
+export const createNodeStarter =
+  (root: string) =>
+  async (
+    name: string,
+    at: readonly Address[],
+    i: number,
+    folder: string,
+    ...flags: string[]
+  ): Promise<Process> => {
+    const peers = at.map((address, other) => `n${other}=${formatAddress(address)}`).join();
+    const node = spawnProcess(process.execPath, [
+      join(root, "dist/checker/cli/main.js"),
+      "run",
+      name,
+      "--id",
+      `n${i}`,
+      "--peers",
+      peers,
+      "--data",
+      join(folder, `n${i}`),
+      ...flags,
+    ]);
+    const end = () => node.child.kill("SIGKILL");
+    process.once("exit", end);
+    void node.ended.then(() => process.off("exit", end));
+    await node.waitFor(({ stdout }) => stdout.includes("is ready") || undefined);
+    return node;
+  };
+
+export const startNode = createNodeStarter(OWN_PACKAGE);
 
 export const findLeader = async (addresses: readonly Address[]): Promise<number | undefined> => {
   const all = await Promise.all(addresses.map((address) => requestStatus(address)));

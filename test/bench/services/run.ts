@@ -9,8 +9,10 @@ import { buildEtcdClient, etcdVersion, startEtcd } from "./etcd.ts";
 import { COMPARED_IN_FLIGHT, measureGoals } from "./goals.ts";
 import { benchGrowth } from "./growth.ts";
 import { type Measurement, measure, measureDiskSyncs } from "./measure.ts";
+import { benchPauses } from "./pauses.ts";
 import { connectors, startService } from "./quorate.ts";
 import { measureRecovery } from "./recovery.ts";
+import { benchAgainstRelease } from "./release.ts";
 import { benchRestarts } from "./restart.ts";
 import { KEYS, type Load, type Service, VALUE } from "./service.ts";
 
@@ -157,6 +159,8 @@ export const benchServices = async (
     const createFolder = () => mkdtempSync(join(folder, "data-"));
     await benchRestarts(only, createFolder);
     await benchGrowth(only, createFolder);
+    await benchAgainstRelease(only, seconds, createFolder, release);
+    await benchPauses(only, createFolder);
     benchAgeing(only, createFolder, release);
   } finally {
     rmSync(folder, { recursive: true, force: true });
