@@ -73,6 +73,22 @@ export interface Dialer {
   close(): Promise<void>;
 }
 
+/**
+ * If a thousand clients of one process began their TLS handshakes together, all could time out, again
+ * and again. So only this many call one address at a time.
+ */
+const MAX_HANDSHAKES = 64;
+const handshakesByAddress = new Map<string, number>();
+
+const countHandshakes = (address: Address): number =>
+  handshakesByAddress.get(formatAddress(address)) ?? 0;
+
+const addHandshakes = (address: Address, change: number): void => {
+  const count = countHandshakes(address) + change;
+  if (count === 0) handshakesByAddress.delete(formatAddress(address));
+  else handshakesByAddress.set(formatAddress(address), count);
+};
+
 export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
   let failures = 0;
   let addressIndex = 0;
@@ -81,9 +97,28 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
   let onStopped: (() => void) | undefined;
   let closing: Promise<void> | undefined;
 
-  const attempt = (): void => {
+  const takesTurns = options.security !== undefined && options.hello.role === "client";
+
+  /** After a beat, a waiting client tries the next address, because this node may be frozen. */
+  const awaitTurn = (address: Address, waitedMs: number): void => {
+    const delayMs = Math.max(1, limits.backoffMs[0]);
+    if (waitedMs < limits.beatMs) {
+      timer = setTimeout(() => attempt(waitedMs + delayMs), delayMs);
+      return;
+    }
+    addressIndex++;
+    timer = setTimeout(attempt, 0);
+    const why = `${MAX_HANDSHAKES} other clients of this process are still waiting to connect`;
+    options.failed({ address, why, attempt: ++failures });
+  };
+
+  const attempt = (waitedMs = 0): void => {
     const addresses = options.addresses();
-    const address = addresses[addressIndex++ % addresses.length];
+    const address = addresses[addressIndex % addresses.length];
+    if (takesTurns && countHandshakes(address) >= MAX_HANDSHAKES)
+      return awaitTurn(address, waitedMs);
+    addressIndex++;
+    if (takesTurns) addHandshakes(address, 1);
     let hasHello = false;
     let openedAt: number | undefined;
     let refusal: Refusal | undefined;
@@ -108,6 +143,7 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
         return connection.refuse(problem);
       }
       openedAt = performance.now();
+      if (takesTurns) addHandshakes(address, -1);
       connection.greeted(limits.frameBytes);
       options.opened(connection, address);
     };
@@ -132,6 +168,7 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
         heard: () => options.heard?.(),
         closed: (why) => {
           current = undefined;
+          if (takesTurns && openedAt === undefined) addHandshakes(address, -1);
           // Only a connection that lasted resets the backoff. A short one may be refused again at
           // once.
           if (openedAt !== undefined && performance.now() - openedAt > limits.backoffMs[1])

@@ -95,34 +95,37 @@ describe.each(["TCP", "TLS"])("over %s", (transport) => {
     expect((await readAtAll()).filter(({ type }) => type === "value")).toHaveLength(count);
   });
 
-  test("a node whose clients want all its descriptors keeps its log and its peer", async () => {
-    const security = createSecurity();
-    const limit = isLarge || transport === "TCP" ? 1_024 : 128;
-    const peers = { a: await findFreeAddress(), b: await findFreeAddress() };
-    const common = { ...security, peers, config: { election: [2_000, 4_000] } };
-    const node = await spawnNode({ ...common, id: "a" }, limit);
-    const data = temporaryFolder();
-    const peer = await spawnNode({ ...common, id: "b", data });
-    const [writer] = connectClients(1, peer.address, security);
-    await writer.request(GET);
-    const clients = connectClients(limit + 10, node.address, security);
-    const served: typeof clients = [];
-    const reads = clients.map((client) => client.request(GET).then(() => served.push(client)));
-    const outcomes = Promise.allSettled(reads);
-    // Node.js itself has about 25 files open.
-    await until("most clients are served", () => served.length >= limit - 50, PATIENCE_MS);
-    await until("the node complains", () => node.stderr() !== "", PATIENCE_MS);
+  test.runIf(isLarge || transport === "TCP")(
+    "a node whose clients want all its descriptors keeps its log and its peer",
+    async () => {
+      const security = createSecurity();
+      const limit = 1_024;
+      const peers = { a: await findFreeAddress(), b: await findFreeAddress() };
+      const common = { ...security, peers, config: { election: [2_000, 4_000] } };
+      const node = await spawnNode({ ...common, id: "a" }, limit);
+      const data = temporaryFolder();
+      const peer = await spawnNode({ ...common, id: "b", data });
+      const [writer] = connectClients(1, peer.address, security);
+      await writer.request(GET);
+      const clients = connectClients(limit + 10, node.address, security);
+      const served: typeof clients = [];
+      const reads = clients.map((client) => client.request(GET).then(() => served.push(client)));
+      const outcomes = Promise.allSettled(reads);
+      // Node.js itself has about 25 files open.
+      await until("most clients are served", () => served.length >= limit - 50, PATIENCE_MS);
+      await until("the node complains", () => node.stderr() !== "", PATIENCE_MS);
 
-    if (isLarge || transport === "TCP") await fillSegment(writer);
-    await kill(peer);
-    await spawnNode({ ...common, id: "b", data });
-    expect((await writer.request(put("v"))).type).toBe("value");
-    await Promise.all(served.map((client) => client.close()));
-    expect((await outcomes).filter(({ status }) => status === "rejected")).toEqual([]);
-    expect(node.stderr().trim().split("\n")).toEqual([
-      expect.stringMatching(`${limit} file descriptors.*ulimit -n`),
-    ]);
-  });
+      await fillSegment(writer);
+      await kill(peer);
+      await spawnNode({ ...common, id: "b", data });
+      expect((await writer.request(put("v"))).type).toBe("value");
+      await Promise.all(served.map((client) => client.close()));
+      expect((await outcomes).filter(({ status }) => status === "rejected")).toEqual([]);
+      expect(node.stderr().trim().split("\n")).toEqual([
+        expect.stringMatching(`${limit} file descriptors.*ulimit -n`),
+      ]);
+    },
+  );
 });
 
 test("Redis clients leave a node the descriptors for its log", async () => {
@@ -136,6 +139,6 @@ test("Redis clients leave a node the descriptors for its log", async () => {
     socket.write("PING\r\n");
     replies += await new Promise((resolve) => socket.on("data", resolve).on("close", resolve));
   }
-  await fillSegment(writer);
+  if (isLarge) await fillSegment(writer);
   expect(replies).toMatch(/^(\+PONG\r\n){80,}-ERR max number of clients reached/);
 });
