@@ -87,13 +87,16 @@ export const encodeForgottenIds = (known: ForgottenIds): readonly string[] => [
 
 /** Like `encodeForgottenIds`, but it encodes each string only when that is read. */
 export function* encodeGradually({ hashes }: ForgottenIds): Iterable<string> {
-  const batch: string[] = [];
+  const maxLength = MAX_HASHES_PER_RECORD.value * HASH_DIGITS;
+  let batch = "";
   for (const [bucket, text] of Object.entries(undraft(hashes)))
     for (const rest of splitEvery(text, HASH_DIGITS - BUCKET_DIGITS)) {
-      batch.push(bucket.slice(1) + rest);
-      if (batch.length === MAX_HASHES_PER_RECORD.value) yield batch.splice(0).join("");
+      batch += bucket.slice(1) + rest;
+      if (batch.length < maxLength) continue;
+      yield batch;
+      batch = "";
     }
-  if (batch.length > 0) yield batch.join("");
+  if (batch.length > 0) yield batch;
 }
 
 export const addEncodedIds = (known: ForgottenIds, text: string): ForgottenIds =>

@@ -21,7 +21,27 @@ const quoteEntry = (name: string) =>
 const runWithPermissions = (input: string) =>
   execFileSync(process.execPath, FLAGS, { input, cwd: temporaryFolder(), encoding: "utf8" });
 
-test("replaceFile syncs a file and its folder, and keeps its mode", () => {
+/** Later versions of Node, such as 24.24, forbid every kind of sync. */
+const canSync = (): boolean =>
+  runWithPermissions(`
+    const folder = await (await import("node:fs/promises")).open(".");
+    console.log(await folder.sync().then(() => "yes", () => "no"));
+    await folder.close();`) === "yes\n";
+
+test("replaceFile fails with advice if Node forbids every sync", () => {
+  const output = runWithPermissions(`
+    import { open } from "node:fs/promises";
+    import { replaceFile } from ${quoteEntry("storage")};
+    const handle = await open(".");
+    await handle.close();
+    const denial = Object.assign(new Error(), { code: "ERR_ACCESS_DENIED" });
+    if (${canSync()}) Object.getPrototypeOf(handle).sync = () => Promise.reject(denial);
+    await replaceFile("theme", "blue").catch(({ message }) => console.log(message));`);
+  expect(output).toContain("Run this process without --permission");
+});
+
+test("replaceFile syncs a file and its folder, and keeps its mode", ({ skip }) => {
+  skip(!canSync(), "this Node forbids every sync");
   const output = runWithPermissions(`
     import { open, readFile, stat } from "node:fs/promises";
     import { replaceFile } from ${quoteEntry("storage")};
@@ -38,7 +58,10 @@ test("replaceFile syncs a file and its folder, and keeps its mode", () => {
   expect(output).toBe("blue 640 2\n");
 });
 
-test("a node starts on a new folder, locks it, restarts, and is restored from a backup", () => {
+test("a node starts on a new folder, locks it, restarts, and is restored from a backup", ({
+  skip,
+}) => {
+  skip(!canSync(), "this Node forbids every sync");
   const output = runWithPermissions(`
     import { backup, keyValue, raft, restore, start } from ${quoteEntry("raft")};
     const store = raft(keyValue);
