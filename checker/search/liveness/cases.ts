@@ -53,13 +53,14 @@ export function* mapProgress<P, T>(
   return step.value;
 }
 
+/** Lists the cases that are about fair runs. One `forEach` may also have cases of `alwaysReachable`. */
 export const listLivenessCases = (
   { liveness }: Model,
   tables: readonly LivenessTable[],
   property: string,
 ): ReportedCase[] =>
   [...liveness.entries()]
-    .filter(([, { name }]) => name === property)
+    .filter(([, { name, isReachability }]) => name === property && !isReachability)
     .map(([i, { choice }]) => ({
       title: formatCase(liveness[i]),
       index: i,
