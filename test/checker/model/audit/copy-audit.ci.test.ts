@@ -3,12 +3,13 @@ import { createRequire } from "node:module";
 import { deserialize, serialize } from "node:v8";
 import { produce } from "immer";
 import { describe, expect, test } from "vitest";
-import { check, simulate } from "../../../../checker/index.ts";
+import { check, replay, simulate } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { cloneState } from "../../../../checker/model/structured-clone.ts";
 import { findUserFrame } from "../../../../checker/report/source/error-location.ts";
 import {
   boolean,
+  eventually,
   instance,
   listOf,
   mapOf,
@@ -33,6 +34,21 @@ const deepCopy = (value: Untyped, copies = new Map()): Untyped => {
   copies.set(value, copy);
   for (const name of Object.keys(value)) copy[name] = deepCopy(value[name], copies);
   return copy;
+};
+
+/** The recursion is in a helper with another name, as in many libraries. */
+const cloneWithHelper = (root: Untyped): Untyped => {
+  const seen = new Map();
+  const walk = (value: Untyped): Untyped => {
+    if (typeof value !== "object" || value === null) return value;
+    if (seen.has(value)) return seen.get(value);
+    const isSet = value.constructor === Set;
+    const result: Untyped = isSet ? new Set(value) : Array.isArray(value) ? [] : {};
+    seen.set(value, result);
+    for (const name of Object.keys(value)) result[name] = walk(value[name]);
+    return result;
+  };
+  return walk(root);
 };
 
 const Bit = range(0, 1);
@@ -109,6 +125,7 @@ describe.each(Object.entries(PAIRS))("a copy of equal items (%s)", (name, pair) 
     Object.entries({
       cloneDeep,
       deepCopy,
+      cloneWithHelper,
       savedClone,
       v8: (v: unknown) => deserialize(serialize(v)),
     }),
@@ -166,7 +183,7 @@ test("a tied copy behind a comparison is refused", async () => {
 });
 
 /** The first list counts up to `last`, and is equal to the second in at most one state. */
-const createCounter = (last: number, second: number) =>
+const createCounter = (last: number, second: number, copy = cloneDeep) =>
   instance(
     () =>
       spec({
@@ -177,7 +194,7 @@ const createCounter = (last: number, second: number) =>
           count: {
             guard: (s) => s.lists[0][0] < last,
             effect: (s) => {
-              const lists = cloneDeep(s.lists);
+              const lists = copy(s.lists);
               lists[0][0]++;
               s.lists = lists[1][0] === second ? lists : [lists[0], [0]];
             },
@@ -201,6 +218,12 @@ test("an instance that is too large for a full audit names its copies as an assu
   expect([verdict, assumptions]).toEqual(["verified", [expect.stringContaining("no deep copy")]]);
 });
 
+test("a helper that copies without recursion is not named as an assumption", async () => {
+  const copyLists = (lists: number[][]) => lists.map((list) => list.map((item) => item));
+  const { verdict, assumptions = [] } = await check(createCounter(1_001, 2_000, copyLists));
+  expect([verdict, assumptions]).toEqual(["verified", []]);
+});
+
 test("a spec's structuredClone copies the spec's own objects as the native one does", () => {
   const row = { n: 0 };
   const own: Untyped = { rows: [row, row], at: new Date(1), byRow: new Map([[row, new Set([1])]]) };
@@ -212,4 +235,14 @@ test("a spec's structuredClone copies the spec's own objects as the native one d
     true,
     false,
   ]);
+});
+
+test("a liveness property that clones a state with a network gets its counterexample", async () => {
+  const { spec: copies } = createInstance(PAIRS.rows, "effect", () => true);
+  const liveness = { isWrong: eventually((s: Untyped) => !structuredClone(s).isRight) };
+  const subject = instance(() => spec({ ...copies, liveness } as Untyped), {});
+  const { verdict, message, violations } = await check(subject);
+  expect(verdict, message).toBe("violated");
+  expect(violations[0].why?.reads).toContainEqual({ path: ["isRight"], value: true });
+  expect(replay(violations[0], subject)).toMatchObject({ confirmed: true });
 });
