@@ -174,6 +174,11 @@ describe("a group that needs its controller a, and one of the workers b and c", 
       /no progress.*\n.*without b, because its `tolerance` allows/,
     ));
 
+  test("shows the last requests of a stall, and the state of each running node", () =>
+    expect(runGroup(["b"], { tolerance })).rejects.toThrow(
+      /last requests\n.*"run".*no answer\n(.*\n)*.*running node\n +a: jobs=.*done: \[ 'a' \].*\n +c: jobs=/,
+    ));
+
   test("is not advised to tolerate less if it stalls with all nodes up", () =>
     expect(runGroup([], { toleratedCrashes: 1 })).rejects.toThrow(/no progress(?!.*toleran)/s));
 
