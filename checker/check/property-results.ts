@@ -33,7 +33,8 @@ export const listKinds = (model: Model): [name: string, kind: PropertyKind][] =>
     ...list("step", model.steps),
     ...list("witness", listDeclaredWitnesses(model)),
     ...list("refinement", model.refinements),
-    ...list("liveness", model.liveness),
+    // The cases of a `forEach` share one name.
+    ...new Map(list("liveness", model.liveness)),
     ...list("deadlock", model.deadlock ? [{ name: DEADLOCK }] : []),
   ];
 };

@@ -1,8 +1,11 @@
 // The rows of a result that say what it assumes, and which checks were left out.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SMALLER_INSTANCE_ADVICE } from "../check/self-checks.ts";
+import { MERGED_ENGINE_USED } from "../check/skipped-checks.ts";
 import type { Result } from "../result.ts";
 import { escapeControlCharacters, type Row } from "./text-layout.ts";
+
+const MERGED_REASON = `, because ${MERGED_ENGINE_USED}`;
 
 const isAboutSize = (message: string): boolean => message.endsWith(SMALLER_INSTANCE_ADVICE);
 
@@ -26,7 +29,7 @@ export const buildAssumptionRows = ({ assumptions = [] }: Result): Row[] =>
 
 /** Checks that were skipped for the same reason share a row. */
 export const buildSkippedRows = (
-  { assumptions = [], skipped = [] }: Result,
+  { assumptions = [], skipped = [], engine }: Result,
   hasSibling = false,
 ): Row[] => {
   const selfChecks = assumptions.some(isAboutSize) ? ["full audit of ids"] : [];
@@ -37,9 +40,14 @@ export const buildSkippedRows = (
     if (isAboutSize(message)) selfChecks.push("second search");
     else checksByReason.set(reason, [...(checksByReason.get(reason) ?? []), check]);
   }
+  // Unless the user has chosen the merged engine, it was the size that made the check merge messages.
+  const isMergedForSize = selfChecks.length > 0 && engine !== "merged";
+  const forSize = (isMergedForSize && checksByReason.get(MERGED_REASON)) || [];
+  if (isMergedForSize) checksByReason.delete(MERGED_REASON);
   const lines = Array.from(checksByReason, ([reason, checks]) => checks.join(", ") + reason);
-  const advice = hasSibling ? "" : SMALLER_INSTANCE_ADVICE;
-  if (selfChecks.length > 0)
-    lines.push(`self-checks at this size (${selfChecks.join(", ")})${advice}`);
+  if (selfChecks.length > 0) {
+    const checks = [...forSize, `self-checks at this size (${selfChecks.join(", ")})`];
+    lines.push(checks.join(", ") + (hasSibling ? "" : SMALLER_INSTANCE_ADVICE));
+  }
   return lines.map((line) => ["skipped", escapeControlCharacters(line)]);
 };

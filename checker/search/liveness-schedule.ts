@@ -1,6 +1,7 @@
 // Decides when liveness is checked: whenever a large search has doubled, at a limit, and at the end.
 // Between two checks, the graph grows while workers expand further states.
 import { hasLiveness, type Model } from "../model/definition/model.ts";
+import { listLossyNetworks } from "../model/state/leaves.ts";
 import { freeUnusedArrays } from "../platform/int-arrays.ts";
 import { realClock } from "../platform/runtime.ts";
 import type { CheckOptions, StopReason } from "../result.ts";
@@ -119,7 +120,12 @@ export class LivenessSchedule implements DepthHook {
   async finish(ending: SearchOutcome, elapsedSeconds: number): Promise<LivenessOutcome> {
     const outcome = await this.#checkRest(ending, elapsedSeconds);
     const fullNetworkLoop = this.#fullNetworkLoop;
-    return fullNetworkLoop === undefined ? outcome : { ...outcome, fullNetworkLoop };
+    if (fullNetworkLoop === undefined) return outcome;
+    // With `assumeRoom` such a loop is expected. After a limit, it would only distract from that limit.
+    const hasRoom = listLossyNetworks(this.#model.variables).every(
+      ({ schema }) => schema.assumeRoom,
+    );
+    return hasRoom && ending !== "exhausted" ? outcome : { ...outcome, fullNetworkLoop };
   }
 
   async #checkRest(ending: SearchOutcome, elapsedSeconds: number): Promise<LivenessOutcome> {

@@ -71,7 +71,7 @@ export const isEnumeration = (schema: Schema): schema is ScalarSchema => schema.
 export interface LossyNetwork {
   /** The name under which the steps that lost a message are counted: `network.atMost`. */
   readonly name: string;
-  readonly schema: Schema;
+  readonly schema: NetworkSchema;
 }
 
 /**
@@ -82,7 +82,7 @@ export const listLossyNetworks = memoizeByObject((variables: Variables): readonl
   listLeaves(variables)
     .filter(({ schema }) => (schema as NetworkSchema).whenFull === "loseNewest")
     .filter(({ schema }, i, all) => all.findIndex((other) => other.schema === schema) === i)
-    .map(({ group, schema }) => ({ name: `${group}.atMost`, schema })),
+    .map(({ group, schema }) => ({ name: `${group}.atMost`, schema: schema as NetworkSchema })),
 );
 
 /** Whether the spec says of some network that it is full only because the search must be finite. */

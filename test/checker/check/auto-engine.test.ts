@@ -5,7 +5,13 @@ import {
 } from "../../../checker/check/side-searches.ts";
 import { check, checkMutant, resultText } from "../../../checker/index.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { alwaysReachable, eventually, mutant } from "../../../specs/language/index.ts";
+import {
+  alwaysReachable,
+  boolean,
+  eventually,
+  forEach,
+  mutant,
+} from "../../../specs/language/index.ts";
 import { ask, buildDesign, serve } from "../engines/merged/liveness-traps.ts";
 import { buildReplication } from "../engines/merged/replication.ts";
 import { buildRequests, receive } from "../engines/merged/requests.ts";
@@ -37,7 +43,9 @@ test("an instance of millions of states ends at the merged proof, and says what 
   });
   expect(result.states).toBeLessThan(200_000);
   expect(result.stoppedBy).toBeUndefined();
-  expect(resultText(result)).toMatch(/they prove all that holds.*skipped +the network's overflow/s);
+  expect(resultText(result)).toMatch(
+    /counts only the exact search.*skipped +the network's overflow.*, self-checks at this size/s,
+  );
 });
 
 test("a small instance gets the result of the exact search", async () => {
@@ -117,4 +125,13 @@ test("with keepGoing, a violation does not end the other properties", async () =
     "verified",
     "verified",
   ]);
+});
+
+test("a property with several cases is named once among the merged proofs", async () => {
+  const served = forEach(boolean, () => eventually((s: Untyped) => s.done));
+  const design = buildDesign({
+    parts: (net) => ({ actions: { ask, serve: serve(net) }, liveness: { served } }),
+  });
+  const { merged } = await check(design, { engine: "merged" });
+  expect(merged?.holds.filter((name) => name === "served")).toEqual(["served"]);
 });

@@ -31,7 +31,7 @@ test("a search that stops at the limit of states gets the merged verdict, and ke
   expect(result).toMatchObject({ verdict: "verified", engine: "compiled", states: 300_000 });
   expect(result.stoppedBy).toBeUndefined();
   expect(resultText(result)).toMatch(/the network's overflow/);
-  expect(resultText(result)).toContain("The last line counts the exact search");
+  expect(resultText(result)).toContain("The last line counts only the exact search");
 });
 
 test("a search whose network multiplies nothing is not merged", async () => {

@@ -164,10 +164,7 @@ describe("a full network", () => {
       merged: { holds: expect.arrayContaining(["served"]) },
     });
     expect(result.fullNetworkRun).toBeUndefined();
-    expect(result.assumptions).toEqual([
-      expect.stringContaining("faults end"),
-      expect.stringContaining("assumeRoom"),
-    ]);
+    expect(result.assumptions).toEqual([expect.stringMatching(/faults end.*assumeRoom/)]);
   });
 
   test.for(ENGINES)("without assumeRoom, %j does not pass", async (options) => {
@@ -191,7 +188,9 @@ describe("a full network", () => {
       strength: {},
     });
     expect(result.skipped).toBeUndefined();
-    expect(resultText(result)).toContain("they prove served. The exact search proves no deadlock");
+    expect(resultText(result)).toMatch(
+      /prove served for every run .* The exact search proves the rest/,
+    );
   });
 
   test("with assumeRoom, a real loop kills a mutant, and one that needs a full network does not", async () => {

@@ -98,6 +98,15 @@ test("a large search goes on after such a loop, and shows it if a limit stops th
   expect(stopped.fullNetworkRun?.property).toBe("elected");
 });
 
+test("a stopped search does not show such a loop if the network is assumed to have room", async () => {
+  const { states } = await checkDesign(election({ atMost: 3 }));
+  const stopped = await checkDesign(election({ atMost: 3, assumeRoom: true }), {
+    states: states - 2,
+  });
+  expect(stopped).toMatchObject({ verdict: "incomplete", stoppedBy: "states" });
+  expect(stopped.fullNetworkRun).toBeUndefined();
+});
+
 test("a large search still stops at a loop that needs no full network", async () => {
   const result = await checkDesign(service({ isBroken: true, atMost: 2 }), CHECKS_EARLY);
   expect(result.verdict).toBe("violated");

@@ -18,6 +18,10 @@ interface RetryOptions {
   readonly skipsCopies?: boolean;
 }
 
+interface ElectionOptions extends RetryOptions {
+  readonly assumeRoom?: boolean;
+}
+
 /** Two clients ask until they are answered. The broken server does not listen after a restart. */
 export const service = ({ isBroken = false, atMost = 3, skipsCopies = false }: RetryOptions) => {
   const Client = oneOf("a", "b");
@@ -82,13 +86,19 @@ export const service = ({ isBroken = false, atMost = 3, skipsCopies = false }: R
 };
 
 /** A leader asks two replicas until both have voted. The broken one forgets the votes at each retry. */
-export const election = ({ isBroken = false, atMost = 2, skipsCopies = false }: RetryOptions) => {
+export const election = ({
+  isBroken = false,
+  atMost = 2,
+  skipsCopies = false,
+  assumeRoom = false,
+}: ElectionOptions) => {
   const Replica = ids("replica", 2);
   const Leader = oneOf("leader");
   const network = unordered({
     messages: { Ask: { from: Leader, to: Replica }, Vote: { from: Replica, to: Leader } },
     atMost,
     whenFull: "loseNewest",
+    assumeRoom,
   });
   return spec({
     name: "election",
