@@ -130,12 +130,12 @@ describe("replay does not confirm a trace", () => {
         'counter: unknown property "tiny"; the properties are small, even, slow, upwards, three, top, deadlock.',
     },
     "that starts elsewhere": {
-      change: (trace) => void (trace.steps = [step("init", {}, 1)]),
+      change: (trace) => void (trace.steps = [step("init", {}, 1), step("up", { by: 2 }, 3)]),
       failingStep: 0,
       message: "step 0: the state is not an initial state.",
     },
     "with a state of another type": {
-      change: (trace) => void (trace.steps = [step("init", {}, "zero")]),
+      change: (trace) => void (trace.steps = [step("init", {}, "zero"), step("up", { by: 2 }, 2)]),
       failingStep: 0,
       message: 'step 0: n: expected range(0, 6), got "zero".',
     },

@@ -48,7 +48,7 @@ describe("the language's functions reject", () => {
     [
       "a misspelled option of unordered",
       () => unordered({ between: Node, messages: {}, atMost: 1, whenfull: "error" } as Loose),
-      'unordered: unknown member "whenfull"; did you mean whenFull? The members are between, messages, atMost, whenFull.',
+      'unordered: unknown member "whenfull"; did you mean whenFull? The members are between, messages, atMost, whenFull, assumeRoom.',
     ],
     [
       "a misspelled option of ordered",
