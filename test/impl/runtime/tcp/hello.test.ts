@@ -10,6 +10,7 @@ import { createIncarnation } from "../../../../impl/runtime/incarnation.ts";
 import { encodeFrame } from "../../../../impl/runtime/tcp/frame.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
+import { encodeRefusal } from "../../../../impl/runtime/tcp/refusal.ts";
 import { until } from "../../../support/until.ts";
 import { loopback, startEchoNode } from "./echo-nodes.ts";
 import { clientHello, connectRaw, helloFrame } from "./raw-connection.ts";
@@ -142,6 +143,16 @@ describe("a node gives a reason and closes the connection when it refuses a hell
       why: expect.stringContaining(reason),
     });
   });
+});
+
+test("a caller that gave up during a pause is not logged as malformed", async () => {
+  const ann = await startEchoNode("ann");
+  const refusal = encodeFrame("refusal", encodeRefusal({ code: "late", why: "no hello" }));
+  connectRaw(ann.transport.address).send(Buffer.concat([helloFrame(), refusal]));
+  await until("the connection is closed", () => ann.events.some(({ kind }) => kind === "closed"));
+  expect(ann.events).toContainEqual(
+    expect.objectContaining({ kind: "closed", why: "the caller gave up: no hello" }),
+  );
 });
 
 describe("the dialing node verifies its peer", () => {
