@@ -1,5 +1,6 @@
 // `follow` and conformance checks edit one state in place, with drafts of their own. They have no
 // search, so this takes all steps of a spec whose states form a tree.
+import { evaluatePredicate } from "../../../../checker/model/call-spec.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
@@ -18,10 +19,13 @@ const listSuccessors = (model: Model, start: PlainState): PlainState[] => {
       inPlace.apply(action, args);
       const before = inPlace.getPrevious();
       const violated =
-        model.invariants.find(({ holds }) => !holds(state)) ??
-        model.steps.find(({ holds }: Untyped) => !holds(before, state));
+        model.invariants.find(({ name, holds }) => !evaluatePredicate(name, () => holds(state))) ??
+        model.steps.find(
+          ({ name, holds }: Untyped) => !evaluatePredicate(name, () => holds(before, state)),
+        );
       if (violated) throw new Error(`${violated.name} differs from the effect`);
-      if (model.within.every(({ holds }) => holds(state))) successors.push(inPlace.snapshot());
+      if (model.within.every(({ name, holds }) => evaluatePredicate(name, () => holds(state))))
+        successors.push(inPlace.snapshot());
       inPlace.undo();
     }
   return successors;
