@@ -27,7 +27,7 @@ import {
   range,
   spec,
 } from "../../../../../specs/language/index.ts";
-import { isLarge } from "../../../../large.ts";
+import { isLarge, listSeedsUntil } from "../../../../large.ts";
 import { searchAndBuildGraph } from "../kernel/wasm/liveness-graph.ts";
 import { instanceOf, plans } from "../random/plan.ts";
 import { BATCHED, runToEnd, UNLIMITED, withoutAudits } from "../summary.ts";
@@ -72,7 +72,9 @@ const expectSameGraphs = (subjects: fc.Arbitrary<Instance<AnySpec>>, numRuns: nu
     edgePhases += pool.edgePhases;
     targetPhases += pool.targetPhases;
   });
-  fc.assert(isSame, { numRuns });
+  // Few generated specs need both phases, so some nights take more than one batch to reach them.
+  for (const seed of listSeedsUntil(1, () => edgePhases > 0 && targetPhases > 0))
+    fc.assert(isSame, { numRuns, seed });
   expect(edgePhases).toBeGreaterThan(0);
   expect(targetPhases).toBeGreaterThan(0);
 };
