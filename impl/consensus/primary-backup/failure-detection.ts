@@ -2,6 +2,7 @@
 // disks have stalled. Only the primary can notice that its own link to the backup is broken.
 import { isReceivingSnapshot } from "../../kit/log/snapshots.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import { becomeFollower } from "../raft/election.ts";
 import { sendSignOfLife } from "../raft/replication.ts";
 import { getViewServerState, type ServerNode } from "./schema.ts";
 import { asViewGroupNode, submitToViewServer } from "./view-change.ts";
@@ -47,6 +48,11 @@ export const detectFailures = (node: ServerNode): void => {
     id === self || (peers[id]?.silence ?? 0) * config.heartbeat[0] <= config.election[1];
   const up = config.nodes.filter(isUp);
   const stalled = trackStalledDisks(node);
+  // Only a holder of the state can be primary. If none has confirmed anything for long, and one is
+  // silent, then this node's link to it may be broken. Another leader might reach it.
+  const { holders } = getViewServerState(state);
+  if (holders.every((id) => stalled.includes(id)) && !holders.every(isUp))
+    return becomeFollower(asViewGroupNode(node), null);
   const healthy = up.filter((id) => !stalled.includes(id));
   // Without a majority of disks, a change would take effect only when it is no longer needed.
   requestView(node, healthy.length > config.nodes.length / 2 ? healthy : up);

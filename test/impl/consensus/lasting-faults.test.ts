@@ -175,6 +175,31 @@ describe("primary-backup, when a spare leads the view server,", () => {
     expect(getView().primary).toBe("b");
   });
 
+  test.each([
+    ["stallDisk", "a", "b"],
+    ["stallDisk", "b", "a"],
+    ["crash", "a", "b"],
+    ["crash", "b", "a"],
+  ] as const)(
+    "answers after %s of %s, although that spare has no link to %s",
+    (fault, lost, holder) => {
+      const cluster = startWithSpareLeading("abcde");
+      cluster.cut(`e${holder} ${holder}e`);
+      cluster[fault](lost);
+      cluster.run(4_000);
+      cluster.expectWrite("c");
+      expect(cluster.stateOf("c").views.machine.view.primary).toBe(holder);
+    },
+  );
+
+  test("renews the view of a restarted primary, although that spare reaches only spares", () => {
+    const { cut, start, run, expectWrite } = startWithSpareLeading("abcde");
+    cut("ea ae eb be");
+    start("a");
+    run(4_000);
+    expectWrite("c");
+  });
+
   test.each(["a", "b"])("replaces %s if its disk is stalled", (node) => {
     const { stallDisk, expectWrite, getView } = startWithSpareLeading("abc");
     stallDisk(node);
