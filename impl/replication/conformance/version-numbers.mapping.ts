@@ -2,7 +2,11 @@
 
 /** Each counter has this many numbers, for the writers that chose it. */
 const NUMBERS_PER_COUNTER = 256;
-const MAX_COUNTER = 400;
+/**
+ * A plan allows a key 1,000 operations, and each can raise its counter by one. A client's clock can
+ * raise it as far again, because it also advances with the requests for other keys.
+ */
+const MAX_COUNTER = 2_000;
 
 /** The highest version that an instance needs. A run that exceeds it is inconclusive. */
 export const MAX_VERSION = NUMBERS_PER_COUNTER * (MAX_COUNTER + 1);

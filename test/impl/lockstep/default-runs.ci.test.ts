@@ -94,3 +94,10 @@ test("Multi-Paxos ends a transfer that would expire between two offers of the sn
   const run = runWithTinyLimits(159, () => simulate(createSimulation(setup, source), source));
   expect(run.failure).toBeUndefined();
 });
+
+test("a run of sloppy-quorum with more than 800 requests fits the versions of its instance", async () => {
+  const replay =
+    "7.XczNCsIwEEXhd7nrLEzEv3mbYG-hEDNhplFq6buL6Krbw8dZ4Zx7g8CLtrYgoOpAh8QA1253QlY4OUDS4ZpiPN5O55gC_JXtsY_GVvLikNk6A5rpOBXu1ayFluv3_XNPmk9aIZeA0cg3_4tt-wA";
+  const result = await runPlan(await conformancePlans["sloppy-quorum"](), { replay });
+  expect(result).toMatchObject({ verdict: "conforms", steps: 1891 });
+});
