@@ -3,7 +3,6 @@
 // it stores and sends a state machine.
 
 // For protocols that embed a Raft group.
-export { becomeFollower } from "../consensus/raft/election.ts";
 export { sendSignOfLife } from "../consensus/raft/replication.ts";
 export { createRaftSchema } from "../consensus/raft/schema.ts";
 // Settings and schemas.

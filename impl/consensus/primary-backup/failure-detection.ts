@@ -2,7 +2,6 @@
 // disks have stalled. Only the primary can notice that its own link to the backup is broken.
 import { isReceivingSnapshot } from "../../kit/log/snapshots.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { becomeFollower } from "../raft/election.ts";
 import { sendSignOfLife } from "../raft/replication.ts";
 import { getViewServerState, type ServerNode } from "./schema.ts";
 import { asViewGroupNode, submitToViewServer } from "./view-change.ts";
@@ -48,14 +47,20 @@ export const detectFailures = (node: ServerNode): void => {
     id === self || (peers[id]?.silence ?? 0) * config.heartbeat[0] <= config.election[1];
   const up = config.nodes.filter(isUp);
   const stalled = trackStalledDisks(node);
+  const healthy = up.filter((id) => !stalled.includes(id));
   // Only a holder of the state can be primary. If none has confirmed anything for long, and one is
   // silent, then this node's link to it may be broken. Another leader might reach it.
   const { holders } = getViewServerState(state);
-  if (holders.every((id) => stalled.includes(id)) && !holders.every(isUp))
-    return becomeFollower(asViewGroupNode(node), null);
-  const healthy = up.filter((id) => !stalled.includes(id));
+  if (holders.every((id) => stalled.includes(id)) && !holders.every(isUp)) handOver(node, healthy);
   // Without a majority of disks, a change would take effect only when it is no longer needed.
   requestView(node, healthy.length > config.nodes.length / 2 ? healthy : up);
+};
+
+/** Passes the view server's leadership to the next healthy node, so that each gets its turn. */
+const handOver = (node: ServerNode, healthy: readonly string[]): void => {
+  const to = healthy[(healthy.indexOf(node.self) + 1) % healthy.length];
+  if (to !== undefined && to !== node.self)
+    submitToViewServer(node, { type: "transfer-leadership", to } as Tagged);
 };
 
 /** A node confirms a round of heartbeats only when its disk has caught up. Lists those that stop. */
