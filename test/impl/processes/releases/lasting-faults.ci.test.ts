@@ -5,11 +5,10 @@ import type { Untyped } from "../../kit/machine/logs.ts";
 import { timedCluster } from "../../kit/timed-cluster.ts";
 import { LAST_TWO_VERSIONS, loadProtocol, loadRelease, type Version } from "./release.ts";
 
-const NODES = ["a", "b", "c"];
 const PUT = { type: "put", key: "k", value: "v" } as never;
 
 /** Starts a cluster in which a leads, and only the `upgraded` nodes run the current code. */
-const startCluster = async (version: Version, name: string, upgraded: string) => {
+const startCluster = async (version: Version, name: string, upgraded: string, nodes = "abc") => {
   const current: Untyped = await loadProtocol("the current code", name);
   const released: Untyped = await loadProtocol(version, name);
   const { isMessage } = (await loadRelease(version)).buildNodeOptions(released, {
@@ -25,7 +24,7 @@ const startCluster = async (version: Version, name: string, upgraded: string) =>
     return Object.fromEntries(Object.keys(current[kind]).map((type) => [type, handle]));
   };
   const mixed = { ...current, receive: mixHandlers("receive"), expire: mixHandlers("expire") };
-  const cluster = timedCluster<Untyped, Untyped>(mixed, NODES, {}, 50);
+  const cluster = timedCluster<Untyped, Untyped>(mixed, [...nodes], {}, 50);
   cluster.run(1_000);
   return { ...cluster, getLeadership: () => current.leadership(cluster.stateOf("a")) };
 };
@@ -61,5 +60,18 @@ describe.each(LAST_TWO_VERSIONS)("beside nodes of %s", (version) => {
     run(5_000, ({ from, to }) => from + to !== "ab");
     expect(replies).toMatchObject([{ type: "value" }]);
     expect(stateOf("a").view).toEqual({ number: 2, primary: "a", backup: "c" });
+  });
+
+  test("a leader of the view server that reaches no holder of the state hands over", async () => {
+    const cluster = await startCluster(version, "primary-backup", "e", "abcde");
+    const { send, run, request, stateOf, crash } = cluster;
+    send("a", "e", { type: "views", of: 0, message: { type: "TimeoutNow", term: 1 } });
+    run(200);
+    expect(stateOf("c").views.leader).toBe("e");
+    crash("a");
+    const replies = request("c", PUT);
+    run(8_000, ({ from, to }) => !["be", "eb"].includes(from + to));
+    expect(replies).toMatchObject([{ type: "value" }]);
+    expect(stateOf("c").views.machine.view.primary).toBe("b");
   });
 });
