@@ -101,3 +101,10 @@ test("a run of sloppy-quorum with more than 800 requests fits the versions of it
   const result = await runPlan(await conformancePlans["sloppy-quorum"](), { replay });
   expect(result).toMatchObject({ verdict: "conforms", steps: 1891 });
 });
+
+test("a target that catches up just as its transfer expires does not depose Raft's leader", async () => {
+  const replay =
+    "7.TY2xCsMwEEN_pWi-IfbS4rVfEhIFDK4vvbM7NOTfi8nSUXri6YCz9R0Jm_HdWduNhUvLWh2CqisdKQpcuy1EOuDkihSnRwxTCILddMuF_1XTQpvr2DfrFHxonrUi3WUc8TusF8r-nMvrSuf5Aw";
+  const result = await runPlan(createRaftPlan(), { replay });
+  expect(result.verdict, planText(result)).toBe("conforms");
+});

@@ -69,6 +69,27 @@ describe("a leadership transfer", () => {
     },
   );
 
+  test.each([
+    ["succeeds", false, [{ type: "leader", id: "c" }]],
+    ["ends a heartbeat later if the target crashes", true, refused("c did not take over")],
+  ])("whose target catches up just before it expires %s", (_, crashes, result) => {
+    const { submit, links, stallDisk, resumeDisk, crash, run, runUntil, dueIn, stateOf } =
+      startCluster({ heartbeat: [50, 50], election: [150, 300] });
+    links.c.delayMs = 5;
+    stallDisk("c");
+    submit("a", put);
+    const transfer = submit("a", { type: "transfer-leadership", to: "c" });
+    const heldWrite = submit("b", put);
+    runUntil(() => stateOf("a")?.transfer?.beats === 6);
+    // TimeoutNow is then still on its way at the heartbeat that ends the election timeout.
+    run(dueIn("a", { type: "heartbeat" }) - 2);
+    resumeDisk("c");
+    if (crashes) crash("c");
+    run(60);
+    expect(transfer).toEqual(result);
+    expect(heldWrite).toMatchObject([{ type: "value" }]);
+  });
+
   test("is refused while one to another node is in progress", () => {
     const { submit, crash } = startCluster();
     crash("c");
