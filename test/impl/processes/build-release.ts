@@ -10,9 +10,10 @@ export const RELEASES = {
   "0.7.0": "c9d91443",
   "0.8.0": "455d660f",
   "0.9.0": "9602cbc5",
+  "0.10.0": "3f27f52a",
 } as const;
 
-export const PREVIOUS_RELEASE: string = RELEASES["0.9.0"];
+export const PREVIOUS_RELEASE: string = RELEASES["0.10.0"];
 
 /** Below node_modules, a release finds today's dependencies. */
 const CACHE = join(top, "node_modules/.cache/releases");
