@@ -22,7 +22,7 @@ export class MergedTurns {
   readonly #options: CheckOptions;
   readonly #decidedElsewhere = new Set<string>();
   #search: MergedSearch | undefined;
-  #ending: SearchOutcome = "states";
+  #ending: SearchOutcome = "turnOver";
   #isReleased = false;
   #areRealLoopsKnown = false;
 
@@ -83,8 +83,9 @@ export class MergedTurns {
     search.maxWork = maxWork;
     const { ending, seconds } = await runSearch(search, limits);
     this.#ending = ending;
-    if (ending !== "states") this.release();
-    this.canGoOn = ending === "states" || ending === "memory";
+    const keepsStates = ending === "turnOver" || ending === "states";
+    if (!keepsStates) this.release();
+    this.canGoOn = keepsStates || ending === "memory";
     if (this.hasFailure && !this.#mayReportFailure(search)) this.#search = undefined;
     return seconds;
   }
@@ -99,15 +100,22 @@ export class MergedTurns {
     return this.#options.engine === "auto" && verdict === "verified";
   }
 
-  /** Takes a turn after the exact search has ended, within what is left of the limits. */
-  async takeLast(exact: Evidence, maxWork: number, limits: CheckOptions): Promise<Evidence> {
+  /** Searches on after the exact search has ended. A limit that stops it is that of the check. */
+  async goOnAlone(exact: Evidence, limits: CheckOptions): Promise<Evidence> {
+    const evidence = await this.#takeAfter(exact, Number.POSITIVE_INFINITY, limits);
+    return this.addTo({ ...evidence, ending: getStopReason(this.#ending) ?? exact.ending });
+  }
+
+  /** Takes one more turn after the exact search has ended. The check keeps that search's ending. */
+  async takeLastTurn(exact: Evidence, maxWork: number, limits: CheckOptions): Promise<Evidence> {
+    return this.addTo(await this.#takeAfter(exact, maxWork, limits));
+  }
+
+  async #takeAfter(exact: Evidence, maxWork: number, limits: CheckOptions): Promise<Evidence> {
     this.noteDecided(listDecided(this.#model, exact));
     this.#areRealLoopsKnown = exact.ending === "exhausted";
-    const seconds = exact.seconds + (await this.take(maxWork, skipSeconds(limits, exact.seconds)));
-    // Only a turn without a budget runs into the user's limits, and would get further with higher ones.
-    const stoppedBy =
-      maxWork === Number.POSITIVE_INFINITY ? getStopReason(this.#ending) : undefined;
-    return this.addTo({ ...exact, seconds, ending: stoppedBy ?? exact.ending });
+    const seconds = await this.take(maxWork, skipSeconds(limits, exact.seconds));
+    return { ...exact, seconds: exact.seconds + seconds };
   }
 
   /** Adds what this search knows to the evidence of the exact one, where that has left something open. */
@@ -132,5 +140,5 @@ export const isOpen = (evidence: Evidence, { keepGoing }: CheckOptions): boolean
   const { error, mistake, violations, ending, openReason } = evidence;
   if (error !== undefined || mistake !== undefined || (violations.length > 0 && !keepGoing))
     return false;
-  return getStopReason(ending) !== undefined || openReason !== undefined;
+  return ending === "decided" || getStopReason(ending) !== undefined || openReason !== undefined;
 };

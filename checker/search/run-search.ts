@@ -11,8 +11,16 @@ import type { ExploredGraph } from "./liveness/explored-graph.ts";
 import type { Cost, Finding, RunnableSearch, Search, SearchSummary, SideWork } from "./search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";
 
-/** How a search ended: it completed, found a violation, reached a limit or threw an error. */
-export type SearchOutcome = "exhausted" | "violated" | StopReason | { readonly thrown: unknown };
+/** How a task ended: it completed, reached one of the user's limits or threw an error. */
+export type TaskOutcome = "exhausted" | StopReason | { readonly thrown: unknown };
+
+/**
+ * How a search ended. Two of the endings are internal, and never become a result's `stoppedBy`:
+ *
+ * - "decided": another search has found a failure, or has left nothing open for this one.
+ * - "turnOver": it has used the budget of its turn, and can go on with a larger one.
+ */
+export type SearchOutcome = TaskOutcome | "violated" | "decided" | "turnOver";
 
 export const SLICE_MS = 50;
 const PROGRESS_INTERVAL_MS = 100;
@@ -173,8 +181,9 @@ export const runLiveness = async (
   options: CheckOptions,
   watchdogMs = WATCHDOG_MS,
   getGraph = (create: () => ExploredGraph): ExploredGraph => create(),
-): Promise<LivenessOutcome> => {
-  if (!needsStateGraph(model)) return { ...LIVENESS_NOT_CHECKED, isComplete: true };
+): Promise<LivenessOutcome & { readonly ending: TaskOutcome }> => {
+  if (!needsStateGraph(model))
+    return { ...LIVENESS_NOT_CHECKED, ending: "exhausted", isComplete: true };
   const { checkLiveness } = await import("./liveness/check-liveness.ts");
   const { ExploredGraph } = await import("./liveness/explored-graph.ts");
   const { value, progress, ending, seconds } = await runInSlices(
@@ -210,7 +219,7 @@ interface SliceOutcome<P, T> {
   readonly value: T | undefined;
   /** The value that the task yielded at the end of its last complete slice. */
   readonly progress: P | undefined;
-  readonly ending: SearchOutcome;
+  readonly ending: TaskOutcome;
   readonly seconds: number;
 }
 
@@ -223,7 +232,7 @@ export const runInSlices = async <P, T>(
   let task = startTask();
   let elapsedMs = 0;
   let progress: P | undefined;
-  const finish = (ending: SearchOutcome, value?: T) => ({
+  const finish = (ending: TaskOutcome, value?: T) => ({
     value,
     progress,
     ending,
@@ -255,7 +264,7 @@ export const runInSlices = async <P, T>(
   }
 };
 
-export const explainLivenessTimeout = ({ spec }: Model, ending: SearchOutcome): SearchOutcome =>
+export const explainLivenessTimeout = ({ spec }: Model, ending: TaskOutcome): TaskOutcome =>
   typeof ending === "object" && ending.thrown instanceof WatchdogTimeout
     ? { thrown: new SpecError(`${spec.name}: a liveness property ${ending.thrown.message}`) }
     : ending;
