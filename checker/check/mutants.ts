@@ -16,12 +16,17 @@ export interface OtherFailures {
   readonly seconds: number;
   /** Why the list may be incomplete. */
   readonly message?: string;
+  /** The error that ended the search after it had found all that the mutant declares. */
+  readonly stoppedBy?: string;
 }
 
 /**
  * Finds the other properties that a mutant breaks, with the same result as checking each one
  * separately. One search normally decides them all. A property may throw in states beyond its own
  * violation, so after an error the search is repeated without the properties found broken.
+ *
+ * An action may fail there too: a bug that repeats overflows any counter. That ends the search, but
+ * counts against the mutant only if a property that it declares in `also` is still undecided.
  */
 export const findOtherFailures = async (
   mutant: Mutant<AnySpec>,
@@ -51,11 +56,15 @@ export const findOtherFailures = async (
       properties.every(([, { verdict }]) => verdict !== "incomplete")
     )
       return summarize();
-    if (undecided.every((name) => !found.has(name)))
-      return {
-        ...summarize(),
-        message: `could not determine which other properties the mutant breaks: ${result.message ?? result.verdict}`,
-      };
+    if (undecided.some((name) => found.has(name))) continue;
+    const reason = result.message ?? result.verdict;
+    const hasFailedRun = result.violations.some(({ verdict }) => verdict === "error");
+    if (hasFailedRun && mutant.also.every((name) => found.has(name)))
+      return { ...summarize(), stoppedBy: reason };
+    return {
+      ...summarize(),
+      message: `could not determine which other properties the mutant breaks: ${reason}`,
+    };
   }
 };
 
@@ -112,7 +121,12 @@ export interface MutantResult {
   /** The cost of the search for the broken property alone. */
   readonly cost: { readonly states: number; readonly seconds: number };
   /** The other properties that the mutant declares to break, and those that it does break. */
-  readonly also: { readonly expected: readonly string[]; readonly found: readonly string[] };
+  readonly also: {
+    readonly expected: readonly string[];
+    readonly found: readonly string[];
+    /** The error that ended the search for them, such as a counter that the bug overflows. */
+    readonly stoppedBy?: string;
+  };
   /** The verdict on the base instance, without the mutation. */
   readonly base: Verdict;
   /** The states of all searches together, including the base's. */
@@ -143,7 +157,7 @@ export const checkMutant = async (
   const base = knownBase ?? (await checkTrustingCatalogue(mutant.base, limits));
   const primary = await check(mutant, { ...limits, properties: [mutant.breaks] });
   const isBroken = FAILING_VERDICTS.includes(primary.verdict);
-  const also = isBroken
+  const also: OtherFailures = isBroken
     ? await findOtherFailures(mutant, limits)
     : { found: [], states: 0, seconds: 0 };
   const [trace] = primary.violations;
@@ -162,7 +176,11 @@ export const checkMutant = async (
     ...(expectedAfter === undefined ? {} : { expectedAfter }),
     ...(foundAfter === undefined ? {} : { foundAfter }),
     cost: { states: primary.states, seconds: primary.seconds },
-    also: { expected, found: also.found },
+    also: {
+      expected,
+      found: also.found,
+      ...(also.stoppedBy !== undefined && { stoppedBy: also.stoppedBy }),
+    },
     base: base.verdict,
     states: base.states + primary.states + also.states,
     seconds: base.seconds + primary.seconds + also.seconds,

@@ -56,11 +56,16 @@ export const formatMutantResult = (
   ];
   return [
     row.join("  ").trimEnd(),
+    ...(also.stoppedBy === undefined ? [] : [colors.dim(formatStop(also.stoppedBy))]),
     ...(message === undefined
       ? []
       : message.split("\n").map((line, i) => `${i === 0 ? "  × " : "    "}${line}`)),
   ];
 };
+
+/** The rest of the error is left out. It advises a wider domain, which the bug would overflow too. */
+const formatStop = (error: string): string =>
+  `  other properties were checked only until ${error.split(/\.\s|\n/)[0]}`;
 
 const STATUS_WIDTH = "incomplete".length;
 const DETECTION_WIDTH = "after 10 actions".length;

@@ -6,6 +6,8 @@
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
+import { NO_COLORS } from "../../checker/report/colors.ts";
+import { formatMutantResult, measureColumns } from "../../checker/report/mutant-text.ts";
 import { instance, mutant, range, spec } from "../../specs/language/index.ts";
 
 const light = () =>
@@ -130,6 +132,30 @@ test.each([
   const result = await checkMutant(mutant(base, name, mutation as never), { engine: "reference" });
   expect([result.killed, result.asPromised]).toEqual(verdicts);
   expect(result.message).toContain(message);
+});
+
+/** Counts past 3, which violates `low`, and on until `n` leaves its range. */
+const endless = { actions: { up: { guard: { low: () => true } } }, breaks: "low" } as const;
+
+test.each(["reference", "compiled"] as const)(
+  "a mutant that overflows a counter after its violation is killed, with the %s engine",
+  async (engine) => {
+    const result = await checkMutant(mutant(base, "no limit", endless), { engine });
+    expect(result).toMatchObject({ asPromised: true, foundAfter: 4, also: { found: [] } });
+    expect(formatMutantResult(result, measureColumns([result]), NO_COLORS)).toEqual([
+      expect.stringMatching(/^killed /),
+      "  other properties were checked only until light.up(): n was set to 10, outside range(0, 9)",
+    ]);
+  },
+);
+
+test("an overflow does not excuse an `also` that is undecided or incomplete", async () => {
+  const undecided = await checkMutant(mutant(base, "no limit", { ...endless, also: ["free"] }));
+  expect(undecided).toMatchObject({ killed: true, asPromised: false });
+  expect(undecided.message).toContain("could not determine");
+  const actions = { up: { ...endless.actions.up, effect: (s: { n: number }) => void (s.n += 3) } };
+  const incomplete = await checkMutant(mutant(base, "leaps", { actions, breaks: "low" }));
+  expect(incomplete.message).toBe("also breaks bySmallSteps, which the mutant does not declare");
 });
 
 test("a mutant is not killed if its base instance is already violated", async () => {
