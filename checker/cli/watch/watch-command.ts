@@ -16,6 +16,8 @@ export interface CheckRequest {
   readonly flags: CheckFlags;
   /** The files that changed. If absent, every target is checked. */
   readonly changed?: readonly string[];
+  /** The files of the last save, whose targets are checked first. */
+  readonly saved: readonly string[];
 }
 
 /** The child's reply: the files that the targets depend on. */
@@ -41,6 +43,7 @@ export const watchCommand = async (
   const startProcess = () => fork(CHECK_PROCESS_ENTRY, { stdio: "inherit" });
   /** The changed files whose targets still have to be checked. */
   let pending: ReadonlySet<string> | "everything" = "everything";
+  let saved: readonly string[] = [];
   let running: ChildProcess | undefined;
   // The next process is started ahead of time, so that a check does not wait for it to load.
   let spare = startProcess();
@@ -57,6 +60,7 @@ export const watchCommand = async (
       (isFolder && isSpecOrScenarioFile(path)),
     (files) => {
       log(`\n${files.map((file) => relative(cwd, file)).join(", ")} saved`);
+      saved = files;
       pending =
         pending === "everything" || files.some(isConfigFile)
           ? "everything"
@@ -94,6 +98,7 @@ export const watchCommand = async (
     child.send({
       targets,
       flags: checkFlags,
+      saved,
       ...(pending !== "everything" && { changed: [...pending] }),
     } satisfies CheckRequest);
   };

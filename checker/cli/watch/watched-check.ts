@@ -17,7 +17,7 @@ const graph = new ModuleGraph();
 const flush = (stream: NodeJS.WriteStream) =>
   new Promise<void>((resolve) => stream.write("", () => resolve()));
 
-process.once("message", async ({ targets, flags, changed }: CheckRequest) => {
+process.once("message", async ({ targets, flags, changed, saved }: CheckRequest) => {
   const cwd = process.cwd();
   const named = listNamedFiles(targets, cwd);
   const modules = new Set(named);
@@ -29,18 +29,14 @@ process.once("message", async ({ targets, flags, changed }: CheckRequest) => {
         resolve,
       ),
     );
-  const isAffected = (module: string | undefined) =>
-    module !== undefined && graph.listFiles([module]).some((file) => changed?.includes(file));
 
-  const selectAffected = async (
+  /** Returns the instances that depend on any of the files. */
+  const filterByFiles = async (
     instances: AnyInstance[],
-    hasLoadErrors: boolean,
+    files: readonly string[],
   ): Promise<AnyInstance[]> => {
-    for (const module of instances.map(findInstanceModule))
-      if (module !== undefined) modules.add(module);
-    isLoaded = !hasLoadErrors;
-    await sendFiles();
-    if (changed === undefined || flags.constants !== undefined) return instances;
+    const isAffected = (module: string | undefined) =>
+      module !== undefined && graph.listFiles([module]).some((file) => files.includes(file));
     // The file that exports an instance may not be the one that its address names.
     const affected = await Promise.allSettled(
       named.filter(isAffected).map(createTargetSources(cwd).load),
@@ -55,6 +51,23 @@ process.once("message", async ({ targets, flags, changed }: CheckRequest) => {
     return instances.filter(
       (instance) => specs.has(instance.spec) || isAffected(findInstanceModule(instance)),
     );
+  };
+
+  const selectAffected = async (
+    instances: AnyInstance[],
+    hasLoadErrors: boolean,
+  ): Promise<AnyInstance[]> => {
+    for (const module of instances.map(findInstanceModule))
+      if (module !== undefined) modules.add(module);
+    isLoaded = !hasLoadErrors;
+    await sendFiles();
+    if (flags.constants !== undefined) return instances;
+    const due = changed === undefined ? instances : await filterByFiles(instances, changed);
+    // The user waits for the file that was just saved, and then for those that import it.
+    const own = due.filter((instance) =>
+      saved.includes(graph.listFiles([findInstanceModule(instance) ?? ""])[0]),
+    );
+    return [...new Set([...own, ...(await filterByFiles(due, saved)), ...due])];
   };
   const status = await checkCommand(targets, flags, selectAffected).catch((error: unknown) =>
     reportError(error, flags.stack === true),
