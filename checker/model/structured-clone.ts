@@ -14,7 +14,19 @@ export const IS_WORKING_COPY: unique symbol = Symbol("working copy");
 
 export const nativeClone: typeof structuredClone = structuredClone;
 
-export const cloneState = <T>(value: T): T => toPlainData(value, new Map());
+let isCloning = false;
+
+/** Whether a read of the state comes from `structuredClone`, which the audit need not examine. */
+export const isCloningState = (): boolean => isCloning;
+
+export const cloneState = <T>(value: T): T => {
+  isCloning = true;
+  try {
+    return toPlainData(value, new Map());
+  } finally {
+    isCloning = false;
+  }
+};
 
 /** A list of the state is frozen or a proxy. Its other parts know how to print themselves. */
 const mayBeFromState = (value: Untyped): boolean =>
@@ -64,5 +76,6 @@ export const withStateCloning = <T>(run: () => T): T => {
   } finally {
     globalThis.structuredClone = original;
     isReplaced = false;
+    isCloning = false;
   }
 };

@@ -224,6 +224,12 @@ test("a helper that copies without recursion is not named as an assumption", asy
   expect([verdict, assumptions]).toEqual(["verified", []]);
 });
 
+test("structuredClone is not named as an assumption, also inside a helper", async () => {
+  const copyLists = (lists: number[][]) => structuredClone(lists);
+  const { verdict, assumptions = [] } = await check(createCounter(1_001, 2_000, copyLists));
+  expect([verdict, assumptions]).toEqual(["verified", []]);
+});
+
 test("a spec's structuredClone copies the spec's own objects as the native one does", () => {
   const row = { n: 0 };
   const own: Untyped = { rows: [row, row], at: new Date(1), byRow: new Map([[row, new Set([1])]]) };
