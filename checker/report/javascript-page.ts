@@ -31,6 +31,7 @@ const PHRASES_BY_SECTION: Readonly<Record<string, readonly string[]>> = {
     "by identity",
     "depends on the identity",
     "cannot tell two equal",
+    "takes two equal rows",
     "equal(a, b)",
   ],
   "copy-with-structuredclone": ["Call structuredClone"],

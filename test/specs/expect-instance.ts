@@ -1,5 +1,6 @@
 // The expected result of checking an instance of the catalogue.
 import { expect } from "vitest";
+import { getConfusedRows } from "../../checker/model/audit/row-audit.ts";
 import { isScenario } from "../../checker/model/definition/scenario.ts";
 import { listOrderWarnings } from "../../checker/report/warnings/iteration-order.ts";
 import type { Result } from "../../checker/result.ts";
@@ -48,10 +49,11 @@ export const expectRecordedResult = (result: Result): void => {
 
 /**
  * Expects that the search exercised every action, refinement mapping and premise, and that none of
- * them depends on the order of a set.
+ * them depends on the order of a set or takes equal rows for one.
  */
 export const expectCoverage = (instance: AnyInstance, { verdict, strength }: Result): void => {
   expect(listOrderWarnings(instance.spec, ".")).toEqual([]);
+  expect([...getConfusedRows(instance.spec)]).toEqual([]);
   // Coverage is meaningful only after a complete search.
   if (verdict !== "verified") return;
   const neverTaken = ACTIONS_NEVER_TAKEN[instance.target];

@@ -13,6 +13,8 @@ import type { IdConstant } from "./id-constants.ts";
 import { Iterations, type Variation } from "./iterations.ts";
 import type { OrderAudit } from "./order-audit.ts";
 import { OutsideWorld, restoreOutsideWorld, SAMPLE_COUNT } from "./outside-world.ts";
+import type { RowAudit } from "./row-audit.ts";
+import { RowIdentities, type RowSeparation } from "./row-identities.ts";
 import { DOMAIN_SOURCE, restoreDomains, type ShadowCall, ShadowRun } from "./shadow-run.ts";
 
 const FALSY_ID: unknown = BigInt(0);
@@ -55,7 +57,9 @@ export class FunctionAudit {
   /** If it is set, it receives the name of every member that a call accesses. */
   accessed: Set<unknown> | undefined;
   readonly copies: CopyAudit;
-  /** Whether the next calls are outside the sample, and come here only for their deep copies. */
+  /** Only an action has one. */
+  readonly rows: RowAudit | undefined;
+  /** Whether the next calls are outside the sample, and come here only for deep copies or equal rows. */
   checksOnlyCopies = false;
   readonly #domains: readonly ScalarSchema[];
   /** For each combination of sources of first ids, whether the runs with stand-ins have ended. */
@@ -70,17 +74,23 @@ export class FunctionAudit {
     constantAudit?: ConstantAudit,
     orderAudit?: OrderAudit,
     copies: CopyAudit = new CopyAudit(),
+    rows?: RowAudit,
   ) {
+    this.rows = rows;
     this.copies = copies;
     this.#orderAudit = orderAudit;
     this.#constantAudit = constantAudit;
     this.#domains = domains;
   }
 
-  /** Returns the function's result. Throws if it hides an error or tests the truth of an id. */
-  check(call: ShadowCall): unknown {
+  /**
+   * Returns the function's result. Throws if it hides an error or tests the truth of an id. For an
+   * effect, `takeStep` returns the next state as an engine computes it.
+   */
+  check(call: ShadowCall, takeStep?: () => unknown): unknown {
     const real = this.#runWithListEdits(call);
     this.copies.check(call, real);
+    this.rows?.check(real, (separation) => this.#runWithRows(call, separation), takeStep);
     if (this.checksOnlyCopies) return real.result;
     if (this.accessed) for (const entry of real.log) this.accessed.add(entry);
     if (real.valueListings.length > 0) this.#noteValueListings(call, real);
@@ -123,6 +133,18 @@ export class FunctionAudit {
       run.editableLists = this.#editableLists;
       run.execute(call, this.#domains);
       // Another order can read other parts of the state.
+      if (this.accessed) for (const entry of run.log) this.accessed.add(entry);
+      return run;
+    });
+  }
+
+  /** This does not count as work either. */
+  #runWithRows(call: ShadowCall, separation: RowSeparation): ShadowRun | undefined {
+    return this.#withTimeout([`rows ${separation}`], () => {
+      const run = new ShadowRun();
+      run.rowIdentities = new RowIdentities(separation);
+      run.editableLists = this.#editableLists;
+      run.execute(call, this.#domains);
       if (this.accessed) for (const entry of run.log) this.accessed.add(entry);
       return run;
     });

@@ -93,9 +93,13 @@ export class OrderAudit {
 
 export const hasSameOutcome = (one: ShadowRun, other: ShadowRun): boolean => {
   if (one.hasThrown || other.hasThrown) return one.hasThrown === other.hasThrown;
-  const getValue = (run: ShadowRun): unknown => run.restore(run.outcome?.value ?? run.result);
-  return isSameValue(one.outcome?.type, getValue(one), getValue(other));
+  return hasOutcome(one, getOutcome(other));
 };
+
+export const hasOutcome = (run: ShadowRun, value: unknown): boolean =>
+  !run.hasThrown && isSameValue(run.outcome?.type, getOutcome(run), value);
+
+const getOutcome = (run: ShadowRun): unknown => run.restore(run.outcome?.value ?? run.result);
 
 /** A function may give a set as an array, so only the type tells whether an order counts. */
 const isSameValue = (schema: Schema | undefined, a: Untyped, b: Untyped): boolean => {

@@ -66,6 +66,7 @@ export const findRowComparisons = (seen: Observations): Warning[] =>
     const isChanged = (seen.changedAt.get(a.rowOf) ?? Number.POSITIVE_INFINITY) <= i;
     return {
       node,
+      comparesRowsIn: seen.actions.get(comparison),
       ...(!isChanged && a.rowOf.kind === "typed" && { needsEqualRowsIn: a.rowOf.schemas[0] }),
       text: `${quote(node)} cannot tell two equal ${isList ? "rows" : "messages"} apart, because they are one object. Compare a field that is unique, or their indexes, as in ${isList ? "rows" : "[...network]"}.some((row, i) => ...). To compare their content, write equal(${left}, ${right}).`,
     };

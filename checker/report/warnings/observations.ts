@@ -52,6 +52,8 @@ export class Observations {
   readonly callbacks: Map<Node, string> = new Map();
   /** For each value that an effect may add rows to, the number of comparisons before it does. */
   readonly changedAt: Map<Value, number> = new Map();
+  /** The action that makes each comparison. A computed name is given as "". */
+  readonly actions: Map<Comparison, string> = new Map();
 
   noteChange(...values: Value[]): void {
     for (const value of values)
@@ -64,4 +66,6 @@ export interface Warning {
   readonly text: string;
   /** If set, the warning applies only if a list or a network of this type ever has equal rows. */
   readonly needsEqualRowsIn?: Schema;
+  /** For a comparison of rows, the action that makes it. */
+  readonly comparesRowsIn?: string | undefined;
 }

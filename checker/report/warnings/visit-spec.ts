@@ -28,7 +28,9 @@ export const visitSpec = (interpreter: Interpreter, literal: Value, spec: AnySpe
       interpreter.call(predicate, [createState(), ...args], "predicate");
   };
 
-  const visitAction = (action: Value, args: Value): void => {
+  const visitAction = (name: string, action: Value, args: Value): void => {
+    const { seen } = interpreter;
+    const start = seen.comparisons.length;
     visitPredicates(select(action, "guard"), args);
     visitPredicates(select(action, "withoutBound"), args);
     for (const section of ["params", "choose"])
@@ -37,10 +39,11 @@ export const visitSpec = (interpreter: Interpreter, literal: Value, spec: AnySpe
     // A step may be written as its effect alone.
     for (const effect of [action, select(action, "effect")])
       interpreter.call(effect, [createState(), args], "effect");
+    for (const comparison of seen.comparisons.slice(start)) seen.actions.set(comparison, name);
   };
 
   for (const [name, action] of listMembers(select(literal, "actions")))
-    visitAction(action, createObject(describeParameters(actions[name]?.params)));
+    visitAction(name, action, createObject(describeParameters(actions[name]?.params)));
 
   const declareProcess: Value = { kind: "native", call: ([process = createUnknown()]) => process };
   const processes = interpreter.call(select(literal, "processes"), [declareProcess]);
@@ -49,9 +52,10 @@ export const visitSpec = (interpreter: Interpreter, literal: Value, spec: AnySpe
     interpreter.call(select(process, "crashes"), [createState(), createObject(me)], "effect");
     for (const section of ["once", "loop"])
       for (const [label, step] of listMembers(select(process, section))) {
-        const action = actions[findStepAction(actions, name, label) ?? label];
+        const actionName = findStepAction(actions, name, label) ?? label;
+        const action = actions[actionName];
         const { [SELF]: _, ...choices } = describeParameters(action?.params);
-        visitAction(step, createObject({ ...me, ...choices }));
+        visitAction(actionName, step, createObject({ ...me, ...choices }));
       }
   }
 

@@ -2,6 +2,7 @@
 // test/specs/expect-instance.ts covers those of the catalogue that only a search can find.
 import { expect, test } from "vitest";
 import { check, instance } from "../../../../checker/index.ts";
+import { getConfusedRows } from "../../../../checker/model/audit/row-audit.ts";
 import { findInstanceModule } from "../../../../checker/report/context.ts";
 import { listOrderWarnings } from "../../../../checker/report/warnings/iteration-order.ts";
 import { listSpecWarnings } from "../../../../checker/report/warnings/spec-warnings.ts";
@@ -34,11 +35,12 @@ test("no spec of the manual gets a warning", async () => {
     const { specs, warnings } = examineExample(text);
     expect(specs.length, `${page}: ${name}`).toBeGreaterThan(0);
     expect(warnings, `${page}: ${name}`).toEqual([]);
-    if (!/setOf|partialMapOf|parts:|messages:|sentMessages/.test(text)) continue;
+    if (!/listOf|setOf|partialMapOf|parts:|messages:|sentMessages/.test(text)) continue;
     await check(
       instance(() => specs[0], {}),
       { states: 300, secondOpinion: false },
     );
     expect(listOrderWarnings(specs[0], "."), `${page}: ${name}`).toEqual([]);
+    expect([...getConfusedRows(specs[0])], `${page}: ${name}`).toEqual([]);
   }
 });

@@ -1,0 +1,99 @@
+// Notes where an action takes two equal rows of a list for one:
+//
+//     const batch = s.queue.slice(0, 1); // the queue is [{ order: 1 }, { order: 1 }]
+//     s.queue = s.queue.filter((job) => !batch.includes(job));
+//
+// In JavaScript the second job stays. In a state the two are one object, so both go. A call that
+// reads equal rows therefore runs again with separate rows (row-identities.ts). It does not matter
+// what compares them: `===`, `includes`, a `Set` or a library.
+//
+// A state does not record which of the rows an argument or another variable came from. So the call
+// is reported only if no choice gives the result that the engines get. That keeps
+// `s.log.at(-1) === m.entry` quiet.
+import { isObject } from "../effects/checked-writes.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
+import { isScalar, listChildSchemas, type Schema, type Untyped } from "../schema/schema.ts";
+import { recordLosses } from "../state/networks.ts";
+import { unwrapType } from "./id-types.ts";
+import { hasOutcome, hasSameOutcome } from "./order-audit.ts";
+import type { RowSeparation } from "./row-identities.ts";
+import { findPartType, type ShadowRun } from "./shadow-run.ts";
+
+/** For each action of a spec that was found to take equal rows for one, the list that holds them. */
+export const getConfusedRows: (spec: object) => Map<string, string> = memoizeByObject(
+  (_spec: object) => new Map<string, string>(),
+);
+
+/** Outside the sample, so many states are searched for equal rows, for each action. */
+const MAX_SEARCHED_STATES = 10_000;
+/** So many of the calls in such states are examined. If there are more, the sample has some too. */
+const MAX_EXTRA_CALLS = 200;
+
+const isListOfRows = (type: Schema): boolean =>
+  type.kind === "list" && !isScalar(unwrapType(type.of));
+
+export const holdsRows: (type: Schema) => boolean = memoizeByObject(
+  (type: Schema) => isListOfRows(type) || listChildSchemas(type).some(holdsRows),
+);
+
+const hasEqualRows = (schema: Schema | undefined, value: Untyped): boolean => {
+  if (schema === undefined || !holdsRows(schema) || !isObject(value)) return false;
+  const type = unwrapType(schema);
+  if (type.kind === "set" || type.kind === "network") return false;
+  if (isListOfRows(type) && new Set(value).size < value.length) return true;
+  return Object.keys(value).some((name) =>
+    hasEqualRows(findPartType(type, value, name), value[name]),
+  );
+};
+
+/** Repeats a call. It returns undefined if the call does not end. */
+type Rerun = (separation: RowSeparation) => ShadowRun | undefined;
+
+/** Examines the guards and the effect of one action. */
+export class RowAudit {
+  readonly #found: Map<string, string>;
+  readonly #action: string;
+  #readsRows = false;
+  #searchedStates = 0;
+  #extraCalls = 0;
+
+  constructor(spec: object, action: string) {
+    this.#found = getConfusedRows(spec);
+    this.#action = action;
+  }
+
+  /** Whether to examine a call that the sample leaves out. Equal rows may be rare. */
+  isDue(stateType: Schema, getState: () => unknown): boolean {
+    if (!this.#readsRows || this.#found.has(this.#action)) return false;
+    if (this.#extraCalls >= MAX_EXTRA_CALLS || this.#searchedStates++ >= MAX_SEARCHED_STATES)
+      return false;
+    const isDue = hasEqualRows(stateType, getState());
+    if (isDue) this.#extraCalls++;
+    return isDue;
+  }
+
+  /**
+   * `real` is an ordinary run of the call. For an effect, `takeStep` returns the next state as an
+   * engine computes it, or undefined if that fails.
+   */
+  check(real: ShadowRun, rerun: Rerun, takeStep?: () => unknown): void {
+    this.#readsRows ||= real.readsRows;
+    const list = real.listWithEqualRows;
+    if (list === undefined || this.#found.has(this.#action)) return;
+    const [isConfused] = recordLosses(() => dependsOnSharing(rerun, takeStep));
+    if (isConfused) this.#found.set(this.#action, list);
+  }
+}
+
+const dependsOnSharing = (rerun: Rerun, takeStep?: () => unknown): boolean => {
+  const [shared, first] = [rerun("shared"), rerun(0)];
+  if (!shared || !first || hasSameOutcome(shared, first)) return false;
+  // The shared run edits equal rows together, which the engines do not.
+  const actual = takeStep ? takeStep() : shared.result;
+  if (actual === undefined) return false;
+  const separations = [...Array(first.rowIdentities?.maxEqualRows).keys(), "apart" as const];
+  return separations.every((separation) => {
+    const run = separation === 0 ? first : rerun(separation);
+    return run !== undefined && !hasOutcome(run, actual);
+  });
+};

@@ -1,0 +1,185 @@
+// Equal rows of a list are one object. An action whose result depends on that must be reported.
+import { createRequire } from "node:module";
+import { produce } from "immer";
+import { describe, expect, test } from "vitest";
+import { check, resultWarnings } from "../../../../checker/index.ts";
+import { getConfusedRows } from "../../../../checker/model/audit/row-audit.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import {
+  boolean,
+  equal,
+  instance,
+  listOf,
+  mapOf,
+  optional,
+  range,
+  record,
+  setOf,
+  spec,
+  tuple,
+} from "../../../../specs/language/index.ts";
+
+const without = createRequire(import.meta.url)("lodash/without");
+
+const Job = record({
+  order: range(1, 2),
+  ballot: tuple(range(0, 1), range(0, 1)),
+  meta: record({ tries: range(0, 3) }),
+  isDone: boolean,
+});
+const Jobs = listOf(Job, { atMost: 6 });
+const createJob = (order = 1) => ({ order, ballot: [0, 0], meta: { tries: 0 }, isDone: false });
+
+/** Copies each object once, as many libraries do. Nothing in its name says that it copies. */
+const snapshot = (value: Untyped, seen = new Map()): Untyped => {
+  if (typeof value !== "object") return value;
+  if (seen.has(value)) return seen.get(value);
+  const result: Untyped = Array.isArray(value) ? [] : {};
+  seen.set(value, result);
+  for (const name of Object.keys(value)) result[name] = snapshot(value[name], seen);
+  return result;
+};
+
+/** Takes one step from a state whose lists hold the jobs with these orders. */
+const findConfusedList = async (code: string, orders: number[], role = "effect") => {
+  const run = new Function("s", "job", "{ equal, produce, snapshot, without }", code);
+  const call = (s: Untyped, { job }: Untyped) => run(s, job, { equal, produce, snapshot, without });
+  const rows = orders.map(createJob);
+  const subject = instance(
+    () =>
+      spec({
+        name: "jobs",
+        state: {
+          queue: Jobs,
+          copy: Jobs,
+          taken: Jobs,
+          byNode: mapOf(range(0, 0), Jobs),
+          batch: optional(record({ jobs: Jobs })),
+          current: optional(Job),
+          seen: setOf(Job, { atMost: 3 }),
+          count: range(-1, 9),
+          hasRun: boolean,
+        },
+        init: {
+          ...{ queue: rows, copy: rows, taken: [], byNode: { 0: rows }, batch: { jobs: rows } },
+          ...{ current: rows[0], seen: [], count: 0, hasRun: false },
+        } as Untyped,
+        actions: {
+          work: {
+            params: { job: { of: Job, from: (s: Untyped) => s.queue.slice(0, 1) } },
+            guard: (s: Untyped, args: Untyped) => !s.hasRun && (role !== "guard" || call(s, args)),
+            effect: (s: Untyped, args: Untyped) => {
+              s.hasRun = true;
+              if (role === "effect") call(s, args);
+            },
+          },
+        },
+      }),
+    {},
+    { deadlockAllowed: "it takes one step" },
+  );
+  const { verdict, message } = await check(subject, { engine: "reference" });
+  expect(verdict, message).toBe("verified");
+  return getConfusedRows(subject.spec).get("work");
+};
+
+describe("an effect that takes equal rows for one is reported, and only if rows are equal", () => {
+  test.for([
+    "const batch = s.queue.slice(0, 1); s.queue = s.queue.filter((j) => !batch.includes(j));",
+    "const batch = new Set(s.queue.slice(0, 1)); s.queue = s.queue.filter((j) => !batch.has(j));",
+    "s.count = s.queue.map((j) => s.queue.indexOf(j)).at(-1);",
+    "s.queue = s.queue.filter((j) => j !== job);",
+    "s.queue = s.queue.filter((j) => j !== s.current);",
+    "s.queue = without(s.queue, s.queue[0]);",
+    "s.count = new Map(s.queue.map((j) => [j, 1])).size;",
+    "const rows = snapshot(s.queue); rows[0].isDone = true; s.queue = rows;",
+    "const first = s.queue.shift(); s.queue = s.queue.filter((j) => j !== first);",
+    "s.queue.reverse(); const last = s.queue.pop(); s.count = s.queue.includes(last) ? 1 : 0;",
+    "s.taken.push(s.queue[2]); s.queue = s.queue.filter((j) => !s.taken.includes(j));",
+    "s.byNode[0] = s.byNode[0].filter((j) => j !== job);",
+    "s.batch.jobs = s.batch.jobs.filter((j) => j !== job);",
+  ])("%s", async (code) => {
+    expect(await findConfusedList(code, [1, 2, 1])).toBe(
+      /s\.(queue|byNode|batch\.jobs)/.exec(code)![1],
+    );
+    expect(await findConfusedList(code.replace("[2]", "[1]"), [1, 2])).toBeUndefined();
+  });
+});
+
+test.for([
+  "s.queue.push({ ...job }); s.queue = s.queue.filter((j) => j !== job);",
+  "s.queue = [...s.queue, { ...job }]; s.queue = s.queue.filter((j) => j !== job);",
+])("rows that become equal inside the effect are reported: %s", async (code) => {
+  expect(await findConfusedList(code, [1, 2])).toBe("queue");
+});
+
+test("a guard that takes equal rows for one is reported", async () => {
+  const code = "return s.queue.some((j) => j !== job);";
+  expect(await findConfusedList(code, [1, 1], "guard")).toBe("queue");
+});
+
+test.for([
+  "s.queue = s.queue.filter((j) => !equal(j, job));",
+  "s.queue = s.queue.filter((j) => j.order !== job.order);",
+  "s.queue = s.queue.filter((j, i) => s.queue.findIndex((k) => equal(j, k)) === i);",
+  "for (const j of s.queue) if (!s.seen.has(j)) { s.seen.add(j); s.count++; }",
+  "s.count = s.queue.filter((j) => j.ballot === job.ballot && j.meta === job.meta).length;",
+  "s.count = s.queue.at(-1) === job ? 1 : 0;",
+  "s.count = s.queue.every((j, i) => j === s.copy[i]) ? 1 : 0;",
+  "s.queue = s.queue.filter((j) => !s.copy.includes(j));",
+  "s.taken = s.queue.slice(); s.queue = s.queue.filter((j) => !s.taken.includes(j));",
+  "s.queue.splice(s.queue.indexOf(job), 1);",
+  "s.queue[0].isDone = true;",
+  "s.queue[2].isDone = true; s.queue.push(s.queue.shift());",
+  "for (const j of s.queue) j.meta.tries++;",
+  "for (const j of s.queue) if (j.ballot === job.ballot) { j.isDone = !j.isDone; j.meta.tries++; }",
+  "s.queue.find((j) => j.order === 1).isDone = true; s.count = s.copy.filter((j) => j.isDone).length;",
+  "s.taken.push(s.queue[0]); s.taken[0].isDone = true; s.queue[2].order = 2;",
+  "s.current = s.queue.shift(); s.current.isDone = true;",
+  "s.queue.sort((a, b) => b.order - a.order); s.queue[1].isDone = true;",
+  "s.queue = s.queue.filter((j) => j.order === 1); s.queue[0].isDone = true;",
+  "s.batch.jobs[0].isDone = true; s.batch.jobs.pop();",
+  "const rows = structuredClone(s.queue); rows[0].isDone = true; s.queue = rows;",
+  "s.queue = produce(s.queue, (rows) => { rows[0].isDone = true; });",
+])("an effect whose result JavaScript has too is not reported: %s", async (code) => {
+  expect(await findConfusedList(code, [1, 2, 1])).toBeUndefined();
+});
+
+/** Two equal rows are in the queue only while the clock is at `rareTime`. */
+const rarelyEqual = ({ times, rareTime }: { times: number; rareTime: number }) =>
+  spec({
+    name: "rarely-equal",
+    state: { now: range(0, times), queue: listOf(record({ id: range(0, 9) }), { atMost: 2 }) },
+    init: { now: 0, queue: [] },
+    actions: {
+      submit: {
+        guard: (s) => s.queue.length < 2 && s.now < times,
+        effect: (s) => {
+          const id = s.now % 7;
+          s.queue = [{ id }, { id: s.now === rareTime ? id : (id + 1 + (s.now % 5)) % 7 }];
+        },
+      },
+      work: {
+        guard: (s) => s.queue.length === 2,
+        effect: (s) => {
+          const batch = s.queue.slice(0, 1);
+          s.queue = s.queue.filter((job) => !batch.includes(job));
+          s.now++;
+        },
+      },
+    },
+    terminal: (s) => s.now === times,
+  });
+
+test.for([
+  ["reference", 400],
+  ["compiled", 400],
+  ["reference", 3_000],
+  ["compiled", 3_000],
+] as const)("the %s engine warns of equal rows in one of %i steps", async ([engine, times]) => {
+  const result = await check(instance(rarelyEqual, { times, rareTime: times - 17 }), { engine });
+  expect([result.verdict, ...resultWarnings(result)]).toEqual([
+    "verified",
+    expect.stringMatching(/row-audit\.test\.ts:\d+: work takes two equal rows of queue for one/),
+  ]);
+});
