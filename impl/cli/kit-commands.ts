@@ -8,6 +8,7 @@ import { flagName, parseFlags } from "../kit/flags.ts";
 import type { Protocol } from "../kit/protocol.ts";
 import type { FieldTypes, Schema, Tagged, Variants } from "../kit/schema.ts";
 import { buildNodeOptions } from "../kit/start.ts";
+import { createEventLogger } from "../runtime/server/run-node.ts";
 import { fixedPeers } from "../runtime/server/settings.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
 import { addFields, addOptions, type OptionTable, positiveIntegerParser } from "./command-table.ts";
@@ -121,8 +122,11 @@ export const installRun = (
       requireFlag(flags.redis, "--redis 6379");
     const { self, nodes, peers, listen } = parseMembers(flags);
     const data = requireFlag(flags.data, `--data data/${self}`);
-    const options = withFlagErrors(() =>
+    // A state machine's warnings and alarms go only to the `onEvent` that is given here. `runNode`
+    // logs all other events, so it must not get that function too.
+    const { onEvent: _, ...options } = withFlagErrors(() =>
       buildNodeOptions(protocol, {
+        onEvent: createEventLogger(self),
         self,
         peers,
         listen,

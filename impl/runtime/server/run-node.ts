@@ -1,7 +1,7 @@
 // Runs a node as the main job of a process, with logging, signal handling and an exit status.
 import type { Protocol } from "../core.ts";
 import type { LogEnvironment } from "../wal/open-log.ts";
-import { formatNodeEvent } from "./node-event.ts";
+import { formatNodeEvent, type NodeEvent } from "./node-event.ts";
 import { type NodeOptions, type RunningNode, startNode } from "./start-node.ts";
 
 /**
@@ -52,6 +52,25 @@ export interface RunOptions<P extends Protocol> extends NodeOptions<P> {
   readonly isJoining?: boolean;
 }
 
+const print = (self: string, text: string): void =>
+  void process.stderr.write(`${new Date().toISOString()} ${self} ${text}\n`);
+
+/** Returns a function that logs a node's events to stderr, at a limited rate. */
+export const createEventLogger = <P extends Protocol>(
+  self: string,
+): ((event: NodeEvent<P>) => void) => {
+  const limit = createLogRateLimiter(MAX_LINES_PER_SECOND);
+  return (event) => {
+    const text = formatNodeEvent(event);
+    if (text === undefined) return;
+    // An alarm is logged only once, so a burst of warnings must not suppress it.
+    const suppressed = limit(event.kind === "machine" ? event.level : event.kind);
+    if (suppressed === undefined) return;
+    const note = suppressed === 0 ? "" : ` (${suppressed} similar lines were suppressed)`;
+    print(self, `${text}${note}`);
+  };
+};
+
 /**
  * Runs a node until it stops, logs to stderr, and returns the exit status. SIGINT or SIGTERM stops
  * the node cleanly, and a second signal exits at once. `onStarted` receives the running node.
@@ -61,18 +80,9 @@ export const runNode = async <P extends Protocol>(
   onStarted: (node: RunningNode<P>) => void = () => undefined,
   environment?: LogEnvironment,
 ): Promise<number> => {
-  const print = (text: string) =>
-    void process.stderr.write(`${new Date().toISOString()} ${options.self} ${text}\n`);
-  const limit = createLogRateLimiter(MAX_LINES_PER_SECOND);
+  const logEvent = createEventLogger<P>(options.self);
   const onEvent: NodeOptions<P>["onEvent"] = (event) => {
-    const text = formatNodeEvent(event);
-    const suppressedCount = text === undefined ? undefined : limit(event.kind);
-    if (suppressedCount !== undefined)
-      print(
-        suppressedCount === 0
-          ? `${text}`
-          : `${text} (${suppressedCount} similar lines were suppressed)`,
-      );
+    logEvent(event);
     options.onEvent?.(event);
   };
   const starting = startNode({ ...options, onEvent }, environment);
@@ -91,7 +101,7 @@ export const runNode = async <P extends Protocol>(
     try {
       node = await starting;
     } catch (error) {
-      print(`cannot start: ${(options.explain ?? errorMessage)(error)}`);
+      print(options.self, `cannot start: ${(options.explain ?? errorMessage)(error)}`);
       return NODE_EXIT_STATUS.notStarted;
     }
     onStarted(node);
