@@ -2,6 +2,7 @@
 // with exponential backoff. Peer links and clients both use it.
 import { type Address, formatAddress } from "./address.ts";
 import { type Connection, createConnection } from "./connection.ts";
+import { trackSocket } from "./descriptors.ts";
 import { encodeFrame, type Frame, Malformed } from "./frame.ts";
 import { decodeNodeHello, encodeHello, type Hello, type NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
@@ -149,7 +150,7 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
     };
 
     const connection = createConnection(
-      openSocket({ ...address, ...family }, options.security),
+      trackSocket(openSocket({ ...address, ...family }, options.security)),
       limits,
       {
         frame: (frame) => {
