@@ -76,6 +76,7 @@ const mergeHistory = (actor: Actor, state: string, histories: History): void => 
   const { randomDraws, skewMs, exports } = actor;
   if (randomDraws > 0 || skewMs !== 0 || exports.length > 0)
     merged = merged.extend(`also ${randomDraws} ${skewMs} ${exports.toSorted()}`);
+  if (actor.idState !== "") merged = merged.extend(`ids ${actor.idState}`);
   for (const { dueMs, cause } of actor.timers) merged = merged.extend(`${dueMs} ${cause}`);
   actor.history = merged;
 };

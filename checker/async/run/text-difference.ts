@@ -1,4 +1,8 @@
-// Shortens two long texts, such as statements with their parameters, to where they differ.
+// Helps to report two runs that should have been equal. It shortens two long texts, such as
+// statements with their parameters, to where they differ.
+
+export const LEAKED_STATE_ADVICE =
+  "The scenario depends on something outside the run, such as a module-level variable. Create or reset all state inside the scenario. If it is private to a package, run the code with world.app, which loads modules afresh.";
 
 /** Enough to recognize the statement, or the place in it. */
 const CONTEXT_LENGTH = 40;
