@@ -10,7 +10,7 @@ import { explore } from "./explore.ts";
 import { buildUnobservedRows, scenarioText } from "./report/scenario-text.ts";
 import { formatLocation } from "./report/step-text.ts";
 import type { ExploreOptions, ScenarioResult } from "./result.ts";
-import { HELD_TIMER_ASSUMPTION } from "./run/held-timers.ts";
+import { isAboutHeldTimer } from "./run/held-timers.ts";
 import type { Scenario } from "./world.ts";
 
 /**
@@ -38,8 +38,8 @@ const printCaveats = (result: ScenarioResult): void => {
     console.warn(scenarioText(result));
     return;
   }
-  const held = result.touchedAssumptions?.find(({ text }) => text === HELD_TIMER_ASSUMPTION);
-  if (held) console.log(`  assumes  ${held.text}${held.at ? `  ${formatLocation(held.at)}` : ""}`);
+  for (const { text, at } of result.touchedAssumptions?.filter(isAboutHeldTimer) ?? [])
+    console.log(`  assumes  ${text}${at ? `  ${formatLocation(at)}` : ""}`);
   for (const line of formatRows(buildUnobservedRows(result), NO_COLORS)) console.log(line);
 };
 

@@ -41,7 +41,7 @@ const findOwnFolder = (): string => {
 
 let ownFolder: string | undefined;
 
-const isUserCode = ({ file }: SourceLocation): boolean => !file.includes("node_modules/");
+export const isUserCode = ({ file }: SourceLocation): boolean => !file.includes("node_modules/");
 
 /** Leaves out the frames of Node and of Quorate. */
 const listForeignFrames = (stack: string): SourceLocation[] => {

@@ -34,6 +34,9 @@ export const twoRequests = scenario(async (world) => {
   // The statuses and the numbers of rows must be those of one request after the other.
   // To compare values too, list queries: { serial: ["select id, balance from accounts"] }.
   await world.together(requests, { serial: true });
-});
+
+  // 4. The fault late lets a timeout beat its call, and only your invariants judge what follows.
+  // It makes the search many times longer, so remove it if your server has no timeouts or deadlines.
+}, { faults: { late: 1 } });
 `;
 };

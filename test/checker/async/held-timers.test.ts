@@ -1,9 +1,13 @@
-// What a result says when the clock stands still for `world.later()`, or jumps during `settled(ms)`.
+// What a result says when the clock stands still for a call or `world.later()`, or jumps during
+// `settled(ms)`.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
 import {
   assertVerified,
   explore,
+  fakeFetch,
+  fakeRedis,
   type Scenario,
   scenarioText,
 } from "../../../checker/async/index.ts";
@@ -36,7 +40,7 @@ test("assertVerified prints that line", async () => {
   const log = vi.spyOn(console, "log").mockImplementation(() => {});
   onTestFinished(() => log.mockRestore());
   await assertVerified(racesWithTimer);
-  expect(log.mock.calls).toEqual([[expect.stringMatching(HELD_TIMER)]]);
+  expect(log.mock.calls).toContainEqual([expect.stringMatching(HELD_TIMER)]);
 });
 
 test("a timer that is set after later() has continued gets no line", async () => {
@@ -44,6 +48,81 @@ test("a timer that is set after later() has continued gets no line", async () =>
     world.process("app", () => world.later().then(() => sleep(5))),
   );
   expect(result).toMatchObject({ verdict: "verified", touchedAssumptions: [] });
+});
+
+/** Returns each line about a held timer, as the option that it offers and the source that it names. */
+const listHeldTimers = async (scenario: Scenario, late = 0) => {
+  const result = await explore(scenario, { faults: late ? { late } : {} });
+  expect([result.verdict, result.warnings]).toEqual(["verified", undefined]);
+  return [...scenarioText(result).matchAll(/never fires.*(late: \d) }\) {2}(.*):(\d+)/g)].map(
+    ([, option, file, line]) => [option, readFileSync(file, "utf8").split("\n")[+line - 1].trim()],
+  );
+};
+
+const retriesCharge =
+  (attempts: number, maxCharges: number): Scenario =>
+  (world) => {
+    let charges = 0;
+    fakeFetch(world, "https://bank.example", { "POST /": () => Response.json(++charges) });
+    world.process("server", async () => {
+      for (let attempt = 0; attempt < attempts; attempt++) {
+        const signal = AbortSignal.timeout(1000);
+        if (await fetch("https://bank.example", { method: "POST", signal }).catch(() => {})) return;
+      }
+    });
+    world.invariant("fewCharges", () => charges <= maxCharges);
+  };
+
+const TIMEOUT_LINE = "const signal = AbortSignal.timeout(1000);";
+
+test("a timeout that waits behind a call gets its line, whose option finds the bug", async () => {
+  expect(await listHeldTimers(retriesCharge(2, 1))).toEqual([["late: 1", TIMEOUT_LINE]]);
+  expect((await explore(retriesCharge(2, 1), { faults: { late: 1 } })).verdict).toBe("violated");
+});
+
+test("a bug that needs a second pause gets a line that offers one", async () => {
+  expect(await listHeldTimers(retriesCharge(3, 2), 1)).toEqual([["late: 2", TIMEOUT_LINE]]);
+  expect((await explore(retriesCharge(3, 2), { faults: { late: 2 } })).verdict).toBe("violated");
+});
+
+test("the line goes away once the pauses let every timeout fire", async () => {
+  expect(await listHeldTimers(retriesCharge(1, 1), 1)).toEqual([]);
+});
+
+test("assertVerified prints the line of a timeout, and no warning", async () => {
+  const log = vi.spyOn(console, "log").mockImplementation(() => {});
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  onTestFinished(() => void vi.restoreAllMocks());
+  await assertVerified(retriesCharge(2, 1));
+  expect([log.mock.calls, warn.mock.calls]).toEqual([
+    [[expect.stringMatching(/timer of 1000 ms.*late: 1.*held-timers\.test\.ts:\d+/)]],
+    [],
+  ]);
+});
+
+test("the line names a timeout rather than an earlier timer of another process", async () => {
+  const lines = await listHeldTimers((world) => {
+    setTimeout(() => {}, 900);
+    return retriesCharge(1, 1)(world);
+  });
+  expect(lines).toEqual([["late: 1", TIMEOUT_LINE]]);
+});
+
+test("the expiry of a fake's key is named by a call that it waited for", async () => {
+  const lines = await listHeldTimers((world) => {
+    const redis = fakeRedis(world);
+    world.process("a", () => redis.ioredis().set("lock", "a", "PX", 1000, "NX"));
+  });
+  expect(lines).toEqual([["late: 1", expect.stringContaining('set("lock"')]]);
+});
+
+test("a sleep between two calls, and the end of settled(ms), get no line", async () => {
+  const lines = await listHeldTimers(async (world) => {
+    const db = world.remote("db", { read: () => 1 });
+    world.process("a", () => db.read().then(() => sleep(5).then(() => db.read())));
+    await world.settled(1000);
+  });
+  expect(lines).toEqual([]);
 });
 
 const startsSlowly =

@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { explore, replay, type Scenario } from "../../../checker/async/index.ts";
+import { isAboutHeldTimer } from "../../../checker/async/run/held-timers.ts";
 import { deadTimers } from "../../../checker/async/search/module-timers.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
@@ -39,8 +40,11 @@ const failIfMoved =
     if (now() > startMs) world.fail("moved");
   };
 
+/** Leaves out the line about a timer that waits for a call, which held-timers.test.ts covers. */
 const listLines = async (scenario: Scenario) =>
-  (await explore(scenario)).touchedAssumptions?.map(({ text }) => text);
+  (await explore(scenario)).touchedAssumptions
+    ?.filter((assumption) => !isAboutHeldTimer(assumption))
+    .map(({ text }) => text);
 
 test.for([false, true])(
   "a module's clock still moves after another scenario, with reduce: %s",
