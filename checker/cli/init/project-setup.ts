@@ -78,6 +78,15 @@ export const isInRepository = (
 export const isIgnoredByGit = (path: string, { packageFolder }: ProjectSetup): boolean =>
   spawnSync("git", ["check-ignore", "--quiet", "--", path], { cwd: packageFolder }).status === 0;
 
+/** Returns the default branch of the remote `origin`, which Git knows in a clone. */
+export const findDefaultBranch = ({ packageFolder }: ProjectSetup): string | undefined => {
+  const { status, stdout } = spawnSync("git", ["symbolic-ref", "refs/remotes/origin/HEAD"], {
+    cwd: packageFolder,
+    encoding: "utf8",
+  });
+  return status === 0 ? stdout.trim().replace("refs/remotes/origin/", "") : undefined;
+};
+
 const isRepositoryRoot = (folder: string): boolean => existsSync(join(folder, ".git"));
 
 const isWorkspaceRoot = (folder: string): boolean =>

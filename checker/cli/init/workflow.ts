@@ -1,12 +1,17 @@
 // The GitHub Actions job that `quorate init` writes.
 import { join } from "node:path";
 import { toPortablePath } from "../paths.ts";
-import type { ProjectSetup } from "./project-setup.ts";
+import { findDefaultBranch, type ProjectSetup } from "./project-setup.ts";
 import { listBuildSteps } from "./workspace-builds.ts";
 
 /** Later versions of Node come without Corepack. */
 const LAST_NODE_WITH_COREPACK = 24;
 const NODE_MAJOR = Number.parseInt(process.versions.node, 10);
+
+/** Otherwise a search that never ends would run for GitHub's six hours. */
+const MAX_JOB_MINUTES = 30;
+/** These stand in if Git does not know the default branch, as before the first push. */
+const USUAL_BRANCHES = ["main", "master"];
 
 /** Each package of a repository gets a workflow of its own. */
 const getWorkflowName = ({ repositoryRoot, packageFolder }: ProjectSetup): string =>
@@ -17,14 +22,19 @@ const getWorkflowName = ({ repositoryRoot, packageFolder }: ProjectSetup): strin
 export const getWorkflowPath = (setup: ProjectSetup): string =>
   join(setup.repositoryRoot, ".github/workflows", `${getWorkflowName(setup)}.yml`);
 
+const getCompilerRunner = ({ manager, dependencies }: ProjectSetup): string => {
+  if (dependencies.has("typescript")) return manager.run;
+  // `pnpm init` writes `devEngines`, and npx then refuses to run in the project.
+  return manager.name === "pnpm"
+    ? "pnpm --package=typescript dlx"
+    : "npx --yes --package typescript --";
+};
+
 /** The commands that check the specs, to be run in the package's folder. */
-export const listCheckCommands = (
-  folder: string,
-  { manager, dependencies }: ProjectSetup,
-): string[] => [
-  `${dependencies.has("typescript") ? manager.run : "npx --yes --package typescript --"} tsc -p ./${folder}`,
-  `${manager.run} quorate check ./${folder} --fail-on-warnings`,
-  `${manager.run} quorate mutants ./${folder} --if-present`,
+export const listCheckCommands = (folder: string, setup: ProjectSetup): string[] => [
+  `${getCompilerRunner(setup)} tsc -p ./${folder}`,
+  `${setup.manager.run} quorate check ./${folder} --fail-on-warnings`,
+  `${setup.manager.run} quorate mutants ./${folder} --if-present`,
 ];
 
 /** The job uses the versions of Node and pnpm that work here. */
@@ -42,12 +52,19 @@ export const generateWorkflow = (folder: string, setup: ProjectSetup): string =>
   ];
   // TypeScript 7 cannot find packages under Plug'n'Play.
   const environment = setup.usesPlugAndPlay ? "    env: { YARN_NODE_LINKER: node-modules }\n" : "";
+  // A push to any other branch would run the job a second time for its pull request.
+  const defaultBranch = findDefaultBranch(setup);
+  const branches = defaultBranch === undefined ? USUAL_BRANCHES : [defaultBranch];
   // The cache of setup-node would look for a package manager or a lock file that may not be there.
   return `name: ${getWorkflowName(setup)}
-on: [push, pull_request]
+on:
+  push:
+    branches: [${branches.map((branch) => JSON.stringify(branch)).join(", ")}]
+  pull_request:
 jobs:
   check:
     runs-on: ubuntu-latest
+    timeout-minutes: ${MAX_JOB_MINUTES}
 ${environment}    steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
