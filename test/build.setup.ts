@@ -14,7 +14,6 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type * as Sources from "../checker/cli/init/implementation-sources.ts";
 import type * as Assets from "../checker/report/page/assets.ts";
 import { BUILD_FOLDER, built, top } from "./built-paths.ts";
 
@@ -69,9 +68,8 @@ export const importBuilt = <Module>(source: string): Promise<Module> =>
 const writeAssets = async (): Promise<void> => {
   const pages = await importBuilt<typeof Assets>("checker/report/page/assets.ts");
   pages.writePageAssets(top, built("."));
-  const copies = await importBuilt<typeof Sources>("checker/cli/init/implementation-sources.ts");
-  copies.writeImplementationSources(top, built("sources"));
-  cpSync(join(top, "specs"), join(BUILD_FOLDER, "specs"), { recursive: true });
+  for (const folder of ["specs", "impl"])
+    cpSync(join(top, folder), join(BUILD_FOLDER, folder), { recursive: true });
 };
 
 export const setup = async (): Promise<void> => {

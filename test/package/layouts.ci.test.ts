@@ -108,14 +108,7 @@ test.for(Object.keys(LAYOUTS))("with %s, the job of init finds a violation", (na
  */
 const packSmaller = (): string => {
   const tarball = join(installation.folder, "smaller.tgz");
-  const omitted = [
-    "dist/impl/*.d.ts",
-    "dist/paths",
-    "dist/sources",
-    "docs",
-    "specs",
-    "node_modules",
-  ];
+  const omitted = ["dist/impl/*.d.ts", "dist/paths", "docs", "impl", "specs", "node_modules"];
   const flags = omitted.map((path) => `--exclude=quorate/${path}`);
   expectSuccess(run(dirname(installation.package), "tar", "-czf", tarball, ...flags, "quorate"));
   return tarball;

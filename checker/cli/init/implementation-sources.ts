@@ -1,15 +1,15 @@
 // Finds the TypeScript of a core protocol, and the entry points that export the rest of what it
-// imports. The build puts these sources into `dist/sources/`.
-import { cpSync, existsSync, readFileSync } from "node:fs";
+// imports.
+import { existsSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { CORE_PROTOCOLS, type CoreProtocol } from "./core-protocols.ts";
+import type { CoreProtocol } from "./core-protocols.ts";
 import { parseImports } from "./imports.ts";
 
-/** The folder that contains `impl/`: the repository, or its copy in the package. */
+/** The folder that contains `impl/`: the repository, or the installed package. */
 const SOURCES_FOLDER = fileURLToPath(
-  new URL(import.meta.url.endsWith(".ts") ? "../../.." : "../../../sources", import.meta.url),
+  new URL(import.meta.url.endsWith(".ts") ? "../../.." : "../../../..", import.meta.url),
 );
 
 /** The entry points that a copy may import, with their files. The first to export a name wins. */
@@ -20,8 +20,8 @@ const ENTRY_POINTS = {
   "quorate/raft": "impl/entries/raft.ts",
 };
 
-const readSource = (folder: string, file: string): string => {
-  const path = join(folder, file);
+const readSource = (file: string): string => {
+  const path = join(SOURCES_FOLDER, file);
   if (existsSync(path)) return readFileSync(path, "utf8");
   throw new SpecError(`init: ${path} is missing. Install quorate again.`);
 };
@@ -31,16 +31,17 @@ export const resolveImport = (importer: string, from: string): string =>
   from.startsWith(".") ? posix.join(posix.dirname(importer), from) : from;
 
 /** Reads a protocol's plan and the files to copy that it leads to, by their paths from the root. */
-export const readImplementationSources = (
-  { plan, own, shared }: CoreProtocol,
-  folder = SOURCES_FOLDER,
-): Map<string, string> => {
+export const readImplementationSources = ({
+  plan,
+  own,
+  shared,
+}: CoreProtocol): Map<string, string> => {
   const isCopied = (file: string) =>
     [...own, ...shared].some((path) => file.startsWith(`impl/${path}`));
   const sources = new Map<string, string>();
   const pending = new Set([`impl/${plan.file}`]);
   for (const file of pending) {
-    const text = readSource(folder, file);
+    const text = readSource(file);
     sources.set(file, text);
     const imported = parseImports(text).map(({ from }) => resolveImport(file, from));
     for (const next of imported.filter(isCopied)) pending.add(next);
@@ -68,7 +69,7 @@ const INDIRECT_EXPORTS: readonly (readonly [string, PublicName])[] = [
 export const readPublicNames = (): PublicNameFinder => {
   const names = new Map(INDIRECT_EXPORTS);
   for (const [entryPoint, file] of Object.entries(ENTRY_POINTS))
-    for (const statement of parseImports(readSource(SOURCES_FOLDER, file)))
+    for (const statement of parseImports(readSource(file)))
       for (const { name, alias } of statement.names) {
         const key = `${resolveImport(file, statement.from)}#${name}`;
         if (!names.has(key)) names.set(key, { entryPoint, name: alias });
@@ -76,13 +77,4 @@ export const readPublicNames = (): PublicNameFinder => {
   return (file, name) =>
     names.get(`${file}#${name}`) ??
     (file.startsWith("specs/language/") ? { entryPoint: "quorate", name } : undefined);
-};
-
-/** Copies what the functions above read from the repository into the package, for the build. */
-export const writeImplementationSources = (repository: string, target: string): void => {
-  const files = Object.values(CORE_PROTOCOLS).flatMap((protocol) => [
-    ...readImplementationSources(protocol, repository).keys(),
-  ]);
-  for (const file of new Set([...Object.values(ENTRY_POINTS), ...files]))
-    cpSync(join(repository, file), join(target, file));
 };
