@@ -34,15 +34,12 @@ export const boostDocument = (address: string, term: string): number => {
   return 1;
 };
 
-/** Its link, "corrected rules", would outrank the section with the rules. */
-const ERRATA_LINE = /^\*\*Errata:\*\* .*$/gm;
-
 /** Renders a page for the index. Comments hold the pictures' scripts, which a reader never sees. */
 export const renderForSearch = (
   source: string,
   env: MarkdownEnv,
   markdown: MarkdownRenderer,
 ): string => {
-  const html = markdown.render(source.replace(ERRATA_LINE, ""), env);
+  const html = markdown.render(source, env);
   return env.frontmatter?.search === false ? "" : html.replace(/<!--[\s\S]*?-->/g, "");
 };

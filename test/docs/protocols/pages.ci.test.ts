@@ -96,15 +96,6 @@ test("every page belongs to a topic, and the index links to it", () => {
   expect(topicPages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
 });
 
-test("every page with a corrected rule links to the errata", () => {
-  const errata = textOf("docs/protocols/errata.md");
-  const corrected = topics
-    .flatMap(listTopicPages)
-    .filter((page) => errata.includes(`](${basename(page)}#`));
-  expect(corrected).not.toEqual([]);
-  expect(corrected.filter((page) => !textOf(page).includes("](errata.md#"))).toEqual([]);
-});
-
 test("every instance that the prose of a page names exists", () => {
   const targets = entries.flatMap(({ instances }) => instances.map(({ target }) => target));
   const prose = topics
