@@ -88,6 +88,8 @@ export class RowAudit {
 const dependsOnSharing = (rerun: Rerun, takeStep?: () => unknown): boolean => {
   const [shared, first] = [rerun("shared"), rerun(0)];
   if (!shared || !first || hasSameOutcome(shared, first)) return false;
+  // A library that compares separate rows may look for a member that they lack, such as `equals`.
+  if (first.wasRefused) return false;
   // The shared run edits equal rows together, which the engines do not.
   const actual = takeStep ? takeStep() : shared.result;
   if (actual === undefined) return false;

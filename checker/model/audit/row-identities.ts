@@ -37,7 +37,8 @@ export class RowIdentities {
     this.separation = separation;
   }
 
-  get sharesOptionals(): boolean {
+  /** Whether equal values other than rows are one object, even those that an effect may edit. */
+  get sharesValues(): boolean {
     return this.separation !== "apart";
   }
 

@@ -1,5 +1,6 @@
 // Equal rows of a list are one object. An action whose result depends on that must be reported.
 import { createRequire } from "node:module";
+import { isDeepStrictEqual } from "node:util";
 import { produce } from "immer";
 import { describe, expect, test } from "vitest";
 import { check, resultWarnings } from "../../../../checker/index.ts";
@@ -19,20 +20,27 @@ import {
   tuple,
 } from "../../../../specs/language/index.ts";
 
-const without = createRequire(import.meta.url)("lodash/without");
+const { isEqual, uniqWith, without } = createRequire(import.meta.url)("lodash");
 
 const Job = record({
   order: range(1, 2),
   ballot: tuple(range(0, 1), range(0, 1)),
   meta: record({ tries: range(0, 3) }),
+  acks: setOf(range(0, 1)),
   isDone: boolean,
 });
 const Jobs = listOf(Job, { atMost: 6 });
-const createJob = (order = 1) => ({ order, ballot: [0, 0], meta: { tries: 0 }, isDone: false });
+const createJob = (order = 1) => ({
+  order,
+  ballot: [0, 0],
+  meta: { tries: 0 },
+  acks: [],
+  isDone: false,
+});
 
 /** Copies each object once, as many libraries do. Nothing in its name says that it copies. */
 const snapshot = (value: Untyped, seen = new Map()): Untyped => {
-  if (typeof value !== "object") return value;
+  if (typeof value !== "object" || value instanceof Set) return value;
   if (seen.has(value)) return seen.get(value);
   const result: Untyped = Array.isArray(value) ? [] : {};
   seen.set(value, result);
@@ -40,10 +48,12 @@ const snapshot = (value: Untyped, seen = new Map()): Untyped => {
   return result;
 };
 
+const HELPERS = { equal, isDeepStrictEqual, isEqual, produce, snapshot, uniqWith, without };
+
 /** Takes one step from a state whose lists hold the jobs with these orders. */
 const findConfusedList = async (code: string, orders: number[], role = "effect") => {
-  const run = new Function("s", "job", "{ equal, produce, snapshot, without }", code);
-  const call = (s: Untyped, { job }: Untyped) => run(s, job, { equal, produce, snapshot, without });
+  const run = new Function("s", "job", `{ ${Object.keys(HELPERS)} }`, code);
+  const call = (s: Untyped, { job }: Untyped) => run(s, job, HELPERS);
   const rows = orders.map(createJob);
   const subject = instance(
     () =>
@@ -92,7 +102,7 @@ describe("an effect that takes equal rows for one is reported, and only if rows 
     "s.queue = s.queue.filter((j) => j !== s.current);",
     "s.queue = without(s.queue, s.queue[0]);",
     "s.count = new Map(s.queue.map((j) => [j, 1])).size;",
-    "const rows = snapshot(s.queue); rows[0].isDone = true; s.queue = rows;",
+    "const rows = snapshot(s.queue); rows[0].isDone = true; s.count = rows.filter((j) => j.isDone).length;",
     "const first = s.queue.shift(); s.queue = s.queue.filter((j) => j !== first);",
     "s.queue.reverse(); const last = s.queue.pop(); s.count = s.queue.includes(last) ? 1 : 0;",
     "s.taken.push(s.queue[2]); s.queue = s.queue.filter((j) => !s.taken.includes(j));",
@@ -123,12 +133,14 @@ test.for([
   "s.queue = s.queue.filter((j) => j.order !== job.order);",
   "s.queue = s.queue.filter((j, i) => s.queue.findIndex((k) => equal(j, k)) === i);",
   "for (const j of s.queue) if (!s.seen.has(j)) { s.seen.add(j); s.count++; }",
-  "s.count = s.queue.filter((j) => j.ballot === job.ballot && j.meta === job.meta).length;",
+  "s.count = s.queue.filter((j) => j.ballot === job.ballot && j.meta === job.meta && j.acks === job.acks).length;",
   "s.count = s.queue.at(-1) === job ? 1 : 0;",
   "s.count = s.queue.every((j, i) => j === s.copy[i]) ? 1 : 0;",
   "s.queue = s.queue.filter((j) => !s.copy.includes(j));",
   "s.taken = s.queue.slice(); s.queue = s.queue.filter((j) => !s.taken.includes(j));",
   "s.queue.splice(s.queue.indexOf(job), 1);",
+  "s.count = s.queue.filter((j) => isDeepStrictEqual(j, job)).length;",
+  "s.queue[0].acks.add(1); s.queue[2].isDone = true;",
   "s.queue[0].isDone = true;",
   "s.queue[2].isDone = true; s.queue.push(s.queue.shift());",
   "for (const j of s.queue) j.meta.tries++;",
@@ -143,6 +155,10 @@ test.for([
   "s.queue = produce(s.queue, (rows) => { rows[0].isDone = true; });",
 ])("an effect whose result JavaScript has too is not reported: %s", async (code) => {
   expect(await findConfusedList(code, [1, 2, 1])).toBeUndefined();
+});
+
+test("lodash's isEqual, which looks for fields that a row lacks, is not reported", async () => {
+  expect(await findConfusedList("s.queue = uniqWith(s.queue, isEqual);", [1, 1])).toBeUndefined();
 });
 
 /** Two equal rows are in the queue only while the clock is at `rareTime`. */
