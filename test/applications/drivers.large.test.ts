@@ -127,3 +127,18 @@ test.each(["node-cron", "graphile-worker"])(
     expect(warnings?.join()).toMatch(/a timer of (59|60)\d{3} ms in a/);
   },
 );
+
+// It is installed here, because among the project's own packages it would make npm warn on Node 20.
+test("nanoid 6 gives each process unique ids, which repeat in every schedule", async () => {
+  const { nanoid } = await import(join(project, "node_modules/nanoid/index.js"));
+  await assertVerified(
+    (world) => {
+      const ids: string[] = [];
+      const db = world.remote("db", { insert: (id: string) => void ids.push(id) });
+      for (const name of ["a", "b"])
+        world.process(name, () => db.insert(nanoid()).then(() => db.insert(nanoid())));
+      world.invariant("uniqueIds", () => new Set(ids).size === ids.length);
+    },
+    { reduce: true },
+  );
+});

@@ -2,6 +2,7 @@
 // itself. Its ids then depend only on the seed and on its own steps, like `crypto.randomUUID()`.
 
 import { createHash } from "node:crypto";
+import { runOutside } from "../sandbox/host.ts";
 import type { IdGenerator } from "../sandbox/id-generators.ts";
 import type { Actor } from "./actor.ts";
 import { describeList } from "./describe-value.ts";
@@ -59,7 +60,8 @@ export class IdStates {
   }
 
   private describeValues(): string {
-    return describeList(this.#generators.map((generator) => generator.read()));
+    // To describe an object, Node may first have to load its class `Headers`, which makes promises.
+    return runOutside(() => describeList(this.#generators.map((generator) => generator.read())));
   }
 
   private createState(generator: IdGenerator, actor: Actor): GeneratorState {

@@ -31,11 +31,13 @@ const REAL_RESOURCES = new Set(
   ),
 );
 
+export const REAL_RANDOMNESS =
+  "real randomness, from a module that was loaded before quorate/async";
+
 const describeResource = (type: string): string => {
   if (type === "Timeout" || type === "Immediate")
     return "a real timer, from a module that was loaded before quorate/async";
-  if (type === "RANDOMBYTESREQUEST")
-    return "real randomness, from a module that was loaded before quorate/async";
+  if (type === "RANDOMBYTESREQUEST") return REAL_RANDOMNESS;
   if (type === "TCPWRAP" || type === "TLSWRAP") return "a network connection";
   return /^(FS|FILE|DIR)/.test(type) ? "a file operation" : `an operation of type ${type}`;
 };

@@ -54,7 +54,7 @@ const buildCondition = (recipe: IdRecipe, match: RegExpMatchArray): string => {
     read: () => [${variables}],
     write: (quorateValues) => { [${variables}] = quorateValues; },
     getPool: () => ${expand(recipe.pool ?? "undefined")},
-  })`;
+  });`;
 };
 
 const locate = (
@@ -66,12 +66,22 @@ const locate = (
   return { scriptId, lineNumber: startLine + lines.length - 1, columnNumber };
 };
 
+interface Breakpoint {
+  readonly location: Debugger.Location;
+  readonly condition: string;
+}
+
 /** A match may be in a branch, such as the refill of a pool, so the breakpoints go on the returns. */
-const setBreakpoints = (session: Session, script: Debugger.ScriptParsedEventDataType): void => {
+const listBreakpoints = (
+  session: Session,
+  script: Debugger.ScriptParsedEventDataType,
+): Breakpoint[] => {
   const { scriptSource = "" } =
     post<Debugger.GetScriptSourceReturnType>(session, "Debugger.getScriptSource", {
       scriptId: script.scriptId,
     }) ?? {};
+  // A location takes only one breakpoint, but a function can match several recipes.
+  const breakpoints = new Map<string, Breakpoint>();
   for (const recipe of ID_RECIPES)
     for (const match of scriptSource.matchAll(recipe.pattern)) {
       const start = locate(script, scriptSource.slice(0, match.index));
@@ -81,10 +91,22 @@ const setBreakpoints = (session: Session, script: Debugger.ScriptParsedEventData
           "Debugger.getPossibleBreakpoints",
           { start, restrictToFunction: true },
         ) ?? {};
-      const condition = buildCondition(recipe, match);
-      for (const location of locations.filter(({ type }) => type === "return"))
-        post(session, "Debugger.setBreakpoint", { location, condition });
+      for (const location of locations.filter(({ type }) => type === "return")) {
+        const key = `${location.lineNumber}:${location.columnNumber}`;
+        const earlier = breakpoints.get(key)?.condition ?? "";
+        breakpoints.set(key, { location, condition: earlier + buildCondition(recipe, match) });
+      }
     }
+  return [...breakpoints.values()];
+};
+
+/** Reading the source of every module is slow, so each script is read once. The key is its id. */
+const breakpointsByScript = new Map<string, Breakpoint[]>();
+
+const setBreakpoints = (session: Session, script: Debugger.ScriptParsedEventDataType): void => {
+  const breakpoints = breakpointsByScript.get(script.scriptId) ?? listBreakpoints(session, script);
+  breakpointsByScript.set(script.scriptId, breakpoints);
+  for (const breakpoint of breakpoints) post(session, "Debugger.setBreakpoint", breakpoint);
 };
 
 /** Returns undefined if this Node has no inspector, or may not use it. */

@@ -20,6 +20,8 @@ export interface IdRecipe {
 
 const UUID_FIELDS = ["msecs", "seq", "nsecs", "clockseq", "node"];
 
+const drawNumber = (): number => Math.random();
+
 const createObjectIdState = (draw: DrawBytes): unknown[] => {
   const bytes = draw(7);
   return [bytes.readUInt16BE(5), bytes.subarray(0, 5)];
@@ -53,6 +55,18 @@ export const ID_RECIPES: readonly IdRecipe[] = [
     variables: ["_msecs", "_seqHigh", "_seqLow"],
     createValues: () => [0, null, null],
   },
+  // The package uuidv7 creates its generator on first use.
+  {
+    pattern: /\bdefaultGenerator\s*=\s*new V7Generator\b/g,
+    variables: ["defaultGenerator"],
+    createValues: () => [undefined],
+  },
+  // ulid's `monotonicFactory` counts within a millisecond.
+  {
+    pattern: /\blastRandom\s*=\s*incrementBase32\(/g,
+    variables: ["lastTime", "lastRandom"],
+    createValues: () => [0, undefined],
+  },
   // cuid2 hashes a counter and a fingerprint of the process, along with new random numbers.
   {
     pattern: /(?=count\+\+)(?<=\bcreateCounter\s*=[^;]{1,40}\breturn )./g,
@@ -64,6 +78,12 @@ export const ID_RECIPES: readonly IdRecipe[] = [
     variables: ["fingerprint"],
     // The package never assigns this variable, so optimized code may miss a change between steps.
     createValues: () => ["fingerprint"],
+  },
+  // cuid2 2 keeps `Math.random`, which is the real one if it was imported before `quorate/async`.
+  {
+    pattern: /\bsalt\s*=\s*createEntropy\(length,\s*random\)/g,
+    variables: ["random"],
+    createValues: () => [drawNumber],
   },
   // bson's ObjectId has a counter, and five random bytes for the process.
   {

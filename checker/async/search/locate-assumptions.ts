@@ -14,6 +14,7 @@ export const locateAssumptions = async (scenario: CoreScenario, run: Run): Promi
   await runSchedule(scenario, getSchedule(run), {
     maxSteps: run.steps,
     isTraced: true,
+    tracksCallSites: heldTimer?.needsLine,
     watchesImports: run.simulation.hasImported,
     // With the unlimited pauses of a replay, no timer would be held back.
     faults: run.simulation.options.faults,

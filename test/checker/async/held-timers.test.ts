@@ -2,6 +2,8 @@
 // `settled(ms)`.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import {
   assertVerified,
@@ -11,6 +13,8 @@ import {
   type Scenario,
   scenarioText,
 } from "../../../checker/async/index.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { writeFiles } from "./app/write-app.ts";
 import { sleep } from "./outcomes.ts";
 
 const HELD_TIMER =
@@ -106,6 +110,33 @@ test("the line names a timeout rather than an earlier timer of another process",
     return retriesCharge(1, 1)(world);
   });
   expect(lines).toEqual([["late: 1", TIMEOUT_LINE]]);
+});
+
+test("a timeout that is due after settled(ms) gets a line that asks for a longer wait", async () => {
+  const waitsFor =
+    (ms: number): Scenario =>
+    async (world) => {
+      await retriesCharge(2, 1)(world);
+      await world.settled(ms);
+    };
+  expect(scenarioText(await explore(waitsFor(500)))).toMatch(
+    /1000 ms.*longer world.settled.*late: 1/,
+  );
+  expect((await explore(waitsFor(5000), { faults: { late: 1 } })).verdict).toBe("violated");
+});
+
+test("a timeout that a library sets after an await is named by the user's call", async () => {
+  const library = join(temporaryFolder(), "node_modules/client.cjs");
+  writeFiles(dirname(library), {
+    "client.cjs": `exports.get = (url) =>
+      Promise.resolve().then(() => fetch(url, { signal: AbortSignal.timeout(50) }));`,
+  });
+  const client = createRequire(import.meta.url)(library);
+  const lines = await listHeldTimers((world) => {
+    fakeFetch(world, "https://bank.example", () => Response.json(1));
+    world.process("a", () => client.get("https://bank.example"));
+  });
+  expect(lines).toEqual([["late: 1", expect.stringContaining("client.get(")]]);
 });
 
 test("the expiry of a fake's key is named by a call that it waited for", async () => {

@@ -1,8 +1,12 @@
 // Packages that keep a pool of random bytes or a counter in their module, where no user can reset it.
+import { execFileSync } from "node:child_process";
 import { randomFillSync, randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
 import { explore, replay, type Scenario } from "../../../checker/async/index.ts";
+import { builtCommand, top } from "../../build.setup.ts";
 
 type CreateId = () => string;
 
@@ -32,6 +36,8 @@ const GENERATORS: Record<string, CreateId> = {
   "uuid v7": (await load("uuid")).v7,
   "uuid v1": (await load("uuid")).v1,
   "v7 of uuid 10, as CommonJS": createRequire(import.meta.url)("uuid-10").v7,
+  uuidv7: (await load("uuidv7")).uuidv7,
+  "a monotonic ulid": (await load("ulid")).monotonicFactory(),
   cuid2: (await load("@paralleldrive/cuid2")).createId,
   "ObjectId of bson 6": await loadObjectId("bson"),
   "ObjectId of bson 7": await loadObjectId("bson-7"),
@@ -170,4 +176,22 @@ test("a bug that shows with any ids keeps the replay line that it had without a 
     world.fail("always");
   });
   expect(counterexample!.schedule).toBe("1 test.1> test.1<");
+});
+
+test("packages that were imported before quorate/async, as sorted imports are, get a verdict", () => {
+  const entry = pathToFileURL(join(builtCommand, "../../async/index.js"));
+  const program = `import { ObjectId } from "bson";
+    import { createId } from "cuid2-2";
+    import { explore } from "${entry}";
+    for (const create of [createId, () => new ObjectId()]) {
+      const { verdict } = await explore((world) => {
+        const db = world.remote("db", { insert: () => {} });
+        world.process("a", () => db.insert(create()));
+      });
+      console.log(verdict);
+    }`;
+  const output = execFileSync(process.execPath, ["--input-type=module", "-e", program], {
+    cwd: top,
+  });
+  expect(String(output)).toBe("verified\nverified\n");
 });
