@@ -23,8 +23,8 @@ export interface IdGenerator {
   getPool(): Uint8Array | undefined;
 }
 
-/** The key of the global function that the conditions call. */
-const REPORT = "quorate.reportIdGenerator";
+/** The global function that the conditions call, by its name: applications hide `globalThis`. */
+const REPORT = "quorateReportIdGenerator";
 
 /** Whether both reach the same variables. A factory makes many generators from one piece of code. */
 export const isSameGenerator = (a: IdGenerator, b: IdGenerator): boolean => {
@@ -49,7 +49,7 @@ const post = <T>(session: Session, method: string, parameters: object = {}): T |
 const buildCondition = (recipe: IdRecipe, match: RegExpMatchArray): string => {
   const expand = (text: string) => text.replace(/\$(\d)/g, (_, group) => match[group]);
   const variables = recipe.variables.map(expand).join(", ");
-  return `void globalThis[Symbol.for("${REPORT}")](${ID_RECIPES.indexOf(recipe)}, {
+  return `void ${REPORT}(${ID_RECIPES.indexOf(recipe)}, {
     name: "${variables}",
     read: () => [${variables}],
     write: (quorateValues) => { [${variables}] = quorateValues; },
@@ -131,7 +131,7 @@ export const watchIdGenerators = async (
     if (recipe.pool === undefined || ArrayBuffer.isView(access.getPool()))
       onCall({ recipe, ...access });
   };
-  Reflect.set(globalThis, Symbol.for(REPORT), report);
+  Reflect.set(globalThis, REPORT, report);
   try {
     const scripts: Debugger.ScriptParsedEventDataType[] = [];
     session.on("Debugger.scriptParsed", ({ params }) => scripts.push(params));
@@ -144,6 +144,6 @@ export const watchIdGenerators = async (
     await work();
   } finally {
     session.disconnect();
-    Reflect.deleteProperty(globalThis, Symbol.for(REPORT));
+    Reflect.deleteProperty(globalThis, REPORT);
   }
 };

@@ -1,12 +1,14 @@
 // Packages that keep a pool of random bytes or a counter in their module, where no user can reset it.
 import { execFileSync } from "node:child_process";
 import { randomFillSync, randomUUID } from "node:crypto";
+import { symlinkSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
 import { explore, replay, type Scenario } from "../../../checker/async/index.ts";
 import { builtCommand, top } from "../../build.setup.ts";
+import { writeApp } from "./app/write-app.ts";
 
 type CreateId = () => string;
 
@@ -194,4 +196,19 @@ test("packages that were imported before quorate/async, as sorted imports are, g
     cwd: top,
   });
   expect(String(output)).toBe("verified\nverified\n");
+});
+
+test("applications that share their packages get different ids from nanoid", async () => {
+  const entry = writeApp({
+    "main.cjs": `const loading = import("nanoid-5");
+      const answer = async () => (await loading).nanoid()`,
+  });
+  symlinkSync(join(top, "node_modules"), join(dirname(entry), "node_modules"));
+  const result = await explore(async (world) => {
+    const apps = ["a", "b"].map((name) => world.app(name, entry, { shared: true }));
+    const responses = await world.together(apps.map((app) => app.request("POST /")));
+    const [first, second] = await Promise.all(responses.map((response) => response.text()));
+    if (first === second) world.fail("the same id");
+  }, FEW);
+  expect([result.verdict, result.message]).toEqual(["verified", undefined]);
 });
