@@ -8,6 +8,7 @@ import {
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, Result } from "../result.ts";
 import type { Cost, Search, SearchTimes } from "../search/search.ts";
+import type { EngineRun } from "./engine-run.ts";
 import { findCapturedConstants } from "./node-features.ts";
 import { needsExactSearch } from "./side-budgets.ts";
 
@@ -54,6 +55,24 @@ export const buildGrowth = async (
   const mayMerge =
     !hasAuto && !merged?.isFinished && !needsExactSearch(model, { ...options, profile: false });
   return { growth: explainGrowth(model, search, counter, sources, mayMerge) };
+};
+
+/** If merging did not finish, the nodes' own states are too many, and fewer messages would not help. */
+export const buildMergedGrowth = async (
+  model: Model,
+  sampleStates: EngineRun["sampleMergedStates"],
+  { verdict, stoppedBy, merged }: Result,
+  options: CheckOptions,
+): Promise<Result["growth"]> => {
+  if (verdict !== "incomplete" || stoppedBy === undefined || NO_GROWTH_OPTION in options)
+    return undefined;
+  if (merged === undefined || merged.isFinished || merged.states < MIN_STATES_FOR_GROWTH)
+    return undefined;
+  const counter = sampleStates?.();
+  if (counter === undefined) return undefined;
+  const { explainMergedGrowth } = await import("./growth/explain-growth.ts");
+  const sources = PROGRAM_CHECKS in model.spec ? await listSources(model) : undefined;
+  return explainMergedGrowth(model, counter, sources);
 };
 
 /** A search of up to this many states is too short for advice that nobody asked for. */

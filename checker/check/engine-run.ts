@@ -1,7 +1,7 @@
 // What an engine hands to the later stages of a check.
 import type { CheckOptions, Result } from "../result.ts";
 import type { ExploredGraph } from "../search/liveness/explored-graph.ts";
-import type { Search } from "../search/search.ts";
+import type { ProjectionCounter, Search } from "../search/search.ts";
 import type { Evidence } from "./evidence.ts";
 
 export interface EngineRun {
@@ -22,6 +22,8 @@ export interface EngineRun {
   readonly search?: Search | undefined;
   /** The advice of a search that was ended to free its memory. It applies if no verdict is reached. */
   readonly advice?: Pick<Result, "growth">;
+  /** Returns the first states of an unfinished merged search, if the verdict waits for that one. */
+  readonly sampleMergedStates?: () => ProjectionCounter | undefined;
   /** The graph on which that search has checked liveness. */
   readonly graph?: ExploredGraph | undefined;
 }

@@ -3,10 +3,11 @@
 import type { MergedSearch } from "../engines/merged/merged-search.ts";
 import { findRefusal } from "../engines/merged/refusals.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { CheckOptions, MergedReport } from "../result.ts";
+import type { CheckOptions, MergedReport, StopReason } from "../result.ts";
 import { runSearch, type SearchOutcome } from "../search/run-search.ts";
+import type { ProjectionCounter } from "../search/search.ts";
 import { skipSeconds } from "./engine-run.ts";
-import { type Evidence, findError, getStopReason } from "./evidence.ts";
+import { type Evidence, findError, getStopReason, isOpen } from "./evidence.ts";
 import {
   addMergedEvidence,
   buildMergedReport,
@@ -25,6 +26,8 @@ export class MergedTurns {
   #ending: SearchOutcome = "turnOver";
   #isReleased = false;
   #areRealLoopsKnown = false;
+  /** Some states of a search that a limit has ended. They outlive its memory, for the advice. */
+  #sample: ProjectionCounter | undefined;
 
   constructor(model: Model, options: CheckOptions) {
     this.canGoOn = findRefusal(model) === undefined;
@@ -34,6 +37,21 @@ export class MergedTurns {
 
   get bytes(): number {
     return this.#isReleased ? 0 : (this.#search?.bytes ?? 0);
+  }
+
+  /** The cost of all turns since it last started from the beginning, in merged steps. */
+  get work(): number {
+    return this.#search?.work ?? 0;
+  }
+
+  /** Whether the last turn has used its budget, and met no limit. */
+  get isTurnOver(): boolean {
+    return this.#ending === "turnOver";
+  }
+
+  /** The limit or signal that has ended the last turn, if one has. */
+  get stopReason(): StopReason | undefined {
+    return getStopReason(this.#ending);
   }
 
   /** Whether it has given up its states for lack of memory. Another turn starts from the beginning. */
@@ -61,6 +79,22 @@ export class MergedTurns {
     );
   }
 
+  listProved(): readonly string[] {
+    const report = this.buildReport();
+    return [...(report?.holds ?? []), ...(report?.withRoom?.holds ?? [])];
+  }
+
+  /** Returns its first states, if it is unfinished and still has them. */
+  sampleStates(): ProjectionCounter | undefined {
+    return this.#isReleased ? this.#sample : this.#search?.sampleStates();
+  }
+
+  /** Records how the exact search has ended. */
+  noteEnd(exact: Evidence): void {
+    this.noteDecided(listDecided(this.#model, exact));
+    this.#areRealLoopsKnown = exact.ending === "exhausted";
+  }
+
   /** Records what the exact search has decided, so that no more work goes into it. */
   noteDecided(names: Iterable<string>): void {
     for (const name of names) this.#decidedElsewhere.add(name);
@@ -84,6 +118,7 @@ export class MergedTurns {
     const { ending, seconds } = await runSearch(search, limits);
     this.#ending = ending;
     const keepsStates = ending === "turnOver" || ending === "states";
+    this.#sample = !keepsStates && this.stopReason ? search.sampleStates() : undefined;
     if (!keepsStates) this.release();
     this.canGoOn = keepsStates || ending === "memory";
     if (this.hasFailure && !this.#mayReportFailure(search)) this.#search = undefined;
@@ -100,10 +135,10 @@ export class MergedTurns {
     return this.#options.engine === "auto" && verdict === "verified";
   }
 
-  /** Searches on after the exact search has ended. A limit that stops it is that of the check. */
-  async goOnAlone(exact: Evidence, limits: CheckOptions): Promise<Evidence> {
+  /** Searches on after the exact search has seen every state. A limit that stops it is that of the check. */
+  async searchToEnd(exact: Evidence, limits: CheckOptions): Promise<Evidence> {
     const evidence = await this.#takeAfter(exact, Number.POSITIVE_INFINITY, limits);
-    return this.addTo({ ...evidence, ending: getStopReason(this.#ending) ?? exact.ending });
+    return this.addTo({ ...evidence, ending: this.stopReason ?? exact.ending });
   }
 
   /** Takes one more turn after the exact search has ended. The check keeps that search's ending. */
@@ -112,8 +147,7 @@ export class MergedTurns {
   }
 
   async #takeAfter(exact: Evidence, maxWork: number, limits: CheckOptions): Promise<Evidence> {
-    this.noteDecided(listDecided(this.#model, exact));
-    this.#areRealLoopsKnown = exact.ending === "exhausted";
+    this.noteEnd(exact);
     const seconds = await this.take(maxWork, skipSeconds(limits, exact.seconds));
     return { ...exact, seconds: exact.seconds + seconds };
   }
@@ -134,11 +168,3 @@ export class MergedTurns {
     return addMergedEvidence(this.#model, violated, search, this.buildReport()!);
   }
 }
-
-/** Whether another search could still add to the evidence. */
-export const isOpen = (evidence: Evidence, { keepGoing }: CheckOptions): boolean => {
-  const { error, mistake, violations, ending, openReason } = evidence;
-  if (error !== undefined || mistake !== undefined || (violations.length > 0 && !keepGoing))
-    return false;
-  return ending === "decided" || getStopReason(ending) !== undefined || openReason !== undefined;
-};

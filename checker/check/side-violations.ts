@@ -1,6 +1,7 @@
 // A side search may find another violation than the exact one would, and with a longer trace.
 import type { Model } from "../model/definition/model.ts";
-import type { CheckOptions, Result } from "../result.ts";
+import { tryWithTimeout } from "../model/timeout.ts";
+import type { CheckOptions } from "../result.ts";
 import type { Finding } from "../search/search.ts";
 import type { Evidence } from "./evidence.ts";
 import { getFindingVerdict } from "./verdict.ts";
@@ -26,7 +27,7 @@ export const mayReport = (
 export const addSideViolations = (
   exact: Evidence,
   findings: readonly Finding[],
-  foundWith: Result["foundWith"],
+  foundWith: Evidence["foundWith"],
 ): Evidence => {
   const added = findings.filter(
     ({ property }) => !exact.violations.some((known) => known.property === property),
@@ -38,4 +39,34 @@ export const addSideViolations = (
     properties[property] = { kind, verdict: getFindingVerdict(finding), depth };
   }
   return { ...exact, properties, violations: [...exact.violations, ...added], foundWith };
+};
+
+/** Editing a run may lead the spec's code into a state in which it never returns. */
+const EDIT_TIMEOUT_MS = 10_000;
+
+/** Takes the faults that a bug does not need out of the traces that will be shown. */
+export const simplifySideViolations = async (
+  model: Model,
+  evidence: Evidence,
+  { all }: CheckOptions,
+): Promise<Evidence> => {
+  const { foundWith, violations, error } = evidence;
+  if (foundWith === undefined || violations.length === 0 || error !== undefined) return evidence;
+  const { omitNeedlessFaults } = await import("../engines/merged/needless-faults.ts");
+  const simplify = (finding: Finding): Finding => {
+    const task = omitNeedlessFaults(model, finding);
+    let step = task.next();
+    while (!step.done) step = task.next();
+    return step.value;
+  };
+  const properties = { ...evidence.properties };
+  const simplified = violations.map((finding, i) => {
+    const { kind, goal, property } = finding;
+    // With `keepGoing`, these may come from the exact search. No side search checks them.
+    if ((i > 0 && !all) || kind === "refinement" || goal !== undefined) return finding;
+    const shown = tryWithTimeout(() => simplify(finding), EDIT_TIMEOUT_MS) ?? finding;
+    if (shown !== finding) properties[property] = { ...properties[property], depth: shown.depth };
+    return shown;
+  });
+  return { ...evidence, properties, violations: simplified };
 };

@@ -39,8 +39,7 @@ export const searchRandomly = async (
   return {
     describe: () => {
       const { verdict = "error", message } = describeFailure(model, simulator, failingRun, {
-        ...run,
-        isShortest: false,
+        run: { ...run, isShortest: false },
       });
       const cause = message === undefined ? { property: failure.property } : { message };
       return { target: instance.target, verdict, ...cause };

@@ -23,7 +23,7 @@ import {
 } from "./source/error-location.ts";
 import { createOriginalTextFinder, type OriginalTextFinder } from "./source/original-text.ts";
 import { formatStuckWarning } from "./stuck-text.ts";
-import { createReceivedFormatter, type ReceivedLines } from "./trace-text.ts";
+import { createMessageFormatter, type MessageLines } from "./trace-text.ts";
 import { listSpecWarnings } from "./warnings/spec-warnings.ts";
 
 /** The context for results of `check`, `simulate` and `replay`. */
@@ -40,8 +40,8 @@ export interface ReportContext {
   /** Set if the run checks another instance of the spec, so that no smaller one is asked for. */
   readonly hasSibling?: boolean;
   readonly findDefinition: DefinitionFinder;
-  /** Describes the messages that steps received from a network that never removes them. */
-  readonly formatReceived?: (trace: Trace, hidden?: readonly string[]) => ReceivedLines;
+  /** Describes what steps did with messages, where their changes do not show it. */
+  readonly formatMessages?: (trace: Trace, hidden?: readonly string[]) => MessageLines;
   /** For a loop that needs a full network, lists the edits that would leave fewer messages in it. */
   readonly listRemedies?: (trace: Trace) => readonly PileUpRemedy[] | undefined;
   readonly locateError?: ErrorLocator;
@@ -86,7 +86,7 @@ export const createReportContext = (
     spec: instance.spec,
     exemptWitnesses: listExemptWitnesses(instance.options),
     scenario: describeScenario(instance),
-    formatReceived: createReceivedFormatter(instance),
+    formatMessages: createMessageFormatter(instance),
     listRemedies: (trace) =>
       listPileUpRemedies(trace, () => buildModel(instance, undefined, false)),
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),

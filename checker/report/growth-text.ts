@@ -2,13 +2,14 @@
 import type { Result } from "../result.ts";
 import { escapeControlCharacters, formatCount, type Row } from "./text-layout.ts";
 
-export const buildGrowthRows = ({ growth, resetAdvice, states }: Result): Row[] => {
+export const buildGrowthRows = ({ growth, resetAdvice, states, merged }: Result): Row[] => {
   if (resetAdvice !== undefined) return [["try", escapeControlCharacters(resetAdvice)]];
   if (growth === undefined || growth.factors.length === 0) return [];
-  const { factors, advice } = growth;
+  const { factors, advice, isMerged } = growth;
+  const isSample = growth.states < (isMerged && merged ? merged.states : states);
   const width = factors[0].factor.toFixed(1).length;
   const lines = [
-    `what multiplies the ${growth.states < states ? "first " : ""}${formatCount(growth.states, "state")}`,
+    `what multiplies the ${isSample ? "first " : ""}${formatCount(growth.states, isMerged ? "merged state" : "state")}`,
     ...factors.map(
       ({ of, kind, factor, values }) =>
         `${factor.toFixed(1).padStart(width)} times  ${kind} ${escapeControlCharacters(of)}, with ${formatCount(values, "value")}`,

@@ -52,6 +52,7 @@ export const formatResultJson = (
     engine: result.engine,
     merged: result.merged,
     foundWith: result.foundWith,
+    foundByRandomRuns: result.foundByRandomRuns,
     mismatches: result.mismatches,
   });
 };

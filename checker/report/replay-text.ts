@@ -35,7 +35,7 @@ export const formatReplayResult = (
     ...formatTrace(
       omitHiddenVariables(shownTrace, context.hidden),
       context.spec,
-      context.formatReceived?.(shownTrace, context.hidden),
+      context.formatMessages?.(shownTrace, context.hidden),
     ),
     ...end,
     ...(note === undefined ? [] : [`  ${escapeControlCharacters(note)}`]),

@@ -1,11 +1,13 @@
 // Formats the output of `quorate simulate`.
 
+import type { AnySpec } from "../../specs/language/index.ts";
 import type { PropertyKind } from "../result.ts";
 import type { SimulateProgress, SimulateResult } from "../simulate/simulate-result.ts";
 import type { Colors } from "./colors.ts";
 import type { ReportContext } from "./context.ts";
 import { explainViolation } from "./explanation.ts";
 import { formatJavaScriptHint } from "./javascript-page.ts";
+import { canSimulate } from "./open-liveness-text.ts";
 import { formatCounterexample } from "./result-text.ts";
 import { formatCount, formatList, formatRows, indent, type Row } from "./text-layout.ts";
 import { formatTrace } from "./trace-text.ts";
@@ -22,11 +24,11 @@ export const formatSimulationResult = (
   const shown =
     result.shown === undefined
       ? []
-      : [...formatTrace(result.shown, context.spec, context.formatReceived?.(result.shown)), ""];
+      : [...formatTrace(result.shown, context.spec, context.formatMessages?.(result.shown)), ""];
   return [
     result.target,
     ...(result.found === undefined ? shown : formatFinding(result, context)),
-    ...formatRows(buildRows(result, formatRerun), context.colors),
+    ...formatRows(buildRows(result, context, formatRerun), context.colors),
     ...(result.verdict === "error" && result.found === undefined ? formatError(result) : []),
     formatLastLine(result, context.colors),
   ];
@@ -54,7 +56,11 @@ const formatFinding = (result: SimulateResult, context: ReportContext): string[]
         "",
       ]);
 
-const buildRows = (result: SimulateResult, formatRerun: RerunFormatter): Row[] => {
+const buildRows = (
+  result: SimulateResult,
+  { spec }: ReportContext,
+  formatRerun: RerunFormatter,
+): Row[] => {
   const { found, runs } = result;
   if (found !== undefined)
     return [
@@ -69,8 +75,34 @@ const buildRows = (result: SimulateResult, formatRerun: RerunFormatter): Row[] =
     ],
     ["stopped", formatStopReason(result)],
     ["held so far", formatList(listUndecided(result, SAFETY_KINDS), 12)],
-    ["not checked", formatList(listUndecided(result, ["liveness"]), 12)],
+    ...buildLivenessRows(result, spec),
     ...buildCoverageRows(result),
+  ];
+};
+
+const buildLivenessRows = (result: SimulateResult, spec: AnySpec | undefined): Row[] => {
+  const { liveness, runs, properties } = result;
+  const names = listUndecided(result, ["liveness"]);
+  if (liveness === undefined) {
+    const hint = names.some((name) => canSimulate(spec, name)) ? "; try --liveness" : "";
+    return [["not checked", formatList(names, 12) + hint]];
+  }
+  const { settled, unchecked } = liveness;
+  const checked = formatList(
+    names.filter((name) => !unchecked.includes(name)),
+    12,
+  );
+  const others = `\nthe other ${formatThousands(runs - settled)} showed nothing: they met a bound or a full network, or found no fair loop`;
+  const skipped = unchecked.map((name) =>
+    properties[name]?.kind === "refinement" ? `the fairness of ${name}` : name,
+  );
+  return [
+    [
+      "not stuck",
+      checked &&
+        `${checked}, in ${formatThousands(settled)} of these runs${settled < runs ? others : ""}`,
+    ],
+    ["not checked", formatList(skipped, 12)],
   ];
 };
 
@@ -105,6 +137,7 @@ const buildCoverageRows = ({
   cut,
   runs,
   depth,
+  liveness,
 }: SimulateResult): Row[] => {
   const share = (count: number) =>
     count === runs ? "all runs" : `${formatShare(count / runs)} of runs`;
@@ -113,7 +146,8 @@ const buildCoverageRows = ({
   const listZeroCounts = (counts: { readonly [name: string]: number }) =>
     Object.keys(counts).filter((name) => counts[name] === 0);
   const ends: [number, string][] = [
-    [ended.depth, `after ${formatCount(depth, "action")}`],
+    [ended.repeated ?? 0, "once they only repeated themselves"],
+    [ended.depth, liveness ? "without coming to rest" : `after ${formatCount(depth, "action")}`],
     [ended.nothing, "in a state that no step changes"],
     [ended.bounds, "where the bounds cut off every step"],
   ];

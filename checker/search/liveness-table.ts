@@ -89,6 +89,16 @@ export class LivenessRecorder {
   }
 }
 
+/** Returns the tables of a few states. @throws SpecError if a property cannot be evaluated in them. */
+export const evaluateLiveness = (
+  liveness: readonly LivenessProperty[],
+  states: readonly unknown[],
+): readonly LivenessTable[] => {
+  const recorder = new LivenessRecorder(liveness, states.length);
+  for (const [index, state] of states.entries()) recorder.record(index, state);
+  return recorder.tables;
+};
+
 /** A liveness property describes whole runs, so it must be of the same kind in every state. */
 export const validateObligation = (
   obligation: Obligation,

@@ -1,18 +1,18 @@
 // Builds the result of a simulation: its statistics, and a confirmed trace if a run failed.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { replayExactly } from "../check/replay.ts";
 import { explainError } from "../engines/compiled/search/failure.ts";
 import { decode } from "../engines/compiled/state/encoding/decode.ts";
-import type { Model } from "../model/definition/model.ts";
+import { listLivenessNames, type Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import { listLossyNetworks } from "../model/state/leaves.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { PropertyKind, PropertyResult, Trace } from "../result.ts";
-import { buildTrace, type TraceClaim } from "../trace/build-trace.ts";
-import type { ShrunkRun } from "./shrink.ts";
+import { evaluateLiveness } from "../search/liveness-table.ts";
+import { buildCounterexample, buildTrace } from "../trace/build-trace.ts";
+import { replayExactly } from "../trace/replay-exactly.ts";
 import type { SimulateResult, SimulationStop } from "./simulate-result.ts";
-import type { FailingRun, Simulator } from "./simulator.ts";
+import { type Counterexample, countSteps, type FailingRun, type Simulator } from "./simulator.ts";
 import { type RunFailure, STEP_OUTCOME } from "./state-space.ts";
 
 interface SimulationEnd {
@@ -20,17 +20,22 @@ interface SimulationEnd {
   readonly seconds: number;
   readonly empty: SimulateResult;
   /** The shrunk failing run. Undefined if no run failed, or the failure could not be reproduced. */
-  readonly shrunk: ShrunkRun | undefined;
+  readonly shrunk: Counterexample | undefined;
+  /** Set if shrinking was interrupted. */
+  readonly isUnfinished?: true;
 }
 
 export const buildSimulateResult = (
   model: Model,
   simulator: Simulator,
-  { ending, seconds, empty, shrunk }: SimulationEnd,
+  { ending, seconds, empty, shrunk, isUnfinished }: SimulationEnd,
 ): SimulateResult => {
   const summary = { ...empty, ...summarizeRuns(model, simulator, seconds) };
   if (simulator.failingRun !== undefined)
-    return { ...summary, ...describeFailure(model, simulator, simulator.failingRun, shrunk) };
+    return {
+      ...summary,
+      ...describeFailure(model, simulator, simulator.failingRun, shrunk, isUnfinished),
+    };
   const stopped = ending === "time" || ending === "interrupted" ? { stoppedBy: ending } : {};
   const shown = simulator.shown === undefined ? {} : { shown: simulator.shown.trace() };
   return { ...summary, verdict: "incomplete", ...shown, ...stopped };
@@ -41,9 +46,9 @@ const summarizeRuns = (
   simulator: Simulator,
   seconds: number,
 ): Partial<SimulateResult> => {
-  const { statistics, space } = simulator;
+  const { statistics, space, liveness } = simulator;
   const { actionCounts, witnessCounts, runs, steps, longest } = statistics;
-  const { depth, nothing, bounds } = statistics.ends;
+  const { depth, nothing, bounds, repeated } = statistics.ends;
   const cutBy = [...model.within, ...model.allow, ...listLossyNetworks(model.variables)];
   const listUntaken = (outcomes: number) =>
     model.actions
@@ -58,7 +63,8 @@ const summarizeRuns = (
     distinct: space.distinct,
     seconds,
     stepsPerSecond: seconds > 0 ? Math.round(steps / seconds) : 0,
-    ended: { depth, nothing, bounds },
+    ended: { depth, nothing, bounds, ...(liveness && { repeated }) },
+    ...(liveness && { liveness: { settled: liveness.settled, unchecked: listUnchecked(model) } }),
     cut: Object.fromEntries(cutBy.map(({ name }, i) => [name, space.cut[i]])),
     actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, actionCounts[i]])),
     offeredOnly: listUntaken(STEP_OUTCOME.cut | STEP_OUTCOME.unchanged),
@@ -67,6 +73,12 @@ const summarizeRuns = (
     properties: listPropertyResults(model, simulator),
   };
 };
+
+/** The runs still check that each step refines the abstract spec, but not that spec's fairness. */
+const listUnchecked = ({ liveness, fairRefinements, clocks = [] }: Model): string[] => [
+  ...listLivenessNames({ liveness: liveness.filter((one) => one.isReachability), fairRefinements }),
+  ...(clocks.length > 0 ? ["the deadlines"] : []),
+];
 
 const listPropertyResults = (
   model: Model,
@@ -101,26 +113,35 @@ export const describeFailure = (
   model: Model,
   simulator: Simulator,
   found: FailingRun,
-  run: ShrunkRun | undefined,
+  shrunk: Counterexample | undefined,
+  isUnfinished = false,
 ): Partial<SimulateResult> => {
-  if (run === undefined) return describeUnreproducible(model, found);
-  const { states, failure = found.failure } = simulator.statesOn(run, found.failure);
-  // The audit is sampled, so its error may not recur.
-  if (failure.kind !== found.failure.kind) return describeUnreproducible(model, found);
-  const decoded = states.map((words) => decode(simulator.layout.root, words));
+  if (shrunk === undefined) return describeUnreproducible(model, found);
   const shown = {
     found: {
       run: found.number,
       actions: found.run.steps.length,
-      shown: run.steps.length,
-      isShortest: run.isShortest,
-      ...(run.isUnfinished ? { stoppedBy: "interrupted" as const } : {}),
+      shown: countSteps(shrunk),
+      isShortest: shrunk.loop === undefined && shrunk.run.isShortest,
+      ...(isUnfinished ? { stoppedBy: "interrupted" as const } : {}),
     },
   };
+  if (shrunk.loop !== undefined) {
+    const trace = confirmTrace(model, buildCounterexample(model, shrunk.loop));
+    return { ...shown, verdict: "violated", violations: [trace] };
+  }
+  const { run } = shrunk;
+  const { states, failure = found.failure } = simulator.statesOn(run, found.failure);
+  // The audit is sampled, so its error may not recur.
+  if (failure.kind !== found.failure.kind) return describeUnreproducible(model, found);
+  const decoded = states.map((words) => decode(simulator.layout.root, words));
   const verdict = toVerdict(failure);
   const { kind, property } = failure;
-  if (kind === "error") return { ...shown, verdict, ...describeSpecError(model, failure, decoded) };
-  const violations = [buildConfirmedTrace(model, decoded, { verdict, kind, property })];
+  if (kind === "error") {
+    const error = explainFailure(model, failure, decoded, simulator.liveness !== undefined);
+    return { ...shown, verdict, ...describeSpecError(model, error, decoded) };
+  }
+  const violations = [confirmTrace(model, buildTrace(model, decoded, { verdict, kind, property }))];
   if (kind !== "witness") return { ...shown, verdict, violations };
   const message = `${model.target} lists the witness ${property} in outOfReach, but it is reached after ${run.steps.length} actions. Remove it from outOfReach.`;
   return { ...shown, verdict, violations, message };
@@ -142,12 +163,7 @@ const describeUnreproducible = (
   );
 };
 
-const buildConfirmedTrace = (
-  model: Model,
-  states: readonly PlainState[],
-  shown: TraceClaim,
-): Trace => {
-  const trace = buildTrace(model, states, shown);
+const confirmTrace = (model: Model, trace: Trace): Trace => {
   const { confirmed, message } = replayExactly(trace, model.instance);
   if (!confirmed)
     throw new Error(
@@ -156,22 +172,31 @@ const buildConfirmedTrace = (
   return trace;
 };
 
-/** Explains an error that the spec threw, with the run that leads to it if one can be built. */
-const describeSpecError = (
+/** Words an error that the spec threw at the end of these states, as the reference engine would. */
+export const explainFailure = (
   model: Model,
   { thrown, throwingAction: action = -1, words }: RunFailure,
   states: readonly PlainState[],
-): Partial<SimulateResult> => {
+  checksLiveness: boolean,
+): SpecError => {
+  try {
+    // Entering a state evaluates its goals (goals.ts), and so comes before all its steps.
+    if (checksLiveness && words) evaluateLiveness(model.liveness, [states[0], states.at(-1)]);
+  } catch (error) {
+    if (error instanceof SpecError) return error;
+  }
   const location =
     action >= 0 ? `${model.spec.name}.${model.actions[action].name}` : model.spec.name;
   const isExpanded = words === undefined || states.length > 1;
-  const error: SpecError = explainError(
-    thrown,
-    model,
-    location,
-    states[states.length - 1],
-    isExpanded,
-  );
+  return explainError(thrown, model, location, states[states.length - 1], isExpanded);
+};
+
+/** Adds the run that leads to an error, if one can be built. */
+const describeSpecError = (
+  model: Model,
+  error: SpecError,
+  states: readonly PlainState[],
+): Partial<SimulateResult> => {
   try {
     return {
       message: error.message,

@@ -6,7 +6,10 @@ import type { StateCache } from "./state-cache.ts";
 export const GUIDES = ["mixed", "uniform", "rare", "swarm", "fresh"] as const;
 export type Guide = (typeof GUIDES)[number];
 
-/** Picks a step from a state that has at least one. Both are numbers in the `StateCache`. */
+/**
+ * Picks a step from a state that has at least one. Both are numbers in the `StateCache`. A calm run
+ * (calm-run.ts) returns -1 to end.
+ */
 export type StepPicker = (state: number, random: Random) => number;
 
 /** Gives all steps the same probability, whatever their action. */

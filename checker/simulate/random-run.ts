@@ -47,6 +47,11 @@ export class RandomRun {
     this.witnessBits = new Int32Array(space.cache.markInts);
   }
 
+  /** The number of the last state in the cache. It is negative if there is none. */
+  get state(): number {
+    return this.#state;
+  }
+
   /** Starts the run with this number. Returns the reason if it ends at once. */
   begin(run: number): RunEnd | undefined {
     this.#random = createRandom(this.#settings.seed, run);
@@ -75,6 +80,7 @@ export class RandomRun {
     if (cache.stepCount(this.#state) === 0)
       return this.#space.hasForbiddenStep(this.#state) ? "bounds" : "nothing";
     const step = this.#pick(this.#state, this.#random);
+    if (step < 0) return "repeated";
     onStep?.(step);
     this.actionCounts[cache.action(step)]++;
     this.length++;
@@ -100,16 +106,22 @@ export class RandomRun {
 
 /**
  * Why a run ended: it reached the maximum `depth`, there is `nothing` that changes the state,
- * `bounds` cut off every step, or it found a `violation`.
+ * `bounds` cut off every step, it only `repeated` itself, or it found a `violation`.
  */
-export type RunEnd = "depth" | "nothing" | "bounds" | "violation";
+export type RunEnd = "depth" | "nothing" | "bounds" | "repeated" | "violation";
 
 /** Totals over the finished runs. */
 export class RunStatistics {
   readonly actionCounts: Float64Array;
   /** In how many runs each witness was reached. */
   readonly witnessCounts: Float64Array;
-  readonly ends: Record<RunEnd, number> = { depth: 0, nothing: 0, bounds: 0, violation: 0 };
+  readonly ends: Record<RunEnd, number> = {
+    depth: 0,
+    nothing: 0,
+    bounds: 0,
+    repeated: 0,
+    violation: 0,
+  };
   /** The total number of steps. */
   steps = 0;
   /** The number of steps of the longest run. */

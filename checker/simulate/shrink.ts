@@ -269,8 +269,6 @@ const MAX_LENGTH_FOR_PAIRS = 64;
 export interface ShrunkRun extends StepSequence {
   /** Whether it is known that no run is shorter. */
   readonly isShortest: boolean;
-  /** Set if shrinking was interrupted. */
-  readonly isUnfinished?: true;
 }
 
 /**

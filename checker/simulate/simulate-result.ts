@@ -8,7 +8,7 @@ export interface SimulateOptions {
   readonly seed?: number;
   /** The number of runs (default: 1,000). */
   readonly runs?: number;
-  /** The maximum number of steps in a run (default: 100). */
+  /** The maximum number of steps in a run (default: 100). With `liveness`, of its random start. */
   readonly depth?: number;
   /** Returns the run with this number as the trace `shown`, and stops after it. Runs start at 1. */
   readonly run?: number;
@@ -21,6 +21,11 @@ export interface SimulateOptions {
    * - `mixed` (default): the runs use these four in turn.
    */
   readonly guide?: Guide;
+  /**
+   * Also looks for a violation of liveness. After a random start of up to `depth` steps, each run goes
+   * on fairly and without faults, until it repeats itself. Only a real, fair loop or dead end is reported.
+   */
+  readonly liveness?: boolean;
   /** The time limit. The runs that have finished by then are counted. */
   readonly seconds?: number;
   /** The size of the state cache in MiB (default: 128). It affects only the speed. */
@@ -63,7 +68,7 @@ export interface SimulateResult {
   readonly guide: Guide;
   /** The number of finished runs, including one that failed. */
   readonly runs: number;
-  /** The maximum number of steps that a run was allowed. */
+  /** The maximum number of steps that a run was allowed. With `liveness`, that of its random start. */
   readonly depth: number;
   /** The total number of steps in the finished runs. */
   readonly steps: number;
@@ -77,9 +82,22 @@ export interface SimulateResult {
   readonly stepsPerSecond: number;
   /**
    * How many runs ended at the maximum `depth`, with `nothing` left that changes the state, or with
-   * all remaining steps cut off by `bounds`.
+   * all remaining steps cut off by `bounds`. With `liveness`, a run also ends once it has `repeated`
+   * itself, and has up to 1,000 more steps than `depth`.
    */
-  readonly ended: { readonly depth: number; readonly nothing: number; readonly bounds: number };
+  readonly ended: {
+    readonly depth: number;
+    readonly nothing: number;
+    readonly bounds: number;
+    readonly repeated?: number;
+  };
+  /** Present with the option `liveness`. */
+  readonly liveness?: {
+    /** The runs that ended with no goal owed. The others that did not fail show nothing either way. */
+    readonly settled: number;
+    /** What the runs leave out: each `alwaysReachable`, each refinement with fairness, and `"the deadlines"`. */
+    readonly unchecked: readonly string[];
+  };
   /** For each bound, the number of enabled steps that it cut off, on every visit of a state. */
   readonly cut: { readonly [bound: string]: number };
   /** How often each action was taken. */

@@ -4,7 +4,8 @@
 // run (random-run.ts) lets a guide (guide.ts) pick steps in the `StateSpace` (state-space.ts). That
 // generates the successors of a state (successors.ts), checks them (memoized-properties.ts), and
 // caches them (state-cache.ts), using the compiled engine's packed states. A failing run is shrunk
-// (shrink.ts) and confirmed by the reference engine (build-result.ts).
+// (shrink.ts) and confirmed by the reference engine (build-result.ts). With the option `liveness`,
+// each run also goes on without faults, to see whether it gets stuck (calm-run.ts).
 
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -22,9 +23,8 @@ import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "../search/watchdog.ts";
 import { GUIDES, type Guide } from "./guide.ts";
 import { addCapacities, INITIAL_CAPACITY, isOverflow } from "./network-capacity.ts";
-import type { ShrunkRun } from "./shrink.ts";
 import type { SimulateOptions, SimulateResult, SimulationStop } from "./simulate-result.ts";
-import type { Simulator } from "./simulator.ts";
+import type { Counterexample, Simulator } from "./simulator.ts";
 
 /** The options, with defaults filled in. */
 export interface ResolvedOptions {
@@ -34,6 +34,7 @@ export interface ResolvedOptions {
   readonly run: number | undefined;
   readonly depth: number;
   readonly guide: Guide;
+  readonly liveness: boolean;
   readonly memory: number;
   readonly seconds: number;
 }
@@ -47,6 +48,7 @@ const OPTIONS = listMembers<SimulateOptions>({
   depth: true,
   run: true,
   guide: true,
+  liveness: true,
   seconds: true,
   memory: true,
   properties: true,
@@ -58,7 +60,7 @@ const OPTIONS = listMembers<SimulateOptions>({
 export const resolveOptions = (options: SimulateOptions): ResolvedOptions => {
   rejectUnknownMembers("the options of simulate", options, OPTIONS);
   validatePropertyNames(options.properties);
-  const { seed, seconds, run } = options;
+  const { seed, seconds, run, liveness = false } = options;
   const { runs, depth, guide, memory } = { ...DEFAULTS, ...omitUndefined(options) };
   for (const [name, value] of Object.entries({ runs, depth, run: run ?? 1 })) {
     if (!Number.isSafeInteger(value) || value < 1)
@@ -70,6 +72,10 @@ export const resolveOptions = (options: SimulateOptions): ResolvedOptions => {
     throw new SpecError(
       `the seed is ${formatOptionValue(seed)}. Use a whole number from 0 to 2^53 - 1, or omit it.`,
     );
+  if (typeof liveness !== "boolean")
+    throw new SpecError(
+      `liveness is ${formatOptionValue(liveness)}. Use true or false, or omit it.`,
+    );
   validateLimits({ memory, seconds });
   if (!GUIDES.includes(guide))
     throw new SpecError(`unknown guide "${String(guide)}". Use one of ${GUIDES.join(", ")}.`);
@@ -79,6 +85,7 @@ export const resolveOptions = (options: SimulateOptions): ResolvedOptions => {
     run,
     depth,
     guide,
+    liveness,
     memory,
     seconds: seconds ?? Number.POSITIVE_INFINITY,
   };
@@ -162,7 +169,7 @@ const simulateWithCapacity = async (
     const { failingRun } = simulator;
     if (failingRun?.failure.kind === "error" && model.instance !== instance) {
       // A run that only needs a larger capacity is not worth shrinking.
-      const whole = { ...failingRun.run, isShortest: false };
+      const whole = { run: { ...failingRun.run, isShortest: false } };
       const result = buildSimulateResult(model, simulator, {
         ending,
         seconds,
@@ -171,8 +178,8 @@ const simulateWithCapacity = async (
       });
       if (isOverflow(result.message, capacity)) return result;
     }
-    const shrunk = await shrinkFailingRun(simulator, seconds, options);
-    return buildSimulateResult(model, simulator, { ending, seconds, empty, shrunk });
+    const shrinking = await shrinkFailingRun(simulator, seconds, options);
+    return buildSimulateResult(model, simulator, { ending, seconds, empty, ...shrinking });
   } catch (error) {
     if (error instanceof Suspended)
       return simulateWithWatchdog(instance, { ...options, seed: resolved.seed }, watchdogMs);
@@ -223,16 +230,17 @@ const shrinkFailingRun = async (
   simulator: Simulator,
   seconds: number,
   { signal, onProgress }: SimulateOptions,
-): Promise<ShrunkRun | undefined> => {
+): Promise<{ readonly shrunk: Counterexample | undefined; readonly isUnfinished?: true }> => {
   const { failingRun, statistics } = simulator;
-  if (failingRun === undefined) return undefined;
+  if (failingRun === undefined) return { shrunk: undefined };
+  const { countSteps } = await import("./simulator.ts");
+  const actions = failingRun.run.steps.length;
   const shrinking = simulator.shrink(failingRun);
-  const reportProgress = (run: typeof failingRun.run) => {
+  const reportProgress = (shown: number) => {
     const { runs, steps } = statistics;
-    const [actions, shown] = [failingRun.run, run].map((one) => one.steps.length);
     onProgress?.({ runs, steps, seconds, shrinking: { actions, shown } });
   };
-  reportProgress(failingRun.run);
+  reportProgress(actions);
   let lastReportMs = realClock.now();
   for (;;) {
     const deadline = realClock.now() + SLICE_MS;
@@ -241,11 +249,11 @@ const shrinkFailingRun = async (
       while (!last.done && !signal?.aborted && realClock.now() < deadline) last = shrinking.next();
       return last;
     });
-    if (step.done) return step.value;
-    if (signal?.aborted) return { ...step.value, isShortest: false, isUnfinished: true };
+    if (step.done) return { shrunk: step.value };
+    if (signal?.aborted) return { shrunk: step.value, isUnfinished: true };
     if (realClock.now() - lastReportMs >= PROGRESS_INTERVAL_MS) {
       lastReportMs = realClock.now();
-      reportProgress(step.value);
+      reportProgress(countSteps(step.value));
     }
     await yieldToEventLoop();
   }

@@ -2,15 +2,16 @@
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Tuning } from "../engines/compiled/kernel/tuning.ts";
-import {
+import type {
   DifferentialSampler,
-  type EnabledStep,
+  EnabledStep,
   SuccessorGenerator,
 } from "../engines/compiled/search/successors.ts";
 import { discardArrays } from "../engines/compiled/state/accessors/array-accessors.ts";
 import { encode } from "../engines/compiled/state/encoding/encode.ts";
-import { buildLayout, type Layout } from "../engines/compiled/state/encoding/layout.ts";
+import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
+import { createStepSource } from "../engines/merged/real-steps.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import { argumentsFromJson, argumentsToJson } from "../model/semantics/json.ts";
@@ -19,11 +20,16 @@ import { buildState } from "../model/state/build-state.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { realClock } from "../platform/runtime.ts";
 import type { Trace, TraceStep } from "../result.ts";
+import type { Finding } from "../search/search.ts";
 import { buildTrace, toTraceStep } from "../trace/build-trace.ts";
-import { createPickerFactory, type Guide, VisitCounts } from "./guide.ts";
+import { MAX_CALM_STEPS } from "./calm-run.ts";
+import { Goals } from "./goals.ts";
+import { createPickerFactory, type Guide, type StepPicker, VisitCounts } from "./guide.ts";
+import { LivenessRuns } from "./liveness-runs.ts";
 import { RandomRun, type RunEnd, RunStatistics } from "./random-run.ts";
 import { type ShrunkRun, StepReplayer, type StepSequence, shrinkRun } from "./shrink.ts";
 import { type RunFailure, StateSpace } from "./state-space.ts";
+import type { StuckRun } from "./stuck-runs.ts";
 
 /** Replays the run to show in the reference engine, step by step, so it can end at any point. */
 export class TraceRecorder {
@@ -72,9 +78,11 @@ export class TraceRecorder {
 export interface SimulationPlan {
   readonly seed: number;
   readonly runs: number;
-  /** The maximum number of steps in a run. */
+  /** The maximum number of steps in a run, or with `liveness` in its storm. */
   readonly depth: number;
   readonly guide: Guide;
+  /** Whether the runs go on calmly, to find one that gets stuck. */
+  readonly liveness?: boolean;
   /** The maximum size of the state cache. */
   readonly bytes: number;
 }
@@ -84,7 +92,17 @@ export interface FailingRun {
   readonly number: number;
   readonly failure: RunFailure;
   readonly run: StepSequence;
+  /** Set if it violates a liveness property. */
+  readonly stuck?: StuckRun;
 }
+
+/** A failing run as it is shrunk: the steps to its failure, or a violation of liveness. */
+export type Counterexample =
+  | { readonly run: ShrunkRun; readonly loop?: undefined }
+  | { readonly loop: Finding };
+
+export const countSteps = (found: Counterexample): number =>
+  found.loop ? found.loop.depth - 1 : found.run.steps.length;
 
 const STEPS_PER_CLOCK_READ = 256;
 
@@ -99,6 +117,7 @@ export class Simulator {
   readonly currentRun: RandomRun;
   /** Totals over the finished runs. */
   readonly statistics: RunStatistics;
+  readonly liveness: LivenessRuns | undefined;
   /** The first failing run, which ends the simulation. */
   failingRun: FailingRun | undefined;
   /** The run to show, as far as it has been taken. */
@@ -106,21 +125,25 @@ export class Simulator {
   readonly #visits = new VisitCounts();
   #isInRun = false;
 
-  constructor(model: Model, plan: SimulationPlan, tuning?: Tuning) {
+  constructor(declared: Model, plan: SimulationPlan, tuning?: Tuning) {
+    const goals = plan.liveness ? new Goals(declared) : undefined;
+    const model = goals?.model ?? declared;
+    const source = createStepSource(model, tuning);
     this.plan = plan;
     this.#model = model;
-    this.layout = buildLayout(model.variables);
+    this.layout = source.layout;
+    this.sampler = source.sampler;
+    this.successors = source.successors;
     const { words, root } = this.layout;
-    this.sampler = new DifferentialSampler(model, this.layout, tuning);
-    this.successors = new SuccessorGenerator(model, this.layout, (...learned) =>
-      this.sampler.differential.compareLearned(...learned),
-    );
     this.space = this.#createSpace(model, plan.bytes);
     this.initials = model.initials.map((initial) => {
       encode(root, initial, CURRENT, words, "init");
       return CURRENT.slice(0, words);
     });
     this.statistics = new RunStatistics(model);
+    const createGuide = (space: StateSpace, run: number) => this.#createGuide(space, run);
+    this.liveness =
+      goals && new LivenessRuns({ source, goals, initials: this.initials, plan, createGuide });
     this.currentRun = this.#createRun(this.space);
   }
 
@@ -135,11 +158,18 @@ export class Simulator {
   }
 
   #createRun(space: StateSpace): RandomRun {
-    const createPicker = createPickerFactory(this.plan.guide, space.cache, {
-      actionCounts: this.statistics.actionCounts,
-      visits: this.#visits,
-    });
-    return new RandomRun(space, createPicker, this.initials, this.plan);
+    const { liveness, plan } = this;
+    const createPicker = (run: number): StepPicker => {
+      const guide = this.#createGuide(space, run);
+      return liveness ? liveness.createPicker(space, guide, run) : guide;
+    };
+    const depth = plan.depth + (liveness ? MAX_CALM_STEPS : 0);
+    return new RandomRun(space, createPicker, this.initials, { seed: plan.seed, depth });
+  }
+
+  #createGuide({ cache }: StateSpace, run: number): StepPicker {
+    const earlier = { actionCounts: this.statistics.actionCounts, visits: this.#visits };
+    return createPickerFactory(this.plan.guide, cache, earlier)(run);
   }
 
   /** Names the action that was running when the watchdog fired. The simulator is unusable then. */
@@ -157,7 +187,7 @@ export class Simulator {
     const deadline = realClock.now() + milliseconds;
     do {
       for (let i = 0; i < STEPS_PER_CLOCK_READ; i++) {
-        const end = this.#advance();
+        const end = this.step();
         if (end === "violation") return "violated";
         if (!this.#isInRun && this.statistics.runs >= this.plan.runs) return "done";
       }
@@ -165,20 +195,32 @@ export class Simulator {
     return "more";
   }
 
-  #advance(
+  /** Starts a run or takes one step of it. Returns the reason if that has ended the run. */
+  step(
     hasWork = this.#isInRun || this.statistics.runs < this.plan.runs,
     onStep?: (step: number) => void,
   ): RunEnd | undefined {
     const { currentRun: randomRun, statistics } = this;
     if (!hasWork) return undefined;
-    const end = this.#isInRun ? randomRun.step(onStep) : randomRun.begin(statistics.runs + 1);
+    let end = this.#isInRun ? randomRun.step(onStep) : randomRun.begin(statistics.runs + 1);
     this.#isInRun = end === undefined;
+    if (end === undefined) return undefined;
     if (end === "violation") this.#recordFailure();
-    if (end !== undefined) {
-      statistics.add(randomRun.actionCounts, randomRun.witnessBits, end);
-      this.#visits.add(randomRun.visited);
-    }
+    else if (this.#recordIfStuck(end)) end = "violation";
+    statistics.add(randomRun.actionCounts, randomRun.witnessBits, end);
+    this.#visits.add(randomRun.visited);
     return end;
+  }
+
+  #recordIfStuck(end: RunEnd): boolean {
+    const { liveness, currentRun } = this;
+    const number = this.statistics.runs + 1;
+    const stuck = liveness?.examine(number, currentRun.state, end);
+    if (stuck === undefined) return false;
+    const failure = { kind: "liveness", property: stuck.finding.property } as const;
+    const run = { initial: currentRun.initial, steps: liveness!.current.steps };
+    this.failingRun = { number, failure, run, stuck };
+    return true;
   }
 
   /**
@@ -215,7 +257,7 @@ export class Simulator {
 
   #advanceShown(): RunEnd | undefined {
     let step: EnabledStep | undefined;
-    const end = this.#advance(true, (taken) => {
+    const end = this.step(true, (taken) => {
       step = this.space.cache.stepAt(taken);
     });
     this.shown ??= new TraceRecorder(this.#model, this.currentRun.initial);
@@ -228,7 +270,20 @@ export class Simulator {
    * Shrinks a failing run, and yields the shortest run so far now and then. Returns undefined if
    * the failure cannot be reproduced.
    */
-  shrink({ failure, run }: FailingRun): Generator<StepSequence, ShrunkRun | undefined> {
+  *shrink(failing: FailingRun): Generator<Counterexample, Counterexample | undefined> {
+    if (failing.stuck !== undefined) {
+      const shrinking = this.liveness!.shrink(failing.stuck);
+      let step = shrinking.next();
+      for (; !step.done; step = shrinking.next()) yield { loop: step.value };
+      return { loop: step.value };
+    }
+    const shrinking = this.#shrinkSteps(failing);
+    let step = shrinking.next();
+    for (; !step.done; step = shrinking.next()) yield { run: { ...step.value, isShortest: false } };
+    return step.value && { run: step.value };
+  }
+
+  #shrinkSteps({ failure, run }: FailingRun): Generator<StepSequence, ShrunkRun | undefined> {
     const isWanted = ({ kind, property }: RunFailure) =>
       kind === failure.kind && property === failure.property;
     const model =

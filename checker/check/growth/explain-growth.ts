@@ -11,7 +11,7 @@ import { type DeadLocal, findDeadLocals } from "./dead-locals.ts";
 import { MIN_FACTOR, measureFactor, measureFactors } from "./factors.ts";
 import { suggestMergedEngine } from "./merged-advice.ts";
 import { suggestFewerMessages } from "./network-advice.ts";
-import { sampleRuns } from "./probes.ts";
+import { sampleRuns, takeSampleRuns } from "./probes.ts";
 import { suggestSmallerConstants } from "./smaller-constants.ts";
 import { listStateTypes, suggestSmallerVariables } from "./smaller-models.ts";
 import { suggestSymmetry } from "./symmetry-advice.ts";
@@ -43,6 +43,22 @@ export const explainGrowth = (
     ...suggestSmallerConstants(model, factors),
   ];
   return { states: counter.states, factors, advice };
+};
+
+/** Merged states have no messages, and use no symmetry, so only smaller variables make them fewer. */
+export const explainMergedGrowth = (
+  model: Model,
+  counter: ProjectionCounter,
+  sources: readonly string[] | undefined,
+): GrowthReport => {
+  const variables = model.variables.filter(({ schema }) => schema.kind !== "network");
+  const factors = measureFactors({ ...model, variables }, counter);
+  const advice = [
+    ...(sources ? suggestResets(findDeadLocals(model, sources), counter) : []),
+    ...suggestSmallerVariables(model, takeSampleRuns(model), factors),
+    ...suggestSmallerConstants(model, factors),
+  ];
+  return { states: counter.states, isMerged: true, factors, advice };
 };
 
 /** Returns the advice on resets as one line, if together they save a third of the states. */

@@ -9,15 +9,19 @@ import {
   createTransitionSystem,
   type Transition,
 } from "../../model/semantics/transition-system.ts";
+import { buildState } from "../../model/state/build-state.ts";
 import type { StateLeaf } from "../../model/state/leaves.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { tryWithTimeout } from "../../model/timeout.ts";
 import type { Search } from "../../search/search.ts";
+import { createRandom } from "../../simulate/random.ts";
 
 const SAMPLED_STATES = 200;
 const SAMPLED_RUNS = 16;
 /** A longer run takes too long to decode. */
 const MAX_SAMPLED_DEPTH = 1_000;
+const RANDOM_RUNS = 4;
+const RANDOM_RUN_STEPS = 100;
 export const PROBE_TIMEOUT_MS = 5_000;
 
 export type SampledRuns = readonly (readonly PlainState[])[];
@@ -33,6 +37,24 @@ export const sampleRuns = (search: Search): SampledRuns =>
   Array.from({ length: search.depth > MAX_SAMPLED_DEPTH ? 0 : SAMPLED_RUNS }, (_, i) =>
     search.traceTo(Math.floor(((i + 1) * (search.states - 1)) / SAMPLED_RUNS)),
   );
+
+/** Returns random runs, for a search that has no real states. They are the same every time. */
+export const takeSampleRuns = (model: Model): SampledRuns =>
+  tryProbe(() => Array.from({ length: RANDOM_RUNS }, (_, run) => takeRun(model, run))) ?? [];
+
+/** It picks an action first, since the many ways to send would crowd out the steps that make progress. */
+const takeRun = (model: Model, number: number): PlainState[] => {
+  const random = createRandom(0, number);
+  const pick = <T>(items: readonly T[]): T => items[random.below(items.length)];
+  const run = [buildState(model.variables, model.initials[0], "init")];
+  while (run.length <= RANDOM_RUN_STEPS) {
+    const steps = listStepsWithinBounds(model, run.at(-1)!);
+    if (steps.length === 0) break;
+    const action = pick([...new Set(steps.map((step) => step.action))]);
+    run.push(pick(steps.filter((step) => step.action === action)).state);
+  }
+  return run;
+};
 
 /**
  * A probe may give the spec a state that the search never met, in which its code fails or does not

@@ -7,6 +7,7 @@ import type {
   TraceStep,
   ViolationExplanation,
 } from "../../result.ts";
+import type { DroppedSend } from "../dropped-sends.ts";
 import type { FairnessAdvice } from "../fairness-text.ts";
 import type { Process, Shape } from "../state-shape.ts";
 import type { StepEvent, TracedMessage } from "../trace-events.ts";
@@ -80,6 +81,8 @@ export interface TraceFacts {
   /** The members of each state that are derived values, and not variables. */
   readonly derived?: readonly string[];
   readonly messages: readonly TracedMessage[];
+  /** The messages that a full network dropped as they were sent, if there are any. */
+  readonly dropped?: readonly DroppedSend[];
   readonly transfers?: readonly Transfer[];
   readonly steps: readonly StepEvent[];
   /** For an infinite run: the step where the trouble starts. Other pages open at their last step. */

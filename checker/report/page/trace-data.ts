@@ -8,6 +8,7 @@ import type { Json, Trace } from "../../result.ts";
 import { listLivenessReads } from "../../trace/explain/explain-violation.ts";
 import { NO_COLORS } from "../colors.ts";
 import { createReportContext, findInstanceModule, type ReportContext } from "../context.ts";
+import { listDroppedSends } from "../dropped-sends.ts";
 import { explainViolation, formatReasons } from "../explanation.ts";
 import { describeFairnessAdvice } from "../fairness-text.ts";
 import { listPileUpRemedies } from "../pile-up-remedies.ts";
@@ -36,11 +37,13 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
     const found = sources.action(name);
     return found === undefined ? [] : [[name, { at: found.at, text: found.text }] as const];
   });
+  const dropped = listDroppedSends(trace, model).map(({ schema: _, ...send }) => send);
   const facts = {
     processes,
     shapes: getShownShapes(model),
     ...(derived && { derived: Object.keys(derived) }),
     messages,
+    ...(dropped.length > 0 && { dropped }),
     transfers,
     ...describeParts(trace, model),
     steps: events,

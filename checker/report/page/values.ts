@@ -110,7 +110,7 @@ export const formatAction = (
   return `${action}(${inner.length === 1 ? inner[0][1] : inner.map(([name, text]) => (name === "self" ? text : `${name}=${text}`)).join(", ")})`;
 };
 
-export const getMessageType = (message: TracedMessage): string =>
+export const getMessageType = (message: Pick<TracedMessage, "value">): string =>
   isObject(message.value) ? String(message.value.type ?? "message") : formatValue(message.value);
 
 export const listMessageFields = (message: TracedMessage): [string, Json][] =>

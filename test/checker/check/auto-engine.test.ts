@@ -42,6 +42,9 @@ test("an instance of millions of states ends at the merged proof, and says what 
     merged: { holds: ["isOnMajority", "writes", "deadlock"] },
   });
   expect(result.states).toBeLessThan(200_000);
+  expect(result.cut["network.atMost"]).toBeGreaterThan(0);
+  expect(resultText(result)).toMatch(/any number of messages in flight.* cut=\d+/s);
+  expect(resultText(result)).not.toContain("cut off");
   expect(result.stoppedBy).toBeUndefined();
   expect(resultText(result)).toMatch(
     /counts only the exact search.*skipped +the network's overflow.*, self-checks at this size/s,

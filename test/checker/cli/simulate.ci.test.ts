@@ -45,6 +45,16 @@ test("the printed rerun command gives the same output", async () => {
   );
 });
 
+test("the rerun command of --liveness finds the same stuck run", async () => {
+  const target = ["paxos/3-2-2-live", "--property", "lastDecides"];
+  const mutant = ["--mutant", "promises need not arrive"];
+  const first = await runCli(cwd, "simulate", ...target, ...mutant, "--liveness", "--seed", "1");
+  const [, options] = /rerun +quorate .* (--liveness .*)/.exec(first.stdout)!;
+  const again = await runCli(cwd, "simulate", ...target, ...mutant, ...options.split(" "));
+  expect(first.stdout).toContain("the liveness property lastDecides does not hold");
+  expect(normalised(again.stdout)).toBe(normalised(first.stdout));
+});
+
 test("the trace that simulate saves can be replayed", async () => {
   const { stdout } = await runCli(cwd, "simulate", `${counters}#violated`, "--seed", "2");
   const [, file] = /quorate replay (\S+)/.exec(stdout)!;

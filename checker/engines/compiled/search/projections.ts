@@ -2,7 +2,7 @@
 import { AT } from "../../../../specs/language/process-metadata.ts";
 import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import type { ProjectionCounter, StatePart } from "../../../search/search.ts";
-import type { PartLayout, ValueLayout } from "../state/encoding/layout.ts";
+import type { Layout, PartLayout, ValueLayout } from "../state/encoding/layout.ts";
 import { listBitFields } from "../state/encoding/masks.ts";
 import { type ConditionalMask, countDistinct } from "./count-distinct.ts";
 import type { Stepper } from "./stepper.ts";
@@ -11,11 +11,21 @@ import type { Stepper } from "./stepper.ts";
 const MAX_WORDS = 8_000_000;
 
 export const createProjectionCounter = (
-  { kernel, layout: { root, words } }: Stepper,
+  { kernel, layout }: Stepper,
   maxStates: number,
+): ProjectionCounter =>
+  countProjections(layout, Math.min(kernel.count, maxStates), (states) =>
+    kernel.arena(0, states).slice(0, states * layout.words),
+  );
+
+/** `copyStates` returns the words of that many packed states, one after the other. */
+export const countProjections = (
+  { root, words }: Pick<Layout, "root" | "words">,
+  maxStates: number,
+  copyStates: (states: number) => Int32Array,
 ): ProjectionCounter => {
-  const states = Math.min(kernel.count, maxStates, Math.floor(MAX_WORDS / words));
-  const arena = kernel.arena(0, states).slice(0, states * words);
+  const states = Math.min(maxStates, Math.floor(MAX_WORDS / words));
+  const arena = copyStates(states);
   const listConditions = ({ path, positions }: StatePart): ConditionalMask[] => {
     if (positions === undefined) return [];
     const locals = findParts(root, path);

@@ -14,6 +14,7 @@ import {
   formatValue,
   getAtPath,
   getMaxWholeLength,
+  getMessageType,
   isObject,
   isSame,
   listChanges,
@@ -273,3 +274,11 @@ export const wrapLines = (texts: readonly string[], maxLength: number): string[]
     }
     return wrapped;
   });
+
+/** A message that a full network drops has no arrow, so its sender's lane names it. */
+export const describeDrops = (data: TraceData, step: number): string[] => {
+  const dropped = (data.facts.dropped ?? []).filter(
+    (send) => send.step === step && !isHidden(data, [send.in]),
+  );
+  return [...new Set(dropped.map((send) => `full: drops ${getMessageType(send)}`))];
+};

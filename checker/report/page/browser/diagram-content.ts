@@ -6,6 +6,7 @@ import { formatValue } from "../values.ts";
 import {
   buildColumns,
   describeAction,
+  describeDrops,
   describeProcessReads,
   getShownParts,
   type LaneName,
@@ -117,7 +118,8 @@ export const buildContent = (
         const isNamedHere = isRace && step > 0 && by === name;
         const action = isNamedHere ? describeAction(data, step, stored) : [];
         const calls = by === name ? (getShownParts(data)?.calls[step] ?? []) : [];
-        return [...action, ...calls.map(shortenCall), ...stored.map(({ text }) => text)];
+        const drops = by === name ? describeDrops(data, step) : [];
+        return [...action, ...calls.map(shortenCall), ...stored.map(({ text }) => text), ...drops];
       }),
       reads: process === undefined ? [] : describeProcessReads(data, process),
     };

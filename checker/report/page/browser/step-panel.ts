@@ -103,7 +103,7 @@ const describeActor = ({ by, environment }: StepEvent): string =>
     ? `by the environment${by === undefined ? "" : `, to ${by}`}`
     : `by ${by ?? "no process"}`;
 
-const renderMessage = (verb: string, { value }: TracedMessage, note: Child) =>
+const renderMessage = (verb: string, { value }: Pick<TracedMessage, "value">, note: Child) =>
   el(
     "tr",
     {},
@@ -127,6 +127,9 @@ const renderEffects = (
     ...received.map((message) => renderMessage("received", message, describeOrigin(message))),
     ...lost.map((message) => renderMessage("lost", message, describeOrigin(message))),
     ...sent.map((message) => renderMessage("sent", message, describeFate(message))),
+    ...(facts.dropped ?? [])
+      .filter(({ step }) => step === index)
+      .map((message) => renderMessage("sent", message, `dropped, because ${message.in} is full`)),
   ];
   const calls = facts.parts?.calls[index] ?? [];
   const changeRows = renderChanges(facts, states[index - 1], states[index], calls.length > 0);

@@ -1,0 +1,206 @@
+// Takes the faults out of a counterexample that its bug does not need.
+//
+// A trace that is not the shortest may have a crash that has nothing to do with the bug, and its reader
+// would blame that crash. So each fault is left out in turn, or replaced by an ordinary step, such as
+// the delivery of the message that it lost. If the other steps still fail, that run is shown instead.
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
+import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
+import { formatStep, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getStateKey } from "../../model/state/state-key.ts";
+import type { Finding } from "../../search/search.ts";
+import { endsAsClaimed } from "../../trace/confirm-trace.ts";
+import { type RunStep, reconstructRun, type SpecRun } from "../../trace/reconstruct-run.ts";
+import { RealLoops } from "./real-loops.ts";
+import { RealSteps, type StepSource } from "./real-steps.ts";
+
+/** Each attempt replays the run, so the work is limited by the steps that are replayed in all. */
+const MAX_REPLAYED_STEPS = 5_000;
+/** Without the fault, the steps of a loop may need a few rounds until they repeat a state. */
+const LOOP_ROUNDS = 3;
+
+interface Move {
+  readonly action: ModelAction;
+  readonly args: Arguments;
+}
+
+const isFault = ({ action, args }: Move): boolean =>
+  action.role === "fault" || action.faultWhen?.(args) === true;
+
+const listStates = ({ initial, steps }: SpecRun): PlainState[] => [
+  initial,
+  ...steps.map(({ after }) => after),
+];
+
+/** Returns the finding with another run, or itself. It pauses after each attempt. */
+export function* omitNeedlessFaults(
+  model: Model,
+  finding: Finding,
+  source?: StepSource,
+): Generator<void, Finding> {
+  const editor = new RunEditor(model, finding, source);
+  for (let best = editor.preferOrdinarySteps(finding); ; ) {
+    const better = yield* editor.omitOneFault(best);
+    if (better === undefined) return best;
+    best = better;
+  }
+}
+
+class RunEditor {
+  readonly #model: Model;
+  readonly #evaluator: PropertyEvaluator;
+  readonly #source: StepSource | undefined;
+  #real: RealSteps | undefined;
+  #replayedSteps = 0;
+
+  constructor(model: Model, { property }: Finding, source: StepSource | undefined) {
+    const isViolated = ({ name }: { readonly name: string }) => name === property;
+    this.#model = {
+      ...model,
+      invariants: model.invariants.filter(isViolated),
+      steps: model.steps.filter(isViolated),
+      liveness: model.liveness.filter(isViolated),
+      refinements: [],
+      witnesses: [],
+      symmetric: [],
+      skipsAudits: true,
+    };
+    this.#evaluator = new PropertyEvaluator(this.#model);
+    this.#source = source;
+  }
+
+  /**
+   * A finding has only states, and a trace names the first action that connects two of them. So the
+   * delivery of a message that is ignored could be shown as its loss.
+   */
+  preferOrdinarySteps(finding: Finding): Finding {
+    const { steps } = this.#reconstruct(finding);
+    const { kind, loop = kind === "step" ? steps.length - 1 : steps.length, isTaken } = finding;
+    const toKey = (state: PlainState | undefined) =>
+      state && getStateKey(this.#model.variables, state);
+    const hasOrdinaryTwin = ({ before, after }: RunStep): boolean =>
+      this.#listOrdinaryMoves(before).some(
+        (move) => toKey(this.#take(move, before)?.after) === toKey(after),
+      );
+    const twins = steps.map((step, i) => i < loop && isFault(step) && hasOrdinaryTwin(step));
+    if (!twins.includes(true)) return finding;
+    return {
+      ...finding,
+      isTaken: (step, index, args) =>
+        twins[step - 1]
+          ? !isFault({ action: this.#model.actions[index], args })
+          : (isTaken?.(step, index, args) ?? true),
+    };
+  }
+
+  *omitOneFault(finding: Finding): Generator<void, Finding | undefined> {
+    const run = this.#reconstruct(finding);
+    const faults = run.steps.filter(isFault).length;
+    for (let at = run.steps.length - 1; at >= 0; at--) {
+      if (!isFault(run.steps[at])) continue;
+      const ordinary = this.#listOrdinaryMoves(run.steps[at].before);
+      for (const instead of [[], ...ordinary.map((move) => [move])]) {
+        if (this.#replayedSteps > MAX_REPLAYED_STEPS) return undefined;
+        const found = yield* this.#tryInstead(finding, run, at, instead);
+        const other = found && this.preferOrdinarySteps(found);
+        if (other && this.#reconstruct(other).steps.filter(isFault).length < faults) return other;
+        yield;
+      }
+    }
+    return undefined;
+  }
+
+  #reconstruct({ kind, property, run, isTaken }: Finding): SpecRun {
+    return reconstructRun(this.#model, run(), kind === "step" ? property : undefined, isTaken);
+  }
+
+  /** Another run may meet an error of the spec. That must not cost the violation. */
+  *#tryInstead(
+    finding: Finding,
+    run: SpecRun,
+    at: number,
+    instead: readonly Move[],
+  ): Generator<void, Finding | undefined> {
+    const prefix = { ...run, steps: run.steps.slice(0, at) };
+    const rest = [...instead, ...run.steps.slice(at + 1)];
+    try {
+      if (finding.loop === undefined) return this.#findFailure(finding, prefix, rest);
+      const loop = run.steps.filter((_, i) => i >= finding.loop! && i !== at);
+      const rounds = Array.from({ length: LOOP_ROUNDS - 1 }, () => loop).flat();
+      return yield* this.#findLoop(finding, run, this.#replay(prefix, [...rest, ...rounds]));
+    } catch (error) {
+      if (error instanceof SpecError) return undefined;
+      throw error;
+    }
+  }
+
+  #findFailure(finding: Finding, prefix: SpecRun, rest: readonly Move[]): Finding | undefined {
+    const hasFailed = (run: SpecRun) => endsAsClaimed(this.#model, this.#evaluator, run, finding);
+    const run = this.#replay(prefix, rest, finding.kind === "deadlock" ? undefined : hasFailed);
+    if (!hasFailed(run)) return undefined;
+    const states = listStates(run);
+    const { kind, property } = finding;
+    return { kind, property, depth: states.length, run: () => states };
+  }
+
+  /** The advice stays, so the new loop must be as hard to assume away as the old one. */
+  *#findLoop(finding: Finding, old: SpecRun, run: SpecRun): Generator<void, Finding | undefined> {
+    const real = (this.#real ??= new RealSteps(this.#model, this.#source));
+    const states = listStates(run).map((state) => real.encode(state));
+    const [found] = yield* new RealLoops(this.#model, real).explainRuns([states], 0);
+    if (found === undefined) return undefined;
+    const listRepeated = ({ steps }: SpecRun, { loop }: Finding) =>
+      steps.slice(loop).map(({ action }) => action.name);
+    const before = listRepeated(old, finding);
+    const now = listRepeated(this.#reconstruct(found), found);
+    const isAlike = finding.fullyFair
+      ? found.fullyFair && now.every((name) => before.includes(name))
+      : [...before, ...now].every((name) => before.includes(name) && now.includes(name));
+    if (!isAlike || JSON.stringify(found.choice) !== JSON.stringify(finding.choice))
+      return undefined;
+    const { depth, loop, isTaken } = found as Required<Finding>;
+    const forced = finding.forced?.filter((name) => now.includes(name));
+    return { ...finding, depth, run: found.run, loop, isTaken, ...(forced && { forced }) };
+  }
+
+  /** Skips each move that cannot be taken, such as the restart after an omitted crash. */
+  #replay(prefix: SpecRun, moves: readonly Move[], isOver?: (run: SpecRun) => boolean): SpecRun {
+    const run = { ...prefix, steps: [...prefix.steps] };
+    for (const move of moves) {
+      const step = this.#take(move, run.steps.at(-1)?.after ?? run.initial);
+      if (step === undefined) continue;
+      run.steps.push(step);
+      // A step out of the bounds may break an invariant, but no run goes on from there.
+      if (isOver?.(run)) break;
+      if (this.#evaluator.findFailedWithin(step.after) !== undefined) run.steps.pop();
+    }
+    return run;
+  }
+
+  #take(move: Move, before: PlainState): RunStep | undefined {
+    const model = this.#model;
+    const { action } = move;
+    this.#replayedSteps++;
+    const text = formatStep(model, action, move.args);
+    const args = listArguments(model, action, before).find(
+      (one) => formatStep(model, action, one) === text,
+    );
+    if (args === undefined || !isActionEnabled(model, action, before, args)) return undefined;
+    const after = applyOrCut(model, action, before, args);
+    if (after instanceof CutStep) return undefined;
+    const bound = this.#evaluator.findFailedAllow(before, after, { name: action.name, args });
+    const isIdle = getStateKey(model.variables, before) === getStateKey(model.variables, after);
+    return bound !== undefined || isIdle ? undefined : { action, args, before, after };
+  }
+
+  #listOrdinaryMoves(state: PlainState): Move[] {
+    const model = this.#model;
+    return model.actions.flatMap((action) =>
+      listArguments(model, action, state)
+        .filter((args) => !isFault({ action, args }) && isActionEnabled(model, action, state, args))
+        .map((args) => ({ action, args })),
+    );
+  }
+}

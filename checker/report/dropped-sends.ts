@@ -1,0 +1,52 @@
+// Finds the messages of a trace that a full network dropped. They change no variable, so without this
+// the step would seem to send nothing.
+import type { Model } from "../model/definition/model.ts";
+import { getMessageSchema, type NetworkSchema } from "../model/schema/schema.ts";
+import { argumentsFromJson, stateFromJson, toJson } from "../model/semantics/json.ts";
+import { applyOrCut } from "../model/semantics/overflow.ts";
+import { listLossyNetworks } from "../model/state/leaves.ts";
+import { recordDroppedSends } from "../model/state/networks.ts";
+import type { Json, Trace } from "../result.ts";
+import { isSameJson } from "./state-shape.ts";
+
+export interface DroppedSend {
+  readonly step: number;
+  /** The name of the network, such as `network` or `node[].inbox`. */
+  readonly in: string;
+  readonly value: Json;
+}
+
+/** Takes each step again, so it also works on a saved trace. */
+export const listDroppedSends = (
+  { steps }: Trace,
+  model: Model,
+): (DroppedSend & { readonly schema: NetworkSchema })[] => {
+  const networks = listLossyNetworks(model.variables);
+  if (networks.length === 0) return [];
+  return steps.slice(1).flatMap(({ action: name, args }, i) => {
+    const dropped = tryStep(model, name, args, steps[i].state);
+    return networks.flatMap(({ name: bound, schema }) =>
+      dropped
+        .filter((one) => one.network === schema)
+        .map(({ message }) => toJson(getMessageSchema(schema), message))
+        // An effect may be attempted twice, so equal messages of one step are shown once.
+        .filter((value, at, all) => all.findIndex((one) => isSameJson(one, value)) === at)
+        .map((value) => ({ step: i + 1, in: bound.replace(/\.atMost$/, ""), value, schema })),
+    );
+  });
+};
+
+type Step = Trace["steps"][number];
+
+const tryStep = (model: Model, name: string, args: Step["args"], before: Step["state"]) => {
+  const action = model.actions.find((one) => one.name === name);
+  if (action === undefined) return [];
+  try {
+    const state = stateFromJson(model.variables, before);
+    const decoded = argumentsFromJson(action, args);
+    return recordDroppedSends(() => applyOrCut(model, action, state, decoded));
+  } catch {
+    // A trace may show a step that the spec can no longer take.
+    return [];
+  }
+};

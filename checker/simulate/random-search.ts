@@ -1,0 +1,113 @@
+// A simulation in the form of a search, so that it can take turns with others (check/random-turns.ts).
+import { SpecError } from "../../specs/language/spec-error.ts";
+import { DEFAULT_TUNING } from "../engines/compiled/kernel/tuning.ts";
+import { decode } from "../engines/compiled/state/encoding/decode.ts";
+import type { Model } from "../model/definition/model.ts";
+import { realClock } from "../platform/runtime.ts";
+import type { Finding, RunnableSearch } from "../search/search.ts";
+import { explainFailure } from "./build-result.ts";
+import {
+  type Counterexample,
+  type FailingRun,
+  type SimulationPlan,
+  Simulator,
+} from "./simulator.ts";
+
+/** The exact search compares the same code with the reference engine, which also replays any failure. */
+const TUNING = { ...DEFAULT_TUNING, comparedSteps: 100 };
+
+/** Learning a path runs the spec's code, and takes as long as generating this many steps. */
+const STEPS_PER_LEARNED_PATH = 50;
+
+export class RandomSearch implements RunnableSearch {
+  readonly engine = "compiled";
+  readonly states = 0;
+  readonly generated = 0;
+  readonly depth = 0;
+  readonly queue = 0;
+  readonly bytes = 0;
+  readonly cut = {};
+  readonly taken = {};
+  readonly witnessed = new Map();
+  /** At most one. While it is shrunk, this is the shortest so far, so that a limit cannot lose it. */
+  findings: readonly Finding[] = [];
+  failure: RunnableSearch["failure"];
+  /** When `work` reaches this, `advance` returns "turnOver". A failure is shrunk whatever that costs. */
+  maxWork = Number.POSITIVE_INFINITY;
+  readonly #model: Model;
+  readonly #plan: SimulationPlan;
+  #simulator: Simulator | undefined;
+  #task!: Generator<"turnOver" | undefined, void>;
+
+  constructor(model: Model, plan: SimulationPlan) {
+    this.#model = model;
+    this.#plan = plan;
+    this.recover();
+  }
+
+  /** The cost so far, in generated steps. It does not depend on the machine. */
+  get work(): number {
+    if (this.#simulator === undefined) return 0;
+    const { space, statistics, successors, liveness } = this.#simulator;
+    const learning = STEPS_PER_LEARNED_PATH * successors.learnedPaths;
+    return space.generated + statistics.steps + statistics.runs + learning + (liveness?.work ?? 0);
+  }
+
+  recover(): void {
+    this.#simulator = undefined;
+    this.#task = this.#search();
+  }
+
+  continueAfterViolation(): void {}
+
+  explainTimeout(error: Error): SpecError {
+    return (
+      this.#simulator?.createHangError(error) ??
+      new SpecError(`${this.#model.spec.name} ${error.message}`)
+    );
+  }
+
+  advance(milliseconds: number): ReturnType<RunnableSearch["advance"]> {
+    const deadline = realClock.now() + milliseconds;
+    do {
+      const { done, value } = this.#task.next();
+      if (done) return "violated";
+      if (value !== undefined) return value;
+    } while (realClock.now() < deadline);
+    return "more";
+  }
+
+  *#search(): Generator<"turnOver" | undefined, void> {
+    const simulator = new Simulator(this.#model, this.#plan, TUNING);
+    this.#simulator = simulator;
+    while (simulator.step() !== "violation")
+      yield this.work >= this.maxWork ? "turnOver" : undefined;
+    const failing = simulator.failingRun!;
+    const isError = failing.failure.kind === "error";
+    let found: Counterexample = failing.stuck
+      ? { loop: failing.stuck.finding }
+      : { run: { ...failing.run, isShortest: false } };
+    if (!isError) this.findings = [this.#toFinding(simulator, failing, found)];
+    const shrinking = simulator.shrink(failing);
+    let step = shrinking.next();
+    for (; !step.done; step = shrinking.next()) {
+      if (step.value.loop) this.findings = [step.value.loop];
+      yield;
+    }
+    found = step.value ?? found;
+    const finding = this.#toFinding(simulator, failing, found);
+    if (isError) {
+      this.failure = finding;
+      throw explainFailure(this.#model, failing.failure, finding.run(), true);
+    }
+    this.findings = [finding];
+  }
+
+  #toFinding(simulator: Simulator, { failure }: FailingRun, found: Counterexample): Finding {
+    if (found.loop !== undefined) return found.loop;
+    const { states } = simulator.statesOn(found.run, failure);
+    const run = states.map((words) => decode(simulator.layout.root, words));
+    const kind = failure.kind === "error" ? "invariant" : failure.kind;
+    return { kind, property: failure.property, depth: run.length, run: () => run };
+  }
+}

@@ -1,0 +1,106 @@
+import { expect, test } from "vitest";
+import { omitNeedlessFaults } from "../../../../checker/engines/merged/needless-faults.ts";
+import { RealLoops } from "../../../../checker/engines/merged/real-loops.ts";
+import { RealSteps } from "../../../../checker/engines/merged/real-steps.ts";
+import { check } from "../../../../checker/index.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Model } from "../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { applyAction, listArguments } from "../../../../checker/model/semantics/step.ts";
+import { buildState } from "../../../../checker/model/state/build-state.ts";
+import type { Finding } from "../../../../checker/search/search.ts";
+import { buildCounterexample } from "../../../../checker/trace/build-trace.ts";
+import { replayExactly } from "../../../../checker/trace/replay-exactly.ts";
+import { boolean, loses, range } from "../../../../specs/language/index.ts";
+import { ASK, always, buildDesign, NOISE, on, serve, skip, step } from "./liveness-traps.ts";
+import { finish } from "./proofs.ts";
+
+/** It asks once, with some noise. A `stumble` is a fault that changes nothing that matters. */
+const buildOneShot = (parts: Untyped = {}) =>
+  buildModel(
+    buildDesign({
+      parts: (net) => ({
+        state: { hasStumbled: boolean },
+        init: { hasStumbled: false },
+        actions: {
+          ask: step(
+            (s) => !s.flag,
+            (s) => [(s.flag = true), s.net.send(ASK), s.net.send(NOISE)],
+          ),
+          lose: loses(net),
+          serve: serve(net),
+          skip: skip(net),
+          stumble: step(always, (s) => (s.hasStumbled = true), "fault"),
+        },
+        ...parts,
+      }),
+    }),
+  );
+
+/** A step is the name of an action, and for `lose` also the type of its message. */
+const takeSteps = (model: Model, steps: string[]) => {
+  const states = [buildState(model.variables, model.initials[0], "init")];
+  for (const [name, type = ""] of steps.map((one) => one.split(" "))) {
+    const action = model.actions.find((one) => one.name === name)!;
+    const before = states.at(-1)!;
+    const args = listArguments(model, action, before).find((one) =>
+      JSON.stringify(one).includes(type),
+    )!;
+    states.push(applyAction(model, action, before, args));
+  }
+  return states;
+};
+
+const listActions = (model: Model, finding: Finding) => {
+  const trace = buildCounterexample(model, finish(omitNeedlessFaults(model, finding)));
+  expect(replayExactly(trace, model.instance).confirmed).toBe(true);
+  return trace.steps.slice(1).map(({ action }) => action);
+};
+
+test("a violation of an invariant loses the faults that it does not need", () => {
+  const model = buildOneShot({ invariants: { idle: (s: Untyped) => !s.done } });
+  const run = takeSteps(model, ["stumble", "ask", "stumble", "serve"]);
+  const finding = { kind: "invariant", property: "idle", depth: 5, run: () => run } as const;
+  expect(listActions(model, finding)).toEqual(["ask", "serve"]);
+});
+
+test("a stuck run keeps the loss that it needs, and delivers the other message", () => {
+  const model = buildOneShot();
+  const real = new RealSteps(model);
+  const run = takeSteps(model, ["stumble", "ask", "lose Ask", "lose Noise"]);
+  const packed = run.map((state) => real.encode(state));
+  const [finding] = finish(new RealLoops(model, real).explainRuns([packed], 0));
+  expect(buildCounterexample(model, finding).steps[1].action).toBe("stumble");
+  expect(listActions(model, finding)).toEqual(["ask", "lose", "skip"]);
+});
+
+test("a merged search shows no reboot for a permit that is counted from the wrong request", async () => {
+  const design = buildDesign({
+    limits: { atMost: 3, whenFull: "loseNewest" },
+    parts: (net) => ({
+      state: { now: range(0, 3), asked: range(0, 3), until: range(0, 5), closed: range(0, 5) },
+      init: { now: 0, asked: 0, until: 0, closed: 0 },
+      actions: {
+        tick: step(
+          (s) => s.now < 3,
+          (s) => s.now++,
+        ),
+        keep: step(always, (s) => [(s.asked = s.now), s.net.send(ASK)]),
+        extend: on(net, "Ask", (s) => s.done || [(s.closed = s.now + 2), s.net.send(NOISE)]),
+        kept: on(net, "Noise", (s) => (s.until = s.asked + 2)),
+        move: step(
+          (s) => s.closed <= s.now,
+          (s) => (s.done = true),
+        ),
+        reboot: step(always, (s) => (s.closed = s.now + 2), "fault"),
+        lose: loses(net),
+      },
+      liveness: {},
+      invariants: { alone: (s: Untyped) => !s.done || s.until <= s.now },
+    }),
+  });
+  const { violations, properties } = await check(design, { engine: "merged" });
+  const actions = violations[0].steps.map(({ action }) => action);
+  expect(actions).not.toContain("reboot");
+  expect(properties.alone.depth).toBe(actions.length);
+});
