@@ -83,8 +83,8 @@ export class Approximation {
     return {
       networks: this.networks,
       ...this.changes,
+      uncheckedInvariants: [...this.#invariants.unchecked],
       notChecked: [
-        ...this.#invariants.unchecked,
         ...listUncheckedProperties(this.#model.instance),
         ...[...this.#assumedGuards].map((action) => `the guard of ${action}`),
       ],

@@ -26,6 +26,9 @@ const MAX_READINGS = 1_000;
 /** A read that matches more messages than this has too many subsets to try. */
 const MAX_SUBSET_MESSAGES = 6;
 
+/** Up to this many messages are inserted into a pool one by one, which is faster than sorting it. */
+const MAX_INSERTIONS = 32;
+
 /** How many copies of each message a reading has assumed. */
 export type AssumedCopies = ReadonlyMap<unknown, number>;
 
@@ -34,6 +37,8 @@ export interface ReadingOptions {
   readonly triesSubsets: boolean;
   /** What an earlier reading of the same step has assumed. */
   readonly assumed?: AssumedCopies | undefined;
+  /** Whether `sent` also gets the messages that the pool has already. */
+  readonly recordsCopies?: boolean;
 }
 
 /** One run of a function of the spec, with one answer for each of its reads. */
@@ -45,13 +50,15 @@ export class Reading<T = unknown> {
   readonly choices: [chosen: number, count: number][] = [];
   /** Whether the function has read a pool, so that its result may change when that grows. */
   hasRead = false;
+  /** Whether the function has taken a message out of a network. A pool keeps it all the same. */
+  hasConsumed = false;
   /** Whether there are too many further readings to try them. */
   isCutOff = false;
   #copies: Map<unknown, number> | undefined;
 
   constructor(
     private readonly script: readonly number[],
-    private readonly options: ReadingOptions,
+    readonly options: ReadingOptions,
   ) {}
 
   get assumed(): Map<unknown, number> {
@@ -141,12 +148,15 @@ export class MessagePool extends PlainBag {
   /** A sent message joins the pool only if its step turns out to fit the view. */
   override send(message: Untyped): void {
     const member = this.collectionType.toMember(message);
-    if (this.position(member) < 0) current?.sent.push([this.collectionType.name, member]);
+    if (current?.options.recordsCopies || this.position(member) < 0)
+      current?.sent.push([this.collectionType.name, member]);
   }
   add(message: Untyped): void {
     this.send(message);
   }
-  override consume(): void {}
+  override consume(): void {
+    if (current) current.hasConsumed = true;
+  }
   override clear(): void {}
 
   protected override contains(message: unknown): boolean {
@@ -174,11 +184,34 @@ export const extendPool = (
   if (network instanceof MessagePool && messages.length === 0) return network;
   const collectionType = getCollectionType(network.collectionType.schema, name);
   const compare = (one: unknown, other: unknown) => compareValues(collectionType.of, one, other);
-  const members = [...network, ...messages]
-    .sort(compare)
-    .filter((message, i, all) => i === 0 || compare(all[i - 1], message) !== 0);
+  const members =
+    network instanceof MessagePool && messages.length <= MAX_INSERTIONS
+      ? insertAll(network.receivable(), messages, compare)
+      : [...network, ...messages]
+          .sort(compare)
+          .filter((message, i, all) => i === 0 || compare(all[i - 1], message) !== 0);
   const copies = members.map(() => 1);
   return freezeCollection(new MessagePool(collectionType, new CollectionContents(members, copies)));
+};
+
+/** Returns a sorted copy with those of the messages that it lacks. */
+const insertAll = (
+  sorted: readonly unknown[],
+  messages: readonly unknown[],
+  compare: (one: unknown, other: unknown) => number,
+): unknown[] => {
+  const members = [...sorted];
+  for (const message of messages) {
+    let [low, high] = [0, members.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (compare(members[middle], message) < 0) low = middle + 1;
+      else high = middle;
+    }
+    if (low === members.length || compare(members[low], message) !== 0)
+      members.splice(low, 0, message);
+  }
+  return members;
 };
 
 const messageKeys = new WeakMap<object, string>();

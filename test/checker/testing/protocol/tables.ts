@@ -33,3 +33,10 @@ export const chainTable = defineTable({
     partOf: () => "all",
   },
 });
+
+/** Returns the report of the first row that fails. */
+export const findFailure = (table: object): Promise<string> =>
+  runTable(table).then(
+    () => "every row has passed",
+    (error: Error) => error.message,
+  );

@@ -1,0 +1,403 @@
+// Finds the moves of the spec for one step of a node, starting from one candidate.
+//
+// A leader receives its last Receipt, stores that the round is finished, and offers the next one to
+// b and c. The path of moves has three parts:
+//
+// 1. The handler of the received message: count(Receipt). If the node has ignored the message, the
+//    spec loses it instead, and it waits in the node's inbox in case the node answers late.
+// 2. Moves that the step shows, because they send one of the node's messages, or change the view as
+//    the node did: begin(), offer(b), offer(c). A move that shows nothing is *silent*. Only a few
+//    are allowed, and only if there is no path without them.
+// 3. Moves that the step probably includes although it cannot show them: the handlers of the node's
+//    messages to itself, and the spec's fault for a crash.
+import {
+  getParameterSchema,
+  type ModelAction,
+  type Parameter,
+} from "../../model/definition/model.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import {
+  addToInbox,
+  type Candidate,
+  includesMessage,
+  type Mailbox,
+  removeFromInbox,
+  updateOwed,
+} from "./candidate.ts";
+import { isIdle, type NodeStep } from "./node-step.ts";
+import { isOwnMessage, type SpecMessage } from "./spec-messages.ts";
+import type { Move, MoveOptions, SpecMoves } from "./spec-moves.ts";
+import type { ViewGoal } from "./view-goal.ts";
+
+/** Ends a cycle of moves that keep changing the memory, such as a node's ticks to itself. */
+const MAX_UNSHOWN_MOVES = 8;
+
+/** How far a search goes. */
+export interface Effort {
+  /** Whether it may lose a message that the node reacts to, and handle one late. */
+  readonly triesLosses: boolean;
+  readonly maxSilentMoves: number;
+  /** Whether it tries all values of large domains, and not only the likely ones. */
+  readonly isWide?: true;
+  /** Whether it finds every path, and not only the likely ones. */
+  readonly findsAll?: true;
+}
+
+/** What a search needs to know about the run. */
+export interface StepContext {
+  readonly moves: SpecMoves;
+  readonly step: NodeStep;
+  readonly goal: ViewGoal;
+  /** A step may change memory many times, so a view of it does not show every value. */
+  readonly showsMemory: boolean;
+  /** Whether the node may repeat a message although the spec does not. */
+  readonly mayResend: (message: SpecMessage) => boolean;
+  /** Whether the search has to stop. */
+  readonly isExhausted: () => boolean;
+}
+
+export interface Path {
+  readonly state: PlainState;
+  readonly moves: readonly Move[];
+  readonly sent: readonly SpecMessage[];
+  readonly lost: readonly SpecMessage[];
+  readonly inbox: Mailbox["inbox"];
+  /** The number of the step's received messages that are handled or lost. */
+  readonly receivedCount: number;
+  readonly silentCount: number;
+  readonly cost: number;
+}
+
+/** A move, with the message that it handles, if that is one from the inbox. */
+interface Option {
+  readonly move: Move;
+  readonly message?: SpecMessage;
+  readonly isOwn?: boolean;
+}
+
+export class StepMatcher {
+  /** The path that has left the least unexplained, among those that have lost no message. */
+  closest: { readonly path: Path; readonly distance: number } | undefined;
+  readonly #ends: Path[] = [];
+  readonly #visited = new Set<string>();
+  readonly #mailbox: Mailbox;
+
+  constructor(
+    private readonly context: StepContext,
+    private readonly from: Candidate,
+    private readonly effort: Effort,
+  ) {
+    this.#mailbox = from.mailboxes[context.step.node];
+  }
+
+  /** Returns a candidate for each path that it finds. */
+  run(): Candidate[] {
+    const { offered = [], cause } = this.context.step;
+    let inbox = offered.reduce((all, one) => addToInbox(all, one), this.#mailbox.inbox);
+    // A crash loses the node's messages to itself, so they are no longer likely to arrive.
+    if (cause === "crash") inbox = inbox.map(({ message }) => ({ message, isOwn: false }));
+    const { state } = this.from;
+    const start = { moves: [], sent: [], lost: [], receivedCount: 0, silentCount: 0, cost: 0 };
+    this.#receive({ ...start, state, inbox });
+    return this.#ends.map((end) => this.#toCandidate(end));
+  }
+
+  /** Lists the node's messages that neither this path nor an earlier step explains. */
+  listUnexplained(path: Path): SpecMessage[] {
+    return this.#listUnsent(path).filter((message) => !this.context.mayResend(message));
+  }
+
+  /** Lists the node's messages that the spec has not sent in this path, and does not owe. */
+  #listUnsent({ sent }: Path): SpecMessage[] {
+    return this.context.step.sent.filter(
+      (message) => !includesMessage(sent, message) && !includesMessage(this.#mailbox.owed, message),
+    );
+  }
+
+  /** Handles or loses the next received message. Returns whether that has led to an end. */
+  #receive(path: Path): boolean {
+    const { step, moves, goal } = this.context;
+    const message = step.received[path.receivedCount];
+    if (message === undefined) return this.#extend(path);
+    if (!this.#visit(path)) return false;
+    const next = { ...path, receivedCount: path.receivedCount + 1 };
+    const lose = (cost: number) =>
+      this.#receive({
+        ...next,
+        lost: [...path.lost, message],
+        inbox: addToInbox(path.inbox, message),
+        cost: path.cost + cost,
+      });
+    const isIgnored = isIdle(step) && goal.changed.length === 0;
+    if (isIgnored && !this.effort.findsAll) return lose(0);
+
+    const handlers = moves
+      .listHandlers(path.state, message, this.#getOptions(path))
+      .filter(isTaken);
+    let isFound = false;
+    for (const move of handlers) {
+      const cost = Number(isIgnored) + Number(this.#namesOnlyOthers(move, message));
+      isFound = this.#receive(this.#follow(next, { move, message }, cost)) || isFound;
+    }
+    const mayLose = this.effort.triesLosses || handlers.length === 0;
+    if (mayLose && (!isFound || this.effort.findsAll))
+      isFound = lose(Number(!isIgnored && handlers.length > 0)) || isFound;
+    // The handler may need a silent move first, such as the node's recovery from a crash.
+    if (path.silentCount < this.effort.maxSilentMoves)
+      isFound = this.#tryMoves(path, (later) => this.#receive(later)) || isFound;
+    return isFound;
+  }
+
+  /** Adds moves until the path explains the step. Returns whether that has led to an end. */
+  #extend(path: Path): boolean {
+    if (!this.#visit(path)) return false;
+    const { goal, step } = this.context;
+    const distance =
+      goal.listMismatches(this.from.state, path.state).length + this.listUnexplained(path).length;
+    if (distance > 0 && path.lost.length === 0) this.#noteDistance(path, distance);
+    const extend = (longer: Path) => this.#extend(longer);
+    if (distance > 0) return this.#tryMoves(path, extend);
+    // A message that the spec sends again by itself is a better explanation than a duplicate.
+    const mayImprove = this.#listUnsent(path).length > 0;
+    const mayHide = this.effort.findsAll && step.hasChanged;
+    const isImproved = (mayImprove || mayHide) && this.#tryMoves(path, extend, true);
+    if (!isImproved || this.effort.findsAll) this.#finish(path);
+    return true;
+  }
+
+  /** A path that sends what the node has not sent is no closer for it. */
+  #noteDistance(path: Path, unexplained: number): void {
+    const isSurplus = (message: SpecMessage) =>
+      !includesMessage(this.context.step.sent, message) && !this.#mayHandle(message);
+    const distance = unexplained + path.sent.filter(isSurplus).length;
+    if (distance < (this.closest?.distance ?? Infinity)) this.closest = { path, distance };
+  }
+
+  /** Tries each further move, likely ones first. `isComplete` says that none is needed. */
+  #tryMoves(path: Path, proceed: (longer: Path) => boolean, isComplete = false): boolean {
+    const { findsAll } = this.effort;
+    let isFound = false;
+    for (const longer of this.#listLongerPaths(path, isComplete)) {
+      isFound = proceed(longer) || isFound;
+      // Moves that only send a message commute, so one order of them is enough.
+      const onlySends = longer.state === path.state && longer.sent.length > path.sent.length;
+      const isPlainSend = onlySends && this.#countNewlySent(path, longer.moves.at(-1)!) > 0;
+      if (isFound ? !findsAll || isPlainSend : isPlainSend) break;
+    }
+    return isFound;
+  }
+
+  #listLongerPaths(path: Path, isComplete: boolean): Path[] {
+    const { step, goal, showsMemory } = this.context;
+    const isBeforeHandler = path.receivedCount < step.received.length;
+    const ranked: { path: Path; gain: number; doubt: number }[] = [];
+    for (const option of this.#listOptions(path)) {
+      const { move, isOwn } = option;
+      if (!isTaken(move) || this.#isOfAnotherNode(move)) continue;
+      const hasEffect = move.state !== path.state;
+      if (isComplete && hasEffect && !step.hasChanged && !this.effort.findsAll) continue;
+      const touched = goal.listTouched(path.state, move.state);
+      const approached = touched.filter((leaf) => goal.isApproached(leaf, path.state, move.state));
+      if (approached.length < touched.length && !showsMemory) continue;
+      const newlySent = this.#countNewlySent(path, move);
+      const gain = newlySent + approached.length;
+      if (gain === 0 && !hasEffect && !move.sent.some((one) => this.#mayHandle(one))) continue;
+      const silent = Number(gain === 0 && !isOwn);
+      if (path.silentCount + silent > this.effort.maxSilentMoves) continue;
+      if (gain === 0 && isComplete && !this.effort.findsAll) continue;
+      if (newlySent > 0 && !hasEffect && isBeforeHandler) continue;
+      if (silent && this.effort.findsAll && this.#isOfPeer(move)) continue;
+      const longer = this.#follow(path, option, silent + Number(hasEffect && !step.hasChanged));
+      const surplus = move.sent.length - newlySent + (hasEffect && touched.length === 0 ? 1 : 0);
+      ranked.push({
+        path: { ...longer, silentCount: path.silentCount + silent },
+        gain,
+        doubt: surplus + goal.countUnusedValues(move.args),
+      });
+    }
+    ranked.sort((one, other) => other.gain - one.gain || one.doubt - other.doubt);
+    return ranked.map(({ path: longer }) => longer);
+  }
+
+  *#listOptions(path: Path): Iterable<Option> {
+    const { moves } = this.context;
+    const options = this.#getOptions(path);
+    for (const { message, isOwn } of path.inbox.toReversed())
+      if (isOwn || this.effort.triesLosses)
+        for (const move of moves.listHandlers(path.state, message, options))
+          yield { move, message, isOwn };
+    for (const action of moves.localActions)
+      if (this.#mayStart(action))
+        for (const move of moves.listLocalMoves(path.state, action, options)) yield { move };
+  }
+
+  /** A timer or a client may start any action. A fault is no reaction to a message, though. */
+  #mayStart({ role }: ModelAction): boolean {
+    return role !== "fault" || ["timer", "request", "crash"].includes(this.context.step.cause);
+  }
+
+  /** Ends a path that explains the step, after the moves that it probably includes. */
+  #finish(path: Path, unshownCount = 0): void {
+    const { step } = this.context;
+    if (step.cause === "crash") return this.#finishCrash(path);
+    const mayGoOn = step.hasChanged && unshownCount < MAX_UNSHOWN_MOVES;
+    const own = mayGoOn ? this.#findOwnHandler(path) : undefined;
+    if (own) this.#finish(this.#follow(path, own, 0), unshownCount + 1);
+    if (!own || this.effort.findsAll) this.#ends.push(own ? addCost(path, 1) : path);
+  }
+
+  #findOwnHandler(path: Path): Option | undefined {
+    const { moves, goal } = this.context;
+    const isUnshown = (move: Move) =>
+      isTaken(move) &&
+      goal.listTouched(path.state, move.state).length === 0 &&
+      move.sent.every(
+        (one) => this.#mayHandle(one) || includesMessage(this.context.step.sent, one),
+      );
+    for (const { message, isOwn } of path.inbox) {
+      if (!isOwn) continue;
+      const move = moves.listHandlers(path.state, message, this.#getOptions(path)).find(isUnshown);
+      if (move) return { move, message, isOwn };
+    }
+    return undefined;
+  }
+
+  /** Only a built-in fault of this node is known to be its crash. Any other fault may be. */
+  #finishCrash(path: Path): void {
+    const { moves, goal, step } = this.context;
+    const isFault = ({ role }: ModelAction) => role === "fault";
+    const faults = path.moves.some(({ action }) => isFault(action))
+      ? []
+      : moves.localActions
+          .filter(isFault)
+          .flatMap((action) => moves.listLocalMoves(path.state, action, this.#getOptions(path)))
+          .filter((move) => isTaken(move) && !this.#namesOnlyOthers(move))
+          .filter((move) => goal.listTouched(path.state, move.state).length === 0);
+    const isCertain = (move: Move) =>
+      move.action.upon !== undefined && this.#listNamedNodes(move).includes(step.node);
+    const doubt = Number(faults.some(isCertain));
+    for (const move of faults)
+      this.#ends.push(this.#follow(path, { move }, isCertain(move) ? 0 : doubt));
+    this.#ends.push(addCost(path, doubt));
+  }
+
+  /** Appends a move to a path. */
+  #follow(path: Path, { move, message, isOwn }: Option, cost: number): Path {
+    let { inbox } = path;
+    if (message) {
+      // A node may keep a request that it cannot grant yet, so a handler without any effect does
+      // not use its message up.
+      const hasEffect = move.state !== path.state || move.sent.length > 0;
+      const isUsedUp = move.hasConsumed && (hasEffect || isOwn);
+      inbox = isUsedUp ? removeFromInbox(inbox, message) : addToInbox(inbox, message);
+    }
+    for (const one of move.sent)
+      if (this.#mayHandle(one))
+        inbox = addToInbox(inbox, one, isOwnMessage(one, this.context.step.node));
+    return {
+      ...path,
+      state: move.state,
+      moves: [...path.moves, move],
+      sent: move.sent.length === 0 ? path.sent : [...path.sent, ...move.sent],
+      inbox,
+      cost: path.cost + cost,
+    };
+  }
+
+  /**
+   * Whether a message of the spec may be handled without a delivery in the code. That holds for one
+   * to the node itself, and for one to a process that is no node, such as a client.
+   */
+  #mayHandle(message: SpecMessage): boolean {
+    const { step } = this.context;
+    if (isOwnMessage(message, step.node) || !message.isAddressed) return true;
+    return message.receiver === undefined && !includesMessage(step.sent, message);
+  }
+
+  #countNewlySent(path: Path, { sent }: Move): number {
+    if (sent.length === 0) return 0;
+    return this.context.step.sent.filter(
+      (message) => includesMessage(sent, message) && !includesMessage(path.sent, message),
+    ).length;
+  }
+
+  #isOfAnotherNode({ sent }: Move): boolean {
+    const { step } = this.context;
+    return sent.some(
+      (message) =>
+        (message.sender ?? step.node) !== step.node && !includesMessage(step.sent, message),
+    );
+  }
+
+  /** A message without a receiver leaves it to the arguments of its handler to name one. */
+  #namesOnlyOthers(move: Move, message?: SpecMessage): boolean {
+    if (message?.isAddressed) return false;
+    const named = this.#listNamedNodes(move);
+    return named.length > 0 && !named.includes(this.context.step.node);
+  }
+
+  /** Whether the arguments name other nodes where they could have named this one. */
+  #isOfPeer(move: Move): boolean {
+    const { moves, step } = this.context;
+    const mayNameNode = ({ source }: Parameter) =>
+      source.kind === "domain" &&
+      source.domain.kind === "ids" &&
+      source.values.some((value) => moves.messages.findNode(source.domain, value) === step.node);
+    return this.#namesOnlyOthers(move) && move.action.parameters.some(mayNameNode);
+  }
+
+  #listNamedNodes({ action, args }: Move): string[] {
+    const { messages } = this.context.moves;
+    return action.parameters.flatMap(
+      ({ name, source }) => messages.findNode(getParameterSchema(source), args[name]) ?? [],
+    );
+  }
+
+  #getOptions({ sent }: Path): MoveOptions {
+    const getLikelyValues = () => this.context.goal.getLikelyValues(this.from.state);
+    return {
+      node: this.context.step.node,
+      alsoSent: sent,
+      getLikelyValues: this.effort.isWide ? undefined : getLikelyValues,
+    };
+  }
+
+  /** Returns false if the search is over, or has been here before. */
+  #visit(path: Path): boolean {
+    const { moves, isExhausted } = this.context;
+    if (isExhausted()) return false;
+    moves.work++;
+    if (path.moves.length < 2) return true;
+    const key = [
+      moves.getKey(path.state),
+      [...new Set(path.sent.map(({ key }) => key))].sort(),
+      path.inbox.length,
+      path.receivedCount,
+      path.silentCount,
+    ].join("|");
+    return this.#visited.size < this.#visited.add(key).size;
+  }
+
+  #toCandidate(end: Path): Candidate {
+    const { step } = this.context;
+    const { state, lost, inbox } = end;
+    const resent = this.#listUnsent(end);
+    const toOthers = end.sent.filter((message) => !isOwnMessage(message, step.node));
+    const owed = updateOwed(this.#mailbox.owed, toOthers, step.sent);
+    const isSame = inbox === this.#mailbox.inbox && owed === this.#mailbox.owed;
+    const { mailboxes, cost } = this.from;
+    return {
+      state,
+      mailboxes: isSame ? mailboxes : { ...mailboxes, [step.node]: { inbox, owed } },
+      previous: this.from,
+      moves: end.moves,
+      lost,
+      resent,
+      cost: cost + end.cost + Number(resent.length > 0),
+    };
+  }
+}
+
+const isTaken = ({ error }: Move): boolean => error === undefined;
+
+const addCost = (path: Path, cost: number): Path => ({ ...path, cost: path.cost + cost });

@@ -1,0 +1,68 @@
+// Compares states of the spec with the view after one step of a node.
+//
+// The state before the step agrees with the view before it. So only the fields that the code or the
+// spec has changed since then need to be compared, however large the state is.
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { listMismatches, type ObservedPart, type ObservedValues } from "../observation.ts";
+import { approaches, collectScalars, isChanged, ViewChange } from "../view-change.ts";
+import type { NodeStep } from "./node-step.ts";
+
+export class ViewGoal {
+  /** The fields that the code has changed, with their new values. */
+  readonly changed: readonly ObservedPart[];
+  #waypoints: readonly ObservedValues[] | undefined;
+  #likelyValues: Set<unknown> | undefined;
+
+  constructor(
+    private readonly step: NodeStep,
+    before: ObservedValues,
+  ) {
+    const { shown } = step;
+    this.changed =
+      shown === before ? [] : shown.leaves.filter(({ key }, i) => key !== before.leaves[i].key);
+  }
+
+  /** Lists the fields in which a state differs from the view. `start` is where the step began. */
+  listMismatches(start: PlainState, state: PlainState): readonly ObservedPart[] {
+    const leaves = [...new Set([...this.changed, ...this.listTouched(start, state)])];
+    return listMismatches({ key: "", leaves }, state);
+  }
+
+  /** Lists the shown fields that differ between two states. */
+  listTouched(before: PlainState, after: PlainState): ObservedPart[] {
+    if (before === after) return [];
+    return this.step.shown.leaves.filter((leaf) => {
+      const [variable] = leaf.part.at as string[];
+      return before[variable] !== after[variable] && isChanged(leaf, before, after);
+    });
+  }
+
+  /** Whether a move gives this field a value that the code has shown, or one on the way there. */
+  isApproached(leaf: ObservedPart, before: PlainState, after: PlainState): boolean {
+    if (approaches(leaf, before, after)) return true;
+    this.#waypoints ??= this.step.listWaypoints?.() ?? [];
+    const position = this.step.shown.leaves.indexOf(leaf);
+    return this.#waypoints.some(({ leaves }) => approaches(leaves[position], before, after));
+  }
+
+  /** Counts the values of the client's command that these arguments lack. */
+  countUnusedValues(args: object): number {
+    if (this.step.command === undefined) return 0;
+    const [given, used] = [new Set(), new Set()];
+    collectScalars(this.step.command, given);
+    collectScalars(args, used);
+    return [...given].filter((value) => !used.has(value)).length;
+  }
+
+  /** Collects the values that the step mentions. They are the likely arguments of its actions. */
+  getLikelyValues(start: PlainState): ReadonlySet<unknown> {
+    if (this.#likelyValues) return this.#likelyValues;
+    const { received, offered = [], sent, command } = this.step;
+    const change = new ViewChange(start, [], { key: "", leaves: this.changed });
+    const values = change.collectMentionedValues();
+    for (const { value } of [...received, ...offered, ...sent]) collectScalars(value, values);
+    collectScalars(command, values);
+    for (const { value } of this.changed) if (Array.isArray(value)) values.add(value.length - 1);
+    return (this.#likelyValues = values);
+  }
+}

@@ -1,0 +1,212 @@
+// Says why the spec cannot take a step of a node, and what a stalled run has left undone.
+//
+// The report of a divergence sets the code's step beside the design's:
+//
+//   seed 0 diverges from lock/3 when b receives Release(d -> b, attempt=1)
+//     the code    sets server[b].granted to null
+//     the design  release(Release(d -> b, attempt=1)) changes nothing and sends nothing
+import { listAncestry } from "../conform/messages/candidate.ts";
+import type { MessageFollower, Mismatch } from "../conform/messages/message-follower.ts";
+import type { NodeStep } from "../conform/messages/node-step.ts";
+import type { Omission } from "../conform/messages/omissions.ts";
+import { isOwnMessage, type SpecMessage } from "../conform/messages/spec-messages.ts";
+import type { Move, SpecMoves } from "../conform/messages/spec-moves.ts";
+import { type ObservedPart, readActualValue } from "../conform/observation.ts";
+import { listDifferences } from "../conform/observation-json.ts";
+import { argumentsToJson, stateToJson, toJson } from "../model/semantics/json.ts";
+import { findFailedCondition } from "../model/semantics/step.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
+import { describeCondition, explainCondition } from "../trace/explain/failed-guard.ts";
+import { createPlainContext } from "./conformance-text.ts";
+import { formatDifference } from "./divergence-text.ts";
+import { formatFailedGuard } from "./read-text.ts";
+import { formatState } from "./state-text.ts";
+import { formatCount, formatList, indent, type Row } from "./text-layout.ts";
+import { formatAction, formatForeignValue, formatValue } from "./value-text.ts";
+
+const MAX_STEPS_SHOWN = 30;
+const MAX_OMISSIONS_SHOWN = 3;
+
+const formatMove = ({ action, args }: Move): string =>
+  formatAction(action.name, argumentsToJson(action, args));
+
+export const formatSpecMessage = ({ network, value }: SpecMessage): string =>
+  formatValue(toJson(network.messageSchema, value), network.schema);
+
+const formatMessages = (messages: readonly SpecMessage[]): string =>
+  formatList(messages.map(formatSpecMessage), 5);
+
+const formatField = ({ part }: ObservedPart, value: unknown): string =>
+  formatValue(toJson(part.schema, value), part.schema);
+
+const describeEffects = (assignments: readonly string[], sent: readonly SpecMessage[]): string =>
+  [
+    assignments.length > 0 ? `sets ${formatList(assignments)}` : "changes nothing in the view",
+    sent.length > 0 ? `sends ${formatMessages(sent)}` : "sends nothing",
+  ].join(", and ");
+
+const describeCode = ({ step, goal }: Mismatch): string => {
+  const assignments = goal.changed.map(
+    (leaf) =>
+      `${leaf.part.path} to ${leaf.foreign ? formatForeignValue(leaf.value) : formatField(leaf, leaf.value)}`,
+  );
+  return describeEffects(assignments, step.sent);
+};
+
+const describeMove = ({ goal }: Mismatch, from: PlainState, move: Move): string => {
+  if (move.error) return move.error.message;
+  const assignments = goal
+    .listTouched(from, move.state)
+    .map((leaf) => `${leaf.part.path} to ${formatField(leaf, readActualValue(leaf, move.state))}`);
+  return `${formatMove(move)} ${describeEffects(assignments, move.sent)}`;
+};
+
+/** Says what a move does, or which condition of its guard is false. */
+const explainMove = (
+  moves: SpecMoves,
+  mismatch: Mismatch,
+  from: PlainState,
+  move: Move,
+): string[] => {
+  const { model } = moves;
+  const { action, args } = move;
+  const state = moves.fillNetworks(from);
+  const condition = findFailedCondition(model, action, state, args);
+  if (!condition) return [describeMove(mismatch, from, move)];
+  const failed = {
+    args: argumentsToJson(action, args),
+    ...describeCondition(condition),
+    ...explainCondition(model, action, args, condition, state),
+  };
+  return formatFailedGuard(action.name, failed, createPlainContext(model.instance));
+};
+
+/** Finds the move that is most like what the closest path has left unexplained, enabled or not. */
+const findSimilarMove = (
+  { step, goal, from, unexplained }: Mismatch,
+  state: PlainState,
+  options: readonly Move[],
+): Move | undefined => {
+  const missing = goal.listMismatches(from.state, state);
+  const rateMessage = (message: SpecMessage, { sent }: Move): number => {
+    const alike = sent.filter(({ value }) => value.type === message.value.type);
+    const sameFields = (["sender", "receiver", "key"] as const).filter((field) =>
+      alike.some((one) => one[field] === message[field]),
+    );
+    return Math.min(alike.length, 1) + sameFields.length;
+  };
+  const rate = (move: Move): number => {
+    const touched = goal.listTouched(state, move.state);
+    const left = goal.listMismatches(from.state, move.state);
+    const likeness =
+      unexplained.reduce((sum, message) => sum + rateMessage(message, move), 0) +
+      2 * touched.filter((leaf) => missing.includes(leaf)).length;
+    const isOfOther = move.sent.some((one) => (one.sender ?? step.node) !== step.node);
+    return likeness === 0 || isOfOther ? 0 : likeness + 1 / (1 + left.length);
+  };
+  const [best] = options
+    .map((move) => ({ move, rating: rate(move) }))
+    .filter(({ rating }) => rating > 0)
+    .sort((one, other) => other.rating - one.rating);
+  return best?.move;
+};
+
+const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
+  const { step, goal, from, closest } = mismatch;
+  const getLikelyValues = () => goal.getLikelyValues(from.state);
+  const options = { getLikelyValues, ignoresGuard: true };
+  const taken = closest?.moves ?? [];
+  const lines = taken.map((move, i) =>
+    describeMove(mismatch, taken[i - 1]?.state ?? from.state, move),
+  );
+  const state = closest?.state ?? from.state;
+  if (taken.length === 0)
+    for (const message of step.received) {
+      const handlers = moves.listHandlers(state, message, options);
+      const handler = findSimilarMove(mismatch, state, handlers) ?? handlers[0];
+      if (handler) return explainMove(moves, mismatch, state, handler);
+      lines.push(`has no action that takes ${formatSpecMessage(message)}`);
+    }
+  // A handler that touches the same things has been compared already, so no other action is meant.
+  if (step.received.length > 0 && findSimilarMove(mismatch, from.state, taken.slice(0, 1)))
+    return lines;
+  const local = moves.localActions
+    .filter(({ role }) => (role === "fault") === (step.cause === "crash"))
+    .flatMap((action) => moves.listLocalMoves(state, action, options));
+  const own = (closest ?? from.mailboxes[step.node]).inbox
+    .filter(({ message }) => isOwnMessage(message, step.node))
+    .flatMap(({ message }) => moves.listHandlers(state, message, options));
+  const similar = findSimilarMove(mismatch, state, [...own.reverse(), ...local]);
+  if (similar) return [...lines, ...explainMove(moves, mismatch, state, similar)];
+  if (lines.length > 0) return lines;
+  return [step.cause === "crash" ? "has no step for this crash" : "has no action that does this"];
+};
+
+/** Returns the rows that set the code's step beside the design's. */
+export const buildMismatchRows = (moves: SpecMoves, mismatch: Mismatch): Row[] => {
+  const code: Row = ["the code", describeCode(mismatch)];
+  if (!mismatch.violation)
+    return [code, ["the design", describeDesign(moves, mismatch).join("\n")]];
+  const { candidate, invariants } = mismatch.violation;
+  return [
+    ["broken", describeViolation(moves, invariants, candidate.state)],
+    code,
+    ["the design", `does the same in ${candidate.moves.map(formatMove).join(", ")}`],
+  ];
+};
+
+const describeViolation = (
+  { model }: SpecMoves,
+  invariants: readonly string[],
+  state: PlainState,
+): string => {
+  const variables = model.variables.filter(({ schema }) => schema.kind !== "network");
+  return [
+    `the invariant ${invariants.join(", ")} does not hold in`,
+    ...indent(formatState(stateToJson(variables, state), model.spec.state), 2),
+  ].join("\n");
+};
+
+/** Lists the fields in which a view differs from a state. */
+export const formatViewDifferences = (
+  { model }: SpecMoves,
+  shown: NodeStep["shown"],
+  state: PlainState,
+): string[] =>
+  listDifferences(shown, state).map((difference) =>
+    formatDifference(difference, createPlainContext(model.instance)),
+  );
+
+/** Lists the latest steps of a run with the spec's moves, and then the step that has failed. */
+export const formatFollowedRun = (follower: MessageFollower, failed?: string): string[] => {
+  const ancestry = listAncestry(follower.candidates[0]);
+  const steps = follower.history.map(({ step }, index) => {
+    const { moves, lost } = ancestry[index + 1];
+    const sent = step.sent.length > 0 ? `, and sends ${formatMessages(step.sent)}` : "";
+    const inSpec = [...(lost.length > 0 ? ["as if lost"] : []), ...moves.map(formatMove)];
+    const note = inSpec.length > 0 ? [`     spec: ${formatList(inSpec)}`] : [];
+    const isEmpty = step.cause === "continuation" && sent === "" && note.length === 0;
+    return isEmpty ? [] : [`${step.describe()}${sent}`, ...note];
+  });
+  const all = [...steps.filter((lines) => lines.length > 0), ...(failed ? [[failed]] : [])];
+  const first = Math.max(0, all.length - MAX_STEPS_SHOWN);
+  return [
+    ...(first > 0 ? [`       (${formatCount(first, "earlier step")})`] : []),
+    ...all
+      .slice(first)
+      .flatMap(([title, ...notes], i) => [
+        `  ${String(first + i + 1).padStart(3)}  ${title}`,
+        ...indent(notes, 4),
+      ]),
+  ];
+};
+
+/** The first line is the likeliest cause of a stall. */
+export const describeOmissions = (omissions: readonly Omission[]): string[] =>
+  omissions.slice(0, MAX_OMISSIONS_SHOWN).map(({ kind, node = "the code", move, message }) => {
+    const call = formatMove(move);
+    if (!message) return `${node} ignores a message that changes the design's state: ${call}`;
+    const unsent = `${node} does not send ${formatSpecMessage(message)}`;
+    if (kind === "neglected") return `${unsent}, although the design's ${call} stays enabled`;
+    return `${unsent}, which the design sends in ${call}`;
+  });

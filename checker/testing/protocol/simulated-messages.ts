@@ -1,0 +1,252 @@
+// Compares the random runs of a `simulated` row with the spec, message by message. A table asks for
+// this with `message`.
+//
+// durable-steps.ts turns the simulator's events into steps, conform/messages/ follows them,
+// message-run.ts joins the two for one run, and message-report.ts describes a failure.
+import type { ScheduledStep } from "../../../impl/runtime/simulator/schedule.ts";
+import { shrinkSchedule } from "../../../impl/runtime/simulator/shrink-schedule.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { CoverageGaps } from "../../conform/coverage-gaps.ts";
+import { getInitialStates, listUncheckedProperties } from "../../conform/followed-model.ts";
+import { type Candidate, listAncestry } from "../../conform/messages/candidate.ts";
+import type { FollowerOptions } from "../../conform/messages/message-follower.ts";
+import type { NodeStep } from "../../conform/messages/node-step.ts";
+import { RunInvariants } from "../../conform/messages/run-invariants.ts";
+import { SpecMessages } from "../../conform/messages/spec-messages.ts";
+import { SpecMoves } from "../../conform/messages/spec-moves.ts";
+import { assignParts } from "../../conform/shown-state.ts";
+import type { ViewReader } from "../../conform/view-reader.ts";
+import type { ModelAction } from "../../model/definition/model.ts";
+import type { Row } from "../../report/text-layout.ts";
+import { DurableSteps, type StepSink } from "./durable-steps.ts";
+import { formatFailure, hasDuplicates, isDivergence } from "./message-report.ts";
+import { isBound, type MessageRow, MessageRun, type RunFailure } from "./message-run.ts";
+import type { ViewSpec } from "./row-spec.ts";
+import type { RandomRuns } from "./simulated-spec.ts";
+import { createClusterReader } from "./view-mapping.ts";
+
+/** Shrinking stops after this many steps, or this much work in evaluations of a guard. */
+const MAX_SHRINK_STEPS = 30_000;
+const MAX_SHRINK_WORK = 1_500_000;
+/** So many runs are searched for an invariant that a divergence goes on to break. */
+const MAX_CONSEQUENCE_SEEDS = 5;
+
+export interface MessageOptions {
+  /** The table's `message`. */
+  readonly toSpecForm: MessageRow["toSpecForm"];
+  /** Whether the row's network may deliver a message twice. */
+  readonly duplicates: boolean;
+}
+
+/** Returns the report of a failure, or what the runs left out. Throws if they are inconclusive. */
+export const compareMessages = (
+  spec: ViewSpec,
+  runs: RandomRuns,
+  options: MessageOptions,
+): string | CoverageGaps => {
+  const row = createMessageRow(spec, runs, options);
+  const taken = new Set<string>();
+  const resent = new Set<string>();
+  let triesAllArguments: FollowerOptions["triesAllArguments"] = "last";
+  for (let seed = 0; seed < runs.seeds; seed++) {
+    const run: MessageRun = new MessageRun(row, { seed }, triesAllArguments);
+    ({ triesAllArguments } = run.follower);
+    if (run.failure) return reportFailure(row, runs, run, seed);
+    const failure = run.otherFailure ?? seekStall(row, runs, seed);
+    if (failure !== undefined) return `seed ${seed}: ${failure}`;
+    for (const candidate of listAncestry(run.follower.candidates[0])) {
+      for (const { action } of candidate.moves) taken.add(action.name);
+      addDiscards(run.moves, candidate, taken);
+      for (const { network, value } of candidate.resent)
+        if (!hasDuplicates(row.model, network.name)) resent.add(value.type);
+    }
+  }
+  if (taken.size === 0)
+    throw new SpecError(
+      `no run took an action of ${row.model.target}. Check the table's \`message\` and \`view\`, and the row's commands.`,
+    );
+  return findGaps(row, spec.source.reader, taken, resent);
+};
+
+/** An ignored message counts as lost. But it has also taken an action that only discards it. */
+const addDiscards = (moves: SpecMoves, { lost, state }: Candidate, taken: Set<string>): void => {
+  for (const message of lost) {
+    const isOpen = (action: ModelAction) =>
+      !taken.has(action.name) && !moves.isNetworkFault(action) && moves.isHandler(action, message);
+    if (!moves.model.actions.some(isOpen)) continue;
+    for (const move of moves.listHandlers(state, message, { getLikelyValues: () => new Set() }))
+      if (move.state === state && move.sent.length === 0 && !move.error)
+        taken.add(move.action.name);
+  }
+};
+
+const createMessageRow = (
+  { model, names, source }: ViewSpec,
+  { nodes, simulate }: RandomRuns,
+  { toSpecForm, duplicates }: MessageOptions,
+): MessageRow => {
+  const messages = new SpecMessages(model, names, nodes);
+  let invariants: RunInvariants | undefined;
+  const createInvariants = (): RunInvariants => {
+    const { unobservedParts } = source.reader;
+    for (const { name } of messages.networks)
+      if (!unobservedParts.some(({ path }) => path === name))
+        throw new SpecError(
+          `the table's view shows ${name}, but with \`message\` the row follows the messages itself. Leave ${name} out of the view.`,
+        );
+    return new RunInvariants(model, unobservedParts);
+  };
+  return {
+    model,
+    messages,
+    nodes,
+    simulate,
+    toSpecForm,
+    createReader: (scene) => createClusterReader(source, scene),
+    showsMemory: () => source.readsMemory === true,
+    getInvariants: () => (invariants ??= createInvariants()),
+    allowsResends: duplicates || messages.networks.some(({ name }) => hasDuplicates(model, name)),
+  };
+};
+
+/** The second run of a seed is followed only once it has stalled, to find the cause. */
+const seekStall = (row: MessageRow, runs: RandomRuns, seed: number): string | undefined => {
+  const failure = runs.seekStall(seed);
+  if (failure === undefined) return undefined;
+  return new MessageRun(row, { seed, seeksStalls: true }).otherFailure ?? failure;
+};
+
+const reportFailure = (
+  row: MessageRow,
+  runs: RandomRuns,
+  run: MessageRun,
+  seed: number,
+): string => {
+  if (isBound(run.failure!) && run.hasStalled) {
+    const stall = `seed ${seed}: ${run.otherFailure}`;
+    if (runs.failsBeyondBounds) return stall;
+    throw new SpecError(
+      `${stall}\nFix that first, because a stalled run can outgrow any constants.\n${formatFailure(run, seed, [])}`,
+    );
+  }
+  // A mutant's run is shrunk only to decide it: a short run leaves the search fewer ways to try.
+  const isUndecided = run.failure!.kind === "step" && !isDivergence(run.failure!);
+  const shrinks = runs.shrinks || (isUndecided && runs.mayRemoveSteps);
+  const shortest = shrinks && getSymptom(run.failure) ? shrinkRun(row, run, seed) : run;
+  const isWrong = isDivergence(shortest.failure!);
+  const isNarrow = run.failure!.kind === "step" && run.failure!.mismatch.isNarrow;
+  const notes: Row[] = [
+    ["leads to", isWrong && runs.shrinks ? findConsequence(row, runs, shortest, seed) : undefined],
+    ["not tried", isNarrow ? "all values of large parameters that the step does not mention" : ""],
+    ["shrunk", shortest === run ? undefined : `from ${run.recorder.steps.length} steps`],
+  ];
+  const report = formatFailure(shortest, seed, notes);
+  if (isWrong) return report;
+  throw new SpecError(report);
+};
+
+/** Failures with equal symptoms are taken for the same bug. Those without one are not shrunk. */
+const getSymptom = (failure: RunFailure | undefined): string | undefined => {
+  if (failure?.kind === "message")
+    return failure.error.kind === "value" ? failure.message.type : undefined;
+  if (failure?.kind === "early") return `early ${failure.early.message.type}`;
+  if (failure?.kind !== "step") return undefined;
+  const { step, violation } = failure.mismatch;
+  return [step.cause, step.received[0]?.value.type, violation?.invariants].join();
+};
+
+const shrinkRun = (row: MessageRow, run: MessageRun, seed: number): MessageRun => {
+  let shortest = run;
+  const triesAllArguments = run.follower.triesAllArguments === "first" ? "first" : "never";
+  let [stepsLeft, workLeft] = [MAX_SHRINK_STEPS, MAX_SHRINK_WORK];
+  const attempt = (steps: readonly ScheduledStep[]): readonly ScheduledStep[] | undefined => {
+    if (stepsLeft <= 0 || workLeft <= 0) return undefined;
+    stepsLeft -= steps.length;
+    const shorter = new MessageRun(row, { seed, steps }, triesAllArguments);
+    workLeft -= shorter.moves.work;
+    if (getSymptom(shorter.failure) !== getSymptom(run.failure)) return undefined;
+    if (isDivergence(shortest.failure!) && !isDivergence(shorter.failure!)) return undefined;
+    shortest = shorter;
+    return shorter.recorder.steps;
+  };
+  shrinkSchedule(run.recorder.steps, (steps) => {
+    try {
+      return attempt(steps);
+    } catch {
+      // A view may rely on requests that the row always makes, and this candidate lacks.
+      return undefined;
+    }
+  });
+  return shortest;
+};
+
+/** A wrong step may look harmless. This lets runs go on, until the view itself breaks an invariant. */
+const findConsequence = (
+  row: MessageRow,
+  { seeds }: RandomRuns,
+  { failure }: MessageRun,
+  first: number,
+): string | undefined => {
+  if (failure?.kind !== "step" || failure.mismatch.violation) return undefined;
+  const invariants = row.getInvariants();
+  if (invariants.unchecked.size === row.model.invariants.length) return undefined;
+  for (let seed = first; seed < Math.min(seeds, first + MAX_CONSEQUENCE_SEEDS); seed++) {
+    let state = getInitialStates(row.model)[0];
+    let keys: readonly string[] = [];
+    let violated: readonly string[] = [];
+    const follow = ({ shown: { leaves } }: Pick<NodeStep, "shown">): boolean => {
+      const changed = leaves.filter(({ key }, i) => key !== keys[i]);
+      if (changed.length === 0 || changed.some(({ foreign }) => foreign)) return true;
+      keys = leaves.map(({ key }) => key);
+      state = assignParts(state, changed);
+      if (violated.length === 0) violated = invariants.listViolatedInView(state);
+      return true;
+    };
+    const sink: StepSink = {
+      begin: () => true,
+      follow,
+      tryAll: (all) => all.every(follow),
+      rejectEarly: () => {},
+    };
+    const steps = new DurableSteps({ ...row, translate: () => [] }, sink);
+    try {
+      row.simulate(
+        { seed },
+        {
+          begin: (cluster) => void steps.begin(cluster),
+          step: (step) => {
+            steps.add(step);
+            return violated[0];
+          },
+        },
+      );
+    } catch {
+      // Code that has left its design may do anything, and the divergence is reported anyway.
+    }
+    if (violated.length > 0)
+      return `a state of the nodes in which ${violated.join(", ")} does not hold (seed ${seed})`;
+  }
+  return undefined;
+};
+
+const findGaps = (
+  { model, messages, getInvariants }: MessageRow,
+  { gaps }: ViewReader,
+  taken: ReadonlySet<string>,
+  resent: ReadonlySet<string>,
+): CoverageGaps => {
+  const moves = new SpecMoves(model, messages);
+  const isNetwork = (variable: string) => messages.networks.some(({ name }) => name === variable);
+  return {
+    ...gaps,
+    neverTaken: model.actions
+      .filter((action) => !taken.has(action.name) && !moves.isNetworkFault(action))
+      .map(({ name }) => name),
+    notObserved: gaps.notObserved.filter((name) => !isNetwork(name)),
+    messages: {
+      resent: [...resent],
+      uncheckedInvariants: [...getInvariants().unchecked],
+      otherProperties: listUncheckedProperties(model.instance),
+    },
+  };
+};
