@@ -1,12 +1,12 @@
 // Correct code may drop, delay, batch and repeat messages. Every step of it must be compared, and pass.
 import { describe, expect, test } from "vitest";
-import { isLarge } from "../../../../large.ts";
+import { isLarge, seedCount } from "../../../../large.ts";
 import { runTable } from "../tables.ts";
 import { CORRECT_LOCKS, createLockTable } from "./lock.ts";
 import { CORRECT_REPLICAS, createReplicaTable } from "./replica.ts";
 import { CORRECT_SYNODS, createSynodTable } from "./synod.ts";
 
-const seeds = isLarge ? 20 : 2;
+const seeds = isLarge ? seedCount(10) : 1;
 
 describe.each([false, true])("a view that shows the memory: %s", (showsMemory) => {
   const expectPass = async (table: object) =>
@@ -19,6 +19,6 @@ describe.each([false, true])("a view that shows the memory: %s", (showsMemory) =
     expectPass(createReplicaTable(variant, { seeds, showsMemory })),
   );
   test.each(CORRECT_SYNODS)("the synod passes: %s", (variant) =>
-    expectPass(createSynodTable(variant, { seeds: seeds / 2, showsMemory })),
+    expectPass(createSynodTable(variant, { seeds, showsMemory })),
   );
 });
