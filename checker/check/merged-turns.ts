@@ -8,12 +8,7 @@ import { runSearch, type SearchOutcome } from "../search/run-search.ts";
 import type { ProjectionCounter } from "../search/search.ts";
 import { skipSeconds } from "./engine-run.ts";
 import { type Evidence, findError, getStopReason, isOpen } from "./evidence.ts";
-import {
-  addMergedEvidence,
-  buildMergedReport,
-  isFullyDecided,
-  listDecided,
-} from "./merged-evidence.ts";
+import { addMergedEvidence, buildMergedReport, isSettled, listDecided } from "./merged-evidence.ts";
 import { addSideViolations, mayReport } from "./side-violations.ts";
 
 export class MergedTurns {
@@ -70,7 +65,7 @@ export class MergedTurns {
   /** Whether the two searches together have left nothing open. */
   get isDecided(): boolean {
     const report = this.buildReport();
-    return report !== undefined && isFullyDecided(report);
+    return report !== undefined && isSettled(this.#search!, report);
   }
 
   buildReport(): MergedReport | undefined {

@@ -1,3 +1,4 @@
+import { hasFaultBound } from "../model/definition/model.ts";
 import { runInSlices } from "../search/run-search.ts";
 import type { Confirmation } from "./evidence.ts";
 import type { Pass } from "./self-checks.ts";
@@ -8,7 +9,7 @@ export const notePileUps = async (pass: Pass): Promise<Confirmation> => {
   const holdsWithinBounds = model.liveness.some(
     ({ name, isReachability }) => !isReachability && evidence.properties[name].boundedRunsOnly,
   );
-  if (!holdsWithinBounds || explored === undefined) return {};
+  if (!holdsWithinBounds || explored === undefined || hasFaultBound(model)) return {};
   const { describePileUps } = await import("../search/liveness/pile-ups.ts");
   const { value: lines, ending } = await runInSlices(
     explored.search,

@@ -1,5 +1,6 @@
 // A side search may find another violation than the exact one would, and with a longer trace.
 import type { Model } from "../model/definition/model.ts";
+import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { tryWithTimeout } from "../model/timeout.ts";
 import type { CheckOptions } from "../result.ts";
 import type { Finding } from "../search/search.ts";
@@ -54,7 +55,11 @@ export const simplifySideViolations = async (
   if (foundWith === undefined || violations.length === 0 || error !== undefined) return evidence;
   const { omitNeedlessFaults } = await import("../engines/merged/needless-faults.ts");
   const simplify = (finding: Finding): Finding => {
-    const task = omitNeedlessFaults(model, finding);
+    // Only a loop may lie beyond `faultsWithin`.
+    const task = omitNeedlessFaults(
+      finding.loop === undefined ? model : liftFaultBound(model),
+      finding,
+    );
     let step = task.next();
     while (!step.done) step = task.next();
     return step.value;

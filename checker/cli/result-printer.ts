@@ -194,10 +194,11 @@ const listTraces = ({
   witnessRuns = [],
   stuckRun,
   fullNetworkRun,
+  risingRun,
 }: Result): Trace[] => [
   ...violations,
   ...witnessRuns,
-  ...[stuckRun, fullNetworkRun].filter((run) => run !== undefined),
+  ...[stuckRun, fullNetworkRun, risingRun].filter((run) => run !== undefined),
 ];
 
 /** A folder may be outside the project, where the name of a target does not find it. */

@@ -34,6 +34,7 @@ export const formatResultJson = (
     ...(result.witnessRuns === undefined ? {} : { witnessRuns: result.witnessRuns }),
     ...(result.stuckRun === undefined ? {} : { stuckRun: result.stuckRun }),
     fullNetworkRun: result.fullNetworkRun,
+    risingRun: result.risingRun,
     ...(saved.length === 0 ? {} : { saved }),
     ...(result.symmetric === undefined ? {} : { symmetric: result.symmetric }),
     ...(result.partialOrder === undefined ? {} : { partialOrder: result.partialOrder }),

@@ -13,12 +13,13 @@ export const canSimulate = (spec: AnySpec | undefined, name: string): boolean =>
 
 /** A property that waits for `assumeRoom`, or whose loop is shown, has better advice of its own. */
 export const buildSimulateRow = (result: Result, spec: AnySpec | undefined): Row => {
-  const { properties, stoppedBy, engine, merged, fullNetworkRun } = result;
+  const { properties, stoppedBy, engine, merged, fullNetworkRun, risingRun } = result;
   const open = Object.keys(properties).filter(
     (name) =>
       properties[name].kind === "liveness" &&
       properties[name].verdict === "incomplete" &&
       name !== fullNetworkRun?.property &&
+      name !== risingRun?.property &&
       !merged?.withRoom?.holds.includes(name) &&
       canSimulate(spec, name),
   );

@@ -22,13 +22,15 @@ export const formatReplayResult = (
   const shownTrace = confirmed ? trace : prefix;
   const end = confirmed
     ? // A trace without a violation has nothing to explain.
-      trace.verdict === "incomplete"
+      trace.verdict === "incomplete" && !trace.why?.rising
       ? []
       : explainViolation(trace, context)
     : [
         `  × ${step === undefined ? "" : `at ${step === 0 ? "the initial state" : `step ${step}`}: `}${message.replace(/^step \d+: /, "")}`,
       ];
-  const counts = `${escapeControlCharacters(trace.target)} ${trace.property ?? trace.verdict} actions=${trace.steps.length - 1}`;
+  // A rising number leaves its property open, so that must not read as a confirmed violation.
+  const subject = (!trace.why?.rising && trace.property) || trace.verdict;
+  const counts = `${escapeControlCharacters(trace.target)} ${subject} actions=${trace.steps.length - 1}`;
   const mutant = trace.mutant === undefined ? "" : ` mutant=${JSON.stringify(trace.mutant)}`;
   return [
     escapeControlCharacters(trace.target),

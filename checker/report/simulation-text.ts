@@ -5,10 +5,9 @@ import type { PropertyKind } from "../result.ts";
 import type { SimulateProgress, SimulateResult } from "../simulate/simulate-result.ts";
 import type { Colors } from "./colors.ts";
 import type { ReportContext } from "./context.ts";
-import { explainViolation } from "./explanation.ts";
 import { formatJavaScriptHint } from "./javascript-page.ts";
 import { canSimulate } from "./open-liveness-text.ts";
-import { formatCounterexample } from "./result-text.ts";
+import { formatCounterexample, formatExplainedTrace } from "./result-text.ts";
 import { formatCount, formatList, formatRows, indent, type Row } from "./text-layout.ts";
 import { formatTrace } from "./trace-text.ts";
 
@@ -28,6 +27,7 @@ export const formatSimulationResult = (
   return [
     result.target,
     ...(result.found === undefined ? shown : formatFinding(result, context)),
+    ...(result.risingRun ? formatExplainedTrace(result.risingRun, context) : []),
     ...formatRows(buildRows(result, context, formatRerun), context.colors),
     ...(result.verdict === "error" && result.found === undefined ? formatError(result) : []),
     formatLastLine(result, context.colors),
@@ -50,11 +50,7 @@ const formatFinding = (result: SimulateResult, context: ReportContext): string[]
         ),
         "",
       ]
-    : result.violations.flatMap((trace) => [
-        ...formatCounterexample(trace, context),
-        ...explainViolation(trace, context),
-        "",
-      ]);
+    : result.violations.flatMap((trace) => formatExplainedTrace(trace, context));
 
 const buildRows = (
   result: SimulateResult,
@@ -88,8 +84,9 @@ const buildLivenessRows = (result: SimulateResult, spec: AnySpec | undefined): R
     return [["not checked", formatList(names, 12) + hint]];
   }
   const { settled, unchecked } = liveness;
+  const rising = result.risingRun?.property;
   const checked = formatList(
-    names.filter((name) => !unchecked.includes(name)),
+    names.filter((name) => !unchecked.includes(name) && name !== rising),
     12,
   );
   const others = `\nthe other ${formatThousands(runs - settled)} showed nothing: they met a bound or a full network, or found no fair loop`;
@@ -102,6 +99,7 @@ const buildLivenessRows = (result: SimulateResult, spec: AnySpec | undefined): R
       checked &&
         `${checked}, in ${formatThousands(settled)} of these runs${settled < runs ? others : ""}`,
     ],
+    ["not decided", rising && `${rising}, which the run above keeps missing`],
     ["not checked", formatList(skipped, 12)],
   ];
 };

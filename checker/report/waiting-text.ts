@@ -17,6 +17,9 @@ const CAUSES: Readonly<Record<UntakenStep["cause"], string>> = {
   idle: "changes nothing",
 };
 
+const describeUsedUp = (number: string): string =>
+  `this guard has used up the range of ${number}. If the real system has no such limit, remove it, and bound the number with faultsWithin`;
+
 const formatSection = (heading: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [heading, ...indent(lines, 2)];
 
@@ -49,7 +52,10 @@ export const formatWaiting = (
     context.spec,
   );
   const mistimed = formatUntaken(neverTaken.filter(isMistimed), context.spec);
-  const guards = blocked.flatMap((step) => formatFailedGuard(step.action, step, context));
+  const guards = blocked.flatMap((step) => [
+    ...formatFailedGuard(step.action, step, context),
+    ...(step.usedUp === undefined ? [] : [`  ${describeUsedUp(step.usedUp)}`]),
+  ]);
   const missing = missingMessages.map(
     ({ action, types }) => `no ${types.join(" or ") || "message"} for ${action}`,
   );

@@ -225,7 +225,7 @@ interface SliceOutcome<P, T> {
 
 /** Runs a task that examines the states of a search. After a suspension, it starts again. */
 export const runInSlices = async <P, T>(
-  search: Search,
+  search: Pick<Search, "bytes" | "recover">,
   startTask: () => Generator<P, T>,
   { limits, elapsedSeconds, getBytes, watchdogMs = WATCHDOG_MS }: SliceOptions<P>,
 ): Promise<SliceOutcome<P, T>> => {

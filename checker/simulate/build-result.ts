@@ -2,6 +2,7 @@
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { explainError } from "../engines/compiled/search/failure.ts";
+import { discardArrays } from "../engines/compiled/state/accessors/array-accessors.ts";
 import { decode } from "../engines/compiled/state/encoding/decode.ts";
 import { listLivenessNames, type Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
@@ -9,9 +10,10 @@ import { listLossyNetworks } from "../model/state/leaves.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { PropertyKind, PropertyResult, Trace } from "../result.ts";
 import { evaluateLiveness } from "../search/liveness-table.ts";
-import { buildCounterexample, buildTrace } from "../trace/build-trace.ts";
+import { runInSlices } from "../search/run-search.ts";
+import { buildCounterexample, buildRisingTrace, buildTrace } from "../trace/build-trace.ts";
 import { replayExactly } from "../trace/replay-exactly.ts";
-import type { SimulateResult, SimulationStop } from "./simulate-result.ts";
+import type { SimulateOptions, SimulateResult, SimulationStop } from "./simulate-result.ts";
 import { type Counterexample, countSteps, type FailingRun, type Simulator } from "./simulator.ts";
 import { type RunFailure, STEP_OUTCOME } from "./state-space.ts";
 
@@ -39,6 +41,43 @@ export const buildSimulateResult = (
   const stopped = ending === "time" || ending === "interrupted" ? { stoppedBy: ending } : {};
   const shown = simulator.shown === undefined ? {} : { shown: simulator.shown.trace() };
   return { ...summary, verdict: "incomplete", ...shown, ...stopped };
+};
+
+/** Goes on after all runs of an instance with `faultsWithin` have passed. */
+export const addRunsBeyondBound = async (
+  model: Model,
+  result: SimulateResult,
+  { seconds: maxSeconds, signal }: SimulateOptions,
+): Promise<SimulateResult> => {
+  const { searchBeyondBound } = await import("./beyond-bound.ts");
+  const { value, ending, seconds } = await runInSlices(
+    { bytes: 0, recover: discardArrays },
+    () => searchBeyondBound(model, result),
+    {
+      limits: {
+        ...(maxSeconds !== undefined && { seconds: maxSeconds }),
+        ...(signal && { signal }),
+      },
+      elapsedSeconds: result.seconds,
+      getBytes: () => 0,
+    },
+  );
+  if (typeof ending === "object") throw ending.thrown;
+  const longer = { ...result, seconds: result.seconds + seconds };
+  if (ending === "time" || ending === "interrupted") return { ...longer, stoppedBy: ending };
+  if (value === undefined) return longer;
+  if (value.rising) return { ...longer, risingRun: buildRisingTrace(model, value) };
+  const shown = value.depth - 1;
+  return {
+    ...longer,
+    verdict: "violated",
+    properties: {
+      ...result.properties,
+      [value.property]: { kind: "liveness", verdict: "violated" },
+    },
+    violations: [confirmTrace(model, buildCounterexample(model, value))],
+    found: { run: result.runs, actions: shown, shown, isShortest: false },
+  };
 };
 
 const summarizeRuns = (

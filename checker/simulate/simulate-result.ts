@@ -112,6 +112,11 @@ export interface SimulateResult {
   readonly properties: { readonly [name: string]: PropertyResult };
   /** The shrunk counterexample. There is at most one. */
   readonly violations: readonly Trace[];
+  /**
+   * With `liveness` and `faultsWithin`: a real run in which a number keeps rising after the faults
+   * have ended, and a goal is missed. It may be a livelock, or only need a wider type.
+   */
+  readonly risingRun?: Trace;
   /** The run that failed. */
   readonly found?: {
     /** Its number. */

@@ -5,14 +5,14 @@
 // generates the successors of a state (successors.ts), checks them (memoized-properties.ts), and
 // caches them (state-cache.ts), using the compiled engine's packed states. A failing run is shrunk
 // (shrink.ts) and confirmed by the reference engine (build-result.ts). With the option `liveness`,
-// each run also goes on without faults, to see whether it gets stuck (calm-run.ts).
+// each run also goes on without faults, to see whether it gets stuck (calm-run.ts), and some go on
+// beyond `faultsWithin` (beyond-bound.ts).
 
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import { buildModel } from "../model/definition/build-model.ts";
-import type { Model } from "../model/definition/model.ts";
-import { listDeclaredWitnesses } from "../model/definition/model.ts";
+import { hasFaultBound, listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { realClock, yieldToEventLoop } from "../platform/runtime.ts";
 import {
   formatOptionValue,
@@ -158,7 +158,7 @@ const simulateWithCapacity = async (
   }
   const empty = createEmptyResult(instance, resolved);
   try {
-    const { buildSimulateResult } = await import("./build-result.ts");
+    const { addRunsBeyondBound, buildSimulateResult } = await import("./build-result.ts");
     const { ending, seconds } = await runAll(
       simulator,
       resolved,
@@ -179,7 +179,9 @@ const simulateWithCapacity = async (
       if (isOverflow(result.message, capacity)) return result;
     }
     const shrinking = await shrinkFailingRun(simulator, seconds, options);
-    return buildSimulateResult(model, simulator, { ending, seconds, empty, ...shrinking });
+    const result = buildSimulateResult(model, simulator, { ending, seconds, empty, ...shrinking });
+    const goesOn = resolved.liveness && resolved.run === undefined && hasFaultBound(model);
+    return goesOn && ending === "done" ? await addRunsBeyondBound(model, result, options) : result;
   } catch (error) {
     if (error instanceof Suspended)
       return simulateWithWatchdog(instance, { ...options, seed: resolved.seed }, watchdogMs);

@@ -2,6 +2,7 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
+import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import type { Trace } from "../result.ts";
 import { confirmEnd, ReplayMismatch, replaySteps } from "./confirm-trace.ts";
@@ -42,8 +43,14 @@ export const confirmTrace = (trace: Trace, instance: Instance<AnySpec>): ReplayR
 };
 
 /** A trace consists of real states even if the search used symmetry, so symmetry is off here. */
-export const buildTraceModel = ({ property }: Trace, instance: Instance<AnySpec>): Model =>
-  buildModel(instance, property === undefined ? undefined : [property], false);
+export const buildTraceModel = (
+  { property, loop, why }: Trace,
+  instance: Instance<AnySpec>,
+): Model => {
+  const model = buildModel(instance, property === undefined ? undefined : [property], false);
+  // Only a run that misses a goal of liveness may go on beyond `faultsWithin`.
+  return loop === undefined && why?.rising === undefined ? model : liftFaultBound(model);
+};
 
 export const refute = (error: unknown): ReplayResult => ({
   confirmed: false,

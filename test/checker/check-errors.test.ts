@@ -78,7 +78,7 @@ describe("check", () => {
       states: 3,
       generated: 4,
       message:
-        "grows.grow(): n was set to 3, outside range(0, 2). Widen the domain, or limit the value in the guard or with the within option.",
+        "grows.grow(): n was set to 3, outside range(0, 2). Widen the domain, or limit the value with the within option (with faultsWithin, if it is a term and you check liveness).",
       violations: [
         {
           verdict: "error",

@@ -9,6 +9,10 @@ import { isSetLike } from "./type-check.ts";
 /** A step needs a wider range, or a longer list, set or network, than its type allows. */
 export class BoundError extends SpecError {}
 
+/** A guard is not offered, because one that limits a term also ends a livelock. */
+export const WIDEN_DOMAIN_ADVICE =
+  "Widen the domain, or limit the value with the within option (with faultsWithin, if it is a term and you check liveness).";
+
 /** Whether the value would belong to the schema if its ranges, lists and sets had no upper limit. */
 export const fitsLargerBounds = (schema: Schema, value: Untyped): boolean =>
   fitsWithout("upper limits", schema, value);

@@ -8,6 +8,15 @@ export const declaresBounds = ({ spec, actions }: Model): boolean =>
   (spec.boundConditions ?? []).length > 0 ||
   actions.some(({ name }) => spec.actions[name].withoutBound !== undefined);
 
+/** Whether a condition of the action's guard is declared to be a bound. */
+export const hasDeclaredBound = ({ spec }: Model, { name, conditions }: ModelAction): boolean =>
+  spec.actions[name].withoutBound !== undefined ||
+  conditions.some((condition) =>
+    [condition.name, `${name}.${condition.name ?? "guard"}`].some((one) =>
+      (spec.boundConditions ?? []).includes(one as never),
+    ),
+  );
+
 /** Whether a condition that is false would hold in a larger instance. */
 export const isBound = (
   model: Model,

@@ -1,6 +1,6 @@
 // Validates what an effect has left in the state: every value must be in its domain.
 import type { StateLocation } from "../effects/state-location.ts";
-import { admitValue, createDomainError } from "../schema/bounds.ts";
+import { admitValue, createDomainError, WIDEN_DOMAIN_ADVICE } from "../schema/bounds.ts";
 import { findTypeMismatch, matchesSchema, type TypeMismatch } from "../schema/type-check.ts";
 import { canonicalize, normalize } from "../schema/values.ts";
 
@@ -32,5 +32,5 @@ const suggestFix = ({ found, schema }: TypeMismatch): string => {
       : "Check in the guard that the value exists, or make the type optional and write null.";
   return schema.kind === "list" || schema.kind === "set"
     ? "Raise atMost, or limit the length in the guard or with the within option."
-    : "Widen the domain, or limit the value in the guard or with the within option.";
+    : WIDEN_DOMAIN_ADVICE;
 };

@@ -16,6 +16,7 @@ import {
   areLimitsLifted,
   BoundError,
   createDomainError,
+  WIDEN_DOMAIN_ADVICE,
 } from "../schema/bounds.ts";
 import { formatValue } from "../schema/format.ts";
 import {
@@ -65,7 +66,7 @@ export class CollectionType {
     throw createDomainError(
       this.of,
       value,
-      `${this.name} was given ${detail}, outside ${mismatch.allowed}. Widen the domain, or limit the value in a guard or with the within option.`,
+      `${this.name} was given ${detail}, outside ${mismatch.allowed}. ${WIDEN_DOMAIN_ADVICE}`,
     );
   }
 

@@ -84,7 +84,7 @@ export const resize = (instance: Instance<AnySpec>, size: Size): Instance<AnySpe
   const { expect: _expect, ...others } = instance.options;
   if (isSame) return { ...instance, options: others };
   const kept = Object.entries(getDeclaredOptions(instance)).filter(([name]) =>
-    ["init", "within", "allow", "bounds"].includes(name),
+    ["init", "within", "faultsWithin", "allow", "bounds"].includes(name),
   );
   const create = instancesOf(instance.address?.module);
   return create<object, AnySpec, unknown>(

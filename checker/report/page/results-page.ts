@@ -6,6 +6,7 @@ import type { Model } from "../../model/definition/model.ts";
 import type { Result } from "../../result.ts";
 import { buildAssumptionRows, buildSkippedRows, hasSiblingIn } from "../caveat-text.ts";
 import { buildStrengthRows } from "../result-text.ts";
+import { buildRecoveryRow } from "../rising-text.ts";
 import { getShownShapes } from "../shown-state.ts";
 import { createDefinitionFinder } from "../source/definitions.ts";
 import { renderDocument } from "./document.ts";
@@ -78,6 +79,7 @@ const buildResultData = (
       ),
     })),
     notes: [
+      buildRecoveryRow(result),
       ...buildAssumptionRows(result),
       ...buildSkippedRows(result, hasSibling),
       ...buildStrengthRows(result),

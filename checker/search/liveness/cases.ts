@@ -61,12 +61,19 @@ export const listLivenessCases = (
 ): ReportedCase[] =>
   [...liveness.entries()]
     .filter(([, { name, isReachability }]) => name === property && !isReachability)
-    .map(([i, { choice }]) => ({
+    .map(([i]) => ({
       title: formatCase(liveness[i]),
       index: i,
       getTable: () => tables[i],
-      identity: { kind: "liveness", property, ...(choice && { choice: choiceToJson(choice) }) },
+      identity: identifyCase(liveness[i]),
     }));
+
+/** Returns the fields by which a finding names its case. */
+export const identifyCase = ({ name, choice }: LivenessProperty): ReportedCase["identity"] => ({
+  kind: "liveness",
+  property: name,
+  ...(choice && { choice: choiceToJson(choice) }),
+});
 
 export const listRefinementCases = (abstract: AbstractFairness, property: string): ReportedCase[] =>
   abstract.constraints.map((abstractFairness, constraint) => ({

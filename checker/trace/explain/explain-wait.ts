@@ -14,6 +14,7 @@
 // 3. Otherwise each disabled step is forced, as if its guard were true, and searched from. `restart`
 //    leads to the goal, so its guard is quoted. `dim` does not, so its guard is not, even if no
 //    other is left: a wrong reason is worse than none.
+// 4. A step that would raise a term beyond its limit cannot be searched from (used-up-range.ts).
 import {
   AT,
   getGuardDescription,
@@ -43,6 +44,7 @@ import {
   type Step,
   selectStepsToGoal,
 } from "./steps-to-goal.ts";
+import { listUsedUpSteps } from "./used-up-range.ts";
 
 const MAX_BLOCKED_STEPS = 3;
 /** This many disabled steps get a search each. All others share one. */
@@ -109,10 +111,15 @@ export const explainWait = (
   );
   const selectHelpful: StepSelector = (candidates) =>
     property ? selectStepsToGoal({ ...model, actions: others }, candidates, isGoal) : [];
-  const blocked = [
+  const usedUp = isExplained ? [] : listUsedUpSteps(model, disabled.filter(isOwnStep), steps);
+  // Beside a range that is used up, a guard that reads no state, such as `from !== to`, explains nothing.
+  const isReasonToo = ({ action, reads }: BlockedStep) =>
+    usedUp.length === 0 || (reads?.length !== 0 && !usedUp.some((one) => one.action === action));
+  const otherGuards = [
     ...listOmittedSteps(model, states, selectHelpful),
     ...(isExplained ? [] : listBlockedSteps(model, disabled, selectHelpful)),
-  ].slice(0, MAX_BLOCKED_STEPS);
+  ].filter(isReasonToo);
+  const blocked = [...otherGuards.slice(0, MAX_BLOCKED_STEPS), ...usedUp.slice(0, 1)];
   const missingMessages = isExplained ? [] : listMissingMessages(model, [...steps, ...loop]);
   const ignoredMessages = listIgnoredMessages(model, loop);
   // Without any of these fields, the report of a run that stops would list all guards, as it does

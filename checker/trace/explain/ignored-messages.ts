@@ -24,7 +24,7 @@ export const listIgnoredMessages = (model: Model, loop: readonly Step[]): Ignore
     byStep.set(key, {
       action: action.name,
       args: argumentsToJson(action, args),
-      reads: listReads(model, step),
+      reads: listReceiverReads(model, step),
     });
   }
   return [...byStep.values()];
@@ -54,7 +54,7 @@ const onlyConsumes = (model: Model, step: Step): boolean => {
 };
 
 /** Lists what the effect read. An action that only discards has its reason in its guard instead. */
-const listReads = (model: Model, step: Step): StateRead[] => {
+export const listReceiverReads = (model: Model, step: Step): StateRead[] => {
   const { action, args, before } = step;
   const networks = listReceived(step).map(({ variable }) => variable);
   const isOutsideNetwork = ({ path }: StateRead) => !networks.includes(path[0]);

@@ -101,6 +101,8 @@ const describeEnding = (data: TraceData): Child => {
     return ["repeats forever from ", el("a", { href: `#step-${loop + 1}` }, `step ${loop + 1}`)];
   if (kind === "deadlock") return "no action is enabled";
   if (why?.error !== undefined) return "an error occurs here";
+  if (why?.rising !== undefined)
+    return `the run is shown up to here, and ${property} is not decided`;
   return kind !== undefined && `${property} is violated here`;
 };
 

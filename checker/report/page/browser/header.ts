@@ -42,6 +42,13 @@ const describeVerdict = (data: TraceData): Child => {
       data.why.choice && [" for ", joinList(data.why.choice.map((value) => formatValue(value)))],
       ` after step ${last}: no run from there ${data.property === undefined ? "can finish" : "reaches its goal"}`,
     ];
+  if (data.why?.rising !== undefined)
+    return [
+      [property, " is not decided"],
+      data.why.choice && [" for ", joinList(data.why.choice.map((value) => formatValue(value)))],
+      [": ", code(data.why.rising.number), ` keeps rising after step ${data.why.rising.rounds[0]}`],
+      ", with no more faults. This may be a livelock",
+    ];
   // A refinement that is violated by an infinite trace is described like a liveness property.
   switch (data.why?.abstractFairness ? "liveness" : data.kind) {
     case "deadlock":

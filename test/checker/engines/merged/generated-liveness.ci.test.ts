@@ -32,7 +32,7 @@ const checkExactly = async (model: Model) => {
   );
   const dropFree = new DropFreeLassos(model, search, fair.graph, explored.labels);
   const bounded = isCutByBounds(model, search) ? new BoundedRuns(fair) : undefined;
-  const needsTimeout = createTimeoutTest(model, fair, explored.labels);
+  const needsTimeout = createTimeoutTest(model, search, fair, explored.labels);
   return explored.tables.map((table, i) => {
     const { name } = model.liveness[i];
     const lasso = findLasso(fair.graph, fair.fairness, table);
@@ -43,7 +43,7 @@ const checkExactly = async (model: Model) => {
     if (bounded?.canDecide(table) === false) return { name, outcome: "has no fair run", notes: [] };
     const notes = [
       ...(table.raised.includes(1) ? [] : ["premise"]),
-      ...(needsTimeout(table) ? ["needs a timeout"] : []),
+      ...(finish(needsTimeout(table)) ? ["needs a timeout"] : []),
       // A send to a full network changes nothing either, which a proof with room need not mention.
       ...(!dropFree.hasDrops && findRepeatedIdleSteps(fair, table).length > 0
         ? ["changes nothing"]

@@ -1,0 +1,330 @@
+// Takes real steps under the assumptions of recovery.ts. Each run that it builds is one that the proof must
+// cover, so it serves both to audit a proof, and to show why there is none.
+//
+// A run starts with any steps within `faultsWithin`, and then goes on *calmly*:
+//
+// - It takes no fault, and no step whose message a full network drops.
+// - A timeout fires only at the end of `settle`, which gives all other steps their turns until they stop or
+//   loop. The timeout that has been enabled longest goes first.
+// - Beyond the bound, a request comes only while the goal is owed.
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { evaluatePredicate } from "../../model/call-spec.ts";
+import { type Arguments, FAULT_BOUND, type Model } from "../../model/definition/model.ts";
+import type { Untyped } from "../../model/schema/schema.ts";
+import { liftFaultBound } from "../../model/semantics/fault-bound.ts";
+import { formatStep } from "../../model/semantics/step.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { StepLabels } from "../../search/liveness/labels.ts";
+import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
+import { CUT } from "../../search/state-graph.ts";
+import { CURRENT } from "../compiled/state/encoding/words.ts";
+import { isSubset, unite } from "./message-bits.ts";
+import { RealSteps } from "./real-steps.ts";
+import { StateTable } from "./state-table.ts";
+import { type StepKind, StepKinds } from "./step-kinds.ts";
+
+const MAX_STEPS_TO_SETTLE = 300;
+/** Messages that answer each other forever must not keep the other steps from their turn. */
+const MAX_DELIVERIES_IN_A_ROW = 32;
+const BYTES_PER_STEP = 80;
+const BYTES_PER_DECODED_STATE = 1_000;
+
+export interface CalmStep extends StepKind {
+  readonly action: number;
+  readonly args: Arguments;
+  /** It is `CUT` if a bound cuts the step off. */
+  readonly target: number;
+  /** Whether a full network drops one of its messages. */
+  readonly drops: boolean;
+}
+
+/** The end of a run. */
+export interface Position {
+  readonly state: number;
+  readonly previous: Position | undefined;
+  /** The step to here. It is known only in the calm part of the run. */
+  readonly step: CalmStep | undefined;
+  readonly isMet: boolean;
+  /** Whether the run waits for the goal. For `eventuallyAlways`, it does whenever the goal is false. */
+  readonly owes: boolean;
+  readonly hasCrossed: boolean;
+}
+
+/** A position at which the steps other than timeouts can fairly stop or loop. */
+export interface RealWait {
+  readonly position: Position;
+  readonly missesGoal: boolean;
+  /** The timeouts that may fire now. */
+  readonly timeouts: readonly CalmStep[];
+}
+
+/** Any other step counts as enabled, but no calm run takes it. */
+export const isPossible = ({ target, drops }: CalmStep): boolean => target !== CUT && !drops;
+
+export const isTimeout = ({ repeats }: CalmStep): boolean => repeats === "inWaits";
+const getConstraints = (steps: readonly CalmStep[]): bigint =>
+  unite(steps, (step) => step.constraints);
+
+/** Lists the positions of a run, from `first` or else from the initial state. */
+export const listPositions = (last: Position, first?: Position): Position[] => {
+  const positions = [last];
+  for (let at = last; at !== first && at.previous !== undefined; at = at.previous)
+    positions.push(at.previous);
+  return positions.reverse();
+};
+
+/** Returns real steps that go on beyond `faultsWithin`, where nothing but liveness is checked. */
+export const createCalmSteps = (model: Model): RealSteps =>
+  new RealSteps(restrictToLiveness(model));
+
+const restrictToLiveness = (model: Model): Model => ({
+  ...liftFaultBound(model),
+  invariants: [],
+  steps: [],
+  witnesses: [],
+  deadlock: false,
+  skipsAudits: true,
+});
+
+export class CalmGraph {
+  /** It has only the case of liveness that the runs are about. */
+  readonly model: Model;
+  readonly real: RealSteps;
+  readonly #kinds: StepKinds;
+  readonly #isWithin: (state: PlainState) => boolean;
+  readonly #recorder: LivenessRecorder;
+  readonly #table: StateTable;
+  /** The steps of a state are null if the spec throws there. */
+  readonly #steps: (readonly CalmStep[] | null)[] = [];
+  readonly #facts: { state: PlainState; isWithin: boolean; isRaised: boolean; isMet: boolean }[] =
+    [];
+  /** The constraints of the enabled timeouts, in groups by how long they have waited. */
+  readonly #queues = new WeakMap<Position, readonly bigint[]>();
+  #bytes = 0;
+
+  /** `real` comes from `createCalmSteps`, and `index` is a position in the model's `liveness`. */
+  constructor(model: Model, real: RealSteps, index: number) {
+    const { holds } = model.within.at(-1)!;
+    this.model = { ...restrictToLiveness(model), liveness: [model.liveness[index]] };
+    this.real = real;
+    this.#kinds = new StepKinds(model, new StepLabels(model));
+    this.#isWithin = (state) => evaluatePredicate(FAULT_BOUND, () => holds(state));
+    this.#recorder = new LivenessRecorder(this.model.liveness, 1);
+    this.#table = new StateTable(real.layout.words);
+  }
+
+  get bytes(): number {
+    return this.#table.bytes + this.#bytes;
+  }
+
+  get kind(): LivenessTable["kind"] {
+    return this.#recorder.tables[0].kind;
+  }
+
+  /** Returns the end of a run of packed states, which must start in an initial one. */
+  start(run: readonly Int32Array[]): Position {
+    let position: Position | undefined;
+    for (const words of run) position = this.moveTo(position, this.#table.add(words));
+    return position!;
+  }
+
+  /** Adds a step that need not be calm. */
+  moveTo(previous: Position | undefined, state: number, step?: CalmStep): Position {
+    const { isWithin, isRaised, isMet } = this.#getFacts(state);
+    const isNewlyOwed = this.kind === "eventually" ? previous === undefined : isRaised;
+    const owes = (isNewlyOwed || previous?.owes === true) && !isMet;
+    return { state, previous, step, isMet, owes, hasCrossed: previous?.hasCrossed || !isWithin };
+  }
+
+  take(position: Position, step: CalmStep): Position {
+    return this.moveTo(position, step.target, step);
+  }
+
+  /** Takes some steps without the rules of a calm run, as a run may do while it is within the bound. */
+  listNext(position: Position, isWanted: (step: CalmStep) => boolean = () => true): Position[] {
+    return this.listSteps(position)
+      .filter((step) => step.target !== CUT && step.target !== position.state && isWanted(step))
+      .map(({ target }) => this.moveTo(position, target));
+  }
+
+  /** Returns a step to a successor, and one that is no fault if there is a choice. */
+  findStepTo(position: Position, state: number): CalmStep {
+    const steps = this.listSteps(position).filter(({ target }) => target === state);
+    return steps.find(({ repeats }) => repeats !== "never") ?? steps[0];
+  }
+
+  isSameStep(one: Pick<CalmStep, "action" | "args">, other: Pick<CalmStep, "action" | "args">) {
+    const format = ({ action, args }: typeof one) =>
+      formatStep(this.model, this.model.actions[action], args);
+    return one.action === other.action && format(one) === format(other);
+  }
+
+  /** Takes steps again from another position, and skips those that are disabled or would cross the bound. */
+  repeat(start: Position, wanted: readonly CalmStep[]): { end: Position; steps: CalmStep[] } {
+    const steps: CalmStep[] = [];
+    let end = start;
+    for (const step of wanted) {
+      const [next] = this.listNext(end, (one) => this.isSameStep(one, step));
+      if (next === undefined || next.hasCrossed) continue;
+      steps.push(step);
+      end = next;
+    }
+    return { end, steps };
+  }
+
+  /** Whether nothing that follows can matter to the property. */
+  isDone({ owes }: Position): boolean {
+    return this.kind === "eventually" && !owes;
+  }
+
+  decode({ state }: Position): PlainState {
+    return this.#getFacts(state).state;
+  }
+
+  countMessages(position: Position): number {
+    const state: Untyped = this.decode(position);
+    return this.real.networks.reduce((sum, { name }) => sum + state[name].size, 0);
+  }
+
+  pack({ state }: Position): Int32Array {
+    return this.#table.copy(state);
+  }
+
+  /** Lists all enabled steps, faults included. */
+  listSteps({ state }: Position): readonly CalmStep[] {
+    if (this.#steps[state] === undefined) this.#steps[state] = this.#expand(state);
+    return this.#steps[state] ?? [];
+  }
+
+  /** Lists the steps that a calm run may take at any time, which are all but its timeouts. */
+  listOwnSteps(position: Position): CalmStep[] {
+    const takesRequests = position.owes || !position.hasCrossed || this.kind === "eventuallyAlways";
+    return this.listSteps(position).filter(
+      ({ repeats, isRequest, target, drops }) =>
+        repeats === "always" &&
+        (drops || target !== position.state) &&
+        (takesRequests || !isRequest),
+    );
+  }
+
+  /** Returns the constraints that keep a run from stopping here, apart from those of timeouts. */
+  findDue(position: Position): bigint {
+    return getConstraints(this.listOwnSteps(position));
+  }
+
+  isFault(action: number, args: Arguments): boolean {
+    return this.#kinds.get(action, args).repeats === "never";
+  }
+
+  isDelivery({ action, constraints }: CalmStep): boolean {
+    const { parameters } = this.model.actions[action];
+    return constraints !== 0n && parameters.some(({ source }) => source.kind === "drawn");
+  }
+
+  /** Takes the fair steps in passes, until a pass starts where an earlier one did. It may find no wait. */
+  *settle(start: Position): Generator<void, RealWait | undefined> {
+    const passStarts = new Map<number, Position>();
+    let [at, due, deliveries] = [start, 0n, 0];
+    for (let count = 0; count < MAX_STEPS_TO_SETTLE && !this.isDone(at); count++) {
+      const steps = this.listOwnSteps(at).filter(isPossible);
+      const mayDeliver = deliveries++ < MAX_DELIVERIES_IN_A_ROW;
+      let step = mayDeliver ? steps.find((one) => this.isDelivery(one)) : undefined;
+      if (step === undefined) {
+        if (due === 0n) {
+          const first = passStarts.get(at.state);
+          if (first !== undefined) return this.#createWait(listPositions(at, first));
+          passStarts.set(at.state, at);
+          due = this.findDue(at);
+          if (due === 0n) return this.#createWait([at]);
+        }
+        step = steps.find(({ constraints }) => (constraints & due) !== 0n);
+        if (step === undefined) return undefined;
+        deliveries = 0;
+      }
+      at = this.take(at, step);
+      due &= this.findDue(at) & ~step.constraints;
+      yield;
+    }
+    return undefined;
+  }
+
+  /** The passes have satisfied weak fairness, but a strongly fair step may have come and gone. */
+  #createWait(loop: readonly Position[]): RealWait | undefined {
+    const taken = unite(loop.slice(1), ({ step }) => step!.constraints);
+    const strong = unite(loop, (at) => unite(this.listOwnSteps(at), (step) => step.strong));
+    if (!isSubset(strong, taken) || loop.some(({ state }) => this.#steps[state] === null))
+      return undefined;
+    const position = loop[loop.length - 1];
+    const mayLoseGoal = this.kind === "eventuallyAlways";
+    const missesGoal = mayLoseGoal ? loop.some((at) => at.owes) : loop.every((at) => at.owes);
+    // While nothing is owed, only a timeout that stays enabled fires.
+    const stayEnabled = loop.map((at) => this.#findTimeouts(at)).reduce((all, one) => all & one);
+    const pending = mayLoseGoal || !position.hasCrossed ? stayEnabled : 0n;
+    const [first = 0n] = this.#getQueue(position);
+    const mayFire = ({ constraints }: CalmStep) =>
+      missesGoal
+        ? isSubset(constraints, first)
+        : constraints !== 0n && isSubset(constraints, first & pending);
+    const timeouts = this.listSteps(position).filter((step) => isTimeout(step) && mayFire(step));
+    return { position, missesGoal, timeouts };
+  }
+
+  #findTimeouts(position: Position): bigint {
+    return getConstraints(this.listSteps(position).filter(isTimeout));
+  }
+
+  /** A timeout that fires, or is disabled for a moment, goes to the back of the queue. */
+  #getQueue(last: Position): readonly bigint[] {
+    const unknown: Position[] = [];
+    let at = last;
+    for (; at.step !== undefined && !this.#queues.has(at); at = at.previous!) unknown.push(at);
+    let queue = this.#queues.get(at) ?? [this.#findTimeouts(at)];
+    for (const position of unknown.reverse()) {
+      const enabled = this.#findTimeouts(position);
+      const kept = queue.map((group) => group & enabled & ~position.step!.constraints);
+      const added = enabled & ~unite(kept, (group) => group);
+      queue = [...kept, added].filter((group) => group !== 0n);
+      this.#queues.set(position, queue);
+    }
+    return queue;
+  }
+
+  #getFacts(number: number) {
+    if (this.#facts[number] === undefined) {
+      const state = this.real.decode(this.#table.copy(number));
+      this.#recorder.record(0, state);
+      const [{ kind, raised, met }] = this.#recorder.tables;
+      const isRaised = kind !== "leadsTo" || raised[0] === 1;
+      const isWithin = this.#isWithin(state);
+      this.#facts[number] = { state, isWithin, isRaised, isMet: met[0] === 1 };
+      this.#bytes += BYTES_PER_DECODED_STATE;
+    }
+    return this.#facts[number];
+  }
+
+  #expand(state: number): CalmStep[] | null {
+    const { real } = this;
+    const steps: CalmStep[] = [];
+    let { dropCount } = real;
+    const addStep = (action: number, args: Arguments, isCutOff: boolean): void => {
+      const target = isCutOff ? CUT : this.#table.add(CURRENT);
+      const drops = real.dropCount > dropCount;
+      steps.push({ ...this.#kinds.get(action, args), action, args, target, drops });
+      dropCount = real.dropCount;
+    };
+    this.#table.load(state, CURRENT);
+    try {
+      real.expand(
+        () => [this.#table.copy(state)],
+        (action, args) => addStep(action, args, false),
+        (action, args) => addStep(action, args, true),
+      );
+    } catch (error) {
+      // The step may be a fault, which no run takes here. The merged graph reports any other error.
+      if (error instanceof SpecError) return null;
+      throw error;
+    }
+    this.#bytes += BYTES_PER_STEP * steps.length;
+    return steps;
+  }
+}

@@ -1,0 +1,63 @@
+// Random real runs that take faults within `faultsWithin`, and then go on calmly (calm-graph.ts).
+import { mix } from "../../model/audit/novelty.ts";
+import { type CalmGraph, type CalmStep, isPossible, type Position } from "./calm-graph.ts";
+
+const MAX_CALM_MOVES = 30;
+/** One move in this many lets the run settle, and then fires a timeout. */
+const MOVES_PER_TIMEOUT = 4;
+
+export class RandomCalmRuns {
+  readonly #graph: CalmGraph;
+  readonly #seed: number;
+  #draws = 0;
+
+  constructor(graph: CalmGraph, seed: number) {
+    this.#graph = graph;
+    this.#seed = seed;
+  }
+
+  /** Takes random steps, but none that crosses the bound or makes the rest pointless. */
+  *takeFaults(initials: readonly Int32Array[], maxSteps: number): Generator<void, Position> {
+    const graph = this.#graph;
+    let at = graph.start([this.#pick(initials)!]);
+    for (let left = this.#draw(maxSteps + 1); left > 0; left--) {
+      const step = this.#pickStep(graph.listSteps(at));
+      const next = step && graph.moveTo(at, step.target);
+      if (next && !next.hasCrossed && !graph.isDone(next)) at = next;
+      yield;
+    }
+    return at;
+  }
+
+  *goOnCalmly(start: Position): Generator<void, Position> {
+    const graph = this.#graph;
+    let at = start;
+    for (let moves = 0; moves < MAX_CALM_MOVES && !graph.isDone(at); moves++) {
+      let step = this.#pickStep(graph.listOwnSteps(at));
+      if (step === undefined || this.#draw(MOVES_PER_TIMEOUT) === 0) {
+        const wait = yield* graph.settle(at);
+        at = wait?.position ?? at;
+        step = wait ? this.#pickStep(wait.timeouts) : step;
+      }
+      if (step === undefined) break;
+      at = graph.take(at, step);
+      yield;
+    }
+    return at;
+  }
+
+  /** An action is picked before its arguments, or losses would crowd out everything else. */
+  #pickStep(steps: readonly CalmStep[]): CalmStep | undefined {
+    const possible = steps.filter(isPossible);
+    const action = this.#pick([...new Set(possible.map((step) => step.action))]);
+    return this.#pick(possible.filter((step) => step.action === action));
+  }
+
+  #pick<T>(items: readonly T[]): T | undefined {
+    return items[this.#draw(items.length)];
+  }
+
+  #draw(count: number): number {
+    return (mix(mix(this.#seed, ++this.#draws), 1) >>> 4) % count;
+  }
+}

@@ -1,0 +1,290 @@
+// One stage of the proof in recovery.ts: the merged graph of what can happen between two timeouts, and the
+// timeouts that may end it.
+import type { Model } from "../../model/definition/model.ts";
+import { negateProperty, StemSearch } from "../../search/liveness/lasso.ts";
+import type { LivenessTable } from "../../search/liveness-table.ts";
+import { CUT, listStates } from "../../search/state-graph.ts";
+import { Guides } from "./guided-search.ts";
+import { LivenessProver } from "./liveness-prover.ts";
+import type { Loop } from "./loops.ts";
+import { type CalmRules, MergedGraph } from "./merged-graph.ts";
+import type { MergedInstance, MergedSteps } from "./merged-steps.ts";
+import { isSubset, type MessageBits, toBit, unite } from "./message-bits.ts";
+import type { RealSteps } from "./real-steps.ts";
+import type { StepKinds } from "./step-kinds.ts";
+
+/** A term that rises without any timeout is found much sooner depth first, so some expansions go that way. */
+const DEPTH_FIRST_STATES = 1_000;
+const GROWTH_BETWEEN_DIVES = 4;
+
+/** A round ends once each timeout that was enabled at its start has fired, or may have been disabled. */
+interface Round {
+  /** Both are sets of fairness constraints. */
+  readonly fired: bigint;
+  readonly owed: bigint;
+}
+const NEW_ROUND: Round = { fired: 0n, owed: 0n };
+
+/** A step that starts a stage. */
+export interface Entry {
+  readonly source: Int32Array;
+  /** The messages that may be in flight before it. */
+  readonly possible: MessageBits;
+  readonly instance: MergedInstance;
+  /** Whether the goal may be owed before it. */
+  readonly owes: boolean;
+  /** The round after it. */
+  readonly round: Round;
+  /** An entry of the stage before, from which the merged graph leads here. It only serves the report. */
+  readonly previous: Entry | undefined;
+}
+
+/** A step that leaves the types, or one that must happen but that another bound cuts off. */
+export interface CutMove {
+  readonly source: Int32Array;
+  readonly instance: MergedInstance;
+  readonly leavesTypes: boolean;
+  readonly origin: Entry;
+}
+
+/** The case of a property that is being proved, and what its stages have found. */
+export interface Goal {
+  /** Its position in the model's `liveness`. */
+  readonly index: number;
+  readonly kind: LivenessTable["kind"];
+  /** Both are about the state in `CURRENT`. */
+  isRaised(): boolean;
+  isMet(): boolean;
+  /** Set once a timeout has been left out, because it was another one's turn. */
+  needsTurns: boolean;
+  /** Set once another bound has cut off a step that need not happen. */
+  isBounded: boolean;
+  /** The requests and timeouts that have been left out somewhere, because nothing was owed. */
+  readonly onlyWhileOwed: Set<string>;
+}
+
+export interface StageContext {
+  readonly model: Model;
+  readonly steps: MergedSteps;
+  readonly real: RealSteps;
+  readonly kinds: StepKinds;
+  readonly hasPairs: boolean;
+}
+
+export class Stage implements CalmRules {
+  readonly graph: MergedGraph;
+  /** The first step that ends the proof. The graph is then incomplete. */
+  cut: CutMove | undefined;
+  prover: LivenessProver | undefined;
+  readonly #context: StageContext;
+  readonly #goal: Goal;
+  /** They all have the same round. */
+  readonly #entries: readonly Entry[];
+  readonly #met: number[] = [];
+  /** Set for the states in which the premise may hold, or that a run may enter while it owes the goal. */
+  readonly #raised: number[] = [];
+  readonly #origins: Entry[] = [];
+  #currentEntry: Entry;
+
+  constructor(context: StageContext, goal: Goal, entries: readonly Entry[]) {
+    this.graph = new MergedGraph(context.steps, context.hasPairs, new Map(), this);
+    this.#context = context;
+    this.#goal = goal;
+    this.#entries = entries;
+    this.#currentEntry = entries[0];
+  }
+
+  get bytes(): number {
+    return this.graph.bytes + 24 * this.graph.table.count + (this.prover?.bytes ?? 0);
+  }
+
+  /** Whether the goal may be false in some state. */
+  get mayMissGoal(): boolean {
+    return this.#met.includes(0);
+  }
+
+  get table(): LivenessTable {
+    const { count } = this.graph.table;
+    const toColumn = (values: readonly number[]) =>
+      Uint8Array.from({ length: count }, (_, state) => values[state] ?? 0);
+    return { kind: this.#goal.kind, raised: toColumn(this.#raised), met: toColumn(this.#met) };
+  }
+
+  /** Returns an entry from which the graph leads to a state. */
+  findOrigin(state: number): Entry {
+    return this.#origins[state] ?? this.#entries[0];
+  }
+
+  /** Each request may need a term of its own, so none comes while nothing is owed. */
+  classify({ action, step }: MergedInstance, state: number): ReturnType<CalmRules["classify"]> {
+    const { repeats, isRequest } = this.#context.kinds.get(action, step.args);
+    if (!isRequest || this.#mayOwe(state)) return repeats;
+    this.#goal.onlyWhileOwed.add(step.name);
+    return "never";
+  }
+
+  isFinal(state: number): boolean {
+    const { kind, isRaised, isMet } = this.#goal;
+    this.#met[state] = Number(isMet());
+    this.#raised[state] = Number(kind !== "leadsTo" || isRaised());
+    return kind === "eventually" && this.#met[state] === 1;
+  }
+
+  noteCut(state: number, instance: MergedInstance, leavesTypes: boolean): void {
+    const isFair = this.#context.kinds.get(instance.action, instance.step.args).constraints !== 0n;
+    if (!leavesTypes && !isFair) this.#goal.isBounded = true;
+    else if (state === CUT)
+      this.cut ??= { ...this.#currentEntry, leavesTypes, origin: this.#currentEntry };
+    else {
+      const source = this.graph.table.copy(state);
+      this.cut ??= { source, instance, leavesTypes, origin: this.findOrigin(state) };
+    }
+  }
+
+  /** Finds all states, unless it meets a `cut` first. */
+  *explore(): Generator<void, void> {
+    const { graph } = this;
+    for (const entry of this.#entries) {
+      this.#currentEntry = entry;
+      const state = graph.addEntry(entry.source, entry.possible, entry.instance);
+      if (state !== CUT) this.#origins[state] ??= entry;
+      if (state !== CUT && entry.owes) this.#raised[state] = 1;
+      yield;
+    }
+    let [expansions, diveAt] = [0, 0];
+    do {
+      while (graph.waitingCount > 0 && this.cut === undefined) {
+        if (++expansions > diveAt + DEPTH_FIRST_STATES) diveAt = GROWTH_BETWEEN_DIVES * expansions;
+        const state = graph.expandNext(expansions > diveAt);
+        graph.visitSuccessors(state, (next) => (this.#origins[next] ??= this.findOrigin(state)));
+        yield;
+      }
+    } while (this.cut === undefined && this.#spreadObligations());
+  }
+
+  /** Returns the loops in which a run may miss the goal without another timeout. */
+  *prove(): ReturnType<LivenessProver["prove"]> {
+    const { model, steps, real, kinds } = this.#context;
+    this.prover = new LivenessProver(model, steps, new Guides(real, this.graph), kinds.labels);
+    yield* this.prover.graph.build();
+    return yield* this.prover.prove(this.#goal.index, this.table);
+  }
+
+  /** Lists the timeouts that may end this stage while the goal is owed. Call `prove` first. */
+  *listExits(): Generator<void, Entry[]> {
+    const { prover, table } = this;
+    const { reached } = new StemSearch(prover!.graph, negateProperty(table));
+    if (table.kind === "leadsTo" || table.kind === "infinitelyOften")
+      yield* this.#noteTimeoutsAtRest(new Set(reached));
+    const createEntry = (state: number) => ({
+      source: this.graph.table.copy(state),
+      owes: true,
+      previous: this.findOrigin(state),
+    });
+    const { round } = this.#entries[0];
+    return yield* listTimeouts(this.#goal, prover!, table, reached, round, createEntry);
+  }
+
+  /** A lease may expire again and again under a healthy leader, and take a term each time. */
+  *#noteTimeoutsAtRest(owing: ReadonlySet<number>): Generator<void, void> {
+    const { graph } = this.prover!;
+    const atRest = listStates(graph).filter((state) => !owing.has(state));
+    const table = { ...this.table, kind: "eventuallyAlways" } as const;
+    for (const { timeouts } of yield* this.prover!.findLastWaits(this.#goal.index, table, atRest))
+      for (const edge of timeouts)
+        this.#goal.onlyWhileOwed.add(graph.getMove(edge).instance.step.name);
+  }
+
+  #mayOwe(state: number): boolean {
+    return this.#goal.kind === "eventuallyAlways" || this.#raised[state] > this.#met[state];
+  }
+
+  /**
+   * The goal of `leadsTo` stays owed after its premise has passed. Requests are allowed in those states too,
+   * so they are expanded again. Returns whether there was such a state.
+   */
+  #spreadObligations(): boolean {
+    const { graph } = this;
+    if (this.#goal.kind !== "leadsTo") return false;
+    const hasRequests = this.#context.model.actions.some(({ role }) => role === "request");
+    const owing = [...this.#met.keys()].filter((state) => hasRequests && this.#mayOwe(state));
+    for (const state of owing) {
+      graph.visitSuccessors(state, (next) => {
+        if (this.#met[next] !== 0 || this.#raised[next] === 1) return;
+        this.#raised[next] = 1;
+        owing.push(next);
+        graph.reopen(next);
+      });
+    }
+    return graph.waitingCount > 0;
+  }
+}
+
+/** Lists the steps without a fault that leave the graph within the bound. They start the first stage. */
+export function* listCrossings(
+  goal: Goal,
+  inner: LivenessProver,
+  table: LivenessTable,
+): Generator<void, Entry[]> {
+  const { graph } = inner;
+  const { reached } = new StemSearch(graph, negateProperty(table));
+  const owing = new Set(reached);
+  const createEntry = (state: number) => ({
+    source: graph.merged.table.copy(state),
+    owes: owing.has(state),
+    previous: undefined,
+  });
+  // Only `eventually` is done once it is met. Any other goal may be lost by the very step across the bound,
+  // so those from a state that owes nothing count too, as do the timeouts that stay enabled there.
+  const isDoneOnceMet = goal.kind === "eventually";
+  const among = isDoneOnceMet ? reached : listStates(graph);
+  const ofWaits = isDoneOnceMet ? table : ({ ...table, kind: "eventuallyAlways" } as const);
+  const entries = yield* listTimeouts(goal, inner, ofWaits, among, NEW_ROUND, createEntry);
+  for (const state of among) {
+    for (const edge of graph.listEdges(state)) {
+      const { repeats, instance } = graph.getMove(edge);
+      if (graph.targets[edge] !== CUT || repeats !== "always") continue;
+      const possible = graph.merged.sets.toBits(state);
+      entries.push({ ...createEntry(state), possible, instance, round: NEW_ROUND });
+    }
+    yield;
+  }
+  return entries;
+}
+
+/** Lists the timeouts that lead out of a graph from a wait `among` some states, and whose turn it is. */
+function* listTimeouts(
+  goal: Goal,
+  prover: LivenessProver,
+  table: LivenessTable,
+  among: Int32Array,
+  round: Round,
+  createEntry: (state: number) => Pick<Entry, "source" | "owes" | "previous">,
+): Generator<void, Entry[]> {
+  const { graph } = prover;
+  const interrupted = yield* prover.findInterruptions(round.owed);
+  const continueRound = (wait: Loop): Round => {
+    const pending = prover.findPendingTimeouts(wait);
+    const owed = round.owed & pending & ~unite(wait.states, (state) => interrupted[state]);
+    return owed === 0n ? { fired: 0n, owed: pending } : { fired: round.fired, owed };
+  };
+  const entries: Entry[] = [];
+  for (const wait of yield* prover.findLastWaits(goal.index, table, among)) {
+    const { fired, owed } = continueRound(wait);
+    for (const edge of wait.timeouts) {
+      const state = graph.findSource(edge);
+      const { instance, constraints, received } = graph.getMove(edge);
+      const possible = wait.possible & graph.merged.sets.toBits(state);
+      const own = unite(constraints, toBit);
+      if (!isSubset(received, possible)) continue;
+      if (own !== 0n && isSubset(own, fired)) {
+        goal.needsTurns = true;
+        continue;
+      }
+      const next = isSubset(owed, own) ? NEW_ROUND : { fired: fired | own, owed: owed & ~own };
+      entries.push({ ...createEntry(state), possible, instance, round: next });
+    }
+    yield;
+  }
+  return entries;
+}

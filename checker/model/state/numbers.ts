@@ -1,0 +1,101 @@
+// Finds the numbers in a state, such as terms, wherever its types keep them.
+import { memoizeByObject } from "../schema/memoize.ts";
+import {
+  extendsType,
+  getMessageSchema,
+  isAtom,
+  isScalar,
+  type Schema,
+  type Untyped,
+} from "../schema/schema.ts";
+import type { Variables } from "../schema/variables.ts";
+import type { PlainState } from "./plain-state.ts";
+
+/** A number in the state. It stands for all keys of a map, and all items of a list, together. */
+export interface NumberField {
+  /** For example `node[].term` or `log.length`. */
+  readonly name: string;
+  /** Its range, or the list whose length it is. */
+  readonly schema: Schema;
+  /** The highest value that its type allows. */
+  readonly end: number;
+  /** Returns `-Infinity` if the state has no such number, as when its list is empty. */
+  readHighest(state: PlainState): number;
+}
+
+const ABSENT = Number.NEGATIVE_INFINITY;
+
+export const listNumberFields = memoizeByObject((variables: Variables): readonly NumberField[] =>
+  variables.flatMap(({ name, schema }) => collectPart(schema, name, (state) => state[name])),
+);
+
+/** Returns the highest value of any of these numbers. */
+export const readHighest = (fields: readonly NumberField[], state: PlainState): number =>
+  fields.reduce((highest, field) => Math.max(highest, field.readHighest(state)), ABSENT);
+
+const collectFields = (schema: Schema, name: string): NumberField[] => {
+  if (schema.kind === "range")
+    return [{ name, schema, end: schema.values.at(-1) as number, readHighest: Number }];
+  if (extendsType(schema))
+    return collectPart(schema.of, name, (value) => (isAtom(schema, value) ? undefined : value));
+  if (isScalar(schema)) return schema.of ? collectMembers(schema.of, name, (set) => set) : [];
+  switch (schema.kind) {
+    case "record":
+    case "ghost":
+      return Object.entries(schema.fields).flatMap(([field, type]) =>
+        collectPart(type, `${name}.${field}`, (value) => value[field]),
+      );
+    case "tuple":
+      return schema.items.flatMap((type, i) => collectPart(type, `${name}[${i}]`, (one) => one[i]));
+    case "variants":
+      return Object.entries(schema.shapes).flatMap(([type, fields]) =>
+        collectPart({ kind: "record", fields }, name, (one) =>
+          one.type === type ? one : undefined,
+        ),
+      );
+    case "map":
+      return collectMembers(schema.values, name, (map) =>
+        schema.keys.values.map((key) => map[key as string]),
+      );
+    case "list":
+      return [
+        { name: `${name}.length`, schema, end: schema.atMost, readHighest: (list) => list.length },
+        ...collectMembers(schema.of, name, (list) => list),
+      ] as NumberField[];
+    case "set":
+      return collectMembers(schema.of, name, (set) => set);
+    case "network":
+      return collectMembers(getMessageSchema(schema), name, (network) => network);
+    default:
+      return [];
+  }
+};
+
+/** Collects the numbers of the part that `select` returns. It returns undefined if there is none. */
+const collectPart = (
+  schema: Schema,
+  name: string,
+  select: (value: Untyped) => Untyped,
+): NumberField[] =>
+  collectFields(schema, name).map((field) => ({
+    ...field,
+    readHighest: (value) => {
+      const part = select(value);
+      return part === undefined ? ABSENT : field.readHighest(part);
+    },
+  }));
+
+const collectMembers = (
+  schema: Schema,
+  name: string,
+  listMembers: (value: Untyped) => Iterable<Untyped>,
+): NumberField[] =>
+  collectFields(schema, `${name}[]`).map((field) => ({
+    ...field,
+    readHighest: (value) => {
+      let highest = ABSENT;
+      for (const member of listMembers(value))
+        highest = Math.max(highest, field.readHighest(member));
+      return highest;
+    },
+  }));

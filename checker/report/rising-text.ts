@@ -1,0 +1,73 @@
+// What a report says about the runs beyond `faultsWithin`: a proof of recovery, or a number that keeps rising.
+import type { Result, RisingNumber, ViolationExplanation } from "../result.ts";
+import type { ReportContext } from "./context.ts";
+import { formatFailedGuard, formatReads } from "./read-text.ts";
+import { escapeControlCharacters, formatList, indent, type Row } from "./text-layout.ts";
+import { formatAction } from "./value-text.ts";
+
+const MAX_REFUSED_MESSAGES = 4;
+
+/** Qualifies a property in the `holds` row. */
+export const describeRecoveryScope = (hasOtherBounds = false): string =>
+  `if faults end within the bound${hasOtherBounds ? ", in runs that stay within the other bounds" : ""}`;
+
+/** Says how high the terms may rise, and what is not checked there. */
+export const buildRecoveryRow = ({ properties }: Result): Row => {
+  const recoveries = Object.values(properties).flatMap(({ recovery }) => recovery ?? []);
+  if (recoveries.length === 0) return ["recovery", ""];
+  const highest = new Map(
+    recoveries.flatMap((one) => Object.entries(one.highest)).sort(([, a], [, b]) => a - b),
+  );
+  const rises = Array.from(highest, ([name, value]) => `${name} rises to at most ${value}`);
+  const parts = [...(rises.length > 0 ? [rises.join(", ")] : []), UNCHECKED];
+  return ["recovery", escapeControlCharacters(parts.join("; "))];
+};
+
+const UNCHECKED = "invariants and the other checks stop at faultsWithin";
+
+/** The headline below the trace. */
+export const formatRise = ({ number, rounds, values, limit }: RisingNumber): string => {
+  const rise = `${number} rises from ${values[0]} to ${values.at(-1)} after step ${rounds[0]}, with no fault and without reaching the goal`;
+  const end = limit?.action
+    ? `, until a limit in ${limit.action} stops it`
+    : limit
+      ? `, until its type runs out at ${limit.end}`
+      : "";
+  return escapeControlCharacters(`${rise}${end}. This may be a livelock`);
+};
+
+/** Points to one round, and says how to tell a livelock from a long recovery. */
+export const formatRounds = (
+  { rising, blocked = [] }: ViolationExplanation,
+  context: Pick<ReportContext, "spec" | "findOriginal">,
+): string[] => {
+  if (rising === undefined) return [];
+  const { number, example, limit, repeated, refusedMessages, dropsMessages } = rising;
+  const { spec } = context;
+  const [first, last] = example;
+  const guards = blocked.flatMap((step) => formatFailedGuard(step.action, step, context));
+  const steps = first === last ? `step ${last}` : `steps ${first} to ${last}`;
+  const refused = refusedMessages
+    .slice(0, MAX_REFUSED_MESSAGES)
+    .flatMap(({ step, action, args, reads }) => [
+      `step ${step}: ${formatAction(action, args)}`,
+      ...indent(formatReads(reads, new Set(), spec), 2),
+    ]);
+  const change = limit?.action ? `remove that limit` : `widen the type of ${number}`;
+  return [
+    repeated.length > 0
+      ? `the rounds repeat ${formatList(repeated)}, as in ${steps}`
+      : `one round is ${steps}`,
+    ...(refused.length > 0
+      ? [
+          "in that round, these messages are refused, or only pass on the number",
+          ...indent(refused, 2),
+        ]
+      : []),
+    ...(guards.length > 0 ? ["that round is blocked by", ...indent(guards, 2)] : []),
+    ...(dropsMessages
+      ? ["a full network drops messages in this run. Raise atMost to see if it needs that"]
+      : []),
+    `to tell, ${change}. A design that only needs more rounds is then verified. If the run only gets longer, it is a livelock, unless each round uses up something that must run out, such as old copies of a message`,
+  ].map(escapeControlCharacters);
+};

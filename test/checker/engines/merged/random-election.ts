@@ -1,0 +1,142 @@
+// Generates elections of two nodes from tables of rules. Each starts as a correct election, and gets a few random
+// changes, of which some apply only beyond `faultsWithin`.
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import {
+  eventually,
+  eventuallyAlways,
+  infinitelyOften,
+  instance,
+  leadsTo,
+  loses,
+  mapOf,
+  range,
+  record,
+  spec,
+  unordered,
+} from "../../../../specs/language/index.ts";
+
+export const LAST_FAULTY_TERM = 1;
+export const LAST_TERM = 5;
+const KINDS = ["eventually", "leadsTo", "infinitelyOften", "eventuallyAlways"] as const;
+const TYPES = ["Ask", "Vote"] as const;
+
+/** `send` is the index of a type, or -1. */
+export interface Rule {
+  phase: number;
+  adopts: boolean;
+  add: number;
+  send: number;
+}
+export interface Election {
+  kind: (typeof KINDS)[number];
+  isLossy: boolean;
+  /**
+   * A table for each node within the bound, and then for each beyond it. It has 18 handlers by type, phase and
+   * comparison of terms, and then 3 timeouts, 3 ticks and 3 faults by phase.
+   */
+  rules: (Rule | null)[][];
+}
+export const [TIMEOUT, TICK, FAULT] = [18, 21, 24];
+export const findHandler = (type: number, phase: number, term: number, own: number) =>
+  9 * type + 3 * phase + 1 + Math.sign(term - own);
+
+export const generateElection = (seed: number): Election => {
+  let x = Math.imul(seed + 1, 2654435761) >>> 0;
+  const pick = (n: number) => ((x = (Math.imul(x, 1664525) + 1013904223) >>> 0) >>> 8) % n;
+  const rule = (phase: number, adopts = false, add = 0, send = -1): Rule => ({
+    phase,
+    adopts,
+    add,
+    send,
+  });
+  const base: (Rule | null)[] = Array(27).fill(null);
+  for (const phase of [0, 1, 2]) {
+    base[findHandler(0, phase, 1, 0)] = rule(0, true, 0, 1);
+    base[findHandler(1, phase, 1, 0)] = rule(0, true);
+    if (pick(2)) base[findHandler(0, phase, 0, 1)] = rule(phase, false, 0, 1);
+  }
+  base[findHandler(1, 1, 0, 0)] = rule(2);
+  base[TIMEOUT + 1] = rule(1, false, 1, 0);
+  base[TIMEOUT] = pick(3) ? rule(1, false, 1, 0) : null;
+  if (base[TIMEOUT] === null) base[FAULT] = rule(1, false, 1, 0);
+  if (pick(2)) base[FAULT + 2] = rule(0);
+  const rules = [base, [...base], [...base], [...base]];
+  const first = pick(2) * 2;
+  const kind = KINDS[pick(4)];
+  if (kind === "eventuallyAlways")
+    for (const node of [1, 3]) rules[node][TIMEOUT] = rules[node][TIMEOUT + 1] = null;
+  for (let count = 1 + pick(5); count > 0; count--) {
+    const changed = pick(5)
+      ? rule(pick(3), pick(2) === 0, Number(pick(3) === 0), pick(3) - 1)
+      : null;
+    const at = pick(2) ? pick(27) : [2, 5, 13, 14, TIMEOUT, TIMEOUT + 1, TICK + 1][pick(7)];
+    for (const node of [[0], [1], [0, 1]][pick(3)])
+      rules[node + first][at] = rules[node + 2][at] = changed;
+  }
+  if (pick(4) === 0) for (const node of [2, 3]) rules[node][TIMEOUT + pick(2)] = null;
+  return { kind, isLossy: pick(3) > 0, rules };
+};
+
+export const toInstance = ({ kind, isLossy, rules }: Election) => {
+  const [Node, Term] = [range(0, 1), range(0, LAST_TERM)];
+  const fields = { from: Node, to: Node, term: Term };
+  const network = unordered({ messages: { Ask: fields, Vote: fields }, atMost: 24 });
+  const apply = (s: Untyped, n: number, rule: Rule | null, term = s.node[n].term) => {
+    if (rule === null) return;
+    const me = s.node[n];
+    me.phase = rule.phase;
+    me.term = (rule.adopts ? term : me.term) + rule.add;
+    if (rule.send < 0) return;
+    const m = { type: TYPES[rule.send], from: n, to: 1 - n, term: me.term };
+    if (!s.network.has(m)) s.network.send(m);
+  };
+  const getRules = (s: Untyped, n: number) => rules[s.node[n].term > LAST_FAULTY_TERM ? n + 2 : n];
+  const own = (first: number) => ({
+    params: { n: Node },
+    guard: (s: Untyped, { n }: Untyped) => getRules(s, n)[first + s.node[n].phase] !== null,
+    effect: (s: Untyped, { n }: Untyped) => apply(s, n, getRules(s, n)[first + s.node[n].phase]),
+  });
+  const receive = (type: 0 | 1) => ({
+    params: { m: network.any(TYPES[type]) },
+    effect: (s: Untyped, { m }: Untyped) => {
+      s.network.consume(m);
+      apply(
+        s,
+        m.to,
+        getRules(s, m.to)[findHandler(type, s.node[m.to].phase, m.term, s.node[m.to].term)],
+        m.term,
+      );
+    },
+  });
+  const has = (phase: number) => (s: Untyped) =>
+    s.node[0].phase === phase || s.node[1].phase === phase;
+  const goal =
+    kind === "leadsTo"
+      ? leadsTo(has(1), has(2))
+      : { eventually, infinitelyOften, eventuallyAlways }[kind](has(2));
+  const election = () =>
+    spec({
+      name: "election",
+      state: { node: mapOf(Node, record({ term: Term, phase: range(0, 2) })), network },
+      init: { node: { term: 0, phase: 0 }, network: [] },
+      actions: {
+        ask: receive(0),
+        vote: receive(1),
+        timeout: { ...own(TIMEOUT), role: "timeout" },
+        tick: own(TICK),
+        fault: { ...own(FAULT), role: "fault", environment: true },
+        ...(isLossy && { lose: loses(network) }),
+      },
+      assumeProgress: true,
+      liveness: { goal },
+    } as Untyped);
+  return instance(
+    election,
+    {},
+    {
+      deadlockAllowed: "only liveness matters",
+      faultsWithin: (s: Untyped) =>
+        s.node[0].term <= LAST_FAULTY_TERM && s.node[1].term <= LAST_FAULTY_TERM,
+    },
+  );
+};

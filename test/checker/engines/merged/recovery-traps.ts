@@ -1,0 +1,378 @@
+// Small designs in a broken and a correct form, whose faults end in term 1. Each broken one would pass if the
+// proof of recovery took one tempting shortcut, which its key names.
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import {
+  boolean,
+  eventuallyAlways,
+  infinitelyOften,
+  leadsTo,
+  listOf,
+  mapOf,
+  oneOf,
+  range,
+} from "../../../../specs/language/index.ts";
+import { ASK, always, buildDesign, type Design, NOISE, step } from "./liveness-traps.ts";
+
+/** Its spec also has the variable `term`. */
+export const buildTermDesign = ({ parts, options, ...rest }: Design, lastTerm = 12) =>
+  buildDesign({
+    ...rest,
+    options: { faultsWithin: (s: Untyped) => s.term <= 1, ...options },
+    parts: (net) => {
+      const extra = parts(net);
+      const state = { term: range(0, lastTerm), ...extra.state };
+      return { ...extra, state, init: { term: 0, ...extra.init } };
+    },
+  });
+
+type Code = Parameters<typeof step>[0];
+
+export const fault = (guard: Code, effect: Code) => ({
+  ...step(guard, effect, "fault"),
+  environment: true,
+});
+export const timeout = (guard: Code, effect: Code) => step(guard, effect, "timeout");
+const receive = (net: Untyped, type: string, guard: Code, effect: Code) => ({
+  params: { m: net.any(type) },
+  ...step(guard, (s, { m }) => {
+    s.net.consume(m);
+    effect(s, { m });
+  }),
+});
+
+export const isOpen = (s: Untyped) => !s.done;
+export const nextTerm = (s: Untyped) => s.term++;
+export const finish = (s: Untyped) => (s.done = true);
+/** A fault takes the run to the bound, from where one more step crosses it. */
+const toBound = fault((s) => s.term === 0, nextTerm);
+/** Two steps lead to term 2. One with the guard `term < 2` would be taken for a limit. */
+export const CROSSING = {
+  start: step((s) => s.term === 0, nextTerm),
+  advance: step((s) => s.term === 1, nextTerm),
+};
+
+/** Each attempt sets `flag`, which is then answered, or refused by raising the term at once. */
+const duel = (refuses: (s: Untyped) => boolean) => ({
+  retry: timeout(
+    (s) => isOpen(s) && !s.flag,
+    (s) => [nextTerm(s), (s.flag = true)],
+  ),
+  lose: fault(
+    (s) => s.flag,
+    (s) => (s.flag = false),
+  ),
+  outbid: step(refuses, nextTerm),
+  win: step((s) => s.flag && !s.done && !refuses(s), finish),
+});
+
+const Node = oneOf("a", "b");
+
+export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
+  "a step that crosses the bound reaches the goal": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        toBound,
+        start: step((s) => s.term === 0 && isOpen(s), finish),
+        advance: step((s) => s.term === 1, nextTerm),
+        finish: step((s) => s.term === 2 && !isBroken, finish),
+      },
+    }),
+  }),
+  "old messages are gone beyond the bound": (isBroken) => ({
+    parts: (net) => ({
+      actions: {
+        glitch: fault(
+          (s) => s.term === 0,
+          (s) => [nextTerm(s), s.net.send(NOISE)],
+        ),
+        start: timeout((s) => s.term === 0, nextTerm),
+        retry: timeout((s) => s.term === 1, nextTerm),
+        poison: receive(
+          net,
+          "Noise",
+          (s) => s.term > 1,
+          (s) => (s.flag = isBroken),
+        ),
+        finish: step((s) => s.term > 1 && !s.flag, finish),
+      },
+    }),
+  }),
+  "a message that may be left is surely in flight": (isBroken) => ({
+    parts: (net) => ({
+      actions: {
+        send: step(
+          (s) => s.term === 0,
+          (s) => [nextTerm(s), s.net.send(ASK)],
+        ),
+        lose: { ...receive(net, "Ask", always, () => {}), role: "fault", environment: true },
+        advance: step(
+          (s) => s.term === 1,
+          (s) => [nextTerm(s), isBroken || s.net.send(ASK)],
+        ),
+        finish: receive(net, "Ask", (s) => s.term > 1, finish),
+      },
+    }),
+  }),
+  "a step across the bound from a state that owes nothing is harmless": (isBroken) => ({
+    parts: () => ({
+      init: { done: true, term: 1 },
+      actions: {
+        handOver: step(
+          (s) => s.term === 1,
+          (s) => [nextTerm(s), (s.done = false)],
+        ),
+        finish: step(() => !isBroken, finish),
+      },
+      liveness: { served: infinitelyOften((s: Untyped) => s.done) },
+    }),
+  }),
+  "no timeout crosses the bound while the goal holds": (isBroken) => ({
+    parts: () => ({
+      init: { done: true, term: 1 },
+      actions: {
+        expire: timeout(
+          (s) => s.term === 1,
+          (s) => [nextTerm(s), (s.done = false)],
+        ),
+        finish: step(() => !isBroken, finish),
+      },
+      liveness: { served: infinitelyOften((s: Untyped) => s.done) },
+    }),
+  }),
+  "a premise within the bound is forgotten beyond it": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        ...CROSSING,
+        finish: step((s) => s.term === 2 && !isBroken, finish),
+      },
+      liveness: {
+        served: leadsTo(
+          (s: Untyped) => s.term === 0,
+          (s: Untyped) => s.done,
+        ),
+      },
+    }),
+  }),
+  "a premise of one stage is forgotten in the next": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        ...CROSSING,
+        retry: timeout((s) => s.term === 2, nextTerm),
+        finish: step((s) => s.term === 3 && !isBroken, finish),
+      },
+      liveness: {
+        served: leadsTo(
+          (s: Untyped) => s.term === 2,
+          (s: Untyped) => s.done,
+        ),
+      },
+    }),
+  }),
+  "no request comes once the premise has passed": (isBroken) => ({
+    parts: () => ({
+      state: { cancelled: boolean },
+      init: { cancelled: false },
+      actions: {
+        ...CROSSING,
+        prepare: step(
+          (s) => s.term === 2,
+          (s) => (s.flag = true),
+        ),
+        cancel: step(
+          (s) => s.flag && isOpen(s),
+          (s) => (s.cancelled = isBroken),
+          "request",
+        ),
+        finish: step((s) => s.flag && !s.cancelled, finish),
+      },
+      liveness: {
+        served: leadsTo(
+          (s: Untyped) => s.term === 2 && !s.flag,
+          (s: Untyped) => s.done,
+        ),
+      },
+    }),
+  }),
+  "a goal that holds beyond the bound stays true": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        start: CROSSING.start,
+        advance: step(
+          (s) => s.term === 1,
+          (s) => [nextTerm(s), finish(s)],
+        ),
+        relapse: step(
+          (s) => s.term === 2 && isBroken,
+          (s) => (s.done = false),
+        ),
+      },
+      liveness: { served: eventuallyAlways((s: Untyped) => s.done) },
+    }),
+  }),
+  "timeouts that come back to the same state are harmless": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        start: CROSSING.start,
+        advance: step(
+          (s) => s.term === 1,
+          (s) => [nextTerm(s), finish(s)],
+        ),
+        renew: timeout(
+          (s) => s.term === 2,
+          (s) => [(s.flag = !s.flag), (s.done = !isBroken || s.flag)],
+        ),
+      },
+      liveness: { served: eventuallyAlways((s: Untyped) => s.done) },
+    }),
+  }),
+  "timeouts that raise no term come to an end": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        ...CROSSING,
+        retry: timeout(
+          (s) => s.term === 2 && isOpen(s),
+          (s) => (s.flag = !s.flag),
+        ),
+        finish: step((s) => s.flag && !isBroken, finish),
+      },
+    }),
+  }),
+  "a timeout gets its turn although a step has reset it": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        disturb: timeout(isOpen, (s) => [nextTerm(s), (s.flag = isBroken)]),
+        timePasses: step(
+          (s) => s.flag,
+          (s) => (s.flag = false),
+        ),
+        stand: timeout((s) => isOpen(s) && !s.flag, finish),
+      },
+    }),
+  }),
+  "each timeout fires only once": (isBroken) => ({
+    parts: () => ({
+      state: { tried: mapOf(Node, boolean) },
+      init: { tried: false },
+      actions: {
+        stand: {
+          params: { n: Node },
+          ...timeout(isOpen, (s, { n }) => [nextTerm(s), (s.tried[n] = s.term > 1)]),
+        },
+        finish: step((s) => !isBroken && s.tried.a && s.tried.b, finish),
+      },
+    }),
+  }),
+  "the end of the type ends a duel": (isBroken) => ({
+    parts: () => ({ actions: duel((s) => isBroken && s.flag) }),
+  }),
+  "a request that does not fit the types need not come": (isBroken) => ({
+    parts: () => ({
+      state: { queued: range(0, 1) },
+      init: { queued: 0 },
+      actions: {
+        ...CROSSING,
+        submit: step(
+          (s) => s.term === 2 && (isBroken || s.queued === 0),
+          (s) => s.queued++,
+          "request",
+        ),
+        finish: step((s) => s.term === 2 && s.queued < 2, finish),
+      },
+    }),
+  }),
+  "a run that another bound cuts off would recover": (isBroken) => ({
+    options: { within: (s: Untyped) => !s.flag },
+    parts: () => ({
+      actions: {
+        ...CROSSING,
+        decide: step(
+          (s) => s.term === 2,
+          (s) => (isBroken ? (s.flag = true) : finish(s)),
+        ),
+      },
+    }),
+  }),
+  "a guard far below the end of the type does not end a duel": (isBroken) => ({
+    parts: () => ({ actions: duel((s) => isBroken && s.flag && s.term < 4) }),
+  }),
+  "a test in an effect does not end a duel": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        ...duel(always),
+        outbid: step(
+          (s) => s.flag && isOpen(s),
+          (s) => (isBroken && s.term !== 3 ? nextTerm(s) : finish(s)),
+        ),
+      },
+    }),
+  }),
+  "a limit at the bound is harmless if a fault crosses it": (isBroken) => ({
+    options: { faultsWithin: (s: Untyped) => s.term <= 3 },
+    parts: () => ({
+      actions: {
+        suspect: fault(always, nextTerm),
+        outbid: step((s) => isBroken && s.term < 3, nextTerm),
+        win: step((s) => !isBroken || s.term >= 3, finish),
+      },
+    }),
+  }),
+  "a limit on the length of a list does not end a duel": (isBroken) => ({
+    options: { faultsWithin: (s: Untyped) => s.log.length <= 1 },
+    parts: () => ({
+      state: { log: listOf(boolean, { atMost: 6 }) },
+      init: { log: [] },
+      actions: {
+        append: step(
+          (s) => s.log.length < (isBroken ? 6 : 2),
+          (s) => s.log.push(true),
+        ),
+        finish: step((s) => s.log.length === (isBroken ? 6 : 2), finish),
+      },
+    }),
+  }),
+  "a guard at the bound does not end a duel": (isBroken) => ({
+    parts: () => ({
+      actions: isBroken
+        ? { outbid: step((s) => s.term < 1, nextTerm), win: step((s) => s.term === 1, finish) }
+        : duel(() => false),
+    }),
+  }),
+  "a strongly fair timeout fires only in a wait": (isBroken) => ({
+    parts: () => ({
+      state: { cancelled: boolean },
+      init: { cancelled: false },
+      actions: {
+        ...CROSSING,
+        toggle: step(
+          (s) => s.term === 2,
+          (s) => (s.flag = !s.flag),
+        ),
+        cancel: timeout(
+          (s) => s.flag,
+          (s) => (s.cancelled = isBroken),
+        ),
+        finish: step((s) => s.term === 2, finish),
+        relapse: step(
+          (s) => s.cancelled,
+          (s) => (s.done = false),
+        ),
+      },
+      fairness: { cancel: isBroken ? "strong" : "weak" },
+      liveness: { served: eventuallyAlways((s: Untyped) => s.done) },
+    }),
+  }),
+  "a step that throws beyond the bound is only missing": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        ...CROSSING,
+        inspect: step(
+          (s) => s.term === 2,
+          () => {
+            if (isBroken) throw new Error("no such term");
+          },
+        ),
+        finish: step((s) => s.term === 2, finish),
+      },
+    }),
+  }),
+};

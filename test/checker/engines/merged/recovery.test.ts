@@ -1,0 +1,360 @@
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { checkWithoutAudits } from "../../../../checker/check/check.ts";
+import { MergedSearch } from "../../../../checker/engines/merged/merged-search.ts";
+import { Stage } from "../../../../checker/engines/merged/recovery-stage.ts";
+import {
+  check,
+  checkMutant,
+  replay,
+  resultText,
+  simulate,
+  specMatchers,
+} from "../../../../checker/index.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { formatResultJson } from "../../../../checker/report/json-output.ts";
+import { formatReplayResult } from "../../../../checker/report/replay-text.ts";
+import { createPlainContext } from "../../../../checker/report/result-text.ts";
+import {
+  boolean,
+  eventually,
+  instance,
+  mutant,
+  range,
+  spec,
+} from "../../../../specs/language/index.ts";
+import { bug as keepsVote } from "../../../bench/merged/election.ts";
+import { always, type Design, step } from "./liveness-traps.ts";
+import {
+  buildTermDesign,
+  CROSSING,
+  fault,
+  finish,
+  isOpen,
+  nextTerm,
+  RECOVERY_TRAPS,
+  timeout,
+} from "./recovery-traps.ts";
+
+const buildTrap = (trap: string, isBroken: boolean, options = {}, lastTerm?: number) => {
+  const design = RECOVERY_TRAPS[trap](isBroken);
+  return buildTermDesign({ ...design, options: { ...design.options, ...options } }, lastTerm);
+};
+const DUEL = "the end of the type ends a duel";
+const RESET = "a timeout gets its turn although a step has reset it";
+const STUCK = "a step that crosses the bound reaches the goal";
+
+/** Two steps cross the bound, after which `actions` decide what happens. */
+const buildBeyond = (actions: (net: Untyped) => object, rest = {}, options = {}) =>
+  buildTermDesign({
+    options,
+    parts: (net) => ({
+      actions: { ...CROSSING, ...actions(net) },
+      ...rest,
+    }),
+  } satisfies Design);
+
+afterEach(() => void vi.restoreAllMocks());
+
+describe("a proof of recovery", () => {
+  test("says that faults end within the bound, how high the term rises, and what is not checked", async () => {
+    const result = await check(buildTrap(DUEL, false));
+    expect(result.properties.served).toEqual({
+      kind: "liveness",
+      verdict: "verified",
+      recovery: { highest: { term: 2 } },
+    });
+    const text = resultText(result);
+    expect(text).toMatch(/holds +served \(if faults end within the bound\)/);
+    expect(text).toMatch(/recovery +term rises to at most 2; invariants .* stop at faultsWithin/);
+    expect(text).not.toMatch(/equally fast|stay within the bounds|not decided/);
+  });
+
+  test("says that timers are equally fast if it has left out a run for that", async () => {
+    const { assumptions } = await check(buildTrap(RESET, false));
+    expect(assumptions).toContainEqual(expect.stringMatching(/^timers are about equally fast/));
+  });
+
+  test("names the requests that it follows only while the goal is awaited", async () => {
+    const { assumptions } = await check(
+      buildTrap("no request comes once the premise has passed", false),
+    );
+    expect(assumptions).toContainEqual(expect.stringMatching(/goal is awaited: cancel$/));
+  });
+
+  test("says that another bound has left out runs", async () => {
+    const actions = () => ({
+      mark: step(
+        (s) => s.term === 2,
+        (s) => (s.flag = true),
+        "request",
+      ),
+      finish: step((s) => s.term === 2, finish),
+    });
+    const result = await check(buildBeyond(actions, {}, { within: (s: Untyped) => !s.flag }));
+    expect(result.properties.served).toMatchObject({ verdict: "verified", boundedRunsOnly: true });
+    expect(resultText(result)).toContain("in runs that stay within the other bounds");
+  });
+
+  test("needs no network", async () => {
+    const lease = () =>
+      spec({
+        name: "lease",
+        state: { epoch: range(0, 8), holder: range(0, 1) },
+        init: { epoch: 0, holder: 0 },
+        actions: {
+          acquire: timeout(
+            (s) => s.holder === 0,
+            (s) => [s.epoch++, (s.holder = 1)],
+          ),
+          crash: fault(always, (s) => (s.holder = 0)),
+        },
+        assumeProgress: true,
+        terminal: always,
+        liveness: { held: eventually((s: Untyped) => s.holder === 1 && s.epoch > 0) },
+      } as Untyped);
+    const result = await check(instance(lease, {}, { faultsWithin: (s: Untyped) => s.epoch <= 2 }));
+    expect(result.verdict, resultText(result)).toBe("verified");
+    expect(resultText(result)).not.toMatch(/messages|network/);
+  });
+
+  test.for([6, 7, 8, 9])(
+    "takes odd and even ballots for no limit, if the type ends at %i",
+    async (end) => {
+      const nextOdd = (s: Untyped) => [(s.term += 1 + (s.term % 2)), (s.flag = true)];
+      const actions = {
+        retry: timeout((s) => isOpen(s) && !s.flag, nextOdd),
+        lose: fault(always, (s) => (s.flag = false)),
+        finish: step((s) => s.flag, finish),
+      };
+      const options = { faultsWithin: (s: Untyped) => s.term <= 2 };
+      const result = await check(buildTermDesign({ parts: () => ({ actions }), options }, end));
+      expect(result.verdict, resultText(result)).toBe("verified");
+    },
+  );
+
+  test("takes a term that picks a node by its remainder for no limit", async () => {
+    const actions = {
+      retry: timeout(isOpen, (s) => [nextTerm(s), (s.flag = s.term % 3 === 0)]),
+      finish: step((s) => s.flag, finish),
+    };
+    const result = await check(buildTermDesign({ parts: () => ({ actions }) }));
+    expect(result.properties.served.recovery, resultText(result)).toEqual({ highest: { term: 3 } });
+  });
+
+  test("is refuted by random real runs if a stage is missing", async () => {
+    vi.spyOn(Stage.prototype, "listExits").mockImplementation(function* () {
+      yield;
+      return [];
+    });
+    const result = await checkWithoutAudits(buildTrap(RESET, true), { engine: "merged" });
+    expect(result.verdict).toBe("error");
+    expect(result.message).toContain("beyond faultsWithin that no merged state covers");
+  });
+
+  test("is found for an instance that records its counts", async () => {
+    const { states } = await check(buildTrap(DUEL, false));
+    const result = await check(buildTrap(DUEL, false, { expect: { states } }));
+    expect([result.verdict, result.mismatches]).toEqual(["verified", []]);
+  });
+});
+
+describe("faultsWithin", () => {
+  test("gives the states and the safety verdict of within", async () => {
+    const invariants = { isLow: (s: Untyped) => s.term < 3 };
+    const { parts } = RECOVERY_TRAPS[DUEL](true);
+    const build = (options: object) =>
+      buildTermDesign({ parts: (net) => ({ ...parts(net), invariants }), options });
+    const asWithin = { faultsWithin: undefined, within: (s: Untyped) => s.term <= 1 };
+    const [found, expected] = [await check(build({})), await check(build(asWithin))];
+    expect(found.properties.isLow.verdict).toBe("verified");
+    expect([found.states, found.generated]).toEqual([expected.states, expected.generated]);
+  });
+
+  test.for(["compiled", "reference", "symbolic"] as const)(
+    "leaves liveness open with the engine %s",
+    async (engine) => {
+      const result = await check(buildTrap(DUEL, false), { engine });
+      expect(result.properties.served.verdict).toBe("incomplete");
+      if (engine !== "symbolic")
+        expect(result.message).toMatch(/only the engines "auto" and "merged"/);
+    },
+  );
+
+  test("must be a function", async () => {
+    const result = await check(buildTrap(DUEL, false, { faultsWithin: { low: always } }));
+    expect(result.message).toMatch(/faultsWithin.*a function/);
+  });
+
+  test("works with the matchers and with mutants", async () => {
+    const correct = buildTrap(STUCK, false);
+    expect((await specMatchers.toHold(correct)).pass).toBe(true);
+    expect((await specMatchers.toBreak(buildTrap(STUCK, true), "served")).pass).toBe(true);
+    await expect(specMatchers.toHold(buildTrap(DUEL, true))).rejects.toThrow("may be a livelock");
+    const neverFinishes = mutant(correct as Untyped, "never finishes", {
+      breaks: "served",
+      actions: { finish: { guard: () => false } },
+    } as Untyped);
+    expect(await checkMutant(neverFinishes)).toMatchObject({ killed: true, asPromised: true });
+  });
+});
+
+describe("a recovery that is not proved", () => {
+  test.for([
+    ["a guard far below the end of the type does not end a duel", /a limit in outbid stops it/],
+    ["a limit at the bound is harmless if a fault crosses it", /a limit in outbid/],
+    ["a limit on the length of a list does not end a duel", /Widen the type beyond 6|log\.length/],
+    ["a guard at the bound does not end a duel", /no step goes beyond faultsWithin/],
+    ["a run that another bound cuts off would recover", /cuts off decide, which must happen/],
+    ["a strongly fair timeout fires only in a wait", /cancel is strongly fair/],
+    ["a step that throws beyond the bound is only missing", /no such term/],
+    ["a request that does not fit the types need not come", /queued passes 1, and no real run/],
+  ] as const)("says what to change, without asking for an engine: %s", async ([trap, advice]) => {
+    const result = await check(buildTrap(trap, true));
+    expect(result.verdict).toBe("incomplete");
+    expect(result.message).toMatch(advice);
+    expect(resultText(result)).not.toMatch(/\bengine\b/);
+  });
+
+  test("is no violation if a guard has stopped a correct design", async () => {
+    const actions = {
+      retry: timeout(
+        (s) => isOpen(s) && s.term < 3,
+        (s) => [nextTerm(s), s.tries++],
+      ),
+      forget: fault(always, (s) => (s.tries = 0)),
+      finish: step((s) => s.tries === 3, finish),
+    };
+    const parts = () => ({ actions, state: { tries: range(0, 3) }, init: { tries: 0 } });
+    const result = await check(buildTermDesign({ parts }));
+    expect(result.verdict, resultText(result)).toBe("incomplete");
+    expect(result.message).toContain("retry");
+  });
+
+  test("is violated by a real loop beyond the bound", async () => {
+    const broken = buildTrap(STUCK, true);
+    const { verdict, violations } = await check(broken);
+    expect([verdict, violations[0].steps.at(-1)!.state.term]).toEqual(["violated", 2]);
+    expect(replay(violations[0], broken).confirmed).toBe(true);
+  });
+
+  test("keeps the proof of safety if a step beyond the bound cannot be merged", async () => {
+    const count = step(
+      (s) => s.term === 2,
+      (s) => (s.done = s.net.size === 0),
+    );
+    const invariants = { isLow: (s: Untyped) => s.term < 3 };
+    const result = await check(
+      buildBeyond(() => ({ count }), { invariants }),
+      { engine: "merged" },
+    );
+    expect(result.properties.isLow.verdict).toBe("verified");
+    expect(result.message).toMatch(/served: .* cannot be merged beyond faultsWithin: .* count/);
+  });
+});
+
+describe("a run whose term keeps rising", () => {
+  test("is real, leaves the verdict open, and names the number that runs out", async () => {
+    const broken = buildTrap(RESET, true);
+    const result = await check(broken);
+    const { risingRun } = JSON.parse(formatResultJson(result));
+    expect([result.verdict, result.violations]).toEqual(["incomplete", []]);
+    expect(risingRun.why.rising).toMatchObject({
+      number: "term",
+      limit: { end: 12 },
+      repeated: ["timePasses", "disturb"],
+    });
+    expect(risingRun.steps.at(-1).state.term).toBe(12);
+    expect(resultText(result)).toMatch(/\? served is not decided: .* This may be a livelock/);
+    const replayed = replay(risingRun, broken);
+    const context = createPlainContext(broken);
+    expect(formatReplayResult(risingRun, replayed, context).join("\n")).toMatch(
+      /the rounds repeat.*confirmed/s,
+    );
+    expect(replay(risingRun, buildTrap(RESET, false)).confirmed).toBe(false);
+  });
+
+  test("shows the messages that each round refuses, and what their receiver read", async () => {
+    const { risingRun } = await checkWithoutAudits(keepsVote, { engine: "merged" });
+    const { refusedMessages } = risingRun!.why!.rising!;
+    const refused = refusedMessages.find(({ reads }) => reads.length > 1)!;
+    expect(refused.args.m).toMatchObject({ type: "Ask" });
+    expect(refused.reads.map(({ path }) => path.at(-1))).toContain("votedFor");
+  });
+
+  test("is cut short if the type is very wide", async () => {
+    const { risingRun } = await check(buildTrap(RESET, true, {}, 100_000));
+    expect(risingRun!.steps.length).toBeLessThan(100);
+    expect(risingRun!.why!.rising!.limit).toBeUndefined();
+  });
+
+  test("is not confirmed by a replay if one of its rounds has a fault", async () => {
+    const { risingRun } = await check(buildTrap(DUEL, true));
+    const { parts } = RECOVERY_TRAPS[DUEL](true);
+    const asFault = (net: Untyped) => {
+      const { actions } = parts(net);
+      return { actions: { ...actions, outbid: { ...actions.outbid, role: "fault" } } };
+    };
+    expect(replay(risingRun!, buildTermDesign({ parts: asFault })).message).toContain("is a fault");
+  });
+});
+
+describe("simulate with liveness", () => {
+  const options = { liveness: true, seed: 1, runs: 100 };
+
+  test("shows a run whose term keeps rising, and stays incomplete", async () => {
+    const broken = buildTrap(RESET, true);
+    const { verdict, risingRun } = await simulate(broken, options);
+    expect([verdict, risingRun?.why?.rising?.number]).toEqual(["incomplete", "term"]);
+    expect(replay(risingRun!, broken).confirmed).toBe(true);
+    expect((await simulate(buildTrap(RESET, false), options)).risingRun).toBeUndefined();
+    expect((await simulate(broken, { seed: 1, runs: 100 })).risingRun).toBeUndefined();
+  });
+
+  test("finds a real loop beyond the bound", async () => {
+    expect((await simulate(buildTrap(STUCK, true), options)).verdict).toBe("violated");
+  });
+
+  test("shows only the faults that the rising run needs", async () => {
+    const actions = {
+      jam: fault(always, (s) => (s.flag = true)),
+      flicker: fault(always, (s) => (s.light = !s.light)),
+      retry: timeout(isOpen, nextTerm),
+      finish: step((s) => s.term > 0 && !s.flag, finish),
+    };
+    const parts = () => ({ actions, state: { light: boolean }, init: { light: false } });
+    const { risingRun } = await simulate(buildTermDesign({ parts }), options);
+    const others = risingRun!.steps.map(({ action }) => action).filter((name) => name !== "retry");
+    expect(others).toEqual(["init", "jam"]);
+  });
+});
+
+describe("a stage that is too large", () => {
+  const bits = Object.fromEntries(Array.from({ length: 8 }, (_, i) => [`n${i}`, range(0, 7)]));
+  const actions = Object.fromEntries(
+    Object.keys(bits).map((name) => [
+      name,
+      step(
+        (s) => s.term === 2,
+        (s) => (s[name] = (s[name] + 1) % 8),
+      ),
+    ]),
+  );
+  const init = Object.fromEntries(Object.keys(bits).map((name) => [name, 0]));
+  const large = buildBeyond(() => actions, { state: bits, init });
+
+  test.for([
+    ["memory", { memory: 4 }],
+    ["time", { seconds: 0.5 }],
+  ] as const)("stops at the %s limit", async ([stoppedBy, limits]) => {
+    expect(await check(large, limits)).toMatchObject({ verdict: "incomplete", stoppedBy });
+  });
+
+  test("pauses often enough to be interrupted, and keeps the proof of safety", () => {
+    const search = new MergedSearch({ ...buildModel(large), skipsAudits: true });
+    search.maxWork = 200_000;
+    while (search.advance(1_000, { states: 1e9, bytes: 1e9 }) === "more");
+    expect(search.work).toBeLessThan(250_000);
+    expect([search.isProved("deadlock"), search.isProved("served")]).toEqual([true, false]);
+  });
+});

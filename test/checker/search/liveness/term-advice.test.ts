@@ -1,0 +1,138 @@
+import { describe, expect, test } from "vitest";
+import { check, resultText } from "../../../../checker/index.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { boolean, loses, range } from "../../../../specs/language/index.ts";
+import {
+  ASK,
+  always,
+  buildDesign,
+  NOISE,
+  step,
+  withRoom,
+} from "../../engines/merged/liveness-traps.ts";
+import { fault, finish, isOpen, nextTerm, timeout } from "../../engines/merged/recovery-traps.ts";
+
+const build = (actions: object, options = {}, parts = {}, lastTerm = 3) =>
+  buildDesign({
+    options,
+    parts: () => ({ state: { term: range(0, lastTerm) }, init: { term: 0 }, actions, ...parts }),
+  });
+
+const LOW_TERMS = { within: (s: Untyped) => s.term <= 2 };
+
+describe("the advice on a bound that cuts off fair steps", () => {
+  test.for(["compiled", "merged", "auto"] as const)(
+    "offers faultsWithin once, and no guard, if a step raises a number: %s",
+    async (engine) => {
+      const text = resultText(
+        await check(build({ retry: step(isOpen, nextTerm) }, LOW_TERMS), { engine }),
+      );
+      expect(text.match(/retry raises term, so write faultsWithin/g)).toHaveLength(1);
+      expect(text).not.toContain("guard");
+    },
+  );
+
+  test("does not blame a number if the network is what the bound limits", async () => {
+    const ask = step(isOpen, (s) => [nextTerm(s), s.net.send(ASK)]);
+    const result = await check(build({ ask }, { within: (s: Untyped) => s.net.size <= 1 }));
+    expect(result.verdict).toBe("incomplete");
+    expect(result.message).not.toContain("faultsWithin");
+  });
+
+  test("offers a guard for a clock", async () => {
+    const tick = { ...step(always, nextTerm), clock: true };
+    const { message } = await check(build({ tick }, LOW_TERMS));
+    expect(message).toContain("Stop the clock tick with a guard");
+  });
+
+  test("is part of a pass that leaves out the runs with higher terms", async () => {
+    const actions = { outbid: step(isOpen, nextTerm), win: step((s) => s.term === 1, finish) };
+    const { verdict, assumptions } = await check(build(actions, LOW_TERMS));
+    expect(verdict).toBe("verified");
+    expect(assumptions).toContainEqual(
+      expect.stringMatching(/^outbid does not raise term forever/),
+    );
+  });
+});
+
+test("a liveness pass names the steps without a role that a declared bound limits", async () => {
+  const guard = { hasTermsLeft: (s: Untyped) => s.term < 3 };
+  const win = step((s) => s.term === 3, finish);
+  const listAssumptions = async (outbid: object) => {
+    const parts = { boundConditions: ["hasTermsLeft"] };
+    return `${(await check(build({ outbid: { ...outbid, guard }, win }, {}, parts))).assumptions}`;
+  };
+  expect(await listAssumptions(step(always, nextTerm))).toContain("does not repeat outbid forever");
+  expect(await listAssumptions(timeout(always, nextTerm))).not.toContain("does not repeat");
+});
+
+describe("the report of a stuck run", () => {
+  const listUsedUp = async (design: ReturnType<typeof build>) => {
+    const { violations } = await check(design);
+    return (
+      violations[0].why!.blocked?.filter(({ usedUp }) => usedUp).map(({ action }) => action) ?? []
+    );
+  };
+  const stand = timeout((s) => isOpen(s) && s.term < 3, nextTerm);
+
+  test.for([3, 9])(
+    "names a guard that has used up its range, if the type ends at %i",
+    async (end) => {
+      const design = build({ stand }, {}, {}, end);
+      expect(await listUsedUp(design)).toEqual(["stand"]);
+      expect(resultText(await check(design))).toContain("has used up the range of term");
+    },
+  );
+
+  test("does not take a full buffer for such a range", async () => {
+    const take = step(
+      (s) => s.flag,
+      (s) => s.term--,
+    );
+    expect(await listUsedUp(build({ stand, take }))).toEqual([]);
+  });
+
+  test("does not blame a guard that is false for another reason", async () => {
+    const waits = timeout((s) => s.term < 3 && s.flag, nextTerm);
+    expect(await listUsedUp(build({ stand: waits }, {}, { init: { term: 3 } }))).toEqual([]);
+  });
+});
+
+describe("the note that a goal needs a timeout even if no fault happens", () => {
+  const buildCrowded = (needsTimeout: boolean) =>
+    buildDesign({
+      limits: withRoom(2),
+      parts: (net) => ({
+        state: { isUp: boolean },
+        init: { isUp: !needsTimeout },
+        actions: {
+          chatter: step(always, (s) => s.net.send(NOISE)),
+          ask: step(always, (s) => s.net.send(ASK)),
+          receive: {
+            params: { m: net.any() },
+            ...step(always, (s, { m }) => [
+              s.net.consume(m),
+              m.type === "Ask" && s.isUp && finish(s),
+            ]),
+          },
+          lose: loses(net),
+          crash: fault(always, (s) => (s.isUp = false)),
+          takeOver: timeout(
+            (s) => !s.isUp,
+            (s) => (s.isUp = true),
+          ),
+        },
+      }),
+    });
+
+  test.for([
+    ["auto", false],
+    ["auto", true],
+    ["merged", false],
+    ["merged", true],
+  ] as const)("does not depend on a full network: %s, %s", async ([engine, needsTimeout]) => {
+    const { verdict, assumptions, message } = await check(buildCrowded(needsTimeout), { engine });
+    expect(verdict, message).toBe("verified");
+    expect(`${assumptions}`.includes("needs a timeout")).toBe(needsTimeout);
+  });
+});
