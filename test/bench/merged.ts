@@ -15,6 +15,7 @@ const DESIGNS = [
 ];
 const TARGETS = [
   ...DESIGNS.flatMap((name) => [`${name}.ts#bug`, `${name}.ts#fix`]),
+  "election.ts#fix",
   "crowded-retries.ts#crowded",
   "crowded-retries.ts#once",
 ];

@@ -96,7 +96,7 @@ const runCheck = async (request: CheckRequest): Promise<Outcome> => {
   const mutated = findMutatedRule(instance, name, request.files);
   if (mutated !== undefined) send({ type: "mutant", mutated });
   const result = await checkInstance(instance);
-  const [trace] = result.violations;
+  const [trace = result.risingRun] = result.violations;
   return {
     verdict: result.verdict,
     summary: summarize(result),
