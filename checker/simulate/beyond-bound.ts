@@ -6,7 +6,7 @@ import {
   listPositions,
   type Position,
 } from "../engines/merged/calm-graph.ts";
-import { findNumberLimit } from "../engines/merged/headroom.ts";
+import { findNumberLimit, selectBounded } from "../engines/merged/headroom.ts";
 import type { SampleStep } from "../engines/merged/number-limits.ts";
 import { RandomCalmRuns } from "../engines/merged/random-calm-runs.ts";
 import { RisingRuns } from "../engines/merged/rising-runs.ts";
@@ -19,7 +19,7 @@ import { createRandom } from "./random.ts";
 const RUNS_PER_START = 10;
 /** Each batch has a graph of its own, which limits the memory. */
 const STARTS_PER_BATCH = 10;
-const SAMPLES_PER_ACTION = 8;
+const SAMPLES_PER_ACTION = 24;
 
 interface Plan {
   readonly seed: number;
@@ -44,7 +44,7 @@ export function* searchBeyondBound(model: Model, plan: Plan): Generator<void, Fi
       starts.push(yield* random.takeFaults(initials, i === 0 ? 0 : plan.depth));
       positions.push(...listPositions(yield* random.goOnCalmly(starts[i])));
     }
-    const { terms, highestWithin } = findTerms(graph, positions);
+    const { terms, highestWithin } = findTerms(model, graph, positions);
     const samples = listSamples(graph, positions);
     const rising = new RisingRuns(graph, terms, (highest) =>
       findNumberLimit({ model, terms, highestWithin, samples }, highest),
@@ -56,15 +56,20 @@ export function* searchBeyondBound(model: Model, plan: Plan): Generator<void, Fi
 }
 
 /** The terms are the numbers that some step across the bound raises above all values within it. */
-const findTerms = (graph: CalmGraph, positions: readonly Position[]) => {
+const findTerms = (model: Model, graph: CalmGraph, positions: readonly Position[]) => {
   const within = positions.filter(({ hasCrossed }) => !hasCrossed);
   const beyond = within.flatMap((at) => graph.listNext(at)).filter((at) => at.hasCrossed);
   const findHighest = (field: NumberField, some: readonly Position[]) =>
     some.reduce((max, at) => Math.max(max, field.readHighest(graph.decode(at))), -1);
   const nodes = graph.model.variables.filter(({ schema }) => schema.kind !== "network");
-  const terms = listNumberFields(nodes).filter(
+  const rising = listNumberFields(nodes).filter(
     (field) => findHighest(field, beyond) > findHighest(field, within),
   );
+  const states = beyond
+    .slice(0, 1)
+    .concat(within.slice(0, 1))
+    .map((at) => graph.decode(at));
+  const terms = selectBounded(model, rising, states);
   return { terms, highestWithin: terms.map((term) => findHighest(term, within)) };
 };
 

@@ -270,7 +270,8 @@ export class CalmGraph {
   }
 
   #findTimeouts(position: Position): bigint {
-    return getConstraints(this.listSteps(position).filter(isTimeout));
+    const isEffective = ({ target, drops }: CalmStep) => drops || target !== position.state;
+    return getConstraints(this.listSteps(position).filter(isTimeout).filter(isEffective));
   }
 
   /** A timeout that fires, or is disabled for a moment, goes to the back of the queue. */

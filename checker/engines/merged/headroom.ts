@@ -10,15 +10,21 @@
 // Both are safeguards, and no part of the theorem, which is about the spec as it is written.
 import type { Model } from "../../model/definition/model.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import { CUT } from "../../search/state-graph.ts";
+import { recordStateReads } from "../../trace/explain/state-reads.ts";
 import type { MergedGraph } from "./merged-graph.ts";
 import type { MergedSteps } from "./merged-steps.ts";
+import { listMembers } from "./message-bits.ts";
 import { NumberLimits, type SampleStep } from "./number-limits.ts";
 import type { Move, StepGraph } from "./step-graph.ts";
 
 const STATES_BETWEEN_PAUSES = 64;
 /** A kind of step is an action, with the types of its messages and whether it raises a term. */
-const MAX_SAMPLES_OF_KIND = 8;
+const MAX_SAMPLES_OF_HEIGHT = 4;
+/** The first terms are often special, as when 0 means "none yet", so each kind is sampled at several heights. */
+const MAX_HEIGHTS_OF_KIND = 8;
+const STATES_FOR_READS = 32;
 
 /** What keeps a number from rising further. */
 export interface NumberLimit {
@@ -27,6 +33,22 @@ export interface NumberLimit {
   readonly action?: string;
   readonly end: number;
 }
+
+/** Selects the numbers that `faultsWithin` reads. Another one, such as a backoff, may rise with them, and rightly stop. */
+export const selectBounded = (
+  model: Model,
+  fields: readonly NumberField[],
+  states: readonly PlainState[],
+): NumberField[] => {
+  const { holds } = model.within.at(-1)!;
+  const reads = states.flatMap((state) => recordStateReads(model, (watch) => holds(watch(state))));
+  // In a name such as `node[].term`, `[]` stands for any key of the path.
+  const isRead = ({ name }: NumberField) => {
+    const parts = name.split(/\.|(?=\[)/);
+    return reads.some(({ path }) => path.every((one, i) => parts[i] === one || parts[i] === "[]"));
+  };
+  return fields.filter(isRead);
+};
 
 interface TermFacts {
   readonly model: Model;
@@ -54,12 +76,12 @@ export function* findNumberLimit(
 
 /** Collects those facts from merged graphs. */
 export class Headroom {
-  /** The numbers that are higher just beyond the bound than anywhere within it. */
+  /** The numbers that the bound reads, and that are higher just beyond it than anywhere within. */
   terms: readonly NumberField[] = [];
   readonly #model: Model;
   readonly #steps: MergedSteps;
   #highestWithin: readonly number[] = [];
-  readonly #samples = new Map<string, Map<number, SampleStep>>();
+  readonly #samples = new Map<string, Map<number, Map<number, SampleStep>>>();
 
   constructor(model: Model, steps: MergedSteps) {
     this.#model = model;
@@ -71,9 +93,13 @@ export class Headroom {
     const fields = listNumberFields(this.#steps.variables);
     const within = yield* this.#measure(inner.merged, fields, true);
     const beyond = yield* this.#measure(inner.merged, fields, false);
-    const isTerm = (_: unknown, i: number) => beyond.highest[i] > within.highest[i];
-    this.terms = fields.filter(isTerm);
-    this.#highestWithin = within.highest.filter(isTerm);
+    const { table } = inner.merged;
+    const states = Array.from({ length: STATES_FOR_READS }, (_, i) =>
+      this.#steps.toRealState(table.copy(Math.floor((i * table.count) / STATES_FOR_READS))),
+    );
+    const rising = fields.filter((_, i) => beyond.highest[i] > within.highest[i]);
+    this.terms = selectBounded(this.#model, rising, states);
+    this.#highestWithin = this.terms.map((term) => within.highest[fields.indexOf(term)]);
     yield* this.addGraph(inner);
   }
 
@@ -85,39 +111,42 @@ export class Headroom {
   /** Takes samples of the graph's steps, and returns the highest value of each term in it. */
   *addGraph(graph: StepGraph): Generator<void, number[]> {
     const { highest, sums } = yield* this.#measure(graph.merged, this.terms, true);
-    const sampled = [new Set<Move>(), new Set<Move>()];
+    const sampled = new Map(graph.moves.map((move) => [move, new Set<number>()]));
     for (let state = 0; this.terms.length > 0 && state < graph.states; state++) {
       if (state % STATES_BETWEEN_PAUSES === 0) yield;
       for (let edge = graph.offsets[state]; edge < graph.offsets[state + 1]; edge++) {
         const [move, target] = [graph.getMove(edge), graph.targets[edge]];
         const mayRaise = Number(target === CUT || sums[target] > sums[state]);
-        if (move.repeats === "never" || sampled[mayRaise].has(move)) continue;
+        const [known, key] = [sampled.get(move)!, 2 * sums[state] + mayRaise];
+        if (move.repeats === "never" || known.has(key)) continue;
         if (graph.isIdle(state, edge)) continue;
-        sampled[mayRaise].add(move);
-        this.#addSample(graph.merged, state, move, mayRaise);
+        known.add(key);
+        this.#addSample(graph.merged.table.copy(state), move, sums[state], mayRaise);
       }
     }
     return highest;
   }
 
   findLimit(highest: readonly number[]): Generator<void, NumberLimit | undefined> {
-    const samples = [...this.#samples.values()].flatMap((ofKind) => [...ofKind.values()]);
+    const samples = [...this.#samples.values()]
+      .flatMap((ofKind) => [...ofKind.values()])
+      .flatMap((ofHeight) => [...ofHeight.values()]);
     const { terms, highestWithin } = this;
     return findNumberLimit({ model: this.#model, terms, highestWithin, samples }, highest);
   }
 
-  #addSample(graph: MergedGraph, state: number, move: Move, mayRaise: number): void {
+  #addSample(source: Int32Array, move: Move, height: number, mayRaise: number): void {
     const { instance, sent } = move;
     const { messages } = this.#steps.hidden.edits;
-    const sentTypes = messages.flatMap(({ value }, i) =>
-      (sent >> BigInt(i)) & 1n ? [value.type] : [],
-    );
+    const sentTypes = listMembers(sent).map((message) => messages[message].value.type);
     const receivedTypes = instance.messages.map((message) => messages[message].value.type);
     const kind = `${instance.action} ${mayRaise} ${receivedTypes} ${[...new Set(sentTypes)]}`;
     if (!this.#samples.has(kind)) this.#samples.set(kind, new Map());
-    const samples = this.#samples.get(kind)!;
-    if (samples.size >= MAX_SAMPLES_OF_KIND || samples.has(instance.number)) return;
-    samples.set(instance.number, this.#steps.toRealStep(graph.table.copy(state), instance));
+    const ofKind = this.#samples.get(kind)!;
+    if (!ofKind.has(height) && ofKind.size < MAX_HEIGHTS_OF_KIND) ofKind.set(height, new Map());
+    const samples = ofKind.get(height);
+    if (samples === undefined || samples.size >= MAX_SAMPLES_OF_HEIGHT) return;
+    samples.set(instance.number, this.#steps.toRealStep(source, instance));
   }
 
   /** Reads some numbers in the states that are within the bounds of a graph, or in the others. */

@@ -20,7 +20,12 @@ import { listChildSchemas, type ScalarSchema, type Schema } from "../../model/sc
 import { liftFaultBound } from "../../model/semantics/fault-bound.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { isActionEnabled } from "../../model/semantics/step.ts";
-import { listNumberFields, type NumberField, readHighest } from "../../model/state/numbers.ts";
+import {
+  listNumberFields,
+  listOwnNumbers,
+  type NumberField,
+  readHighest,
+} from "../../model/state/numbers.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { Permutation } from "../../model/symmetry/permutation.ts";
@@ -43,19 +48,23 @@ interface TermTypes {
   readonly keepsFirst: boolean;
 }
 
-const getEnd = ({ values }: ScalarSchema): number => values.at(-1) as number;
+const getEnd = (range: ScalarSchema): number => listOwnNumbers(range).at(-1)!;
 
 const listRanges = (schema: Schema): ScalarSchema[] =>
-  schema.kind === "range" ? [schema] : listChildSchemas(schema).flatMap(listRanges);
+  listOwnNumbers(schema).length > 1
+    ? [schema as ScalarSchema]
+    : listChildSchemas(schema).flatMap(listRanges);
 
 /** The last values wrap around to the first ones, so the caller must see that none is in use. */
 const createShift = ({ ranges, keepsFirst }: TermTypes, distance: number): Permutation =>
   new Map(
     ranges.map((range) => {
-      const first = Number(keepsFirst);
-      const count = range.values.length - first;
-      const shift = (i: number) => (i < first ? i : first + ((i - first + distance) % count));
-      return [range, Array.from(range.values.keys(), shift)];
+      const images = [...range.values.keys()];
+      const moved = images
+        .filter((i) => typeof range.values[i] === "number")
+        .slice(Number(keepsFirst));
+      for (const [at, i] of moved.entries()) images[i] = moved[(at + distance) % moved.length];
+      return [range, images];
     }),
   );
 

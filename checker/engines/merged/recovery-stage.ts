@@ -118,7 +118,7 @@ export class Stage implements CalmRules {
   /** Each request may need a term of its own, so none comes while nothing is owed. */
   classify({ action, step }: MergedInstance, state: number): ReturnType<CalmRules["classify"]> {
     const { repeats, isRequest } = this.#context.kinds.get(action, step.args);
-    if (!isRequest || this.#mayOwe(state)) return repeats;
+    if (!isRequest || repeats === "never" || this.#mayOwe(state)) return repeats;
     this.#goal.onlyWhileOwed.add(step.name);
     return "never";
   }

@@ -1,7 +1,10 @@
 // Words what a proof of recovery assumes, and why there is none. Each reason continues "not decided, because".
+import { isAwaitable } from "../../model/definition/fairness.ts";
+import type { Model } from "../../model/definition/model.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
 import type { Finding } from "../../search/search.ts";
 import type { NumberLimit } from "./headroom.ts";
+import type { RecoveryProof } from "./recovery-proof.ts";
 
 const NO_REAL_RUN = "no real run was found to do so";
 
@@ -9,18 +12,30 @@ const joinDistinct = (names: readonly string[]): string => [...new Set(names)].j
 
 /** Returns the `assumes` lines of these proofs. */
 export const listRecoveryAssumptions = (
-  proofs: readonly { readonly needsTurns: boolean; readonly onlyWhileOwed: readonly string[] }[],
+  model: Model,
+  proofs: readonly RecoveryProof[],
 ): string[] => {
+  if (proofs.length === 0) return [];
+  const stopping = model.actions
+    .filter(({ role, index }) => role === "request" && model.finiteActions.includes(index))
+    .filter(({ index }) => !isAwaitable(model, index))
+    .map(({ name }) => name);
   const ending = joinDistinct(proofs.flatMap((proof) => proof.onlyWhileOwed));
   return [
     proofs.some((proof) => proof.needsTurns) &&
       "timers are about equally fast: beyond faultsWithin, no timeout fires twice while another stays enabled",
     ending !== "" && `beyond faultsWithin, these happen only while a goal is awaited: ${ending}`,
+    stopping.length > 0 &&
+      `like faults, these requests end within faultsWithin: ${stopping.join(", ")}`,
+    proofs.some(({ highest }) => Object.keys(highest).length === 0) &&
+      "no limit in the spec ends a livelock; that was not decided, because no number of the state rises across faultsWithin",
   ].filter((line) => line !== false);
 };
 
 export const NOTHING_CROSSES =
   "no step goes beyond faultsWithin. If a guard or within limits the same number, remove that limit, which would also end a livelock. Otherwise remove faultsWithin";
+
+export const STARTS_BEYOND = "an initial state is beyond faultsWithin. Raise that bound";
 
 export const describeStrongTimeout = (action: string): string =>
   `the timeout ${action} is strongly fair, which faultsWithin does not support. Make it weakly fair, or remove its role`;

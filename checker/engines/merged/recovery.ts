@@ -35,6 +35,7 @@ import type { MergedSteps } from "./merged-steps.ts";
 import { RandomCalmRuns } from "./random-calm-runs.ts";
 import type { RealSteps } from "./real-steps.ts";
 import { RecoveryAudit } from "./recovery-audit.ts";
+import type { RecoveryProof } from "./recovery-proof.ts";
 import {
   type CutMove,
   type Entry,
@@ -56,17 +57,6 @@ const MAX_STATES_FOR_STEMS = 20_000;
 const RANDOM_STEMS = 40;
 const MAX_RANDOM_STEM_STEPS = 30;
 const STEM_SEED = 3;
-
-export interface RecoveryProof {
-  /** The highest value of each number that crosses the bound. */
-  readonly highest: Readonly<Record<string, number>>;
-  readonly needsTurns: boolean;
-  /** The actions that were followed beyond the bound only while the goal was owed. */
-  readonly onlyWhileOwed: readonly string[];
-  /** Whether another bound has left out runs. */
-  readonly isBounded: boolean;
-  readonly idleActions: readonly string[];
-}
 
 export interface RecoveryFailure {
   /** Why the case is not proved. */
@@ -104,17 +94,6 @@ const groupByRound = (entries: Iterable<Entry>): Entry[][] => {
 /** Lists the entries on the way to this one, from the step across the bound. */
 const listEntries = (last: Entry): Entry[] =>
   last.previous === undefined ? [last] : [...listEntries(last.previous), last];
-
-/** Sums up the proofs of several cases. */
-export const joinProofs = (proofs: readonly RecoveryProof[]): RecoveryProof => ({
-  highest: Object.fromEntries(
-    proofs.flatMap(({ highest }) => Object.entries(highest)).sort(([, a], [, b]) => a - b),
-  ),
-  needsTurns: proofs.some((proof) => proof.needsTurns),
-  onlyWhileOwed: [...new Set(proofs.flatMap((proof) => proof.onlyWhileOwed))],
-  isBounded: proofs.some((proof) => proof.isBounded),
-  idleActions: proofs.flatMap((proof) => proof.idleActions),
-});
 
 export class Recovery {
   /** Why the steps beyond the bound cannot be merged. The merged steps are then of no further use. */
@@ -179,6 +158,7 @@ export class Recovery {
       .flatMap((one) => (one.kind === "strong" ? one.actions : []))
       .find(({ action }) => finiteActions.includes(action));
     if (forced !== undefined) return text.describeStrongTimeout(actions[forced.action].name);
+    if (this.#context.real.boundsOfInitials.has(FAULT_BOUND)) return text.STARTS_BEYOND;
     return this.#guides.graph.cut[FAULT_BOUND] === 0 ? text.NOTHING_CROSSES : undefined;
   }
 

@@ -163,8 +163,7 @@ export class RisingRuns {
       }
       for (const next of yield* this.#listSuccessors(rounds, at, count++)) {
         const key = 2 * next.state + Number(next.owes);
-        // A timeout that changes nothing still gives its turn to the next one.
-        if (graph.isDone(next) || (seen.has(key) && next.state !== next.previous!.state)) continue;
+        if (graph.isDone(next) || seen.has(key)) continue;
         seen.add(key);
         const nextCost = cost + (next.step?.drops ? STEPS_PER_DROP : 1);
         const rank = nextCost + STEPS_PER_MESSAGE * graph.countMessages(next);

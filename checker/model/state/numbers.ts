@@ -15,7 +15,7 @@ import type { PlainState } from "./plain-state.ts";
 export interface NumberField {
   /** For example `node[].term` or `log.length`. */
   readonly name: string;
-  /** Its range, or the list whose length it is. */
+  /** Its type, or the list whose length it is. */
   readonly schema: Schema;
   /** The highest value that its type allows. */
   readonly end: number;
@@ -33,9 +33,21 @@ export const listNumberFields = memoizeByObject((variables: Variables): readonly
 export const readHighest = (fields: readonly NumberField[], state: PlainState): number =>
   fields.reduce((highest, field) => Math.max(highest, field.readHighest(state)), ABSENT);
 
+/** Lists the numbers of a type such as `union(range(1, 9), oneOf("none"))`, but not those of its members. */
+export const listOwnNumbers = (schema: Schema): readonly number[] => {
+  if (schema.kind === "range") return schema.values as readonly number[];
+  if (schema.kind !== "union" && schema.kind !== "oneOf") return [];
+  return (schema.atoms ?? schema.values).filter((value) => typeof value === "number");
+};
+
 const collectFields = (schema: Schema, name: string): NumberField[] => {
   if (schema.kind === "range")
     return [{ name, schema, end: schema.values.at(-1) as number, readHighest: Number }];
+  const numbers = listOwnNumbers(schema);
+  if (numbers.length > 0) {
+    const readHighest = (value: unknown) => (typeof value === "number" ? value : ABSENT);
+    return [{ name, schema, end: numbers.reduce((a, b) => Math.max(a, b)), readHighest }];
+  }
   if (extendsType(schema))
     return collectPart(schema.of, name, (value) => (isAtom(schema, value) ? undefined : value));
   if (isScalar(schema)) return schema.of ? collectMembers(schema.of, name, (set) => set) : [];

@@ -9,7 +9,9 @@ import {
   listOf,
   mapOf,
   oneOf,
+  optional,
   range,
+  union,
 } from "../../../../specs/language/index.ts";
 import { ASK, always, buildDesign, type Design, NOISE, step } from "./liveness-traps.ts";
 
@@ -64,6 +66,29 @@ const duel = (refuses: (s: Untyped) => boolean) => ({
   outbid: step(refuses, nextTerm),
   win: step((s) => s.flag && !s.done && !refuses(s), finish),
 });
+
+/** Rivals outbid each other up to ballot 5, unless they wait for a timeout. The first ballot is special. */
+const capBallots =
+  (type: object, none: unknown) =>
+  (isBroken: boolean): Design => {
+    const getBallot = (s: Untyped) => (s.ballot === none ? 0 : s.ballot);
+    const outbid = (s: Untyped) => [(s.flag = s.ballot === none), (s.ballot = getBallot(s) + 1)];
+    return {
+      options: { faultsWithin: (s: Untyped) => getBallot(s) <= 2 },
+      parts: () => ({
+        state: { ballot: type },
+        init: { ballot: none },
+        actions: {
+          outbid: step(
+            (s) => isOpen(s) && getBallot(s) < 5,
+            outbid,
+            isBroken ? undefined : "timeout",
+          ),
+          win: step((s) => s.ballot !== none, finish),
+        },
+      }),
+    };
+  };
 
 const Node = oneOf("a", "b");
 
@@ -249,6 +274,18 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       },
     }),
   }),
+  "a timeout gets its turn although it has changed nothing for a while": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        disturb: timeout(isOpen, (s) => [nextTerm(s), (s.flag = isBroken)]),
+        timePasses: step(
+          (s) => s.flag,
+          (s) => (s.flag = false),
+        ),
+        stand: timeout(isOpen, (s) => s.flag || finish(s)),
+      },
+    }),
+  }),
   "each timeout fires only once": (isBroken) => ({
     parts: () => ({
       state: { tried: mapOf(Node, boolean) },
@@ -306,6 +343,15 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       },
     }),
   }),
+  "a guard does not end a duel whose ballot starts at null": capBallots(
+    optional(range(1, 12)),
+    null,
+  ),
+  "a guard does not end a duel in which 0 means no ballot": capBallots(range(0, 12), 0),
+  "a guard does not end a duel whose ballot is in a union": capBallots(
+    union(range(1, 12), oneOf("none")),
+    "none",
+  ),
   "a limit at the bound is harmless if a fault crosses it": (isBroken) => ({
     options: { faultsWithin: (s: Untyped) => s.term <= 3 },
     parts: () => ({
@@ -336,6 +382,15 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
         ? { outbid: step((s) => s.term < 1, nextTerm), win: step((s) => s.term === 1, finish) }
         : duel(() => false),
     }),
+  }),
+  "no run starts beyond the bound": (isBroken) => ({
+    options: {
+      init: {
+        params: { term: [0, isBroken ? 3 : 1] },
+        state: ({ term }: Untyped) => ({ done: false, flag: false, net: [], term }),
+      },
+    },
+    parts: () => ({ actions: { ...CROSSING, finish: step((s) => s.term === 2, finish) } }),
   }),
   "a strongly fair timeout fires only in a wait": (isBroken) => ({
     parts: () => ({

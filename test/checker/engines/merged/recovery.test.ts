@@ -82,6 +82,32 @@ describe("a proof of recovery", () => {
     expect(assumptions).toContainEqual(expect.stringMatching(/goal is awaited: cancel$/));
   });
 
+  test("says that a request that stops coming ends within the bound", async () => {
+    const { parts } = RECOVERY_TRAPS["no request comes once the premise has passed"](true);
+    const design = { parts: (net: Untyped) => ({ ...parts(net), finitelyOften: ["cancel"] }) };
+    const { assumptions } = await check(buildTermDesign(design));
+    expect(`${assumptions}`).toMatch(/these requests end within faultsWithin: cancel/);
+    expect(`${assumptions}`).not.toContain("awaited");
+  });
+
+  test("says that it has looked for no limit if no number rises", async () => {
+    const actions = {
+      mark: step(always, (s) => (s.flag = true)),
+      finish: step((s) => s.flag, finish),
+    };
+    const options = { faultsWithin: (s: Untyped) => !s.flag };
+    const { assumptions } = await check(buildTermDesign({ parts: () => ({ actions }), options }));
+    expect(`${assumptions}`).toContain("no number of the state rises across faultsWithin");
+  });
+
+  test("takes a backoff that stops growing for no limit on the term", async () => {
+    const retry = (s: Untyped) => [nextTerm(s), (s.backoff = Math.min(2, s.backoff + 1))];
+    const actions = { retry: timeout(isOpen, retry), finish: step((s) => s.term > 2, finish) };
+    const parts = () => ({ actions, state: { backoff: range(0, 2) }, init: { backoff: 0 } });
+    const result = await check(buildTermDesign({ parts }));
+    expect(result.properties.served.recovery, resultText(result)).toEqual({ highest: { term: 3 } });
+  });
+
   test("says that another bound has left out runs", async () => {
     const actions = () => ({
       mark: step(
