@@ -128,7 +128,11 @@ const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
       lines.push(`has no action that takes ${formatSpecMessage(message)}`);
     }
   // A handler that touches the same things has been compared already, so no other action is meant.
-  if (step.received.length > 0 && findSimilarMove(mismatch, from.state, taken.slice(0, 1)))
+  if (
+    step.received.length > 0 &&
+    taken.length === 1 &&
+    findSimilarMove(mismatch, from.state, taken)
+  )
     return lines;
   const local = moves.localActions
     .filter(({ role }) => (role === "fault") === (step.cause === "crash"))
@@ -137,7 +141,11 @@ const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
     .filter(({ message }) => isOwnMessage(message, step.node))
     .flatMap(({ message }) => moves.listHandlers(state, message, options));
   const similar = findSimilarMove(mismatch, state, [...own.reverse(), ...local]);
-  if (similar) return [...lines, ...explainMove(moves, mismatch, state, similar)];
+  const countMismatches = (end: PlainState) => goal.listMismatches(from.state, end).length;
+  const isCloser = (move: Move) =>
+    mismatch.unexplained.length > 0 || countMismatches(move.state) < countMismatches(state);
+  if (similar && (lines.length === 0 || isCloser(similar)))
+    return [...lines, ...explainMove(moves, mismatch, state, similar)];
   if (lines.length > 0) return lines;
   return [step.cause === "crash" ? "has no step for this crash" : "has no action that does this"];
 };

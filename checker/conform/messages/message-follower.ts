@@ -50,17 +50,21 @@ const MAX_STEP_WORK = 100_000;
 const MAX_WIDE_WORK = 300_000;
 const MAX_REVISION_WORK = 400_000;
 
+/** A hasty follower does so many times less work. */
+const HASTE = 20;
+
 export interface FollowerOptions {
   readonly nodes: readonly string[];
   readonly invariants: RunInvariants;
   readonly showsMemory: () => boolean;
   /** Whether a node may repeat any message that it has sent, as a network that duplicates does. */
   readonly allowsResends: boolean;
-  /**
-   * When a step is tried with the values of large domains that it does not mention. That is slow, so
-   * it comes last, until it has once been needed.
-   */
-  readonly triesAllArguments: "first" | "last" | "never";
+  /** Whether the view hides a part of the state other than the networks. */
+  readonly hidesState: boolean;
+  /** Whether an earlier run has needed an argument that its step does not mention. */
+  readonly needsAllArguments: boolean;
+  /** Gives up much sooner, so that a mismatch has to be confirmed. It is for shrinking a run. */
+  readonly isHasty: boolean;
 }
 
 export interface FollowedStep {
@@ -78,10 +82,10 @@ export interface Mismatch extends FollowedStep {
   readonly unexplained: readonly SpecMessage[];
   /** Set if the spec can take the step, but only into a state that breaks invariants. */
   readonly violation: Violation | undefined;
-  /** Set if a limit has ended the search, so that a path may exist after all. It says which. */
+  /** Set if a limit has ended the search among the likely moves, so that nothing is decided. */
   readonly limit: string | undefined;
-  /** Whether there were too many arguments to try those that the step does not mention. */
-  readonly isNarrow: boolean;
+  /** The unlikely explanations of which there were too many to try. */
+  readonly notTried: readonly string[];
 }
 
 interface Violation {
@@ -93,7 +97,8 @@ export class MessageFollower {
   readonly history: FollowedStep[] = [];
   /** The likeliest is the first. */
   candidates: readonly Candidate[] = [];
-  triesAllArguments: FollowerOptions["triesAllArguments"];
+  /** Trying all values of large domains is slow, so it comes last until it has once been needed. */
+  needsAllArguments: boolean;
   #shown: ObservedValues | undefined;
   /** For each message of the code, the first step that sent it. */
   readonly #firstSent = new Map<string, number>();
@@ -105,7 +110,7 @@ export class MessageFollower {
     readonly moves: SpecMoves,
     private readonly options: FollowerOptions,
   ) {
-    this.triesAllArguments = options.triesAllArguments;
+    this.needsAllArguments = options.needsAllArguments;
   }
 
   /** Returns false if no initial state of the spec has this view. */
@@ -138,18 +143,29 @@ export class MessageFollower {
     if (this.#advance(step)) return undefined;
     const followed = this.#prepare(step);
     const violation = this.#violation;
-    const { unchecked } = this.options.invariants;
+    const { invariants, hidesState, isHasty } = this.options;
     // An invariant over the view is broken whichever way the spec goes.
-    if (violation?.invariants.some((name) => !unchecked.has(name)))
-      return this.#describeMismatch(followed, { violation, limit: undefined, isNarrow: false });
-    if (REVISION_EFFORTS.some((effort) => this.#revise(followed, effort))) return undefined;
-    const found = { violation: violation ?? this.#violation, limit: this.#describeLimit() };
-    if (this.triesAllArguments !== "never" && this.#advance(step, [WIDE_EFFORT], MAX_WIDE_WORK)) {
-      this.triesAllArguments = "first";
+    if (violation?.invariants.some((name) => !invariants.unchecked.has(name)))
+      return this.#describeMismatch(followed, violation, []);
+
+    const notTried: string[] = [];
+    const noteLimit = (subject: string): void => {
+      if (this.#describeLimit() !== undefined) notTried.push(subject);
+      this.#clearLimit();
+    };
+    noteLimit("some actions that show nothing");
+    if (hidesState) {
+      const efforts = isHasty ? REVISION_EFFORTS.slice(0, 1) : REVISION_EFFORTS;
+      if (efforts.some((effort) => this.#revise(followed, effort))) return undefined;
+      noteLimit("some other ways through the node's earlier steps");
+    }
+    const anyViolation = violation ?? this.#violation;
+    if (!isHasty && this.#advance(step, [WIDE_EFFORT], MAX_WIDE_WORK)) {
+      this.needsAllArguments = true;
       return undefined;
     }
-    const isNarrow = this.triesAllArguments !== "never" && this.#describeLimit() !== undefined;
-    return this.#describeMismatch(followed, { ...found, isNarrow });
+    noteLimit("some arguments that the step does not mention");
+    return this.#describeMismatch(followed, anyViolation, notTried);
   }
 
   /** Takes all of these steps, or none. Unless it is `thorough`, it tries only the likely ways. */
@@ -172,10 +188,9 @@ export class MessageFollower {
 
   #advance(step: NodeStep, efforts?: readonly Effort[], maxWork = MAX_STEP_WORK): boolean {
     const followed = this.#prepare(step);
-    this.moves.skipped.clear();
-    this.#isCutOff = false;
+    this.#clearLimit();
     this.#violation = undefined;
-    this.#maxWork = this.moves.work + maxWork;
+    this.#allowWork(maxWork);
     const ends = this.#match(followed, this.history.length, this.candidates, efforts);
     if (ends.length > 0) this.#accept(followed, ends);
     return ends.length > 0;
@@ -197,7 +212,7 @@ export class MessageFollower {
     followed: FollowedStep,
     index: number,
     from: readonly Candidate[],
-    efforts = this.triesAllArguments === "first" ? [...EFFORTS, WIDE_EFFORT] : EFFORTS,
+    efforts = this.needsAllArguments ? [...EFFORTS, WIDE_EFFORT] : EFFORTS,
   ): Candidate[] {
     const context = this.#createContext(followed, index);
     for (const effort of efforts) {
@@ -251,7 +266,7 @@ export class MessageFollower {
     const isOpen = ({ step }: FollowedStep): boolean =>
       step.cause === "crash" || (step.node === node && (!isIdle(step) || step.received.length > 0));
     const open = history.flatMap((one, index) => (isOpen(one) ? [index] : []));
-    this.#maxWork = this.moves.work + MAX_REVISION_WORK;
+    this.#allowWork(MAX_REVISION_WORK);
     let reached = history.length;
     for (const count of LOOK_BACK_STEPS) {
       const start = open.at(-Math.min(count, open.length)) ?? reached;
@@ -296,6 +311,15 @@ export class MessageFollower {
     }
   }
 
+  #allowWork(work: number): void {
+    this.#maxWork = this.moves.work + (this.options.isHasty ? work / HASTE : work);
+  }
+
+  #clearLimit(): void {
+    this.moves.skipped.clear();
+    this.#isCutOff = false;
+  }
+
   #describeLimit(): string | undefined {
     const [skipped] = this.moves.skipped;
     if (skipped) return `${skipped} has too many possible arguments or messages to try`;
@@ -304,17 +328,25 @@ export class MessageFollower {
 
   #describeMismatch(
     followed: FollowedStep,
-    findings: Pick<Mismatch, "violation" | "limit" | "isNarrow">,
+    violation: Violation | undefined,
+    notTried: readonly string[],
   ): Mismatch {
     const [from] = followed.before;
-    this.#maxWork = this.moves.work + MAX_STEP_WORK;
     const context = this.#createContext(followed, this.history.length);
-    const matcher = new StepMatcher(context, from, EFFORTS[0]);
-    matcher.run();
+    this.#clearLimit();
+    this.#allowWork(MAX_STEP_WORK);
+    const plain = new StepMatcher(context, from, EFFORTS[0]);
+    plain.run();
+    const limit = this.#describeLimit();
+    // A silent move may bring the spec closer, as when it accepts a request that the node has queued.
+    const deeper = new StepMatcher(context, from, EFFORTS[1]);
+    if (!this.options.isHasty) deeper.run();
+    const isCloser = (deeper.closest?.distance ?? Infinity) < (plain.closest?.distance ?? Infinity);
+    const matcher = isCloser ? deeper : plain;
     const closest = matcher.closest?.path;
     const unexplained = closest
       ? matcher.listUnexplained(closest)
       : followed.step.sent.filter((message) => !context.mayResend(message));
-    return { ...followed, ...findings, from, closest, unexplained };
+    return { ...followed, from, closest, unexplained, violation, limit, notTried };
   }
 }

@@ -169,7 +169,9 @@ export class StepMatcher {
   #noteDistance(path: Path, unexplained: number): void {
     const isSurplus = (message: SpecMessage) =>
       !includesMessage(this.context.step.sent, message) && !this.#mayHandle(message);
-    const distance = unexplained + path.sent.filter(isSurplus).length;
+    // Of two such paths, the one with fewer moves is closer.
+    const length = path.moves.length / (path.moves.length + 1);
+    const distance = unexplained + path.sent.filter(isSurplus).length + length;
     if (distance < (this.closest?.distance ?? Infinity)) this.closest = { path, distance };
   }
 

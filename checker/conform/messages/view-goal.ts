@@ -3,7 +3,13 @@
 // The state before the step agrees with the view before it. So only the fields that the code or the
 // spec has changed since then need to be compared, however large the state is.
 import type { PlainState } from "../../model/state/plain-state.ts";
-import { listMismatches, type ObservedPart, type ObservedValues } from "../observation.ts";
+import { getValueKey } from "../../model/state/state-key.ts";
+import {
+  listMismatches,
+  type ObservedPart,
+  type ObservedValues,
+  readActualValue,
+} from "../observation.ts";
 import { approaches, collectScalars, isChanged, ViewChange } from "../view-change.ts";
 import type { NodeStep } from "./node-step.ts";
 
@@ -39,7 +45,7 @@ export class ViewGoal {
 
   /** Whether a move gives this field a value that the code has shown, or one on the way there. */
   isApproached(leaf: ObservedPart, before: PlainState, after: PlainState): boolean {
-    if (approaches(leaf, before, after)) return true;
+    if (approaches(leaf, before, after) || isDequeued(leaf, before, after)) return true;
     this.#waypoints ??= this.step.listWaypoints?.() ?? [];
     const position = this.step.shown.leaves.indexOf(leaf);
     return this.#waypoints.some(({ leaves }) => approaches(leaves[position], before, after));
@@ -66,3 +72,13 @@ export class ViewGoal {
     return (this.#likelyValues = values);
   }
 }
+
+/** Whether a list has lost its first entry, which the view no longer has there, as in a queue. */
+const isDequeued = (leaf: ObservedPart, before: PlainState, after: PlainState): boolean => {
+  const { schema } = leaf.part;
+  if (schema.kind !== "list" || leaf.foreign !== undefined) return false;
+  const [old, now] = [readActualValue(leaf, before), readActualValue(leaf, after)];
+  const isSame = (one: unknown, other: unknown) =>
+    getValueKey(schema, one) === getValueKey(schema, other);
+  return isSame(old.slice(1), now) && !isSame(old, leaf.value.slice(0, old.length));
+};

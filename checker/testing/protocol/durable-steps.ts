@@ -298,6 +298,8 @@ const toHeldStep = (event: ObservedStep<Types>, node: NodeId): HeldStep => {
     event.action === "deliver"
       ? { ...event.args.message, from: event.args.from, to: node }
       : undefined;
+  // A node may keep its answer to a message in a timer.
+  const isPutOff = received !== undefined && effects.some(({ kind }) => kind === "setTimer");
   // The event has the whole cluster, which a long run must not keep.
   const { action, args } = event;
   // The kit holds a node's messages to itself until the sync, and then delivers them by itself.
@@ -316,7 +318,7 @@ const toHeldStep = (event: ObservedStep<Types>, node: NodeId): HeldStep => {
     sends: effects.filter(isSend),
     replies: effects.filter((effect) => effect.kind === "reply"),
     memory: after.core?.state,
-    hasChanged: appended > 0 || !isDeepEqual(before.core?.state, after.core?.state),
+    hasChanged: appended > 0 || isPutOff || !isDeepEqual(before.core?.state, after.core?.state),
     log: appended > 0 || action === "restart" ? [...records, ...pending] : records,
     lsn: lastLsn(after.disk),
     appended,

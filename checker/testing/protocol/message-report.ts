@@ -18,6 +18,9 @@ const BOUND_ADVICE = "The run has outgrown the row's constants. Make them larger
 const LIMIT_ADVICE =
   "Let the view show the nodes' `memory`, so that fewer steps fit, or narrow large parameters with `from`.";
 
+/** In a run that has not been shrunk, an earlier crash is unlikely to be the cause. */
+const MAX_STEPS_SINCE_CRASH = 50;
+
 /** Whether the failure shows that the code is wrong. Otherwise the row is inconclusive. */
 export const isDivergence = (failure: RunFailure): boolean => {
   if (failure.kind === "message") return failure.error.kind === "value";
@@ -66,6 +69,7 @@ export const formatFailure = (run: MessageRun, seed: number, notes: readonly Row
         ...buildMismatchRows(run.moves, mismatch),
         ["crash", describeUnmodelledCrash(run, mismatch)],
         ["network", mismatch.violation && describeNetworkGaps(run)],
+        ["not tried", isDivergence(failure) ? mismatch.notTried.join("; ") : ""],
         ...notes,
       ];
       return [
@@ -87,7 +91,10 @@ const describeUnmodelledCrash = ({ follower }: MessageRun, mismatch: Mismatch): 
   const ancestry = listAncestry(candidates[0]);
   const hasCrashed = history.some(
     ({ step }, index) =>
-      step.cause === "crash" && step.node === node && ancestry[index + 1].moves.length === 0,
+      index >= history.length - MAX_STEPS_SINCE_CRASH &&
+      step.cause === "crash" &&
+      step.node === node &&
+      ancestry[index + 1].moves.length === 0,
   );
   const hasFault = moves.localActions.some(({ role }) => role === "fault");
   if (!hasCrashed && (mismatch.step.cause !== "crash" || hasFault)) return "";

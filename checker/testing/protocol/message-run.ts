@@ -35,8 +35,9 @@ export interface MessageRow extends Omit<DurableStepsOptions, "translate"> {
   readonly messages: SpecMessages;
   /** The table's `message`. */
   readonly toSpecForm: (message: CodeMessage) => unknown;
-  /** It is called after a view has been read. */
+  /** These two are called after a view has been read. */
   readonly getInvariants: () => RunInvariants;
+  readonly hidesState: () => boolean;
   readonly allowsResends: boolean;
   readonly simulate: RandomRuns["simulate"];
 }
@@ -61,7 +62,7 @@ export class MessageRun {
   constructor(
     private readonly row: MessageRow,
     source: RunSource,
-    private readonly triesAllArguments: FollowerOptions["triesAllArguments"] = "last",
+    private readonly search: Partial<Pick<FollowerOptions, "needsAllArguments" | "isHasty">> = {},
   ) {
     this.moves = new SpecMoves(row.model, row.messages);
     const translate = (message: CodeMessage) => this.#translate(message);
@@ -91,13 +92,16 @@ export class MessageRun {
   }
 
   get follower(): MessageFollower {
-    const { nodes, getInvariants, showsMemory, allowsResends } = this.row;
+    const { nodes, getInvariants, hidesState, showsMemory, allowsResends } = this.row;
     return (this.#follower ??= new MessageFollower(this.moves, {
       nodes,
       invariants: getInvariants(),
       showsMemory,
       allowsResends,
-      triesAllArguments: this.triesAllArguments,
+      hidesState: hidesState(),
+      needsAllArguments: false,
+      isHasty: false,
+      ...this.search,
     }));
   }
 

@@ -9,7 +9,6 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { CoverageGaps } from "../../conform/coverage-gaps.ts";
 import { getInitialStates, listUncheckedProperties } from "../../conform/followed-model.ts";
 import { type Candidate, listAncestry } from "../../conform/messages/candidate.ts";
-import type { FollowerOptions } from "../../conform/messages/message-follower.ts";
 import type { NodeStep } from "../../conform/messages/node-step.ts";
 import { RunInvariants } from "../../conform/messages/run-invariants.ts";
 import { SpecMessages } from "../../conform/messages/spec-messages.ts";
@@ -47,10 +46,10 @@ export const compareMessages = (
   const row = createMessageRow(spec, runs, options);
   const taken = new Set<string>();
   const resent = new Set<string>();
-  let triesAllArguments: FollowerOptions["triesAllArguments"] = "last";
+  let needsAllArguments = false;
   for (let seed = 0; seed < runs.seeds; seed++) {
-    const run: MessageRun = new MessageRun(row, { seed }, triesAllArguments);
-    ({ triesAllArguments } = run.follower);
+    const run: MessageRun = new MessageRun(row, { seed }, { needsAllArguments });
+    ({ needsAllArguments } = run.follower);
     if (run.failure) return reportFailure(row, runs, run, seed);
     const failure = run.otherFailure ?? seekStall(row, runs, seed);
     if (failure !== undefined) return `seed ${seed}: ${failure}`;
@@ -103,6 +102,7 @@ const createMessageRow = (
     simulate,
     toSpecForm,
     createReader: (scene) => createClusterReader(source, scene),
+    hidesState: () => source.reader.unobservedParts.some(({ schema }) => schema.kind !== "network"),
     showsMemory: () => source.readsMemory === true,
     getInvariants: () => (invariants ??= createInvariants()),
     allowsResends: duplicates || messages.networks.some(({ name }) => hasDuplicates(model, name)),
@@ -129,15 +129,10 @@ const reportFailure = (
       `${stall}\nFix that first, because a stalled run can outgrow any constants.\n${formatFailure(run, seed, [])}`,
     );
   }
-  // A mutant's run is shrunk only to decide it: a short run leaves the search fewer ways to try.
-  const isUndecided = run.failure!.kind === "step" && !isDivergence(run.failure!);
-  const shrinks = runs.shrinks || (isUndecided && runs.mayRemoveSteps);
-  const shortest = shrinks && getSymptom(run.failure) ? shrinkRun(row, run, seed) : run;
+  const shortest = runs.shrinks && getSymptom(run.failure) ? shrinkRun(row, run, seed) : run;
   const isWrong = isDivergence(shortest.failure!);
-  const isNarrow = run.failure!.kind === "step" && run.failure!.mismatch.isNarrow;
   const notes: Row[] = [
     ["leads to", isWrong && runs.shrinks ? findConsequence(row, runs, shortest, seed) : undefined],
-    ["not tried", isNarrow ? "all values of large parameters that the step does not mention" : ""],
     ["shrunk", shortest === run ? undefined : `from ${run.recorder.steps.length} steps`],
   ];
   const report = formatFailure(shortest, seed, notes);
@@ -155,29 +150,25 @@ const getSymptom = (failure: RunFailure | undefined): string | undefined => {
   return [step.cause, step.received[0]?.value.type, violation?.invariants].join();
 };
 
+/** The attempts are followed hastily, so their result has to be confirmed. */
 const shrinkRun = (row: MessageRow, run: MessageRun, seed: number): MessageRun => {
-  let shortest = run;
-  const triesAllArguments = run.follower.triesAllArguments === "first" ? "first" : "never";
+  const { needsAllArguments } = run.follower;
   let [stepsLeft, workLeft] = [MAX_SHRINK_STEPS, MAX_SHRINK_WORK];
-  const attempt = (steps: readonly ScheduledStep[]): readonly ScheduledStep[] | undefined => {
-    if (stepsLeft <= 0 || workLeft <= 0) return undefined;
-    stepsLeft -= steps.length;
-    const shorter = new MessageRun(row, { seed, steps }, triesAllArguments);
-    workLeft -= shorter.moves.work;
-    if (getSymptom(shorter.failure) !== getSymptom(run.failure)) return undefined;
-    if (isDivergence(shortest.failure!) && !isDivergence(shorter.failure!)) return undefined;
-    shortest = shorter;
-    return shorter.recorder.steps;
-  };
-  shrinkSchedule(run.recorder.steps, (steps) => {
+  const attempt = (steps: readonly ScheduledStep[], isHasty: boolean): MessageRun | undefined => {
     try {
-      return attempt(steps);
+      const shorter = new MessageRun(row, { seed, steps }, { needsAllArguments, isHasty });
+      stepsLeft -= steps.length;
+      workLeft -= shorter.moves.work;
+      return getSymptom(shorter.failure) === getSymptom(run.failure) ? shorter : undefined;
     } catch {
       // A view may rely on requests that the row always makes, and this candidate lacks.
       return undefined;
     }
-  });
-  return shortest;
+  };
+  const steps = shrinkSchedule(run.recorder.steps, (candidate) =>
+    stepsLeft > 0 && workLeft > 0 ? attempt(candidate, true)?.recorder.steps : undefined,
+  );
+  return (steps !== run.recorder.steps && attempt(steps, false)) || run;
 };
 
 /** A wrong step may look harmless. This lets runs go on, until the view itself breaks an invariant. */
@@ -224,7 +215,7 @@ const findConsequence = (
       // Code that has left its design may do anything, and the divergence is reported anyway.
     }
     if (violated.length > 0)
-      return `a state of the nodes in which ${violated.join(", ")} does not hold (seed ${seed})`;
+      return `a state of the nodes in which the invariant ${violated.join(", ")} does not hold (seed ${seed})`;
   }
   return undefined;
 };

@@ -38,7 +38,9 @@ test.each(["accepts a gap", "acknowledges a gap"] as const)(
 test("no loss of a promise explains a proposer that ignores the reported votes", async () => {
   const report = await findFailure(createSynodTable("proposes its own value"));
   expect(report).toMatch(/^seed \d+ diverges from synod\/5 when . receives Promise/);
-  expect(report).toMatch(/leads to +a state of the nodes in which agreement does not hold/);
+  expect(report).toMatch(
+    /leads to +a state of the nodes in which the invariant agreement does not hold/,
+  );
 });
 
 test("a wrong handler of a node's message to itself names the design's guard", async () => {
