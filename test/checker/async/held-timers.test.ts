@@ -112,6 +112,24 @@ test("the line names a timeout rather than an earlier timer of another process",
   expect(lines).toEqual([["late: 1", TIMEOUT_LINE]]);
 });
 
+test.for([
+  [[10], "the timer of 10 ms never fires"],
+  [[10, 777], "the timer of 10 ms, among others, never fires"],
+  [[10, 10], "the timer of 10 ms, among others, never fires"],
+] as const)("timeouts of %j ms get one line: %s", async ([delays, line]) => {
+  const { touchedAssumptions } = await explore((world) => {
+    const db = world.remote("db", { read: () => 1 });
+    world.process("a", async () => {
+      for (const delayMs of delays) {
+        const timer = setTimeout(() => {}, delayMs);
+        await db.read();
+        clearTimeout(timer);
+      }
+    });
+  });
+  expect(touchedAssumptions).toMatchObject([{ text: expect.stringContaining(line) }]);
+});
+
 test("a timeout that is due after settled(ms) gets a line that asks for a longer wait", async () => {
   const waitsFor =
     (ms: number): Scenario =>

@@ -54,11 +54,19 @@ test.each([
 });
 
 test.each([
-  ["body of a response is not delayed", `(await fetch("http://bank.invalid")).text()`, ""],
-  ["job that writes nothing", "ticks", "let ticks = 0; setInterval(() => ticks++, 1000)"],
-])("a verdict on an application lists {%s} only in JSON", async (text, code, startup) => {
+  ["body of a response is not delayed", `(await fetch("http://bank.invalid")).text()`, "", []],
+  [
+    "job that writes nothing",
+    "ticks",
+    "let ticks = 0; setInterval(() => ticks++, 1000)",
+    [expect.objectContaining({ text: expect.stringContaining("the clock never reaches") })],
+  ],
+])("a verdict on an application lists {%s} only in JSON", async (text, code, startup, printed) => {
   const { assumptions, touchedAssumptions } = await checkHandler(code, startup);
-  expect([assumptions.join(), touchedAssumptions]).toEqual([expect.stringContaining(text), []]);
+  expect([assumptions.join(), touchedAssumptions]).toEqual([
+    expect.stringContaining(text),
+    printed,
+  ]);
 });
 
 const postgres = realPostgres(`create table t (id int, at timestamptz default now());
