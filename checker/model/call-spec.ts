@@ -30,7 +30,9 @@ export const callSpec = <T>(
     return withStateCloning(run);
   } catch (error) {
     const explanation = explainError(error, role, states);
-    const advice = explanation.includes("structuredClone") ? "" : suggestStructuredClone(error);
+    const advice = explanation.includes("structuredClone")
+      ? ""
+      : suggestStructuredClone(error) || suggestEqual(error);
     throw new SpecError(`${location()}: ${explanation}${advice}`, { cause: error });
   }
 };
@@ -40,6 +42,13 @@ const suggestStructuredClone = (error: unknown): string =>
   error instanceof Error &&
   /^\s+at \S*clone\S* \(.*node_modules.(?!quorate)/im.test(error.stack ?? "")
     ? " This library cannot copy a part of the state. Call structuredClone(value) instead."
+    : "";
+
+/** So does a library that compares by content, such as lodash's `isEqual` or Ramda's `uniq`. */
+const suggestEqual = (error: unknown): string =>
+  (error instanceof StateReadError || error instanceof UnknownFieldError) &&
+  /^\s+at \S*equal\S* \(.*node_modules.(?!quorate)/im.test(error.stack ?? "")
+    ? " This library cannot compare parts of the state. Use Quorate's equal(a, b) instead."
     : "";
 
 const explainError = (error: unknown, role: string, states: readonly unknown[]): string => {

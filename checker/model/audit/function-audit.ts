@@ -13,7 +13,7 @@ import type { IdConstant } from "./id-constants.ts";
 import { Iterations, type Variation } from "./iterations.ts";
 import type { OrderAudit } from "./order-audit.ts";
 import { OutsideWorld, restoreOutsideWorld, SAMPLE_COUNT } from "./outside-world.ts";
-import type { RowAudit } from "./row-audit.ts";
+import type { EffectSteps, RowAudit } from "./row-audit.ts";
 import { RowIdentities, type RowSeparation } from "./row-identities.ts";
 import { DOMAIN_SOURCE, restoreDomains, type ShadowCall, ShadowRun } from "./shadow-run.ts";
 
@@ -84,13 +84,18 @@ export class FunctionAudit {
   }
 
   /**
-   * Returns the function's result. Throws if it hides an error or tests the truth of an id. For an
-   * effect, `takeStep` returns the next state as an engine computes it.
+   * Returns the function's result. Throws if it hides an error or tests the truth of an id. Only an
+   * effect has `steps`.
    */
-  check(call: ShadowCall, takeStep?: () => unknown): unknown {
+  check(call: ShadowCall, steps?: EffectSteps): unknown {
     const real = this.#runWithListEdits(call);
     this.copies.check(call, real);
-    this.rows?.check(real, (separation) => this.#runWithRows(call, separation), takeStep);
+    this.rows?.check(
+      call,
+      real,
+      (other, separation) => this.#runWithRows(other, separation),
+      steps,
+    );
     if (this.checksOnlyCopies) return real.result;
     if (this.accessed) for (const entry of real.log) this.accessed.add(entry);
     if (real.valueListings.length > 0) this.#noteValueListings(call, real);

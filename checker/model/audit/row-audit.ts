@@ -9,7 +9,12 @@
 //
 // A state does not record which of the rows an argument or another variable came from. So the call
 // is reported only if no choice gives the result that the engines get. That keeps
-// `s.log.at(-1) === m.entry` quiet.
+// `s.log.at(-1) === m.entry` quiet. For the same reason, equal rows of two lists may be one object
+// that an earlier step has put into both. They are known to be separate only if they come from one
+// list, so an effect also runs twice in a row:
+//
+//     const job = s.queue.shift();
+//     if (!s.busy.includes(job)) s.busy.push(job); // the second run drops the second job
 import { isObject } from "../effects/checked-writes.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import { isScalar, listChildSchemas, type Schema, type Untyped } from "../schema/schema.ts";
@@ -17,7 +22,7 @@ import { recordLosses } from "../state/networks.ts";
 import { unwrapType } from "./id-types.ts";
 import { hasOutcome, hasSameOutcome } from "./order-audit.ts";
 import type { RowSeparation } from "./row-identities.ts";
-import { findPartType, type ShadowRun } from "./shadow-run.ts";
+import { findPartType, type ShadowCall, type ShadowRun } from "./shadow-run.ts";
 
 /** For each action of a spec that was found to take equal rows for one, the list that holds them. */
 export const getConfusedRows: (spec: object) => Map<string, string> = memoizeByObject(
@@ -26,7 +31,7 @@ export const getConfusedRows: (spec: object) => Map<string, string> = memoizeByO
 
 /** Outside the sample, so many states are searched for equal rows, for each action. */
 const MAX_SEARCHED_STATES = 10_000;
-/** So many of the calls in such states are examined. If there are more, the sample has some too. */
+/** So many of the calls in such states are examined. check/complete-audit.ts adds later ones. */
 const MAX_EXTRA_CALLS = 200;
 
 const isListOfRows = (type: Schema): boolean =>
@@ -36,7 +41,7 @@ export const holdsRows: (type: Schema) => boolean = memoizeByObject(
   (type: Schema) => isListOfRows(type) || listChildSchemas(type).some(holdsRows),
 );
 
-const hasEqualRows = (schema: Schema | undefined, value: Untyped): boolean => {
+export const hasEqualRows = (schema: Schema | undefined, value: Untyped): boolean => {
   if (schema === undefined || !holdsRows(schema) || !isObject(value)) return false;
   const type = unwrapType(schema);
   if (type.kind === "set" || type.kind === "network") return false;
@@ -47,7 +52,14 @@ const hasEqualRows = (schema: Schema | undefined, value: Untyped): boolean => {
 };
 
 /** Repeats a call. It returns undefined if the call does not end. */
-type Rerun = (separation: RowSeparation) => ShadowRun | undefined;
+type Rerun = (call: ShadowCall, separation: RowSeparation) => ShadowRun | undefined;
+
+export interface EffectSteps {
+  /** Returns the next state as an engine computes it, or undefined if that fails. */
+  readonly takeStep: () => unknown;
+  /** The same action twice in a row. An action that takes its arguments from the state has none. */
+  readonly twice?: { readonly call: ShadowCall; readonly takeSteps: () => unknown } | undefined;
+}
 
 /** Examines the guards and the effect of one action. */
 export class RowAudit {
@@ -62,9 +74,14 @@ export class RowAudit {
     this.#action = action;
   }
 
+  /** Whether the action reads rows, and is not yet known to confuse them. */
+  get isUndecided(): boolean {
+    return this.#readsRows && !this.#found.has(this.#action);
+  }
+
   /** Whether to examine a call that the sample leaves out. Equal rows may be rare. */
   isDue(stateType: Schema, getState: () => unknown): boolean {
-    if (!this.#readsRows || this.#found.has(this.#action)) return false;
+    if (!this.isUndecided) return false;
     if (this.#extraCalls >= MAX_EXTRA_CALLS || this.#searchedStates++ >= MAX_SEARCHED_STATES)
       return false;
     const isDue = hasEqualRows(stateType, getState());
@@ -72,21 +89,38 @@ export class RowAudit {
     return isDue;
   }
 
-  /**
-   * `real` is an ordinary run of the call. For an effect, `takeStep` returns the next state as an
-   * engine computes it, or undefined if that fails.
-   */
-  check(real: ShadowRun, rerun: Rerun, takeStep?: () => unknown): void {
+  /** `real` is an ordinary run of the call. Only an effect has `steps`. */
+  check(call: ShadowCall, real: ShadowRun, rerun: Rerun, steps?: EffectSteps): void {
     this.#readsRows ||= real.readsRows;
     const list = real.listWithEqualRows;
     if (list === undefined || this.#found.has(this.#action)) return;
-    const [isConfused] = recordLosses(() => dependsOnSharing(rerun, takeStep));
+    // A second step can meet a row of the first only if that has stored one.
+    const twice = real.stored.length > 0 ? steps?.twice : undefined;
+    const [isConfused] = recordLosses(
+      () =>
+        dependsOnSharing(call, rerun, steps?.takeStep) ||
+        (twice !== undefined && dependsOnSharingAcrossSteps(twice.call, rerun, twice.takeSteps)),
+    );
     if (isConfused) this.#found.set(this.#action, list);
   }
 }
 
-const dependsOnSharing = (rerun: Rerun, takeStep?: () => unknown): boolean => {
-  const [shared, first] = [rerun("shared"), rerun(0)];
+/**
+ * Between two steps, an engine turns edited rows into values again, and a run does not. So a run
+ * that differs from the engine even with shared rows shows nothing.
+ */
+const dependsOnSharingAcrossSteps = (
+  call: ShadowCall,
+  rerun: Rerun,
+  takeSteps: () => unknown,
+): boolean => {
+  if (!dependsOnSharing(call, rerun, takeSteps)) return false;
+  const shared = rerun(call, "shared");
+  return shared !== undefined && hasOutcome(shared, takeSteps());
+};
+
+const dependsOnSharing = (call: ShadowCall, rerun: Rerun, takeStep?: () => unknown): boolean => {
+  const [shared, first] = [rerun(call, "shared"), rerun(call, 0)];
   if (!shared || !first || hasSameOutcome(shared, first)) return false;
   // A library that compares separate rows may look for a member that they lack, such as `equals`.
   if (first.wasRefused) return false;
@@ -95,7 +129,7 @@ const dependsOnSharing = (rerun: Rerun, takeStep?: () => unknown): boolean => {
   if (actual === undefined) return false;
   const separations = [...Array(first.rowIdentities?.maxEqualRows).keys(), "apart" as const];
   return separations.every((separation) => {
-    const run = separation === 0 ? first : rerun(separation);
+    const run = separation === 0 ? first : rerun(call, separation);
     return run !== undefined && !hasOutcome(run, actual);
   });
 };

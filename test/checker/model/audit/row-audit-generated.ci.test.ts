@@ -1,5 +1,5 @@
 // Runs generated effects on a list with equal rows, in the reference engine and in plain JavaScript.
-// The audit must report exactly those whose results differ.
+// The audit must report those whose results differ, and none whose results agree for two steps.
 //
 // The seed is fixed, because a rare effect is missed: one whose rows become equal only by an edit,
 // or whose new row equals only one that it has removed.
@@ -64,10 +64,14 @@ const compare = (ids: number[], heldAt: number, statements: string[]) => {
   run(expected, equal);
   getAudit(model).checkAction(model.actions[0], () => before, {});
   const differs = JSON.stringify(after) !== JSON.stringify(expected);
-  return { differs, isReported: getConfusedRows(model.spec).has("run"), code };
+  const afterTwo = tryPredicate(() => applyAction(model, model.actions[0], after as Untyped, {}));
+  tryPredicate(() => run(expected, equal));
+  const differsLater =
+    afterTwo !== undefined && JSON.stringify(afterTwo) !== JSON.stringify(expected);
+  return { differs, differsLater, isReported: getConfusedRows(model.spec).has("run"), code };
 };
 
-test("a generated effect is reported if and only if JavaScript gives it another result", () => {
+test("a generated effect is reported if JavaScript gives it another result, and otherwise not", () => {
   const calls = fc.tuple(
     fc.array(fc.nat(1), { minLength: 3, maxLength: 4 }),
     fc.nat(2),
@@ -79,5 +83,8 @@ test("a generated effect is reported if and only if JavaScript gives it another 
   });
   const differing = results.filter(({ differs }) => differs);
   expect(differing.length).toBeGreaterThan(results.length / 10);
-  expect(results.filter(({ differs, isReported }) => differs !== isReported)).toEqual([]);
+  expect(differing.filter(({ isReported }) => !isReported)).toEqual([]);
+  const agreeing = results.filter(({ differs, differsLater }) => !differs && !differsLater);
+  expect(agreeing.length).toBeGreaterThan(results.length / 4);
+  expect(agreeing.filter(({ isReported }) => isReported)).toEqual([]);
 });

@@ -199,3 +199,79 @@ test.for([
     expect.stringMatching(/row-audit\.test\.ts:\d+: work takes two equal rows of queue for one/),
   ]);
 });
+
+const Kinds = listOf(record({ kind: range(0, 1) }), { atMost: 2 });
+
+/** Runs the effect for as long as the queue, which starts with two equal rows, has any. */
+const drainQueue = (code: string) => {
+  const run = new Function("s", `{ ${Object.keys(HELPERS)} }`, code);
+  return instance(
+    () =>
+      spec({
+        name: "drain",
+        state: { queue: Kinds, busy: Kinds },
+        init: { queue: [{ kind: 0 }, { kind: 0 }], busy: [] },
+        actions: {
+          work: { guard: (s) => s.queue.length > 0, effect: (s) => void run(s, HELPERS) },
+        },
+        terminal: (s) => s.queue.length === 0,
+      }),
+    {},
+  );
+};
+
+test.for([
+  ["const job = s.queue.shift(); if (!s.busy.includes(job)) s.busy.push(job);", "queue"],
+  ["const job = s.queue.pop(); s.busy = [...new Set([...s.busy, job])];", "queue"],
+  ["const job = s.queue.shift(); if (!s.busy.some((j) => equal(j, job))) s.busy.push(job);"],
+  ["const job = s.queue.shift(); job.kind = 1; s.busy.push(job);"],
+  [
+    "const [job] = s.queue; if (!s.busy.includes(job)) s.busy.push(job); else { s.queue.shift(); s.busy.pop(); }",
+  ],
+  [
+    "if (s.busy.length === 0) s.busy = s.queue.slice(); else if (s.busy.includes(s.queue[0])) s.queue.shift();",
+  ],
+])(
+  "equal rows that move to another list are reported only if confused: %s",
+  async ([code, list]) => {
+    const subject = drainQueue(code);
+    expect((await check(subject)).verdict).toBe("verified");
+    expect(getConfusedRows(subject.spec).get("work")).toBe(list);
+  },
+);
+
+test("a library that cannot compare rows is refused with the advice to use equal", async () => {
+  const { verdict, message } = await check(drainQueue("isEqual(s.queue.shift(), { kind: 1 });"));
+  expect(verdict).toBe("error");
+  expect(message).toMatch(/has no field length.*Quorate's equal\(a, b\)/);
+  expect((await check(drainQueue("s.queue.shift().length;"))).message).not.toContain("equal");
+});
+
+/** Nearly all states have equal rows, and only late ones take the branch that confuses them. */
+const flushesByKind = () =>
+  spec({
+    name: "flushes-by-kind",
+    state: { queue: listOf(record({ kind: range(0, 6) }), { atMost: 5 }) },
+    init: { queue: [] },
+    actions: {
+      add: {
+        params: { kind: range(0, 6) },
+        guard: (s) => s.queue.length < 5,
+        effect: (s, { kind }) => void s.queue.push({ kind }),
+      },
+      flush: {
+        guard: (s) => s.queue.length === 5,
+        effect: (s) => {
+          const batch = s.queue.slice(0, 1);
+          if (batch[0].kind === 5) s.queue = s.queue.filter((row) => !batch.includes(row));
+          else s.queue.shift();
+        },
+      },
+    },
+  });
+
+test("a branch that only the late states of a large search take is reported", async () => {
+  const subject = instance(flushesByKind, {});
+  expect((await check(subject, { workers: 1 })).states).toBe(19_608);
+  expect(getConfusedRows(subject.spec).get("flush")).toBe("queue");
+});
