@@ -178,6 +178,26 @@ describe("the playground", () => {
     expect(await page.locator(".playground .hint").innerText()).toContain("developer console");
   });
 
+  test("proves a recovery beyond faultsWithin, and draws a run whose term keeps rising", async () => {
+    const createElection = (wins: boolean) => `
+      import { boolean, eventually, instance, range, spec } from "quorate";
+      const election = () => spec({
+        name: "election",
+        state: { term: range(0, 8), leads: boolean },
+        init: { term: 0, leads: false },
+        actions: { stand: { guard: (s) => !s.leads, effect: (s) => { s.term++; s.leads = ${wins} && s.term > 2; } } },
+        assumeProgress: true,
+        terminal: (s) => s.leads,
+        liveness: { elected: eventually((s) => s.leads) },
+      });
+      export const one = instance(election, {}, { faultsWithin: (s) => s.term <= 2 });`;
+    expect(await checkSpec(createElection(true))).toMatch(
+      /^verified.*if faults end within the bound/,
+    );
+    expect(await checkSpec(createElection(false))).toMatch(/^incomplete.*may be a livelock/);
+    expect(await viewer().locator("header").innerText()).toContain("elected is not decided");
+  });
+
   test("does not verify a spec that turns off type checking", async () => {
     expect(await checkSpec(`// @ts-nocheck\n${MISTYPED}`)).toMatch(/^types not checked/);
     expect(await readTypes()).toContain("Types are not checked here, because of @ts-nocheck.");

@@ -54,7 +54,10 @@ const summarize = (result: Result): string => {
   const { verdict, states, violations, message } = result;
   const [trace] = violations;
   if (verdict === "error") return message ?? "";
-  if (verdict === "verified") return summarizeVerified(result);
+  const hasRecovery = Object.values(result.properties).some(({ recovery }) => recovery);
+  if (verdict === "verified")
+    return `${summarizeVerified(result)}${hasRecovery ? " Liveness holds if faults end within the bound." : ""}`;
+  if (result.risingRun !== undefined) return `${message}.`;
   if (trace === undefined) return `Checked ${count(states, "state")}. See the report below.`;
   const steps = count(trace.steps.length - 1, "step");
   return verdict === "deadlocked"
