@@ -94,6 +94,13 @@ describe.each(Object.entries(GENERATORS))("%s", (_, createId) => {
   });
 });
 
+test("a replay line of 0.11.0 with own ids still fails in the same way", async () => {
+  GENERATORS.nanoid();
+  const line = "1 :with-own-ids a a.1> a.1< b b.1>";
+  const { failure, exact } = await replay(pagesById(GENERATORS.nanoid), line);
+  expect([failure?.property, exact]).toEqual(["idsGrow", true]);
+});
+
 test("a search puts the state of a generator back, so that real code gets no id twice", async () => {
   const ids = new Set<string>();
   for (const _ of [1, 2]) {
