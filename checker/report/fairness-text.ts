@@ -18,7 +18,7 @@ export interface FairnessAdvice {
 
 const UNFINISHED_SEARCH: FairnessAdvice = {
   summary:
-    "the search has not ended, so an assumption may only put the loop off. For advice on all runs, check a smaller instance, or pass --keep-going",
+    "the search has not ended, so an assumption may only put the loop off. For advice on all runs, check a smaller instance, or use quorate check --keep-going",
   literals: [],
 };
 

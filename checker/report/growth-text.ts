@@ -5,7 +5,12 @@ import { escapeControlCharacters, formatCount, type Row } from "./text-layout.ts
 export const buildGrowthRows = ({ growth, resetAdvice, states, merged }: Result): Row[] => {
   if (resetAdvice !== undefined) return [["try", escapeControlCharacters(resetAdvice)]];
   if (growth === undefined || growth.factors.length === 0) return [];
-  const { factors, advice, isMerged } = growth;
+  const { advice, isMerged } = growth;
+  // A variable that is the whole state multiplies it by the number of states. Only its fields say more.
+  const hasFields = (name: string) => growth.factors.some(({ of }) => of.startsWith(`${name}.`));
+  const factors = growth.factors.filter(
+    ({ of, factor }) => factor < growth.states || !hasFields(of),
+  );
   const isSample = growth.states < (isMerged && merged ? merged.states : states);
   const width = factors[0].factor.toFixed(1).length;
   const lines = [

@@ -26,8 +26,13 @@ export const buildSimulateRow = (result: Result, spec: AnySpec | undefined): Row
   const hasUnseenRuns = stoppedBy !== undefined || engine === "merged";
   if (open.length === 0 || !hasUnseenRuns) return ["try", ""];
   const names = escapeControlCharacters(formatList(open));
+  // A result does not say whether the engine was "auto", only that merging has had a turn.
+  const mayBeAuto = merged !== undefined && engine !== "merged";
+  const share = mayBeAuto
+    ? '\nthe engine "auto" already tries such runs, but only for a small share of its time'
+    : "";
   return [
     "try",
-    `quorate simulate --liveness looks for a run that breaks ${names}, at any size. It proves nothing`,
+    `quorate simulate --liveness looks for a run that breaks ${names}, at any size. It proves nothing${share}`,
   ];
 };

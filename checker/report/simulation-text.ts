@@ -134,6 +134,7 @@ const buildCoverageRows = ({
   ended,
   cut,
   runs,
+  steps,
   depth,
   liveness,
 }: SimulateResult): Row[] => {
@@ -144,7 +145,7 @@ const buildCoverageRows = ({
   const listZeroCounts = (counts: { readonly [name: string]: number }) =>
     Object.keys(counts).filter((name) => counts[name] === 0);
   const ends: [number, string][] = [
-    [ended.repeated ?? 0, "once they only repeated themselves"],
+    [ended.repeated ?? 0, "at rest, with no new state in sight"],
     [ended.depth, liveness ? "without coming to rest" : `after ${formatCount(depth, "action")}`],
     [ended.nothing, "in a state that no step changes"],
     [ended.bounds, "where the bounds cut off every step"],
@@ -172,15 +173,19 @@ const buildCoverageRows = ({
       "ended",
       ends.flatMap(([count, where]) => (count > 0 ? [`${share(count)} ${where}`] : [])).join("\n"),
     ],
-    [
-      "cut off",
-      Object.entries(cut)
-        .flatMap(([bound, steps]) =>
-          steps > 0 ? [`${formatCount(steps, "step")} by ${bound}`] : [],
-        )
-        .join(", "),
-    ],
+    ["cut off", formatCutSteps(cut, steps)],
   ];
+};
+
+/** A run takes one step from a state, but a bound may cut off many, so these can outnumber `steps`. */
+const formatCutSteps = (cut: SimulateResult["cut"], takenSteps: number): string => {
+  const counts = Object.entries(cut).filter(([, count]) => count > 0);
+  const text = counts
+    .map(([bound, count]) => `${formatCount(count, "step")} by ${bound}`)
+    .join(", ");
+  return counts.reduce((sum, [, count]) => sum + count, 0) > takenSteps
+    ? `${text}\namong all steps that the runs could choose from, not only those that they took`
+    : text;
 };
 
 const STOP_REASONS = {

@@ -1,7 +1,7 @@
 // Words what an infinite run is waiting for. The reasons of a liveness violation start with this.
-import type { Trace, UntakenStep } from "../result.ts";
+import type { IgnoredMessage, Trace, UntakenStep } from "../result.ts";
 import type { ReportContext } from "./context.ts";
-import { formatFailedGuard, formatReads } from "./read-text.ts";
+import { describeRead, formatFailedGuard, formatReads } from "./read-text.ts";
 import { escapeControlCharacters, formatList, indent } from "./text-layout.ts";
 import { formatAction, formatStepTitle } from "./value-text.ts";
 
@@ -31,6 +31,29 @@ const formatUntaken = (steps: readonly UntakenStep[], spec: ReportContext["spec"
   return others.length > 0 ? [...lines, `also ${formatList(others)}`] : lines;
 };
 
+/**
+ * Messages to crashed nodes could fill the list and hide the one that matters. So each reason is
+ * shown before any is repeated. The same values at another node are the same reason.
+ */
+const pickIgnored = (
+  messages: readonly IgnoredMessage[],
+  spec: ReportContext["spec"],
+): IgnoredMessage[] => {
+  const counts = new Map<string, number>();
+  const ranked = messages.map((message) => {
+    const reads = message.reads.map((read) => describeRead(read, spec));
+    const values = reads.map(({ path, value }) => [path.replace(/\[[^\]]*\]/, ""), value]);
+    const reason = JSON.stringify([message.action, values]);
+    const repeats = counts.get(reason) ?? 0;
+    counts.set(reason, repeats + 1);
+    return { message, repeats };
+  });
+  const shown = ranked
+    .toSorted((one, other) => one.repeats - other.repeats)
+    .slice(0, MAX_IGNORED_MESSAGES);
+  return ranked.filter((one) => shown.includes(one)).map(({ message }) => message);
+};
+
 /** Returns no lines unless the trace is an infinite run. */
 export const formatWaiting = (
   { why, loop }: Trace,
@@ -38,12 +61,10 @@ export const formatWaiting = (
 ): string[] => {
   if (why === undefined || loop === undefined) return [];
   const { ignoredMessages = [], neverTaken = [], blocked = [], missingMessages = [] } = why;
-  const ignored = ignoredMessages
-    .slice(0, MAX_IGNORED_MESSAGES)
-    .flatMap(({ action, args, reads }) => [
-      formatAction(action, args),
-      ...indent(formatReads(reads, new Set(), context.spec), 2),
-    ]);
+  const ignored = pickIgnored(ignoredMessages, context.spec).flatMap(({ action, args, reads }) => [
+    formatAction(action, args),
+    ...indent(formatReads(reads, new Set(), context.spec), 2),
+  ]);
   if (ignoredMessages.length > MAX_IGNORED_MESSAGES)
     ignored.push(`and ${ignoredMessages.length - MAX_IGNORED_MESSAGES} more`);
   const isMistimed = ({ cause }: UntakenStep) => cause === "mistimed";

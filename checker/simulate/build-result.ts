@@ -161,13 +161,13 @@ export const describeFailure = (
       run: found.number,
       actions: found.run.steps.length,
       shown: countSteps(shrunk),
-      isShortest: shrunk.loop === undefined && shrunk.run.isShortest,
+      isShortest: shrunk.stuck === undefined && shrunk.run.isShortest,
       ...(isUnfinished ? { stoppedBy: "interrupted" as const } : {}),
     },
   };
-  if (shrunk.loop !== undefined) {
-    const trace = confirmTrace(model, buildCounterexample(model, shrunk.loop));
-    return { ...shown, verdict: "violated", violations: [trace] };
+  if (shrunk.stuck !== undefined) {
+    const trace = confirmTrace(model, buildCounterexample(model, shrunk.stuck));
+    return { ...shown, verdict: toVerdict(found.failure), violations: [trace] };
   }
   const { run } = shrunk;
   const { states, failure = found.failure } = simulator.statesOn(run, found.failure);

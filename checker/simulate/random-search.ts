@@ -1,17 +1,11 @@
 // A simulation in the form of a search, so that it can take turns with others (check/random-turns.ts).
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { DEFAULT_TUNING } from "../engines/compiled/kernel/tuning.ts";
-import { decode } from "../engines/compiled/state/encoding/decode.ts";
 import type { Model } from "../model/definition/model.ts";
 import { realClock } from "../platform/runtime.ts";
 import type { Finding, RunnableSearch } from "../search/search.ts";
 import { explainFailure } from "./build-result.ts";
-import {
-  type Counterexample,
-  type FailingRun,
-  type SimulationPlan,
-  Simulator,
-} from "./simulator.ts";
+import { type Counterexample, type SimulationPlan, Simulator } from "./simulator.ts";
 
 /** The exact search compares the same code with the reference engine, which also replays any failure. */
 const TUNING = { ...DEFAULT_TUNING, comparedSteps: 100 };
@@ -85,29 +79,21 @@ export class RandomSearch implements RunnableSearch {
     const failing = simulator.failingRun!;
     const isError = failing.failure.kind === "error";
     let found: Counterexample = failing.stuck
-      ? { loop: failing.stuck.finding }
+      ? { stuck: failing.stuck.finding }
       : { run: { ...failing.run, isShortest: false } };
-    if (!isError) this.findings = [this.#toFinding(simulator, failing, found)];
+    if (!isError) this.findings = [simulator.toFinding(failing, found)];
     const shrinking = simulator.shrink(failing);
     let step = shrinking.next();
     for (; !step.done; step = shrinking.next()) {
-      if (step.value.loop) this.findings = [step.value.loop];
+      if (step.value.stuck) this.findings = [step.value.stuck];
       yield;
     }
     found = step.value ?? found;
-    const finding = this.#toFinding(simulator, failing, found);
+    const finding = simulator.toFinding(failing, found);
     if (isError) {
       this.failure = finding;
       throw explainFailure(this.#model, failing.failure, finding.run(), true);
     }
     this.findings = [finding];
-  }
-
-  #toFinding(simulator: Simulator, { failure }: FailingRun, found: Counterexample): Finding {
-    if (found.loop !== undefined) return found.loop;
-    const { states } = simulator.statesOn(found.run, failure);
-    const run = states.map((words) => decode(simulator.layout.root, words));
-    const kind = failure.kind === "error" ? "invariant" : failure.kind;
-    return { kind, property: failure.property, depth: run.length, run: () => run };
   }
 }

@@ -8,9 +8,11 @@ import type {
   SuccessorGenerator,
 } from "../engines/compiled/search/successors.ts";
 import { discardArrays } from "../engines/compiled/state/accessors/array-accessors.ts";
+import { decode } from "../engines/compiled/state/encoding/decode.ts";
 import { encode } from "../engines/compiled/state/encoding/encode.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
+import { omitNeedlessFaults } from "../engines/merged/needless-faults.ts";
 import { createStepSource } from "../engines/merged/real-steps.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
@@ -96,13 +98,13 @@ export interface FailingRun {
   readonly stuck?: StuckRun;
 }
 
-/** A failing run as it is shrunk: the steps to its failure, or a violation of liveness. */
+/** A failing run as it is shrunk: the steps to its failure, or the finding of a stuck run. */
 export type Counterexample =
-  | { readonly run: ShrunkRun; readonly loop?: undefined }
-  | { readonly loop: Finding };
+  | { readonly run: ShrunkRun; readonly stuck?: undefined }
+  | { readonly stuck: Finding };
 
 export const countSteps = (found: Counterexample): number =>
-  found.loop ? found.loop.depth - 1 : found.run.steps.length;
+  found.stuck ? found.stuck.depth - 1 : found.run.steps.length;
 
 const STEPS_PER_CLOCK_READ = 256;
 
@@ -274,13 +276,29 @@ export class Simulator {
     if (failing.stuck !== undefined) {
       const shrinking = this.liveness!.shrink(failing.stuck);
       let step = shrinking.next();
-      for (; !step.done; step = shrinking.next()) yield { loop: step.value };
-      return { loop: step.value };
+      for (; !step.done; step = shrinking.next()) yield { stuck: step.value };
+      return { stuck: step.value };
     }
     const shrinking = this.#shrinkSteps(failing);
     let step = shrinking.next();
     for (; !step.done; step = shrinking.next()) yield { run: { ...step.value, isShortest: false } };
-    return step.value && { run: step.value };
+    if (step.value === undefined) return undefined;
+    const shrunk = { run: step.value };
+    if (this.liveness === undefined || failing.failure.kind !== "deadlock") return shrunk;
+    // Crashing a node is often quicker than letting it finish, so a short deadlock has many faults.
+    const finding = this.toFinding(failing, shrunk);
+    const omitting = omitNeedlessFaults(this.#model, finding);
+    let omitted = omitting.next();
+    for (; !omitted.done; omitted = omitting.next()) yield shrunk;
+    return omitted.value === finding ? shrunk : { stuck: omitted.value };
+  }
+
+  toFinding({ failure }: FailingRun, found: Counterexample): Finding {
+    if (found.stuck !== undefined) return found.stuck;
+    const { states } = this.statesOn(found.run, failure);
+    const run = states.map((words) => decode(this.layout.root, words));
+    const kind = failure.kind === "error" ? "invariant" : failure.kind;
+    return { kind, property: failure.property, depth: run.length, run: () => run };
   }
 
   #shrinkSteps({ failure, run }: FailingRun): Generator<StepSequence, ShrunkRun | undefined> {

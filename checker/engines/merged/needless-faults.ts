@@ -3,6 +3,10 @@
 // A trace that is not the shortest may have a crash that has nothing to do with the bug, and its reader
 // would blame that crash. So each fault is left out in turn, or replaced by an ordinary step, such as
 // the delivery of the message that it lost. If the other steps still fail, that run is shown instead.
+//
+// A stuck run must also *catch up*. Without its crash, a node still has a request to answer, and the
+// other steps alone would end with that request in flight. So the run takes the steps that the fault had
+// prevented, and counts if it is then stuck again.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
@@ -17,7 +21,8 @@ import { RealLoops } from "./real-loops.ts";
 import { RealSteps, type StepSource } from "./real-steps.ts";
 
 /** Each attempt replays the run, so the work is limited by the steps that are replayed in all. */
-const MAX_REPLAYED_STEPS = 5_000;
+const MAX_REPLAYED_STEPS = 20_000;
+const MAX_STEPS_TO_CATCH_UP = 50;
 /** Without the fault, the steps of a loop may need a few rounds until they repeat a state. */
 const LOOP_ROUNDS = 3;
 
@@ -28,6 +33,8 @@ interface Move {
 
 const isFault = ({ action, args }: Move): boolean =>
   action.role === "fault" || action.faultWhen?.(args) === true;
+
+const getLastState = ({ initial, steps }: SpecRun): PlainState => steps.at(-1)?.after ?? initial;
 
 const listStates = ({ initial, steps }: SpecRun): PlainState[] => [
   initial,
@@ -48,11 +55,25 @@ export function* omitNeedlessFaults(
   }
 }
 
+/**
+ * The check of liveness takes the shortest way through the states of a run, which could be the very
+ * fault that was left out. So the faults that the run does not have count as cut off.
+ */
+class StepsOfRun extends RealSteps {
+  isAllowed: (action: number, args: Arguments) => boolean = () => true;
+
+  override expand(...[buildRun, visit, visitCut]: Parameters<RealSteps["expand"]>): void {
+    const route: typeof visit = (action, args) =>
+      (this.isAllowed(action, args) ? visit : visitCut)?.(action, args);
+    super.expand(buildRun, route, visitCut);
+  }
+}
+
 class RunEditor {
   readonly #model: Model;
   readonly #evaluator: PropertyEvaluator;
   readonly #source: StepSource | undefined;
-  #real: RealSteps | undefined;
+  #real: StepsOfRun | undefined;
   #replayedSteps = 0;
 
   constructor(model: Model, { property }: Finding, source: StepSource | undefined) {
@@ -126,19 +147,35 @@ class RunEditor {
     const prefix = { ...run, steps: run.steps.slice(0, at) };
     const rest = [...instead, ...run.steps.slice(at + 1)];
     try {
-      if (finding.loop === undefined) return this.#findFailure(finding, prefix, rest);
+      if (finding.loop === undefined) return this.#findFailure(finding, run, prefix, rest);
       const loop = run.steps.filter((_, i) => i >= finding.loop! && i !== at);
       const rounds = Array.from({ length: LOOP_ROUNDS - 1 }, () => loop).flat();
-      return yield* this.#findLoop(finding, run, this.#replay(prefix, [...rest, ...rounds]));
+      const edited = this.#replay(prefix, rest);
+      const found = yield* this.#findLoop(finding, run, this.#replay(edited, rounds));
+      if (found !== undefined) return found;
+      // The run catches up where the loop starts or, if the fault was in the loop, after its first round.
+      const stem = at < finding.loop ? rest.slice(0, rest.length - loop.length) : rest;
+      const behind = this.#replay(prefix, stem);
+      const caughtUp = this.#catchUp(behind, run);
+      if (caughtUp === behind) return undefined;
+      return yield* this.#findLoop(finding, run, this.#replay(caughtUp, [...loop, ...rounds]));
     } catch (error) {
       if (error instanceof SpecError) return undefined;
       throw error;
     }
   }
 
-  #findFailure(finding: Finding, prefix: SpecRun, rest: readonly Move[]): Finding | undefined {
+  #findFailure(
+    finding: Finding,
+    old: SpecRun,
+    prefix: SpecRun,
+    rest: readonly Move[],
+  ): Finding | undefined {
     const hasFailed = (run: SpecRun) => endsAsClaimed(this.#model, this.#evaluator, run, finding);
-    const run = this.#replay(prefix, rest, finding.kind === "deadlock" ? undefined : hasFailed);
+    const run =
+      finding.kind === "deadlock"
+        ? this.#catchUp(this.#replay(prefix, rest), old)
+        : this.#replay(prefix, rest, hasFailed);
     if (!hasFailed(run)) return undefined;
     const states = listStates(run);
     const { kind, property } = finding;
@@ -147,7 +184,12 @@ class RunEditor {
 
   /** The advice stays, so the new loop must be as hard to assume away as the old one. */
   *#findLoop(finding: Finding, old: SpecRun, run: SpecRun): Generator<void, Finding | undefined> {
-    const real = (this.#real ??= new RealSteps(this.#model, this.#source));
+    const real = (this.#real ??= new StepsOfRun(this.#model, this.#source));
+    const faults = new Set(run.steps.filter(isFault).map((move) => this.#format(move)));
+    real.isAllowed = (index, args) => {
+      const move = { action: this.#model.actions[index], args };
+      return !isFault(move) || faults.has(this.#format(move));
+    };
     const states = listStates(run).map((state) => real.encode(state));
     const [found] = yield* new RealLoops(this.#model, real).explainRuns([states], 0);
     if (found === undefined) return undefined;
@@ -165,11 +207,31 @@ class RunEditor {
     return { ...finding, depth, run: found.run, loop, isTaken, ...(forced && { forced }) };
   }
 
+  /** Takes the protocol's steps that were not enabled at the end of `old`, each in its turn. */
+  #catchUp(behind: SpecRun, old: SpecRun): SpecRun {
+    const known = new Set(
+      this.#listOrdinaryMoves(getLastState(old)).map((move) => this.#format(move)),
+    );
+    const lastTurns = new Map<string, number>();
+    const getLastTurn = (move: Move) => lastTurns.get(this.#format(move)) ?? -1;
+    let run = behind;
+    for (let turn = 0, lastChange = -1; turn < MAX_STEPS_TO_CATCH_UP; turn++) {
+      const [move] = this.#listOrdinaryMoves(getLastState(run))
+        .filter((one) => !one.action.environment && !known.has(this.#format(one)))
+        .sort((one, other) => getLastTurn(one) - getLastTurn(other));
+      if (move === undefined || getLastTurn(move) > lastChange) break;
+      lastTurns.set(this.#format(move), turn);
+      const longer = this.#replay(run, [move]);
+      if (longer.steps.length > run.steps.length) [run, lastChange] = [longer, turn];
+    }
+    return run;
+  }
+
   /** Skips each move that cannot be taken, such as the restart after an omitted crash. */
   #replay(prefix: SpecRun, moves: readonly Move[], isOver?: (run: SpecRun) => boolean): SpecRun {
     const run = { ...prefix, steps: [...prefix.steps] };
     for (const move of moves) {
-      const step = this.#take(move, run.steps.at(-1)?.after ?? run.initial);
+      const step = this.#take(move, getLastState(run));
       if (step === undefined) continue;
       run.steps.push(step);
       // A step out of the bounds may break an invariant, but no run goes on from there.
@@ -183,7 +245,7 @@ class RunEditor {
     const model = this.#model;
     const { action } = move;
     this.#replayedSteps++;
-    const text = formatStep(model, action, move.args);
+    const text = this.#format(move);
     const args = listArguments(model, action, before).find(
       (one) => formatStep(model, action, one) === text,
     );
@@ -193,6 +255,10 @@ class RunEditor {
     const bound = this.#evaluator.findFailedAllow(before, after, { name: action.name, args });
     const isIdle = getStateKey(model.variables, before) === getStateKey(model.variables, after);
     return bound !== undefined || isIdle ? undefined : { action, args, before, after };
+  }
+
+  #format({ action, args }: Move): string {
+    return formatStep(this.#model, action, args);
   }
 
   #listOrdinaryMoves(state: PlainState): Move[] {

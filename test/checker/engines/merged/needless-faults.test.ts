@@ -2,16 +2,17 @@ import { expect, test } from "vitest";
 import { omitNeedlessFaults } from "../../../../checker/engines/merged/needless-faults.ts";
 import { RealLoops } from "../../../../checker/engines/merged/real-loops.ts";
 import { RealSteps } from "../../../../checker/engines/merged/real-steps.ts";
-import { check } from "../../../../checker/index.ts";
+import { check, simulate } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
+import { DEADLOCK } from "../../../../checker/model/definition/properties.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { applyAction, listArguments } from "../../../../checker/model/semantics/step.ts";
 import { buildState } from "../../../../checker/model/state/build-state.ts";
 import type { Finding } from "../../../../checker/search/search.ts";
 import { buildCounterexample } from "../../../../checker/trace/build-trace.ts";
 import { replayExactly } from "../../../../checker/trace/replay-exactly.ts";
-import { boolean, loses, range } from "../../../../specs/language/index.ts";
+import { boolean, instance, loses, mapOf, range, spec } from "../../../../specs/language/index.ts";
 import { ASK, always, buildDesign, NOISE, on, serve, skip, step } from "./liveness-traps.ts";
 import { finish } from "./proofs.ts";
 
@@ -72,6 +73,71 @@ test("a stuck run keeps the loss that it needs, and delivers the other message",
   const [finding] = finish(new RealLoops(model, real).explainRuns([packed], 0));
   expect(buildCounterexample(model, finding).steps[1].action).toBe("stumble");
   expect(listActions(model, finding)).toEqual(["ask", "lose", "skip"]);
+});
+
+test("a stuck run without a loss also receives the answer to that message", () => {
+  const model = buildModel(
+    buildDesign({
+      parts: (net) => ({
+        actions: {
+          ask: step(
+            (s) => !s.flag,
+            (s) => [(s.flag = true), s.net.send(ASK)],
+          ),
+          lose: loses(net),
+          answer: on(net, "Ask", (s) => s.net.send(NOISE)),
+          skip: skip(net),
+        },
+      }),
+    }),
+  );
+  const real = new RealSteps(model);
+  const packed = takeSteps(model, ["ask", "lose Ask"]).map((state) => real.encode(state));
+  const [finding] = finish(new RealLoops(model, real).explainRuns([packed], 0));
+  expect(listActions(model, finding)).toEqual(["ask", "answer", "skip"]);
+});
+
+/** Each of three workers needs three steps. One crash is a deadlock, but three get there soonest. */
+const Worker = range(1, 3);
+const workers = instance(
+  () =>
+    spec({
+      name: "workers",
+      state: { at: mapOf(Worker, range(-1, 3)) },
+      init: { at: 0 },
+      actions: {
+        work: {
+          params: { n: Worker },
+          guard: (s, { n }) => s.at[n] >= 0 && s.at[n] < 3,
+          effect: (s, { n }) => void s.at[n]++,
+        },
+        crash: {
+          role: "fault",
+          environment: true,
+          params: { n: Worker },
+          guard: (s, { n }) => s.at[n] === 0,
+          effect: (s, { n }) => void (s.at[n] = -1),
+        },
+      },
+      terminal: (s) => Worker.every((n) => s.at[n] === 3),
+    }),
+  {},
+);
+
+test("a deadlock keeps one crash, and the other workers finish", () => {
+  const model = buildModel(workers);
+  const run = takeSteps(model, ["crash 1", "crash 2", "crash 3"]);
+  const finding = { kind: "deadlock", property: DEADLOCK, depth: 4, run: () => run } as const;
+  expect(listActions(model, finding)).toEqual(["crash", ...Array(6).fill("work")]);
+});
+
+test("simulate shows a deadlock with one crash under liveness, and the shortest one otherwise", async () => {
+  const countCrashes = async (liveness: boolean) => {
+    const { verdict, violations, found } = await simulate(workers, { seed: 1, liveness });
+    expect([verdict, found?.shown]).toEqual(["deadlocked", violations[0].steps.length - 1]);
+    return violations[0].steps.filter(({ action }) => action === "crash").length;
+  };
+  expect([await countCrashes(true), await countCrashes(false)]).toEqual([1, 3]);
 });
 
 test("a merged search shows no reboot for a permit that is counted from the wrong request", async () => {
