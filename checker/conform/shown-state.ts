@@ -21,12 +21,15 @@ const assign = (container: Untyped, [key, ...rest]: StatePart["at"], value: unkn
 export class ShownInvariants {
   /** The invariants that have read an unobserved part in some state. */
   readonly unchecked = new Set<string>();
+  /** The unobserved parts at which they had to stop. */
+  readonly neededParts = new Set<StatePart>();
 
   constructor(private readonly unobserved: readonly StatePart[]) {}
 
   listViolated(model: Model, state: PlainState): string[] {
     let hasReadUnobserved = false;
-    const shown = hideParts(state, this.unobserved, () => {
+    const shown = hideParts(state, this.unobserved, (part) => {
+      this.neededParts.add(part);
       hasReadUnobserved = true;
       throw new Error("this part of the state is not observed");
     });
@@ -44,18 +47,19 @@ export class ShownInvariants {
   }
 }
 
-/** Returns a copy in which reading any of these parts calls `get`. */
+/** Returns a copy in which reading any of these parts calls `onRead`. */
 const hideParts = (
   container: Untyped,
   parts: readonly StatePart[],
-  get: () => never,
+  onRead: (part: StatePart) => never,
   depth = 0,
 ): PlainState => {
   const copy = copyContainer(container);
   for (const key of new Set(parts.map(({ at }) => at[depth]))) {
     const inner = parts.filter(({ at }) => at[depth] === key);
-    if (inner[0].at.length === depth + 1) Object.defineProperty(copy, key, { get });
-    else copy[key] = hideParts(container[key], inner, get, depth + 1);
+    if (inner[0].at.length === depth + 1)
+      Object.defineProperty(copy, key, { get: () => onRead(inner[0]) });
+    else copy[key] = hideParts(container[key], inner, onRead, depth + 1);
   }
   return Object.freeze(copy);
 };

@@ -27,6 +27,8 @@ import { formatAction, formatForeignValue, formatValue } from "./value-text.ts";
 const MAX_STEPS_SHOWN = 30;
 const MAX_OMISSIONS_SHOWN = 3;
 
+type ListedStep = Pick<NodeStep, "cause" | "describe" | "received" | "sent">;
+
 const formatMove = ({ action, args }: Move): string =>
   formatAction(action.name, argumentsToJson(action, args));
 
@@ -111,15 +113,20 @@ const findSimilarMove = (
   return best?.move;
 };
 
+/** A timeout that sends nothing may resemble a wrong handler, but the code is unlikely to mean it. */
+const isStrayTimeout = ({ cause }: NodeStep, { action, sent }: Move): boolean =>
+  cause === "message" && action.role === "timeout" && sent.length === 0;
+
 const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
   const { step, goal, from, closest } = mismatch;
   const getLikelyValues = () => goal.getLikelyValues(from.state);
   const options = { getLikelyValues, ignoresGuard: true };
-  const taken = closest?.moves ?? [];
+  const path = closest?.moves ?? [];
+  const taken = path.length > 1 && isStrayTimeout(step, path.at(-1)!) ? path.slice(0, -1) : path;
   const lines = taken.map((move, i) =>
     describeMove(mismatch, taken[i - 1]?.state ?? from.state, move),
   );
-  const state = closest?.state ?? from.state;
+  const state = taken.at(-1)?.state ?? from.state;
   if (taken.length === 0)
     for (const message of step.received) {
       const handlers = moves.listHandlers(state, message, options);
@@ -136,14 +143,20 @@ const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
     return lines;
   const local = moves.localActions
     .filter(({ role }) => (role === "fault") === (step.cause === "crash"))
-    .flatMap((action) => moves.listLocalMoves(state, action, options));
+    .flatMap((action) => moves.listLocalMoves(state, action, options))
+    .filter((move) => !isStrayTimeout(step, move));
   const own = (closest ?? from.mailboxes[step.node]).inbox
     .filter(({ message }) => isOwnMessage(message, step.node))
     .flatMap(({ message }) => moves.listHandlers(state, message, options));
   const similar = findSimilarMove(mismatch, state, [...own.reverse(), ...local]);
   const countMismatches = (end: PlainState) => goal.listMismatches(from.state, end).length;
+  // If the code has only left a field as it was, an action that sets it back explains nothing.
+  const hasOpenChange = goal
+    .listMismatches(from.state, state)
+    .some((leaf) => goal.changed.includes(leaf));
   const isCloser = (move: Move) =>
-    mismatch.unexplained.length > 0 || countMismatches(move.state) < countMismatches(state);
+    mismatch.unexplained.length > 0 ||
+    (hasOpenChange && countMismatches(move.state) < countMismatches(state));
   if (similar && (lines.length === 0 || isCloser(similar)))
     return [...lines, ...explainMove(moves, mismatch, state, similar)];
   if (lines.length > 0) return lines;
@@ -185,18 +198,38 @@ export const formatViewDifferences = (
     formatDifference(difference, createPlainContext(model.instance)),
   );
 
+/** Returns the steps that receive a message more often than it has been sent. */
+const findDuplicates = (steps: readonly ListedStep[]): Set<ListedStep> => {
+  const inFlight = new Map<string, number>();
+  const duplicates = new Set<ListedStep>();
+  for (const step of steps) {
+    const fresh = step.received.filter(({ key }) => inFlight.get(key));
+    if (step.received.length > 0 && fresh.length === 0) duplicates.add(step);
+    for (const { key } of fresh) inFlight.set(key, inFlight.get(key)! - 1);
+    for (const { key } of step.sent) inFlight.set(key, (inFlight.get(key) ?? 0) + 1);
+  }
+  return duplicates;
+};
+
 /** Lists the latest steps of a run with the spec's moves, and then the step that has failed. */
-export const formatFollowedRun = (follower: MessageFollower, failed?: string): string[] => {
+export const formatFollowedRun = (follower: MessageFollower, failed?: ListedStep): string[] => {
+  const followed = follower.history.map(({ step }) => step);
+  const duplicates = findDuplicates(failed ? [...followed, failed] : followed);
+  const describe = (step: ListedStep): string =>
+    step.describe() + (step.cause === "message" && duplicates.has(step) ? " as a duplicate" : "");
   const ancestry = listAncestry(follower.candidates[0]);
-  const steps = follower.history.map(({ step }, index) => {
+  const steps = followed.map((step, index) => {
     const { moves, lost } = ancestry[index + 1];
     const sent = step.sent.length > 0 ? `, and sends ${formatMessages(step.sent)}` : "";
     const inSpec = [...(lost.length > 0 ? ["as if lost"] : []), ...moves.map(formatMove)];
     const note = inSpec.length > 0 ? [`     spec: ${formatList(inSpec)}`] : [];
     const isEmpty = step.cause === "continuation" && sent === "" && note.length === 0;
-    return isEmpty ? [] : [`${step.describe()}${sent}`, ...note];
+    return isEmpty ? [] : [`${describe(step)}${sent}`, ...note];
   });
-  const all = [...steps.filter((lines) => lines.length > 0), ...(failed ? [[failed]] : [])];
+  const all = [
+    ...steps.filter((lines) => lines.length > 0),
+    ...(failed ? [[describe(failed)]] : []),
+  ];
   const first = Math.max(0, all.length - MAX_STEPS_SHOWN);
   return [
     ...(first > 0 ? [`       (${formatCount(first, "earlier step")})`] : []),

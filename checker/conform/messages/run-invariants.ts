@@ -27,6 +27,11 @@ export class RunInvariants {
     return this.#shown.unchecked;
   }
 
+  /** The parts that they have read, and that the view does not show. */
+  get neededParts(): ReadonlySet<StatePart> {
+    return this.#shown.neededParts;
+  }
+
   /** Lists the violated invariants among those that read only what the view shows. */
   listViolatedInView(state: PlainState): string[] {
     return this.#evaluate(this.#shown, state, (name) => !this.unchecked.has(name));

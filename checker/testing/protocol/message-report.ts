@@ -51,7 +51,12 @@ export const formatFailure = (run: MessageRun, seed: number, notes: readonly Row
       const rest = {
         shape: [`  ${TRANSLATION_ADVICE}`],
         bound: [`  ${BOUND_ADVICE}`],
-        value: formatFollowedRun(run.follower, sends),
+        value: formatFollowedRun(run.follower, {
+          cause: "continuation",
+          describe: () => sends,
+          received: [],
+          sent: [],
+        }),
       }[error.kind];
       return [`${title} when ${sends}`, `  ${error.message}`, ...rest].join("\n");
     }
@@ -75,7 +80,7 @@ export const formatFailure = (run: MessageRun, seed: number, notes: readonly Row
       return [
         `${title} when ${step.describe()}`,
         ...formatRows(rows, NO_COLORS),
-        ...formatFollowedRun(run.follower, step.describe()),
+        ...formatFollowedRun(run.follower, step),
       ].join("\n");
     }
   }

@@ -6,7 +6,7 @@
 import type { ScheduledStep } from "../../../impl/runtime/simulator/schedule.ts";
 import { shrinkSchedule } from "../../../impl/runtime/simulator/shrink-schedule.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { CoverageGaps } from "../../conform/coverage-gaps.ts";
+import { type CoverageGaps, summarizeFields } from "../../conform/coverage-gaps.ts";
 import { getInitialStates, listUncheckedProperties } from "../../conform/followed-model.ts";
 import { type Candidate, listAncestry } from "../../conform/messages/candidate.ts";
 import type { NodeStep } from "../../conform/messages/node-step.ts";
@@ -14,6 +14,7 @@ import { RunInvariants } from "../../conform/messages/run-invariants.ts";
 import { SpecMessages } from "../../conform/messages/spec-messages.ts";
 import { SpecMoves } from "../../conform/messages/spec-moves.ts";
 import { assignParts } from "../../conform/shown-state.ts";
+import { listFields } from "../../conform/state-parts.ts";
 import type { ViewReader } from "../../conform/view-reader.ts";
 import type { ModelAction } from "../../model/definition/model.ts";
 import type { Row } from "../../report/text-layout.ts";
@@ -221,13 +222,15 @@ const findConsequence = (
 };
 
 const findGaps = (
-  { model, messages, getInvariants }: MessageRow,
+  { model, messages, getInvariants, showsMemory }: MessageRow,
   { gaps }: ViewReader,
   taken: ReadonlySet<string>,
   resent: ReadonlySet<string>,
 ): CoverageGaps => {
   const moves = new SpecMoves(model, messages);
   const isNetwork = (variable: string) => messages.networks.some(({ name }) => name === variable);
+  const { unchecked, neededParts } = getInvariants();
+  const neededFields = summarizeFields(model, [...neededParts].flatMap(listFields));
   return {
     ...gaps,
     neverTaken: model.actions
@@ -236,7 +239,9 @@ const findGaps = (
     notObserved: gaps.notObserved.filter((name) => !isNetwork(name)),
     messages: {
       resent: [...resent],
-      uncheckedInvariants: [...getInvariants().unchecked],
+      uncheckedInvariants: [...unchecked],
+      neededFields,
+      mayNeedMemory: !showsMemory() && !neededFields.every(isNetwork),
       otherProperties: listUncheckedProperties(model.instance),
     },
   };

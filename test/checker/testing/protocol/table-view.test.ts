@@ -275,7 +275,7 @@ test.each([
     },
   ],
   [
-    'write ["a","b"] in place of their number',
+    'list their nodes in its place in the row\'s constants, as in ["a","b"]',
     { simulated: { ...randomAdds, constants: { nodes: 2, max: 20 } } },
   ],
   [

@@ -4,6 +4,7 @@ import { SpecError } from "../../../../../specs/language/spec-error.ts";
 import { findFailure, runTable } from "../tables.ts";
 import { createLockTable, type LockState } from "./lock.ts";
 import { createReplicaTable } from "./replica.ts";
+import { createShopTable } from "./shop.ts";
 
 const runForText = async (table: object): Promise<string> => (await runTable(table)).join("\n");
 
@@ -15,6 +16,24 @@ describe("a divergence", () => {
     expect(lines[1]).toMatch(/the code +sets client\[d\].attempt to 2, .*\(d -> a, attempt=2\)/);
     expect(lines[2]).toMatch(/the design +giveUp\(d\) sets .* to 2, .*\(d -> a, attempt=1\)/);
     expect(lines.at(-1)).toMatch(/^ +2 +d runs its timer giveUp$/);
+  });
+
+  test("names no action that would only undo the design's step", async () => {
+    expect(await findFailure(createShopTable("leaves the light on", "lock"))).toMatch(
+      /the design +lock\(.\) sets .*isLit to false.*\n +(shrunk|1 )/,
+    );
+  });
+
+  test("names no timeout beside the handler of a message", async () => {
+    expect(await findFailure(createShopTable("closes at a second Hello", "greet"))).toMatch(
+      /the design +hear\(.*\) changes nothing.*\n +(shrunk|1 )/,
+    );
+  });
+
+  test("marks the delivery of a duplicate", async () => {
+    expect(await findFailure(createShopTable("closes at a second Hello", "greet"))).toMatch(
+      /2 +. receives Hello\(. -> .\)\n.*\n +3 +. receives Hello\(. -> .\) as a duplicate$/,
+    );
   });
 
   test("names a message that leaves before its record is on disk", async () => {
@@ -49,12 +68,23 @@ test("a stall begins with a retry that the design makes and the code does not", 
   );
 });
 
+test("an answer that a timer sends later is not taken for a further copy", async () => {
+  const table = createLockTable("answers from a timer", { seeds: 2 });
+  expect(await runForText(table)).not.toMatch(/assumed .*Grant/);
+});
+
 describe("an invariant over memory", () => {
   const options = { seeds: 2 };
 
   test("is listed as not checked if the design has only computed that memory", async () => {
     expect(await runForText(createLockTable("needs only one grant", options))).toMatch(
-      /not checked +mutualExclusion\n.*show `memory` in the view, or .* `findViolation`/,
+      /not checked +mutualExclusion\n.* reads client\[\].holds, which .*\n.*show `memory` in the view, or .* `findViolation`/,
+    );
+  });
+
+  test("gets no advice to show the memory if the view does that already", async () => {
+    expect(await runForText(createShopTable("plain", "lock"))).toMatch(
+      /not checked +lockIsNoted\n +lockIsNoted reads wasLocked, which the view does not show$/,
     );
   });
 
@@ -110,6 +140,29 @@ describe("a run that cannot be followed is inconclusive", () => {
     expectRefusal(
       { ...createLockTable("plain", { showsMemory: true }), message: undefined },
       /reads `memory`, which only a simulated row of a table with `message` has/,
+    ));
+
+  test("if the view reads memory in an explored row of a table with message", () => {
+    const explored = { small: { nodes: 2, constants: {}, requests: [[0, { type: "lock" }]] } };
+    return expectRefusal(
+      { ...createShopTable("plain", "lock"), explored },
+      /reads `memory`, which only a simulated row has. Move this row to a second table/,
+    );
+  });
+
+  test("if the view reads the disk of an id that has no name", () =>
+    expectRefusal(
+      createLockTable("plain", { constants: { servers: 3 } }),
+      /disks\[server1\].* If the spec fixes that number.*`message`.*"server1"/,
+    ));
+
+  test("if the view takes the spec's number of a node for its index", () =>
+    expectRefusal(
+      {
+        ...createShopTable("plain", "lock"),
+        view: ({ disks }: { disks: object[] }) => ({ shop: (n: number) => disks[n] }),
+      },
+      /disks\[2\].* If the spec numbers them from 1, read disks\[n - 1\]/,
     ));
 
   test("if no row follows messages", () =>
