@@ -34,7 +34,7 @@ export const runLine = (folder: string, line: string): CommandResult => {
 /** Puts the built package into a new folder. */
 export const installQuorate = (folder: string): void => {
   mkdirSync(folder);
-  for (const source of ["package.json", "specs"])
+  for (const source of ["package.json", "specs", "impl"])
     cpSync(join(TOP, source), join(folder, source), { recursive: true });
   copyFolder(packageDist(), join(folder, "dist"));
   symlinkSync(join(TOP, "node_modules"), join(folder, "node_modules"), "dir");

@@ -13,6 +13,9 @@ import { examineExample } from "../../report/warnings/list-warnings.ts";
 /** What the merged engine refuses or leaves open, with its reason. */
 const UNDECIDED: Record<string, string> = {
   "ballot.ts: elected": "a full network may drop messages forever",
+  // The guide's second draft has a livelock, which no finite search can call a violation.
+  "election.ts: elected":
+    "node[].term keeps rising after the faults have ended. This may be a livelock",
 };
 
 const MAX_EXACT_STATES = 50_000;
