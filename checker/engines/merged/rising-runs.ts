@@ -134,9 +134,11 @@ export class RisingRuns {
       this.#mostRounds = rounds.length;
       this.#budget = SEARCHES_WITHOUT_PROGRESS * this.#pass.maxPositions;
     }
-    if (rounds.length > MAX_ROUNDS) return this.#report(rounds, start, undefined);
+    // The goal of `eventuallyAlways` may hold between two rounds, and a last round without steps would then reach it.
+    if (rounds.length > MAX_ROUNDS)
+      return this.#report(start.owes ? rounds : rounds.slice(0, -1), start, undefined);
     yield* this.#searchRound(rounds);
-    if (this.#found !== undefined) return;
+    if (this.#found !== undefined || !start.owes) return;
     // A guard that stops the term leaves no step to be cut off.
     const limit = rounds.length > MIN_ROUNDS ? yield* this.#getLimit(start) : undefined;
     if (limit?.action !== undefined) this.#report(rounds, start, limit);

@@ -25,6 +25,13 @@ const search = (election: ReturnType<typeof toInstance>) => {
   );
 };
 
+test("a run whose term is stopped by a guard while the goal holds is not shown as a livelock", () => {
+  const election = toInstance(generateElection(12_493_710));
+  const { verdict, risingRun, message } = search(election);
+  expect(verdict, message).toBe("incomplete");
+  if (risingRun) expect(replayExactly(risingRun, election)).toMatchObject({ confirmed: true });
+});
+
 test("the verdicts on generated elections agree with a search of their real states", () => {
   const counts = { verified: 0, violated: 0, rising: 0, open: 0, missed: 0 };
   const isEnough = () => counts.verified >= 5 && counts.violated >= 1 && counts.rising >= 1;
