@@ -105,7 +105,7 @@ export class World<P extends Protocol> {
   onReply: (session: string, seq: number) => void = () => {};
   /** A node has given up on a request, which stays unanswered. */
   onNoAnswer: (session: string, seq: number) => void = () => {};
-  /** The cluster no longer has the result of a request, so no retry can get it. */
+  /** The cluster no longer has the result of a request, or its session, so no retry can get it. */
   onForgotten: (session: string, seq: number) => void = () => {};
   /** A node has refused a request on arrival, so its client stops waiting. */
   onRefused: (session: string, seq: number) => void = () => {};
@@ -215,7 +215,7 @@ export class World<P extends Protocol> {
       else if (isNoAnswer(effect.result)) {
         if (effect.result.canRetry) this.onNoAnswer(effect.session, effect.seq);
         else if (effect.isOnArrival) this.onRefused(effect.session, effect.seq);
-        else if (effect.result.why === FORGOTTEN_REASON)
+        else if (effect.result.why === FORGOTTEN_REASON || effect.result.evicted !== undefined)
           this.onForgotten(effect.session, effect.seq);
       } else {
         this.ledger.answered(this.driver.name, node, effect);

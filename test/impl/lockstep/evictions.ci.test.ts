@@ -53,30 +53,38 @@ const addEvictions = (setup: ConformanceSetup, onState: (state: Untyped) => void
   },
 });
 
+/** Takes at least `minRuns` runs, and further seeds until a client has been evicted. */
+const expectConformingRuns = (log: LogName, seeds: number[], minRuns: number, maxSteps: number) => {
+  const protocol = (logs[log] as Untyped)(keyValue);
+  const commands = { ...protocol.schema.commands, ...evictCommands };
+  const plan = createPlan[log]({ ...protocol, schema: { ...protocol.schema, commands } });
+  const { supervised: _, ...setups } = plan.setups;
+  let hasEvictedClient = false;
+  const onState = (state: Untyped) => {
+    hasEvictedClient ||= getEvictions(state).minBirth > 0;
+  };
+  let runs = 0;
+  for (const { setup, source, label } of listMixedRuns(
+    { ...plan, setups },
+    seeds.length,
+    seeds[0],
+  )) {
+    const run = runSetup(addEvictions(skipAudits(setup), onState), source, { maxSteps });
+    expectConformingRun(run, label);
+    if (++runs >= minRuns && hasEvictedClient) break;
+  }
+  expect(hasEvictedClient).toBe(true);
+};
+
 test.for(Object.keys(logs) as LogName[])(
   "%s conforms to its spec while it evicts sessions",
   (log) => {
-    const protocol = (logs[log] as Untyped)(keyValue);
-    const commands = { ...protocol.schema.commands, ...evictCommands };
-    const plan = createPlan[log]({ ...protocol, schema: { ...protocol.schema, commands } });
-    const { supervised: _, ...setups } = plan.setups;
-    let hasEvictedClient = false;
-    const onState = (state: Untyped) => {
-      hasEvictedClient ||= getEvictions(state).minBirth > 0;
-    };
     const [minRuns, maxSteps] = isLarge ? [seedCount(4), 1_000] : [3, 600];
     // The long suite takes new seeds, so it may need more runs before a client is evicted.
-    const seeds = isLarge ? listSeeds(10 * minRuns) : [0, 1, 2];
-    let runs = 0;
-    for (const { setup, source, label } of listMixedRuns(
-      { ...plan, setups },
-      seeds.length,
-      seeds[0],
-    )) {
-      const run = runSetup(addEvictions(skipAudits(setup), onState), source, { maxSteps });
-      expectConformingRun(run, label);
-      if (++runs >= minRuns && hasEvictedClient) break;
-    }
-    expect(hasEvictedClient).toBe(true);
+    expectConformingRuns(log, isLarge ? listSeeds(10 * minRuns) : [0, 1, 2], minRuns, maxSteps);
   },
 );
+
+test("a simulated client that retries takes a new session once it is told of its eviction", () => {
+  expectConformingRuns("leaderFollower", [832_880, 832_881, 832_882], 3, 1_000);
+});
