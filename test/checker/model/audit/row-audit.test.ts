@@ -202,7 +202,7 @@ test.for([
 
 const Kinds = listOf(record({ kind: range(0, 1) }), { atMost: 2 });
 
-/** Runs the effect for as long as the queue, which starts with two equal rows, has any. */
+/** Builds a spec whose queue starts with two equal rows. Its action runs `code` until the queue is empty. */
 const drainQueue = (code: string) => {
   const run = new Function("s", `{ ${Object.keys(HELPERS)} }`, code);
   return instance(
