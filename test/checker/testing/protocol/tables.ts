@@ -1,5 +1,5 @@
 // Runs conformance tables inside a test, and has the table of chain.ts without its rows.
-import type { ConformanceTable } from "../../../../checker/testing/protocol/table.ts";
+import type { ConformanceTableWithMemory } from "../../../../checker/testing/protocol/table.ts";
 import { buildTableTests } from "../../../../checker/testing/protocol/table-tests.ts";
 import type { Schema } from "../../../../impl/entries/kit.ts";
 import type { AnySpec } from "../../../../specs/language/index.ts";
@@ -7,7 +7,7 @@ import { chain } from "./chain.ts";
 import { chainSpec } from "./chain-spec.ts";
 
 export const defineTable = <W extends Schema, S, State, C, D extends AnySpec>(
-  table: ConformanceTable<W, S, State, C, D>,
+  table: ConformanceTableWithMemory<W, S, State, C, D>,
 ) => table;
 
 /** Returns what the rows print. */
