@@ -1,6 +1,6 @@
 // Causes the alarms and warnings that the manual names on nodes of `quorate run`. Each must be a line
 // of the node's log. Resource managers raise alarms too, but only a program can have one.
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { connect as openSocket } from "node:net";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -42,7 +42,11 @@ const writeBank = (): string[] => {
   return ["raft", "--machine", file];
 };
 
-type Node = Process & { readonly address: Address; readonly at: readonly string[] };
+type Node = Process & {
+  readonly address: Address;
+  readonly data: string;
+  readonly at: readonly string[];
+};
 
 interface NodeOptions {
   /** The nodes of `--peers`, one letter each. Default: all. */
@@ -51,20 +55,34 @@ interface NodeOptions {
   readonly via?: readonly string[];
 }
 
-/** Gives each letter of `names` an address and a folder. Returns a function that starts its node. */
+/**
+ * Gives each letter of `names` an address and a folder. Returns a function that starts its node,
+ * whose `restore` first fills that folder from a backup.
+ */
 const planNodes = async (names: string) => {
   const root = temporaryFolder();
   const addresses: Record<string, Address> = {};
   for (const name of names) addresses[name] = await findFreeAddress();
-  return (id: string, args: string[], { peers = names, via = [] }: NodeOptions = {}): Node => {
+  const listFlags = (id: string, peers: string): string[] => {
     const list = [...peers].map((name) => `${name}=${formatAddress(addresses[name])}`).join();
-    const flags = ["--id", id, "--peers", list, "--data", join(root, id)];
-    return {
-      ...spawnQuorateVia(via, "run", ...args, ...flags),
-      address: addresses[id],
-      at: ["--at", formatAddress(addresses[id])],
-    };
+    return ["--id", id, "--peers", list, "--data", join(root, id)];
   };
+  const run = (
+    id: string,
+    args: string[],
+    { peers = names, via = [] }: NodeOptions = {},
+  ): Node => ({
+    ...spawnQuorateVia(via, "run", ...args, ...listFlags(id, peers)),
+    address: addresses[id],
+    data: join(root, id),
+    at: ["--at", formatAddress(addresses[id])],
+  });
+  const restore = async (id: string, backup: string): Promise<void> => {
+    rmSync(join(root, id), { recursive: true, force: true });
+    const answer = await runCommand("restore", backup, ...listFlags(id, names));
+    expect(answer).toEqual([0, expect.any(String)]);
+  };
+  return Object.assign(run, { restore });
 };
 
 const ask = async (node: Node, ...args: string[]): Promise<void> => {
@@ -165,6 +183,20 @@ describe("`quorate run` logs about a node", () => {
     const a = run("a", ["raft", "--initialise"], { peers: "a" });
     await ask(a, "raft", "put", "--key", "k", "--value", "v");
     await expectAlarm(run("b", ["raft", "--initialise"]), /^this node is refused by a: /);
+  });
+
+  test("that only some nodes were restored, on both sides", async () => {
+    const run = await planNodes("ab");
+    const [a, b] = [..."ab"].map((id) => run(id, ["raft", "--initialise"]));
+    await ask(a, "raft", "put", "--key", "k", "--value", "v");
+    await kill(b);
+    await kill(a);
+    const backup = join(temporaryFolder(), "a.backup");
+    expect(await runCommand("backup", backup, "--data", a.data)).toEqual([0, expect.any(String)]);
+    await run.restore("b", backup);
+    const [old, restored] = [..."ab"].map((id) => run(id, ["raft"]));
+    await expectAlarm(old, /^this node is refused by b: .*restored.* two clusters/);
+    await expectAlarm(restored, /^this node is refused by a: .*restored.* two clusters/);
   });
 
   test("that its descriptors are used up", async () => {
