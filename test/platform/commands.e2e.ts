@@ -46,8 +46,9 @@ test("a wildcard selects every file that matches", async () => {
 
 test("two workers find the same states as one", async () => {
   const project = createProject();
+  // Workers join only a long search. A fast machine checks eight managers in under two seconds, alone.
   const search = async (workers: number) => {
-    const line = `npx quorate check two-phase-commit/8 --json --workers ${workers}`;
+    const line = `npx quorate check two-phase-commit/9 --json --workers ${workers}`;
     return JSON.parse((await runInShell(project, line)).output);
   };
   const { states, generated, depth } = await search(1);
