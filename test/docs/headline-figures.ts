@@ -30,6 +30,6 @@ export const formatHeadlineFigures = (): string => {
 - That is the best case. Three models written without tuning run at ${symmetric} to ${voting} transitions per second, including startup.
 - Steps that read whole lists of records are the slow case. A model whose replicas pull lists of edits from each other runs at ${logs} states per second.
 
-These figures are from virtual machines with two cores. [Performance](${PAGE}) has the methods and the hardware.
+These figures are from a virtual machine with two cores. [Performance](${PAGE}) has the methods and the hardware.
 `;
 };
