@@ -10,11 +10,16 @@
 //    are allowed, and only if there is no path without them.
 // 3. Moves that the step probably includes although it cannot show them: the handlers of the node's
 //    messages to itself, and the spec's fault for a crash.
-import {
-  getParameterSchema,
-  type ModelAction,
-  type Parameter,
-} from "../../model/definition/model.ts";
+//
+// The search is depth-first, with one method for each part: `#receive`, `#extend` and `#finish`.
+// The first two call themselves with a longer path, and return whether any path has come to an end:
+//
+//   #receive []                                   count(Receipt) is the only handler
+//   #extend  [count]                              the view and two messages are unexplained
+//   #extend  [count, begin]                       two messages are unexplained
+//   #extend  [count, begin, offer(b)]             one message is unexplained
+//   #extend  [count, begin, offer(b), offer(c)]   nothing is, so #finish records the path
+import type { ModelAction } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import {
   addToInbox,
@@ -24,6 +29,7 @@ import {
   removeFromInbox,
   updateOwed,
 } from "./candidate.ts";
+import { MoveOwners } from "./move-owners.ts";
 import { isIdle, type NodeStep } from "./node-step.ts";
 import { isOwnMessage, type SpecMessage } from "./spec-messages.ts";
 import type { Move, MoveOptions, SpecMoves } from "./spec-moves.ts";
@@ -75,12 +81,30 @@ interface Option {
   readonly isOwn?: boolean;
 }
 
+/** What a move would do for a path. */
+interface Contribution {
+  readonly changesState: boolean;
+  /** How many fields of the view it changes, and how many of those it brings closer to the code's. */
+  readonly touchedFields: number;
+  readonly approachedFields: number;
+  /** How many of the node's messages it is the first to send. */
+  readonly newlySent: number;
+  /** How much of the step it explains, in fields and messages. */
+  readonly gain: number;
+  /** Whether it explains nothing. The handler of the node's message to itself needs no reason. */
+  readonly isSilent: boolean;
+}
+
+/** Whether a path still has to explain something, or further moves could only make it likelier. */
+type Need = "required" | "optional";
+
 export class StepMatcher {
   /** The path that has left the least unexplained, among those that have lost no message. */
   closest: { readonly path: Path; readonly distance: number } | undefined;
   readonly #ends: Path[] = [];
   readonly #visited = new Set<string>();
   readonly #mailbox: Mailbox;
+  readonly #owners: MoveOwners;
 
   constructor(
     private readonly context: StepContext,
@@ -88,6 +112,7 @@ export class StepMatcher {
     private readonly effort: Effort,
   ) {
     this.#mailbox = from.mailboxes[context.step.node];
+    this.#owners = new MoveOwners(context.moves.messages, context.step);
   }
 
   /** Returns a candidate for each path that it finds. */
@@ -114,54 +139,59 @@ export class StepMatcher {
     );
   }
 
-  /** Handles or loses the next received message. Returns whether that has led to an end. */
+  /** Part 1: handles or loses the next received message. */
   #receive(path: Path): boolean {
     const { step, moves, goal } = this.context;
+    const { findsAll, triesLosses, maxSilentMoves } = this.effort;
     const message = step.received[path.receivedCount];
     if (message === undefined) return this.#extend(path);
     if (!this.#visit(path)) return false;
-    const next = { ...path, receivedCount: path.receivedCount + 1 };
-    const lose = (cost: number) =>
-      this.#receive({
-        ...next,
-        lost: [...path.lost, message],
-        inbox: addToInbox(path.inbox, message),
-        cost: path.cost + cost,
-      });
-    const isIgnored = isIdle(step) && goal.changed.length === 0;
-    if (isIgnored && !this.effort.findsAll) return lose(0);
 
+    // A node that shows no reaction at all has most likely dropped the message.
+    const isIgnored = isIdle(step) && goal.changed.length === 0;
+    if (isIgnored && !findsAll) return this.#receive(loseMessage(path, message, 0));
+
+    let isFound = false;
     const handlers = moves
       .listHandlers(path.state, message, this.#getOptions(path))
       .filter(isTaken);
-    let isFound = false;
     for (const move of handlers) {
-      const cost = Number(isIgnored) + Number(this.#namesOnlyOthers(move, message));
-      isFound = this.#receive(this.#follow(next, { move, message }, cost)) || isFound;
+      const cost = Number(isIgnored) + Number(this.#owners.namesOnlyOthers(move, message));
+      const handled = this.#follow(countReceived(path), { move, message }, cost);
+      if (this.#receive(handled)) isFound = true;
     }
-    const mayLose = this.effort.triesLosses || handlers.length === 0;
-    if (mayLose && (!isFound || this.effort.findsAll))
-      isFound = lose(Number(!isIgnored && handlers.length > 0)) || isFound;
+
+    const hasHandler = handlers.length > 0;
+    const mayLose = triesLosses || !hasHandler;
+    if (mayLose && (!isFound || findsAll)) {
+      const cost = Number(!isIgnored && hasHandler);
+      if (this.#receive(loseMessage(path, message, cost))) isFound = true;
+    }
+
     // The handler may need a silent move first, such as the node's recovery from a crash.
-    if (path.silentCount < this.effort.maxSilentMoves)
-      isFound = this.#tryMoves(path, (later) => this.#receive(later)) || isFound;
+    const maySpendSilentMove = path.silentCount < maxSilentMoves;
+    if (maySpendSilentMove && this.#tryMoves(path, "required")) isFound = true;
     return isFound;
   }
 
-  /** Adds moves until the path explains the step. Returns whether that has led to an end. */
+  /** Part 2: adds moves until the path explains the view and the messages that the node has sent. */
   #extend(path: Path): boolean {
     if (!this.#visit(path)) return false;
     const { goal, step } = this.context;
-    const distance =
-      goal.listMismatches(this.from.state, path.state).length + this.listUnexplained(path).length;
-    if (distance > 0 && path.lost.length === 0) this.#noteDistance(path, distance);
-    const extend = (longer: Path) => this.#extend(longer);
-    if (distance > 0) return this.#tryMoves(path, extend);
-    // A message that the spec sends again by itself is a better explanation than a duplicate.
-    const mayImprove = this.#listUnsent(path).length > 0;
-    const mayHide = this.effort.findsAll && step.hasChanged;
-    const isImproved = (mayImprove || mayHide) && this.#tryMoves(path, extend, true);
-    if (!isImproved || this.effort.findsAll) this.#finish(path);
+    const { findsAll } = this.effort;
+    const wrongFields = goal.listMismatches(this.from.state, path.state);
+    const distance = wrongFields.length + this.listUnexplained(path).length;
+    if (distance > 0) {
+      if (path.lost.length === 0) this.#noteDistance(path, distance);
+      return this.#tryMoves(path, "required");
+    }
+
+    // The path explains the step, but a longer one may be right too. A message that the spec sends
+    // again by itself is a better explanation than a duplicate, and the node may hide a change.
+    const reliesOnDuplicate = this.#listUnsent(path).length > 0;
+    const mayHideChange = findsAll && step.hasChanged;
+    const hasLongerPath = (reliesOnDuplicate || mayHideChange) && this.#tryMoves(path, "optional");
+    if (!hasLongerPath || findsAll) this.#finish(path);
     return true;
   }
 
@@ -175,50 +205,82 @@ export class StepMatcher {
     if (distance < (this.closest?.distance ?? Infinity)) this.closest = { path, distance };
   }
 
-  /** Tries each further move, likely ones first. `isComplete` says that none is needed. */
-  #tryMoves(path: Path, proceed: (longer: Path) => boolean, isComplete = false): boolean {
-    const { findsAll } = this.effort;
+  /** Goes on with each further move, likely ones first, until one leads to an end. */
+  #tryMoves(path: Path, need: Need): boolean {
     let isFound = false;
-    for (const longer of this.#listLongerPaths(path, isComplete)) {
-      isFound = proceed(longer) || isFound;
+    for (const longer of this.#listLongerPaths(path, need)) {
+      // Once every message is received, `#receive` goes straight on to `#extend`.
+      if (this.#receive(longer)) isFound = true;
+      if (isFound && !this.effort.findsAll) break;
       // Moves that only send a message commute, so one order of them is enough.
-      const onlySends = longer.state === path.state && longer.sent.length > path.sent.length;
-      const isPlainSend = onlySends && this.#countNewlySent(path, longer.moves.at(-1)!) > 0;
-      if (isFound ? !findsAll || isPlainSend : isPlainSend) break;
+      const keepsState = longer.state === path.state;
+      if (keepsState && this.#countNewlySent(path, longer.moves.at(-1)!) > 0) break;
     }
     return isFound;
   }
 
-  #listLongerPaths(path: Path, isComplete: boolean): Path[] {
-    const { step, goal, showsMemory } = this.context;
-    const isBeforeHandler = path.receivedCount < step.received.length;
+  /** Lists the paths that are one move longer. Those that explain the most come first. */
+  #listLongerPaths(path: Path, need: Need): Path[] {
+    const { step, goal } = this.context;
     const ranked: { path: Path; gain: number; doubt: number }[] = [];
     for (const option of this.#listOptions(path)) {
-      const { move, isOwn } = option;
-      if (!isTaken(move) || this.#isOfAnotherNode(move)) continue;
-      const hasEffect = move.state !== path.state;
-      if (isComplete && hasEffect && !step.hasChanged && !this.effort.findsAll) continue;
-      const touched = goal.listTouched(path.state, move.state);
-      const approached = touched.filter((leaf) => goal.isApproached(leaf, path.state, move.state));
-      if (approached.length < touched.length && !showsMemory) continue;
-      const newlySent = this.#countNewlySent(path, move);
-      const gain = newlySent + approached.length;
-      if (gain === 0 && !hasEffect && !move.sent.some((one) => this.#mayHandle(one))) continue;
-      const silent = Number(gain === 0 && !isOwn);
-      if (path.silentCount + silent > this.effort.maxSilentMoves) continue;
-      if (gain === 0 && isComplete && !this.effort.findsAll) continue;
-      if (newlySent > 0 && !hasEffect && isBeforeHandler) continue;
-      if (silent && this.effort.findsAll && this.#isOfPeer(move)) continue;
-      const longer = this.#follow(path, option, silent + Number(hasEffect && !step.hasChanged));
-      const surplus = move.sent.length - newlySent + (hasEffect && touched.length === 0 ? 1 : 0);
-      ranked.push({
-        path: { ...longer, silentCount: path.silentCount + silent },
-        gain,
-        doubt: surplus + goal.countUnusedValues(move.args),
-      });
+      const { move } = option;
+      if (!isTaken(move) || this.#owners.sendsAsAnotherNode(move)) continue;
+      const contribution = this.#measure(path, option);
+      if (!this.#isWorthTrying(path, move, contribution, need)) continue;
+
+      const { changesState, touchedFields, newlySent, gain, isSilent } = contribution;
+      const cost = Number(isSilent) + Number(changesState && !step.hasChanged);
+      const longer = this.#follow(path, option, cost);
+      const silentCount = path.silentCount + Number(isSilent);
+      // Of two moves that explain as much, the one that does less besides is likelier.
+      const surplusMessages = move.sent.length - newlySent;
+      const hiddenChanges = Number(changesState && touchedFields === 0);
+      const doubt = surplusMessages + hiddenChanges + goal.countUnusedValues(move.args);
+      ranked.push({ path: { ...longer, silentCount }, gain, doubt });
     }
     ranked.sort((one, other) => other.gain - one.gain || one.doubt - other.doubt);
     return ranked.map(({ path: longer }) => longer);
+  }
+
+  #measure(path: Path, { move, isOwn }: Option): Contribution {
+    const { goal } = this.context;
+    const touched = goal.listTouched(path.state, move.state);
+    const approached = touched.filter((leaf) => goal.isApproached(leaf, path.state, move.state));
+    const newlySent = this.#countNewlySent(path, move);
+    const gain = newlySent + approached.length;
+    return {
+      changesState: move.state !== path.state,
+      touchedFields: touched.length,
+      approachedFields: approached.length,
+      newlySent,
+      gain,
+      isSilent: gain === 0 && !isOwn,
+    };
+  }
+
+  #isWorthTrying(path: Path, move: Move, contribution: Contribution, need: Need): boolean {
+    const { step, showsMemory } = this.context;
+    const { findsAll, maxSilentMoves } = this.effort;
+    const { changesState, touchedFields, approachedFields, newlySent, gain, isSilent } =
+      contribution;
+
+    // A view of the disk shows every value that a field has had, so no move may give it another.
+    if (approachedFields < touchedFields && !showsMemory) return false;
+    // A move that explains nothing must at least prepare another one.
+    const mayPrepare = changesState || move.sent.some((one) => this.#mayHandle(one));
+    if (gain === 0 && !mayPrepare) return false;
+    // A move that only sends can just as well come after the handler.
+    const isBeforeHandler = path.receivedCount < step.received.length;
+    if (isBeforeHandler && newlySent > 0 && !changesState) return false;
+    // A path that is complete grows only by what the step shows, unless every path is wanted.
+    const isUnlikely = gain === 0 || (changesState && !step.hasChanged);
+    if (need === "optional" && isUnlikely && !findsAll) return false;
+
+    if (!isSilent) return true;
+    if (path.silentCount >= maxSilentMoves) return false;
+    // The silent moves of every other node would multiply the paths.
+    return !(findsAll && this.#owners.isOfPeer(move));
   }
 
   *#listOptions(path: Path): Iterable<Option> {
@@ -238,7 +300,7 @@ export class StepMatcher {
     return role !== "fault" || ["timer", "request", "crash"].includes(this.context.step.cause);
   }
 
-  /** Ends a path that explains the step, after the moves that it probably includes. */
+  /** Part 3: ends a path that explains the step, after the moves that it probably includes. */
   #finish(path: Path, unshownCount = 0): void {
     const { step } = this.context;
     if (step.cause === "crash") return this.#finishCrash(path);
@@ -273,10 +335,10 @@ export class StepMatcher {
       : moves.localActions
           .filter(isFault)
           .flatMap((action) => moves.listLocalMoves(path.state, action, this.#getOptions(path)))
-          .filter((move) => isTaken(move) && !this.#namesOnlyOthers(move))
+          .filter((move) => isTaken(move) && !this.#owners.namesOnlyOthers(move))
           .filter((move) => goal.listTouched(path.state, move.state).length === 0);
     const isCertain = (move: Move) =>
-      move.action.upon !== undefined && this.#listNamedNodes(move).includes(step.node);
+      move.action.upon !== undefined && this.#owners.listNamedNodes(move).includes(step.node);
     const doubt = Number(faults.some(isCertain));
     for (const move of faults)
       this.#ends.push(this.#follow(path, { move }, isCertain(move) ? 0 : doubt));
@@ -321,38 +383,6 @@ export class StepMatcher {
     return this.context.step.sent.filter(
       (message) => includesMessage(sent, message) && !includesMessage(path.sent, message),
     ).length;
-  }
-
-  #isOfAnotherNode({ sent }: Move): boolean {
-    const { step } = this.context;
-    return sent.some(
-      (message) =>
-        (message.sender ?? step.node) !== step.node && !includesMessage(step.sent, message),
-    );
-  }
-
-  /** A message without a receiver leaves it to the arguments of its handler to name one. */
-  #namesOnlyOthers(move: Move, message?: SpecMessage): boolean {
-    if (message?.isAddressed) return false;
-    const named = this.#listNamedNodes(move);
-    return named.length > 0 && !named.includes(this.context.step.node);
-  }
-
-  /** Whether the arguments name other nodes where they could have named this one. */
-  #isOfPeer(move: Move): boolean {
-    const { moves, step } = this.context;
-    const mayNameNode = ({ source }: Parameter) =>
-      source.kind === "domain" &&
-      source.domain.kind === "ids" &&
-      source.values.some((value) => moves.messages.findNode(source.domain, value) === step.node);
-    return this.#namesOnlyOthers(move) && move.action.parameters.some(mayNameNode);
-  }
-
-  #listNamedNodes({ action, args }: Move): string[] {
-    const { messages } = this.context.moves;
-    return action.parameters.flatMap(
-      ({ name, source }) => messages.findNode(getParameterSchema(source), args[name]) ?? [],
-    );
   }
 
   #getOptions({ sent }: Path): MoveOptions {
@@ -403,3 +433,13 @@ export class StepMatcher {
 const isTaken = ({ error }: Move): boolean => error === undefined;
 
 const addCost = (path: Path, cost: number): Path => ({ ...path, cost: path.cost + cost });
+
+const countReceived = (path: Path): Path => ({ ...path, receivedCount: path.receivedCount + 1 });
+
+/** The message stays in the inbox, in case the node answers late. */
+const loseMessage = (path: Path, message: SpecMessage, cost: number): Path => ({
+  ...countReceived(path),
+  lost: [...path.lost, message],
+  inbox: addToInbox(path.inbox, message),
+  cost: path.cost + cost,
+});
