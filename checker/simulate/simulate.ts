@@ -13,6 +13,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import { hasFaultBound, listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
+import { validateRunning } from "../model/semantics/running-check.ts";
 import { realClock, yieldToEventLoop } from "../platform/runtime.ts";
 import {
   formatOptionValue,
@@ -148,6 +149,7 @@ const simulateWithCapacity = async (
   try {
     resolved = resolveOptions(options);
     const declared = buildModel(instance, options.properties, false);
+    validateRunning(declared);
     const sized = addCapacities(instance, capacity);
     const built = sized === instance ? declared : buildModel(sized, options.properties, false);
     model = { ...built, witnesses: listDeclaredWitnesses(built) };

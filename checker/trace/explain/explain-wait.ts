@@ -19,6 +19,7 @@ import {
   AT,
   getGuardDescription,
   getProcessAction,
+  isImplicitAction,
 } from "../../../specs/language/process-metadata.ts";
 import { callSpec, ignoreSpecErrors } from "../../model/call-spec.ts";
 import { buildAction } from "../../model/definition/actions.ts";
@@ -137,11 +138,12 @@ export const explainWait = (
 };
 
 /** An action that has no message to receive has none of the `steps`, and so no guard to quote. */
-const listMissingMessages = ({ actions }: Model, steps: readonly Step[]): MissingMessage[] =>
+const listMissingMessages = ({ actions, spec }: Model, steps: readonly Step[]): MissingMessage[] =>
   actions.flatMap((action) => {
     if (
       action.environment ||
       action.role === "fault" ||
+      isImplicitAction(spec.actions[action.name]) ||
       steps.some((step) => step.action === action)
     )
       return [];

@@ -9,6 +9,7 @@ import type { Domain } from "../types/domain.ts";
 import type { InFlightMessages, MessageParameter, Network } from "../types/network.ts";
 import type { MapOf } from "../types/state.ts";
 import type { AnyType, Fields, Nothing } from "../types/type.ts";
+import { rejectUnknownMembers } from "../unknown-members.ts";
 
 type Schema = AnyType & {
   readonly fields: Fields;
@@ -143,7 +144,7 @@ const createResetFault = <K extends PropertyKey>(
 
 /**
  * A fault in which a running process stops. The fields in `volatile` take the given values, and all others are kept. Write
- * recovery as an action of your own.
+ * recovery as an action of your own. With `{ atMost: 1 }`, no process stops while one is down already.
  *
  * ```ts
  * const node = mapOf(Node, record({ up: boolean, term: range(0, 3) })); // used in the spec as state: { node }
@@ -154,13 +155,26 @@ export const crashes = <K extends PropertyKey, R, I>(
   processes: MapOf<K, R, any, I, any>,
   running: (process: NoInfer<R>) => boolean,
   volatile: Partial<NoInfer<I>>,
+  limits: { atMost?: number } = {},
 ): Fault<{ process: K }> => {
   if (typeof running !== "function")
     throw new SpecError(
       "crashes: expected a function that tells whether a process is running: crashes(node, (n) => n.up, { up: false })",
     );
+  if (typeof limits !== "object" || limits === null)
+    throw new SpecError(`crashes: expected its last argument to be { atMost: 1 }, for example, got ${String(limits)}`);
+  rejectUnknownMembers("crashes", limits, ["atMost"]);
+  const { atMost } = limits;
+  const fault = createResetFault("crashes", processes, volatile);
+  if (atMost !== undefined) {
+    if (!Number.isInteger(atMost) || atMost < 0)
+      throw new SpecError(`crashes: expected atMost to be a whole number, got ${String(atMost)}`);
+    const mayStop = (held: Record<K, R>, { process }: { process: K }) =>
+      running(held[process]) && processes.keys.count((other) => !running(held[other])) < atMost;
+    return { ...fault, guard: describeGuard(mayStop, `the process is running, and fewer than ${atMost} are down`) };
+  }
   return {
-    ...createResetFault("crashes", processes, volatile),
+    ...fault,
     guard: describeGuard((held: Record<K, R>, { process }: { process: K }) => running(held[process]), "the process is running"),
   };
 };

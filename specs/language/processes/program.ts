@@ -81,6 +81,10 @@ const compileProgram = (definition: Untyped): Untyped => {
     ...others
   } = definition;
   const { name } = others;
+  if (others.running !== undefined)
+    throw new SpecError(
+      `${name}.running: only spec() takes running. A process of a program fails with crashes: true, and then restarts. For one that stays down, keep that in the state, and test it in the guards of its steps.`,
+    );
   for (const [member, value] of Object.entries({ state, init, parts: declaredParts, actions, fairness })) {
     if (!isRecord(value)) throw new SpecError(`${name}.${member}: expected an object with named entries: { name: ... }.`);
   }

@@ -16,12 +16,12 @@ describe("buildModel rejects a misspelled member", () => {
     "of a spec": {
       parts: { more: { invariant: { good: holds } } },
       message:
-        'sample: unknown member "invariant"; did you mean invariants? The members are name, state, init, actions, invariants, steps, witnesses, refines, liveness, assumeProgress, fairness, fairTogether, finitelyOften, symmetric, boundConditions, repeatable, followUps, reasons, finished, terminal, derived, hidden.',
+        'sample: unknown member "invariant"; did you mean invariants? The members are name, state, init, running, actions, invariants, steps, witnesses, refines, liveness, assumeProgress, fairness, fairTogether, finitelyOften, symmetric, boundConditions, repeatable, followUps, reasons, finished, terminal, derived, hidden.',
     },
     "of an action": {
       parts: { actions: { act: { gaurd: holds, effect } } },
       message:
-        'sample.act: unknown member "gaurd"; did you mean guard? The members are when, by, environment, clock, role, faultWhen, params, guard, withoutBound, effect.',
+        'sample.act: unknown member "gaurd"; did you mean guard? The members are when, by, evenIfDown, environment, clock, role, faultWhen, params, guard, withoutBound, effect.',
     },
     "of an action that is left out": {
       parts: { actions: { act: { effect }, not: { when: false, effect, evironment: true } } },

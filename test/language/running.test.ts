@@ -1,0 +1,269 @@
+// Tests `running`, and the `atMost` of `crashes`. running.ci.test.ts compares them with guards that
+// are written out, on generated specs.
+import { describe, expect, test } from "vitest";
+import { check, checkMutant, follow, resultText } from "../../checker/index.ts";
+import type { Untyped } from "../../checker/model/schema/schema.ts";
+import {
+  type AnySpec,
+  boolean,
+  crashes,
+  ids,
+  instance,
+  mapOf,
+  mutant,
+  oneOf,
+  program,
+  range,
+  record,
+  sentMessages,
+  spec,
+  unordered,
+} from "../../specs/language/index.ts";
+import { checkQuickly } from "../support/check-quickly.ts";
+import { replicate } from "./replicate.ts";
+
+const options = { deadlockAllowed: "only the properties matter" };
+const toInstance = (design: AnySpec) => instance(() => design, {}, options);
+
+const Node = ids("node", 2);
+const Client = ids("client", 2);
+const node = mapOf(Node, record({ up: boolean, count: range(0, 2) }));
+const crash = crashes(node, (n) => n.up, { up: false });
+const doNothing = () => {};
+
+/** Two nodes that may crash, with further actions and variables. */
+const nodesWith = (actions: AnySpec["actions"], state = {}, init = {}): AnySpec =>
+  spec({
+    name: "nodes",
+    state: { node, ...state },
+    init: { node: { up: true, count: 0 }, ...init },
+    running: { node: (n) => n.up },
+    actions: { crash, ...actions },
+  });
+
+const listConditions = (design: AnySpec, action: string) =>
+  Object.keys(design.actions[action].guard ?? {});
+
+describe("crashes", () => {
+  const three = mapOf(ids("node", 3), record({ up: boolean }));
+  const crashUpTo = (limits: object) => crashes(three, (n) => n.up, { up: false }, limits);
+
+  test.for([
+    [0, 1],
+    [1, 4],
+    [2, 7],
+    [3, 8],
+  ])("with atMost %i, three nodes have %i states", async ([atMost, states]) => {
+    const design = spec({
+      name: "crashing",
+      state: { three },
+      init: { three: { up: true } },
+      actions: { crash: crashUpTo({ atMost }) },
+    });
+    expect(await checkQuickly(toInstance(design))).toMatchObject({ verdict: "verified", states });
+  });
+
+  test("a limit that is no whole number, or is misspelt, is an error", () => {
+    expect(() => crashUpTo({ atMost: 0.5 })).toThrow("expected atMost to be a whole number");
+    expect(() => crashUpTo({ atmost: 1 })).toThrow("atMost");
+    expect(() => crashUpTo(1 as never)).toThrow("{ atMost: 1 }");
+  });
+});
+
+describe("a node that is down", () => {
+  const majority = instance(replicate, { needed: 2 }, options);
+
+  test("does not answer, so a leader that waits for all replicas is stuck", async () => {
+    const result = await check(instance(replicate, { needed: 3 }, options));
+    expect(result.verdict).toBe("violated");
+    expect(resultText(result)).not.toMatch(/for networkDiscards|guard: guard/);
+    expect(await check(majority)).toMatchObject({ verdict: "verified", states: 159 });
+  });
+
+  test("stays silent in a mutant that replaces a whole guard", async () => {
+    const careless = mutant(majority, "the leader waits for all", {
+      actions: {
+        append: { guard: () => true },
+        ack: { effect: replicate({ needed: 3 }).actions.ack.effect },
+      },
+      breaks: "commits",
+    });
+    expect(await checkMutant(careless)).toMatchObject({ killed: true, asPromised: true });
+  });
+
+  test("acts in a mutant that sets evenIfDown", () => {
+    const { spec: changed } = mutant(majority, "a replica writes while it is down", {
+      actions: { write: { evenIfDown: true } },
+      breaks: "commits",
+    });
+    expect(changed.actions.write.guard).toBeTypeOf("function");
+  });
+
+  test("may not act in code that follows the spec", () => {
+    const run = follow(replicate, { needed: 2 }, { onFailure: doNothing });
+    run.crash({ process: "replica1" });
+    expect(() => run.write({ r: "replica1" })).toThrow("replicaRunning");
+  });
+});
+
+describe("the process of a step", () => {
+  const network = unordered({
+    messages: { Ask: { from: Client, to: Node }, Reply: { from: Node, to: Client } },
+    atMost: 2,
+  });
+  const withNetwork = (action: object) =>
+    nodesWith({ step: { effect: doNothing, ...action } }, { network }, { network: [] });
+
+  test.for<[string, object]>([
+    ["its by", { params: { n: Node }, by: "n" }],
+    ["a parameter with from", { params: { n: { of: Node, from: () => [] } }, by: "n" }],
+    ["the receiver of its message", { params: { m: network.any("Ask") } }],
+    [
+      "what a function returns",
+      { params: { m: network.any("Reply") }, by: ({ m }: Untyped) => m.from },
+    ],
+  ])("is %s", ([, action]) => {
+    expect(listConditions(withNetwork(action), "step")).toEqual(["nodeRunning"]);
+  });
+
+  test.for<[string, object]>([
+    ["a client, whose id is the same number", { params: { c: Client }, by: "c" }],
+    ["a client that receives", { params: { m: network.any("Reply") } }],
+    ["a recovery", { params: { n: Node }, by: "n", role: "recovery" }],
+    ["a step with evenIfDown", { params: { n: Node }, evenIfDown: true }],
+    ["the environment, if it names no node", { environment: true, params: { c: Client } }],
+  ])("need not be running for %s", ([, action]) => {
+    expect(listConditions(withNetwork(action), "step")).toEqual([]);
+  });
+
+  test.for<[object, string]>([
+    [{ params: { n: Node } }, 'by: "n"'],
+    [{ params: { n: Node }, environment: true }, "evenIfDown: true"],
+    [{ params: { n: Node, m: network.any("Ask") } }, 'by: "n" or by: ({ m }) => m.to'],
+    [{}, "by: () => theProcess"],
+    [{ params: { m: network.any() } }, "one action for each kind of process"],
+    [{ params: { k: range(0, 1) }, by: "k" }, "cannot tell whether a process of node"],
+    [{ by: () => Node.values[0] }, "cannot tell whether a process of node"],
+    [{ params: { n: Node }, by: ({ n }: Untyped) => n.a.b }, "by must only pick a parameter"],
+    [{ params: { n: Node }, by: "i" }, 'unknown parameter "i"'],
+    [{ params: { n: Node }, by: "n", guard: { nodeRunning: () => true } }, "Rename your own"],
+  ])("is an error where it is unclear, case %#", ([action, advice]) => {
+    expect(() => withNetwork(action)).toThrow("nodes.step");
+    expect(() => withNetwork(action)).toThrow(advice);
+  });
+
+  test("may be a fixed id, if there is only one kind of process", () => {
+    const design = nodesWith({ step: { by: () => Node.values[0], effect: doNothing } });
+    expect(listConditions(design, "step")).toEqual(["nodeRunning"]);
+  });
+
+  test("is not inferred from a message of sentMessages", () => {
+    const sent = sentMessages({ Ask: { to: Node } });
+    const step = { params: { m: sent.any("Ask") }, effect: doNothing };
+    expect(() => nodesWith({ step }, { sent }, { sent: [] })).toThrow("which process takes");
+  });
+
+  test("may be a name that is no key of the map, which is then never down", async () => {
+    const server = mapOf(oneOf("a"), record({ up: boolean }));
+    const names = unordered({ between: oneOf("client", "a"), messages: { Hi: {} }, atMost: 2 });
+    const hellos = (["client", "a"] as const).map((to) => ({ type: "Hi", from: "a", to }) as const);
+    const design = spec({
+      name: "names",
+      state: { server, names },
+      init: { server: { up: false }, names: hellos },
+      running: { server: (one) => one.up },
+      actions: { hear: { params: { m: names.any() }, effect: (s, { m }) => s.names.consume(m) } },
+      steps: {
+        byReceiver: (_before, _after, { name, args }) =>
+          name === (args.m.to === "a" ? "namesDiscards" : "hear"),
+      },
+    });
+    expect(await check(toInstance(design))).toMatchObject({ verdict: "verified", states: 4 });
+  });
+});
+
+describe("a restart without its role", () => {
+  const start = (s: Untyped, { n }: Untyped) => void (s.node[n].up = true);
+  const restart = { params: { n: Node }, by: "n", effect: start };
+
+  test.for<[string, object]>([
+    ["tests that the node is down", { guard: (s: Untyped, { n }: Untyped) => !s.node[n].up }],
+    ["has no guard", {}],
+    ["has a guard that short runs do not meet", { guard: () => false }],
+    ["is a step of the environment", { environment: true, role: "fault" }],
+  ])("is an error if it %s", async ([, members]) => {
+    const result = await check(toInstance(nodesWith({ restart: { ...restart, ...members } })));
+    expect(result.verdict).toBe("error");
+    expect(result.message).toMatch(/nodes\.restart would start its process again.*"recovery"/s);
+  });
+
+  test.for<[object, number]>([
+    [{ role: "recovery" }, 13],
+    [{ evenIfDown: true }, 13],
+    [{ evenIfDown: false }, 9],
+  ])("is accepted with %o", async ([members, generated]) => {
+    const design = nodesWith({ restart: { ...restart, ...members } });
+    expect(await checkQuickly(toInstance(design))).toMatchObject({
+      verdict: "verified",
+      generated,
+    });
+  });
+
+  test("is told from the other changes of a status by its guard", async () => {
+    const server = mapOf(Node, record({ status: oneOf("down", "follower", "leader") }));
+    const leadFrom = (status: string) =>
+      spec({
+        name: "status",
+        state: { server },
+        init: { server: { status: "follower" } },
+        running: { server: (one) => one.status !== "down" },
+        actions: {
+          crash: crashes(server, (one) => one.status !== "down", { status: "down" }),
+          lead: {
+            params: { n: Node },
+            by: "n",
+            guard: (s, { n }) => s.server[n].status === status,
+            effect: (s, { n }) => void (s.server[n].status = "leader"),
+          },
+        },
+      });
+    expect((await checkQuickly(toInstance(leadFrom("follower")))).verdict).toBe("verified");
+    expect((await checkQuickly(toInstance(leadFrom("down")))).message).toContain('"recovery"');
+  });
+});
+
+describe("running", () => {
+  const step = { params: { n: Node }, by: "n", effect: doNothing };
+
+  test("applies to the new actions of a derived spec", () => {
+    const base = replicate({ needed: 2 });
+    const rest = { params: { r: base.state.replica.keys }, by: "r", effect: doNothing } as const;
+    const derived = spec({ ...base, actions: { ...base.actions, rest } } as Untyped);
+    expect(listConditions(derived, "rest")).toEqual(["replicaRunning"]);
+    expect(listConditions(derived, "write")).toEqual(["replicaRunning", "guard"]);
+  });
+
+  test("rejects an action that was added without spec()", async () => {
+    const base = nodesWith({});
+    const result = await check(toInstance({ ...base, actions: { ...base.actions, step } }));
+    expect(result.message).toContain("nodes.step was added or changed after spec()");
+  });
+
+  test.for<[unknown, string]>([
+    [(n: Untyped) => n.up, "expected a test for each map"],
+    [{ nodes: () => true }, "running.nodes: expected the name of a variable that is a mapOf"],
+    [{ node: true }, "running.node: expected a function"],
+    [{ node: () => true, twin: () => true }, "node and twin have the same keys"],
+  ])("rejects a malformed value, case %#", ([running, message]) => {
+    const state = { node, twin: mapOf(Node, boolean) };
+    expect(() => spec({ name: "bad", state, init: {}, actions: {}, running } as never)).toThrow(
+      message,
+    );
+  });
+
+  test("is refused by program()", () => {
+    const processes = (process: Untyped) => ({ one: process({ once: { step: doNothing } }) });
+    const definition = { name: "steps", processes, running: { one: () => true } };
+    expect(() => program(definition as never)).toThrow("only spec() takes running");
+  });
+});
