@@ -12,18 +12,6 @@ export const restrictToSafety = (model: Model): Model => ({
   liveness: [],
 });
 
-/** Returns the model without the properties that a search has given up. */
-export const omitProperties = (model: Model, names: readonly string[]): Model => {
-  const isKept = ({ name }: { readonly name: string }) => !names.includes(name);
-  return {
-    ...model,
-    invariants: model.invariants.filter(isKept),
-    steps: model.steps.filter(isKept),
-    witnesses: model.witnesses.filter(isKept),
-    deadlock: model.deadlock && isKept({ name: DEADLOCK }),
-  };
-};
-
 /** Lists the properties in the order of a result. */
 export const listKinds = (model: Model): [name: string, kind: PropertyKind][] => {
   const list = (kind: PropertyKind, properties: readonly { readonly name: string }[]) =>

@@ -1,6 +1,8 @@
 // Random runs that advance in turns beside the other searches of the engine "auto". They reach a bug
 // that is too deep for those, such as five nodes that get stuck, but they prove nothing.
+
 import { getInitialChoices } from "../model/definition/initial-list.ts";
+import { keepProperties } from "../model/definition/keep-properties.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { CheckOptions } from "../result.ts";
@@ -8,7 +10,6 @@ import { MEBIBYTE, runSearch } from "../search/run-search.ts";
 import type { Finding } from "../search/search.ts";
 import type { RandomSearch } from "../simulate/random-search.ts";
 import { type CheckError, type Evidence, isOpen } from "./evidence.ts";
-import { omitProperties } from "./property-results.ts";
 import { MIN_RANDOM_STEPS } from "./side-budgets.ts";
 import { addSideViolations } from "./side-violations.ts";
 
@@ -106,8 +107,7 @@ export class RandomTurns {
     const { RandomSearch } = await import("../simulate/random-search.ts");
     const { memory = Number.POSITIVE_INFINITY } = this.#options;
     const model: Model = {
-      ...omitProperties(this.#model, [...this.#ignored]),
-      liveness: this.#model.liveness.filter(({ name }) => !this.#ignored.has(name)),
+      ...keepProperties(this.#model, (name) => !this.#ignored.has(name)),
       witnesses: [],
       refinements: [],
       symmetric: [],

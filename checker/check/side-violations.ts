@@ -53,7 +53,7 @@ export const simplifySideViolations = async (
 ): Promise<Evidence> => {
   const { foundWith, violations, error } = evidence;
   if (foundWith === undefined || violations.length === 0 || error !== undefined) return evidence;
-  const { omitNeedlessFaults } = await import("../engines/merged/needless-faults.ts");
+  const { omitNeedlessFaults } = await import("../engines/real/needless-faults.ts");
   const simplify = (finding: Finding): Finding => {
     // Only a loop may lie beyond `faultsWithin`.
     const task = omitNeedlessFaults(

@@ -1,6 +1,8 @@
 // Adapts a check to the symbolic engine, which decides only safety properties and counts beyond
 // what a JavaScript number holds.
+
 import type { SymbolicSearch } from "../engines/symbolic/symbolic-search.ts";
+import { keepProperties } from "../model/definition/keep-properties.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, Result } from "../result.ts";
 import {
@@ -10,7 +12,7 @@ import {
   getStopReason,
   STOP_MESSAGES,
 } from "./evidence.ts";
-import { fillOpenProperties, omitProperties, restrictToSafety } from "./property-results.ts";
+import { fillOpenProperties, restrictToSafety } from "./property-results.ts";
 
 /** `tooWide` is the error with which the search has given up, if it has. */
 export const collectSymbolicEvidence = (
@@ -20,7 +22,10 @@ export const collectSymbolicEvidence = (
   options: CheckOptions,
   tooWide: Error | undefined,
 ): Evidence => {
-  const searched = omitProperties(restrictToSafety(model), search.tooWide);
+  const searched = keepProperties(
+    restrictToSafety(model),
+    (name) => !search.tooWide.includes(name),
+  );
   const evidence = collectEvidence(searched, search, outcome, options);
   const known = evidence.properties;
   const properties = fillOpenProperties(model, known, (_, kind) => ({

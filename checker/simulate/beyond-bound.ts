@@ -1,15 +1,14 @@
 // The runs of a simulation stop at `faultsWithin`, like at any other bound. With the option `liveness`, some more
-// go on beyond it, and get the search that `check` makes when it has no proof (engines/merged/rising-runs.ts).
+// go on beyond it, and get the search that `check` makes when it has no proof (engines/real/rising-runs.ts).
 import {
   CalmGraph,
   createCalmSteps,
   listPositions,
   type Position,
-} from "../engines/merged/calm-graph.ts";
-import { findNumberLimit, selectBounded } from "../engines/merged/headroom.ts";
-import type { SampleStep } from "../engines/merged/number-limits.ts";
-import { RandomCalmRuns } from "../engines/merged/random-calm-runs.ts";
-import { RisingRuns } from "../engines/merged/rising-runs.ts";
+} from "../engines/real/calm-graph.ts";
+import { findNumberLimit, type SampleStep, selectBounded } from "../engines/real/number-limits.ts";
+import { RandomCalmRuns } from "../engines/real/random-calm-runs.ts";
+import { RisingRuns } from "../engines/real/rising-runs.ts";
 import type { Model } from "../model/definition/model.ts";
 import { listNumberFields, type NumberField } from "../model/state/numbers.ts";
 import type { Finding } from "../search/search.ts";

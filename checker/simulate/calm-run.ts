@@ -13,8 +13,9 @@
 //
 // Source: Killian, Anderson, Jhala and Vahdat, "Life, Death, and the Critical Transition", NSDI 2007.
 import type { EnabledStep } from "../engines/compiled/search/successors.ts";
-import { StateTable } from "../engines/merged/state-table.ts";
-import { CalmTurns, type StepGroup, type StepGroups } from "./calm-turns.ts";
+import { StateTable } from "../engines/real/state-table.ts";
+import type { StepKind, StepKinds } from "../engines/real/step-kinds.ts";
+import { CalmTurns } from "./calm-turns.ts";
 import type { Goals, Marks } from "./goals.ts";
 import type { StepPicker } from "./guide.ts";
 import type { Random } from "./random.ts";
@@ -36,7 +37,7 @@ export const createStorm = (guide: StepPicker, maxSteps: number): StepPicker => 
 export interface CalmContext {
   readonly cache: StateCache;
   readonly goals: Goals;
-  readonly groups: StepGroups;
+  readonly kinds: StepKinds;
 }
 
 export class CalmRun {
@@ -97,14 +98,14 @@ export class CalmRun {
   }
 
   #pickCalmly(state: number): number {
-    const { cache, goals, groups } = this.#context;
+    const { cache, goals, kinds } = this.#context;
     const now = this.steps.length;
     this.stormLength ??= now;
     this.#noteVisit(now);
     const first = cache.firstStep(state);
-    const enabled: StepGroup[] = [];
+    const enabled: StepKind[] = [];
     for (let step = first; step < first + cache.stepCount(state); step++)
-      enabled.push(groups.get(cache.action(step), cache.stepAt(step).args));
+      enabled.push(kinds.get(cache.action(step), cache.stepAt(step).args));
     let chosen = this.#turns.pickStep(enabled, now, this.#lastNew);
     if (chosen < 0 && (goals.canBeLost || this.#listOwed().length > 0))
       chosen = this.#turns.pickTimeout(enabled, now, this.#lastNew);

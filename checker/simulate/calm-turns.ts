@@ -4,9 +4,8 @@
 // show only if a run is less kind, although still fair. So each run draws a temper: its senders may
 // not wait for deliveries, its requests may go on, and some of its steps may be *lazy*, and are
 // taken only when weak fairness demands it.
-import type { Arguments, Model } from "../model/definition/model.ts";
-import { markAwaitableLabels } from "../search/liveness/finite-steps.ts";
-import { StepLabels } from "../search/liveness/labels.ts";
+import type { StepKind } from "../engines/real/step-kinds.ts";
+import type { Model } from "../model/definition/model.ts";
 import type { Random } from "./random.ts";
 
 /** Messages that answer each other forever must not keep the other steps from their turn. */
@@ -14,57 +13,22 @@ const MAX_DELIVERIES_IN_A_ROW = 64;
 /** In a run with lazy steps, each action draws one of these shares of its steps. */
 const LAZY_SHARES = [0, 0, 0.3, 1];
 
-/** The steps that share a turn, because they fall under the same fairness. */
-export interface StepGroup {
-  readonly label: number;
-  readonly action: number;
-  /** An `optional` step has no fairness. Like a request, it may come forever or never. */
-  readonly kind: "delivery" | "fair" | "timeout" | "optional" | "fault";
-}
-
-/** Finds the group of a step, by the same labels as the exact check of liveness. */
-export class StepGroups {
-  readonly #model: Model;
-  readonly #labels: StepLabels;
-  readonly #groups: StepGroup[] = [];
-  /** The steps of a memoized action share the object of their arguments. */
-  readonly #known: WeakMap<Arguments, StepGroup>[];
-
-  constructor(model: Model) {
-    this.#model = model;
-    this.#labels = new StepLabels(model);
-    this.#known = model.actions.map(() => new WeakMap());
-  }
-
-  get(action: number, args: Arguments): StepGroup {
-    const known = this.#known[action].get(args);
-    if (known !== undefined) return known;
-    const label = this.#labels.intern(action, args);
-    this.#groups[label] ??= { label, action, kind: this.#classify(action, label) };
-    this.#known[action].set(args, this.#groups[label]);
-    return this.#groups[label];
-  }
-
-  #classify(action: number, label: number): StepGroup["kind"] {
-    const fairness = this.#labels.fairnessOf(label);
-    if (fairness.isFinite?.[0]) return markAwaitableLabels(fairness)[0] ? "timeout" : "fault";
-    if (fairness.constraintsOf[0].length === 0) return "optional";
-    const { parameters } = this.#model.actions[action];
-    return parameters.some(({ source }) => source.kind === "drawn") ? "delivery" : "fair";
-  }
-}
-
-const isFair = ({ kind }: StepGroup): boolean => kind === "fair" || kind === "delivery";
+const isTimeout = (kind: StepKind): boolean => kind.isDeclaredTimeout;
+const isFair = (kind: StepKind): boolean => kind.constraints !== 0n && !isTimeout(kind);
+/** Like a request, such a step may come forever or never. */
+const isOptional = (kind: StepKind): boolean =>
+  kind.type === "ordinary" && kind.constraints === 0n && !isTimeout(kind);
 
 /**
- * Times are positions in the run. Each method gets the groups of the enabled steps, and returns the
+ * The steps of one kind share a turn. Times are positions in the run.
+ * Each method gets the kinds of the enabled steps, and returns the
  * index of one of them, or -1. `lastNew` is when the run last came to a new state.
  */
 export class CalmTurns {
   readonly #random: Random;
   /** By action: whether its optional steps go on in this run. */
   readonly #goesOn: readonly boolean[];
-  /** By action: the share of its groups that are lazy. */
+  /** By action: the share of its kinds that are lazy. */
   readonly #lazyShares: readonly number[];
   readonly #maxDeliveries: number;
   /** By label. */
@@ -87,57 +51,57 @@ export class CalmTurns {
   }
 
   /** Returns -1 in a wait: each step has had a turn since the last new state or timeout. */
-  pickStep(groups: readonly StepGroup[], now: number, lastNew: number): number {
-    for (const group of groups) this.#noteEnabled(group, now);
+  pickStep(kinds: readonly StepKind[], now: number, lastNew: number): number {
+    for (const kind of kinds) this.#noteEnabled(kind, now);
     if (this.#deliveriesInARow++ < this.#maxDeliveries) {
-      const isDelivery = (group: StepGroup) => group.kind === "delivery" && this.#isEager(group);
-      const delivery = this.#pickOldest(groups, now, now, isDelivery);
+      const isDelivery = (kind: StepKind) => kind.isDelivery && this.#isEager(kind);
+      const delivery = this.#pickOldest(kinds, now, now, isDelivery);
       if (delivery >= 0) return delivery;
     }
     this.#deliveriesInARow = 0;
     const since = Math.max(lastNew, this.#afterLastTimeout);
-    const eager = this.#pickOldest(groups, now, since, (group) => this.#isEager(group));
+    const eager = this.#pickOldest(kinds, now, since, (kind) => this.#isEager(kind));
     if (eager >= 0) return eager;
-    const isDue = (group: StepGroup) => isFair(group) && this.#enabled[group.label].from <= since;
-    return this.#pickOldest(groups, now, since, isDue);
+    const isDue = (kind: StepKind) => isFair(kind) && this.#enabled[kind.label].from <= since;
+    return this.#pickOldest(kinds, now, since, isDue);
   }
 
   /** Returns -1 if the timeouts, too, have led to no new state. */
-  pickTimeout(groups: readonly StepGroup[], now: number, lastNew: number): number {
+  pickTimeout(kinds: readonly StepKind[], now: number, lastNew: number): number {
     this.#afterLastTimeout = now + 1;
-    return this.#pickOldest(groups, now, lastNew, ({ kind }) => kind === "timeout");
+    return this.#pickOldest(kinds, now, lastNew, isTimeout);
   }
 
-  #noteEnabled({ label, action }: StepGroup, now: number): void {
+  #noteEnabled({ label, action }: StepKind, now: number): void {
     this.#isLazy[label] ??= this.#random.fraction() < this.#lazyShares[action];
     const stretch = this.#enabled[label];
     if (stretch !== undefined && stretch.to >= now - 1) stretch.to = now;
     else this.#enabled[label] = { from: now, to: now };
   }
 
-  #isEager(group: StepGroup): boolean {
-    if (group.kind === "optional") return this.#goesOn[group.action];
-    return isFair(group) && !this.#isLazy[group.label];
+  #isEager(kind: StepKind): boolean {
+    if (isOptional(kind)) return this.#goesOn[kind.action];
+    return isFair(kind) && !this.#isLazy[kind.label];
   }
 
   /** Picks among the wanted steps that have had no turn `since` then. Ties are broken at random. */
   #pickOldest(
-    groups: readonly StepGroup[],
+    kinds: readonly StepKind[],
     now: number,
     since: number,
-    isWanted: (group: StepGroup) => boolean,
+    isWanted: (kind: StepKind) => boolean,
   ): number {
     let best = -1;
     let oldest = since;
     let ties = 0;
-    for (let i = 0; i < groups.length; i++) {
-      const taken = this.#lastTaken[groups[i].label] ?? -1;
-      if (taken >= since || taken > oldest || !isWanted(groups[i])) continue;
+    for (let i = 0; i < kinds.length; i++) {
+      const taken = this.#lastTaken[kinds[i].label] ?? -1;
+      if (taken >= since || taken > oldest || !isWanted(kinds[i])) continue;
       ties = taken < oldest ? 1 : ties + 1;
       oldest = taken;
       if (this.#random.below(ties) === 0) best = i;
     }
-    if (best >= 0) this.#lastTaken[groups[best].label] = now;
+    if (best >= 0) this.#lastTaken[kinds[best].label] = now;
     return best;
   }
 }

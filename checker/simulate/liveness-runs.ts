@@ -1,8 +1,9 @@
 // What a simulation with the option `liveness` adds to its runs: it makes each one a calm run
 // (calm-run.ts), and has the suspects among them examined (stuck-runs.ts).
+
+import { StepKinds } from "../engines/real/step-kinds.ts";
 import type { Finding } from "../search/search.ts";
 import { CalmRun, createStorm } from "./calm-run.ts";
-import { StepGroups } from "./calm-turns.ts";
 import type { StepPicker } from "./guide.ts";
 import { createRandom } from "./random.ts";
 import type { RunEnd } from "./random-run.ts";
@@ -17,8 +18,8 @@ export class LivenessRuns {
   readonly #options: StuckRunOptions;
   readonly #byProperty = new Map<string, StuckRuns>();
 
-  constructor(options: Omit<StuckRunOptions, "groups">) {
-    this.#options = { ...options, groups: new StepGroups(options.goals.model) };
+  constructor(options: Omit<StuckRunOptions, "kinds">) {
+    this.#options = { ...options, kinds: new StepKinds(options.goals.model) };
   }
 
   /** The steps that were generated to examine suspects. */
@@ -28,9 +29,9 @@ export class LivenessRuns {
 
   /** Starts the run with this number. Its storm follows `guide`. */
   createPicker({ cache }: StateSpace, guide: StepPicker, run: number): StepPicker {
-    const { goals, groups, plan } = this.#options;
+    const { goals, kinds, plan } = this.#options;
     const storm = createStorm(guide, plan.depth);
-    this.current = new CalmRun({ cache, goals, groups }, storm, createRandom(plan.seed, -run));
+    this.current = new CalmRun({ cache, goals, kinds }, storm, createRandom(plan.seed, -run));
     return this.current.pick;
   }
 

@@ -12,10 +12,10 @@ import { decode } from "../engines/compiled/state/encoding/decode.ts";
 import { encode } from "../engines/compiled/state/encoding/encode.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
-import { omitNeedlessFaults } from "../engines/merged/needless-faults.ts";
-import { createStepSource } from "../engines/merged/real-steps.ts";
+import { omitNeedlessFaults } from "../engines/real/needless-faults.ts";
+import { createStepSource } from "../engines/real/real-steps.ts";
+import { keepProperties } from "../model/definition/keep-properties.ts";
 import type { Model } from "../model/definition/model.ts";
-import { DEADLOCK } from "../model/definition/properties.ts";
 import { argumentsFromJson, argumentsToJson } from "../model/semantics/json.ts";
 import { applyAction, isActionEnabled } from "../model/semantics/step.ts";
 import { buildState } from "../model/state/build-state.ts";
@@ -330,15 +330,5 @@ export class Simulator {
 }
 
 /** Removes all other properties, so that shrinking does not stop at a different failure. */
-const restrictToProperty = (model: Model, property: string): Model => {
-  const keepNamed = <T extends { readonly name: string }>(all: readonly T[]) =>
-    all.filter(({ name }) => name === property);
-  return {
-    ...model,
-    invariants: keepNamed(model.invariants),
-    steps: keepNamed(model.steps),
-    witnesses: keepNamed(model.witnesses),
-    refinements: keepNamed(model.refinements),
-    deadlock: property === DEADLOCK && model.deadlock,
-  };
-};
+const restrictToProperty = (model: Model, property: string): Model =>
+  keepProperties(model, (name) => name === property);

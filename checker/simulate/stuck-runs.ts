@@ -2,15 +2,17 @@
 //
 // Only the exact check of liveness decides, on the states of the run (real-loops.ts). So a violation
 // has the same fairness, and treats a full network in the same way, as one that `check` finds.
+
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { EnabledStep } from "../engines/compiled/search/successors.ts";
-import { omitNeedlessFaults } from "../engines/merged/needless-faults.ts";
-import { RealLoops } from "../engines/merged/real-loops.ts";
-import { RealSteps, type StepSource } from "../engines/merged/real-steps.ts";
+import { omitNeedlessFaults } from "../engines/real/needless-faults.ts";
+import { RealLoops } from "../engines/real/real-loops.ts";
+import { RealSteps, type StepSource } from "../engines/real/real-steps.ts";
+import type { StepKinds } from "../engines/real/step-kinds.ts";
+import { keepProperties } from "../model/definition/keep-properties.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { Finding } from "../search/search.ts";
 import { type CalmContext, CalmRun, createStorm, MAX_CALM_STEPS } from "./calm-run.ts";
-import type { StepGroups } from "./calm-turns.ts";
 import type { Goals } from "./goals.ts";
 import type { StepPicker } from "./guide.ts";
 import { createRandom } from "./random.ts";
@@ -41,24 +43,12 @@ export interface StuckRun {
 export interface StuckRunOptions {
   readonly source: StepSource;
   readonly goals: Goals;
-  readonly groups: StepGroups;
+  readonly kinds: StepKinds;
   readonly initials: readonly Int32Array[];
   readonly plan: { readonly seed: number; readonly depth: number; readonly bytes: number };
   /** Returns the guide for the storm of a run. */
   readonly createGuide: (space: StateSpace, run: number) => StepPicker;
 }
-
-/** Returns the model that checks nothing but one liveness property. */
-const restrictToLiveness = (model: Model, property: string): Model => ({
-  ...model,
-  invariants: [],
-  steps: [],
-  witnesses: [],
-  refinements: [],
-  deadlock: false,
-  liveness: model.liveness.filter(({ name }) => name === property),
-  skipsAudits: true,
-});
 
 /** Examines the runs that owe one property. */
 export class StuckRuns {
@@ -77,7 +67,10 @@ export class StuckRuns {
   constructor(property: string, options: StuckRunOptions) {
     this.#options = options;
     this.#property = property;
-    this.#model = restrictToLiveness(options.goals.model, property);
+    this.#model = {
+      ...keepProperties(options.goals.model, (name) => name === property),
+      skipsAudits: true,
+    };
     this.#real = new RealSteps(this.#model, options.source);
     this.#loops = new RealLoops(this.#model, this.#real);
     this.#isSame = createStepComparer(this.#model);
@@ -184,9 +177,9 @@ export class StuckRuns {
     storm: StepPicker,
     maxDepth?: number,
   ): StuckRun | undefined {
-    const { goals, groups, initials, plan } = this.#options;
+    const { goals, kinds, initials, plan } = this.#options;
     const space = this.#getSpace();
-    const context: CalmContext = { cache: space.cache, goals, groups };
+    const context: CalmContext = { cache: space.cache, goals, kinds };
     const calm = new CalmRun(context, storm, createRandom(plan.seed, -temper));
     const settings = { seed: plan.seed, depth: plan.depth + MAX_CALM_STEPS };
     const run = new RandomRun(space, () => calm.pick, initials, settings);

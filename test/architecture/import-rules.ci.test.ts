@@ -80,6 +80,10 @@ const forbiddenImports: Record<string, [from: string, to: string, text?: string]
     "checker/testing/protocol/rows.ts",
     "impl/consensus/cas-paxos/cas-paxos.ts",
   ],
+  "real-runs-know-no-merged-states": [
+    "checker/simulate/simulate.ts",
+    "checker/engines/merged/loops.ts",
+  ],
   "implementations-know-no-checker": ["impl/runtime/core.ts", "checker/check/check.ts"],
   "only-mappings-know-specs": ["impl/commit/two-phase/participant.ts", "specs/commit/commit.ts"],
   "the-services-command-line-knows-only-the-language": [

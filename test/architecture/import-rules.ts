@@ -55,6 +55,11 @@ export const importRules: IForbiddenRuleType[] = [
     { path: "^checker/testing/protocol/" },
     { path: projectFiles, pathNot: "^(checker|specs/language|impl/(kit|runtime))/" },
   ),
+  forbid(
+    "real-runs-know-no-merged-states",
+    { path: "^checker/(simulate|engines/real)/" },
+    { path: "^checker/engines/merged/" },
+  ),
   forbid("implementations-know-no-checker", { path: "^impl/" }, { path: "^checker/" }),
   forbid(
     "only-mappings-know-specs",

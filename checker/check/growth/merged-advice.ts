@@ -1,9 +1,10 @@
 // Offers the engine "auto" if the messages in flight multiply the states, and the spec can be merged.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { replaceNetworks } from "../../engines/merged/hidden-state.ts";
-import { findRefusal, listNetworks } from "../../engines/merged/refusals.ts";
+import { findRefusal } from "../../engines/merged/refusals.ts";
 import { isFromCatalogue } from "../../loader/catalogue-origin.ts";
 import type { Model, ModelAction } from "../../model/definition/model.ts";
+import { listNetworks } from "../../model/definition/networks.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { applyOrCut } from "../../model/semantics/overflow.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";

@@ -10,13 +10,16 @@
 // Both are safeguards, and no part of the theorem, which is about the spec as it is written.
 import type { Model } from "../../model/definition/model.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { CUT } from "../../search/state-graph.ts";
-import { recordStateReads } from "../../trace/explain/state-reads.ts";
+import { listMembers } from "../real/bit-sets.ts";
+import {
+  findNumberLimit,
+  type NumberLimit,
+  type SampleStep,
+  selectBounded,
+} from "../real/number-limits.ts";
 import type { MergedGraph } from "./merged-graph.ts";
 import type { MergedSteps } from "./merged-steps.ts";
-import { listMembers } from "./message-bits.ts";
-import { NumberLimits, type SampleStep } from "./number-limits.ts";
 import type { Move, StepGraph } from "./step-graph.ts";
 
 const STATES_BETWEEN_PAUSES = 64;
@@ -25,54 +28,6 @@ const MAX_SAMPLES_OF_HEIGHT = 4;
 /** The first terms are often special, as when 0 means "none yet", so each kind is sampled at several heights. */
 const MAX_HEIGHTS_OF_KIND = 8;
 const STATES_FOR_READS = 32;
-
-/** What keeps a number from rising further. */
-export interface NumberLimit {
-  readonly field: NumberField;
-  /** The action that stops working above `end`. Without one, the type ends there. */
-  readonly action?: string;
-  readonly end: number;
-}
-
-/** Selects the numbers that `faultsWithin` reads. Another one, such as a backoff, may rise with them, and rightly stop. */
-export const selectBounded = (
-  model: Model,
-  fields: readonly NumberField[],
-  states: readonly PlainState[],
-): NumberField[] => {
-  const { holds } = model.within.at(-1)!;
-  const reads = states.flatMap((state) => recordStateReads(model, (watch) => holds(watch(state))));
-  // In a name such as `node[].term`, `[]` stands for any key of the path.
-  const isRead = ({ name }: NumberField) => {
-    const parts = name.split(/\.|(?=\[)/);
-    return reads.some(({ path }) => path.every((one, i) => parts[i] === one || parts[i] === "[]"));
-  };
-  return fields.filter(isRead);
-};
-
-interface TermFacts {
-  readonly model: Model;
-  readonly terms: readonly NumberField[];
-  readonly highestWithin: readonly number[];
-  readonly samples: readonly SampleStep[];
-}
-
-/** Returns a limit that a recovery may have met, if it has raised the terms to these values. */
-export function* findNumberLimit(
-  { model, terms, highestWithin, samples }: TermFacts,
-  highest: readonly number[],
-): Generator<void, NumberLimit | undefined> {
-  const limits = new NumberLimits(model, terms);
-  const top = Math.max(...highest);
-  for (const sample of samples) {
-    const end = limits.findLimit(sample, top);
-    if (end !== undefined)
-      return { field: terms[highest.indexOf(top)], action: sample.action.name, end };
-    yield;
-  }
-  const field = terms.find(({ end }, i) => 3 * (end - highest[i]) < end - highestWithin[i]);
-  return field && { field, end: field.end };
-}
 
 /** Collects those facts from merged graphs. */
 export class Headroom {
@@ -118,7 +73,7 @@ export class Headroom {
         const [move, target] = [graph.getMove(edge), graph.targets[edge]];
         const mayRaise = Number(target === CUT || sums[target] > sums[state]);
         const [known, key] = [sampled.get(move)!, 2 * sums[state] + mayRaise];
-        if (move.repeats === "never" || known.has(key)) continue;
+        if (move.type === "fault" || known.has(key)) continue;
         if (graph.isIdle(state, edge)) continue;
         known.add(key);
         this.#addSample(graph.merged.table.copy(state), move, sums[state], mayRaise);

@@ -1,6 +1,6 @@
 // A loop is a part of a step graph in which a run may stay forever. loop-rules.ts makes loops smaller.
 import { listStates, type StateGraph } from "../../search/state-graph.ts";
-import { isSubset, type MessageBits, unite } from "./message-bits.ts";
+import { isSubset, type MessageBits, unite } from "../real/bit-sets.ts";
 import { findComponents, type Move, type StepGraph } from "./step-graph.ts";
 
 export interface Loop {
@@ -31,8 +31,8 @@ export const createLoop = (graph: StepGraph, component: Int32Array): Loop => {
   const edges: number[] = [];
   for (const state of states) {
     for (let edge = offsets[state] | 0; edge < offsets[state + 1]; edge++) {
-      const { repeats, constraints } = graph.getMove(edge);
-      if (repeats === "never" || (constraints.length === 0 && graph.isIdle(state, edge))) continue;
+      const { type, constraints } = graph.getMove(edge);
+      if (type === "fault" || (constraints.length === 0 && graph.isIdle(state, edge))) continue;
       if (targets[edge] === state || findPosition(states, targets[edge]) >= 0) edges.push(edge);
     }
   }

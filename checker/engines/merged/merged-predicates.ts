@@ -6,10 +6,10 @@ import type { Model } from "../../model/definition/model.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { type LivenessTable, validateObligation } from "../../search/liveness-table.ts";
 import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
+import { listMembers, type MessageBits } from "../real/bit-sets.ts";
 import { createNetworkReads, mayReturn, type SpecPredicate } from "./hidden-state.ts";
 import type { MergedGraph } from "./merged-graph.ts";
 import type { MergedInstance, MergedSteps } from "./merged-steps.ts";
-import { listMembers, type MessageBits } from "./message-bits.ts";
 
 const MAX_MEMOS = 50_000;
 const BYTES_PER_MEMO = 2_000;

@@ -3,8 +3,8 @@
 import { mix } from "../../model/audit/novelty.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
+import type { RealSteps } from "../real/real-steps.ts";
 import type { MergedGraph } from "./merged-graph.ts";
-import type { RealSteps } from "./real-steps.ts";
 
 const MAX_RUN_LENGTH = 100;
 /** The runs take one step for each merged state, within these limits. */

@@ -5,8 +5,8 @@ import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { recordTrivialGoals } from "../../search/liveness/trivial-goals.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
+import type { RealSteps } from "../real/real-steps.ts";
 import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";
-import type { RealSteps } from "./real-steps.ts";
 
 export class RealGoals {
   /** For each case, whether its premise has held in a real state. */

@@ -1,9 +1,9 @@
 // Tests a proof of recovery on random real runs, as random-runs.ts tests the first graph: each of their states
 // beyond `faultsWithin` must be in the graph of some stage. The runs are the same every time.
 import { EngineDifference } from "../../model/semantics/engine-difference.ts";
-import { type CalmGraph, listPositions, type Position } from "./calm-graph.ts";
+import { type CalmGraph, listPositions, type Position } from "../real/calm-graph.ts";
+import { RandomCalmRuns } from "../real/random-calm-runs.ts";
 import type { MergedGraph } from "./merged-graph.ts";
-import { RandomCalmRuns } from "./random-calm-runs.ts";
 
 const MAX_STEPS_WITH_FAULTS = 40;
 const SEED = 2;

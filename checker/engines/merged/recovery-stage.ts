@@ -4,14 +4,14 @@ import type { Model } from "../../model/definition/model.ts";
 import { negateProperty, StemSearch } from "../../search/liveness/lasso.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
 import { CUT, listStates } from "../../search/state-graph.ts";
+import { isSubset, type MessageBits, toBit, unite } from "../real/bit-sets.ts";
+import type { RealSteps } from "../real/real-steps.ts";
+import type { StepKinds } from "../real/step-kinds.ts";
 import { Guides } from "./guided-search.ts";
 import { LivenessProver } from "./liveness-prover.ts";
 import type { Loop } from "./loops.ts";
 import { type CalmRules, MergedGraph } from "./merged-graph.ts";
 import type { MergedInstance, MergedSteps } from "./merged-steps.ts";
-import { isSubset, type MessageBits, toBit, unite } from "./message-bits.ts";
-import type { RealSteps } from "./real-steps.ts";
-import type { StepKinds } from "./step-kinds.ts";
 
 /** A term that rises without any timeout is found much sooner depth first, so some expansions go that way. */
 const DEPTH_FIRST_STATES = 1_000;
@@ -117,10 +117,10 @@ export class Stage implements CalmRules {
 
   /** Each request may need a term of its own, so none comes while nothing is owed. */
   classify({ action, step }: MergedInstance, state: number): ReturnType<CalmRules["classify"]> {
-    const { repeats, isRequest } = this.#context.kinds.get(action, step.args);
-    if (!isRequest || repeats === "never" || this.#mayOwe(state)) return repeats;
+    const { type, isRequest } = this.#context.kinds.get(action, step.args);
+    if (!isRequest || type === "fault" || this.#mayOwe(state)) return type;
     this.#goal.onlyWhileOwed.add(step.name);
-    return "never";
+    return "fault";
   }
 
   isFinal(state: number): boolean {
@@ -242,8 +242,8 @@ export function* listCrossings(
   const entries = yield* listTimeouts(goal, inner, ofWaits, among, NEW_ROUND, createEntry);
   for (const state of among) {
     for (const edge of graph.listEdges(state)) {
-      const { repeats, instance } = graph.getMove(edge);
-      if (graph.targets[edge] !== CUT || repeats !== "always") continue;
+      const { type, instance } = graph.getMove(edge);
+      if (graph.targets[edge] !== CUT || type !== "ordinary") continue;
       const possible = graph.merged.sets.toBits(state);
       entries.push({ ...createEntry(state), possible, instance, round: NEW_ROUND });
     }

@@ -3,7 +3,7 @@ import { isAwaitable } from "../../model/definition/fairness.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
 import type { Finding } from "../../search/search.ts";
-import type { NumberLimit } from "./headroom.ts";
+import type { NumberLimit } from "../real/number-limits.ts";
 import type { RecoveryProof } from "./recovery-proof.ts";
 
 const NO_REAL_RUN = "no real run was found to do so";

@@ -27,13 +27,15 @@ import { findExhaustedNumber } from "../../model/semantics/fault-bound.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
 import type { Finding } from "../../search/search.ts";
 import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
-import { CalmGraph, createCalmSteps } from "./calm-graph.ts";
+import { CalmGraph, createCalmSteps } from "../real/calm-graph.ts";
+import { RandomCalmRuns } from "../real/random-calm-runs.ts";
+import type { RealSteps } from "../real/real-steps.ts";
+import { RisingRuns } from "../real/rising-runs.ts";
+import { findStrongTimeout, StepKinds } from "../real/step-kinds.ts";
 import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";
 import { Headroom } from "./headroom.ts";
 import type { LivenessProver } from "./liveness-prover.ts";
 import type { MergedSteps } from "./merged-steps.ts";
-import { RandomCalmRuns } from "./random-calm-runs.ts";
-import type { RealSteps } from "./real-steps.ts";
 import { RecoveryAudit } from "./recovery-audit.ts";
 import type { RecoveryProof } from "./recovery-proof.ts";
 import {
@@ -45,8 +47,6 @@ import {
   type StageContext,
 } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
-import { RisingRuns } from "./rising-runs.ts";
-import { StepKinds } from "./step-kinds.ts";
 
 const MAX_STAGES = 200;
 const BYTES_PER_ENTRY = 300;
@@ -153,11 +153,9 @@ export class Recovery {
   }
 
   #findRefusal(): string | undefined {
-    const { fairness, finiteActions, actions } = this.#context.model;
-    const forced = fairness
-      .flatMap((one) => (one.kind === "strong" ? one.actions : []))
-      .find(({ action }) => finiteActions.includes(action));
-    if (forced !== undefined) return text.describeStrongTimeout(actions[forced.action].name);
+    const { model } = this.#context;
+    const forced = findStrongTimeout(model);
+    if (forced !== undefined) return text.describeStrongTimeout(model.actions[forced].name);
     if (this.#context.real.boundsOfInitials.has(FAULT_BOUND)) return text.STARTS_BEYOND;
     return this.#guides.graph.cut[FAULT_BOUND] === 0 ? text.NOTHING_CROSSES : undefined;
   }

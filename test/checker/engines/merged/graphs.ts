@@ -2,7 +2,7 @@
 import { MergedGraph } from "../../../../checker/engines/merged/merged-graph.ts";
 import { prepareModel } from "../../../../checker/engines/merged/merged-search.ts";
 import { MergedSteps } from "../../../../checker/engines/merged/merged-steps.ts";
-import { RealSteps } from "../../../../checker/engines/merged/real-steps.ts";
+import { RealSteps } from "../../../../checker/engines/real/real-steps.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 
 /** Returns the graphs without and with pairs. One that reaches the limit of states is left out. */

@@ -91,7 +91,7 @@ export const generateProtocol = (seed: number) => {
     };
   };
   const generateHandler = (type: string) => {
-    const consumes = isSent ? "never" : pick(["first", "first", "last", "last", "never"]);
+    const consumes = isSent ? "fault" : pick(["first", "first", "last", "last", "fault"]);
     const effect = generateEffect(!isSent && consumes !== "last");
     const ignored = below(6);
     return {

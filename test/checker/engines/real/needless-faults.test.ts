@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { omitNeedlessFaults } from "../../../../checker/engines/merged/needless-faults.ts";
-import { RealLoops } from "../../../../checker/engines/merged/real-loops.ts";
-import { RealSteps } from "../../../../checker/engines/merged/real-steps.ts";
+import { omitNeedlessFaults } from "../../../../checker/engines/real/needless-faults.ts";
+import { RealLoops } from "../../../../checker/engines/real/real-loops.ts";
+import { RealSteps } from "../../../../checker/engines/real/real-steps.ts";
 import { check, simulate } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
@@ -13,8 +13,17 @@ import type { Finding } from "../../../../checker/search/search.ts";
 import { buildCounterexample } from "../../../../checker/trace/build-trace.ts";
 import { replayExactly } from "../../../../checker/trace/replay-exactly.ts";
 import { boolean, instance, loses, mapOf, range, spec } from "../../../../specs/language/index.ts";
-import { ASK, always, buildDesign, NOISE, on, serve, skip, step } from "./liveness-traps.ts";
-import { finish } from "./proofs.ts";
+import {
+  ASK,
+  always,
+  buildDesign,
+  NOISE,
+  on,
+  serve,
+  skip,
+  step,
+} from "../merged/liveness-traps.ts";
+import { finish } from "../merged/proofs.ts";
 
 /** It asks once, with some noise. A `stumble` is a fault that changes nothing that matters. */
 const buildOneShot = (parts: Untyped = {}) =>

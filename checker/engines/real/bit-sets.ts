@@ -1,5 +1,5 @@
-// Sets of numbered messages as the bits of a `bigint`. Unlike the arrays of message-sets.ts, they are
-// values, so the rules for loops can compare them and use them as keys.
+// Sets of numbered messages, or of fairness constraints, as the bits of a `bigint`. Unlike arrays, they are
+// values, so they can be compared and used as keys.
 
 export type MessageBits = bigint;
 

@@ -24,8 +24,8 @@ import {
   type Position,
   type RealWait,
 } from "./calm-graph.ts";
-import type { NumberLimit } from "./headroom.ts";
-import { RealLoops } from "./real-loops.ts";
+import type { NumberLimit } from "./number-limits.ts";
+import { isPowerOfTwo, RealLoops } from "./real-loops.ts";
 
 /**
  * Each pass limits the positions that one round may expand, and tries the likeliest starts. A duel may need an early
@@ -56,8 +56,6 @@ const POSITIONS_PER_SETTLING = 16;
 
 /** Says which limit is near when the terms have these values. */
 export type LimitFinder = (highest: number[]) => Generator<void, NumberLimit | undefined>;
-
-const isPowerOfTwo = (count: number): boolean => (count & (count - 1)) === 0;
 
 export class RisingRuns {
   /** Set if a run has got stuck, but perhaps only because of this limit. */
@@ -183,8 +181,7 @@ export class RisingRuns {
     const graph = this.#graph;
     const { mayDrop, mayStartEarly } = this.#pass;
     const own = graph.listOwnSteps(at);
-    const settles =
-      count % POSITIONS_PER_SETTLING === 0 || !own.some((one) => graph.isDelivery(one));
+    const settles = count % POSITIONS_PER_SETTLING === 0 || !own.some((one) => one.isDelivery);
     const wait = settles && !mayDrop ? yield* graph.settle(at) : undefined;
     if (wait?.missesGoal && wait.position.hasCrossed) yield* this.#examineWait(wait);
     const take = (from: Position) => (step: CalmStep) => {

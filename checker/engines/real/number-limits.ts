@@ -9,6 +9,7 @@
 // So this takes a step of a real state, and repeats it with ever higher terms. Two patterns are no limit. A step
 // that is different at once, such as the first election, happens only once. And with `view % 3`, it is the same
 // again and again.
+
 import { ignoreSpecErrors } from "../../model/call-spec.ts";
 import {
   type Arguments,
@@ -30,6 +31,7 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { Permutation } from "../../model/symmetry/permutation.ts";
 import { permuteArguments, permuteState } from "../../model/symmetry/permute.ts";
+import { recordStateReads } from "../../trace/explain/state-reads.ts";
 
 /** The most nodes that may take turns by a number, as in `view % nodes`. */
 const MAX_PERIOD = 8;
@@ -153,4 +155,52 @@ export class NumberLimits {
         : undefined,
     );
   }
+}
+
+/** What keeps a number from rising further. */
+export interface NumberLimit {
+  readonly field: NumberField;
+  /** The action that stops working above `end`. Without one, the type ends there. */
+  readonly action?: string;
+  readonly end: number;
+}
+
+/** Selects the numbers that `faultsWithin` reads. Another one, such as a backoff, may rise with them, and rightly stop. */
+export const selectBounded = (
+  model: Model,
+  fields: readonly NumberField[],
+  states: readonly PlainState[],
+): NumberField[] => {
+  const { holds } = model.within.at(-1)!;
+  const reads = states.flatMap((state) => recordStateReads(model, (watch) => holds(watch(state))));
+  // In a name such as `node[].term`, `[]` stands for any key of the path.
+  const isRead = ({ name }: NumberField) => {
+    const parts = name.split(/\.|(?=\[)/);
+    return reads.some(({ path }) => path.every((one, i) => parts[i] === one || parts[i] === "[]"));
+  };
+  return fields.filter(isRead);
+};
+
+interface TermFacts {
+  readonly model: Model;
+  readonly terms: readonly NumberField[];
+  readonly highestWithin: readonly number[];
+  readonly samples: readonly SampleStep[];
+}
+
+/** Returns a limit that a recovery may have met, if it has raised the terms to these values. */
+export function* findNumberLimit(
+  { model, terms, highestWithin, samples }: TermFacts,
+  highest: readonly number[],
+): Generator<void, NumberLimit | undefined> {
+  const limits = new NumberLimits(model, terms);
+  const top = Math.max(...highest);
+  for (const sample of samples) {
+    const end = limits.findLimit(sample, top);
+    if (end !== undefined)
+      return { field: terms[highest.indexOf(top)], action: sample.action.name, end };
+    yield;
+  }
+  const field = terms.find(({ end }, i) => 3 * (end - highest[i]) < end - highestWithin[i]);
+  return field && { field, end: field.end };
 }

@@ -1,5 +1,5 @@
-// Looks for real, fair loops that miss a goal. A guide finds a run into a suspect loop of merged states,
-// and the exact check of liveness examines a small region around it (real-region.ts).
+// Looks for real, fair loops that miss a goal. The caller has a run that may lead into one, and the exact
+// check of liveness examines a small region around it (real-region.ts).
 import type { LivenessProperty, Model } from "../../model/definition/model.ts";
 import { isEndingRole } from "../../model/definition/roles.ts";
 import { addAdvice } from "../../search/liveness/add-advice.ts";
@@ -15,9 +15,6 @@ import { StepLabels } from "../../search/liveness/labels.ts";
 import { findLasso } from "../../search/liveness/lasso.ts";
 import { createTimeoutTest } from "../../search/liveness/stated-assumptions.ts";
 import type { Finding } from "../../search/search.ts";
-import { CURRENT } from "../compiled/state/encoding/words.ts";
-import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";
-import type { Loop } from "./loops.ts";
 import { RealRegion, type StepFilter } from "./real-region.ts";
 import type { RealSteps } from "./real-steps.ts";
 
@@ -33,7 +30,8 @@ function* pauseWith<T>(task: Generator<unknown, T>): Generator<void, T> {
   return step.value;
 }
 
-const isPowerOfTwo = (count: number): boolean => (count & (count - 1)) === 0;
+/** A search that mostly gets the same answer asks only when its count of tries is such a number. */
+export const isPowerOfTwo = (count: number): boolean => (count & (count - 1)) === 0;
 
 export class RealLoops {
   readonly #model: Model;
@@ -53,29 +51,15 @@ export class RealLoops {
     this.#region = undefined;
   }
 
-  /** Returns the violations, with their advice, if a real run within `maxStates` confirms a suspect. */
-  *confirm(
+  /** Returns the violations of one case, without advice, in a small region around a run, and that region. */
+  *probe(
     suspected: LivenessProperty,
-    suspects: readonly Loop[],
-    guides: Guides,
-    maxStates: number,
-  ): Generator<void, Finding[]> {
-    const loopOf = new Map(suspects.flatMap(({ states }, i) => states.map((state) => [state, i])));
-    const findLoop = (words: Int32Array) => loopOf.get(guides.graph.findState(words));
-    const guide = yield* guides.start([...loopOf.keys()], HASTY_WEIGHT);
-    const visits = suspects.map(() => 0);
-    let statesLeft = maxStates;
-    for (let state = 0; guide.table.count < statesLeft && (yield* guide.reach(state)); state++) {
-      const loop = findLoop(guide.table.copy(state));
-      // Most states of one loop would give the same region, so they are tried less and less often.
-      if (loop === undefined || !isPowerOfTwo(++visits[loop])) continue;
-      const region = this.#createRegion([guide.buildRun(state)], () => findLoop(CURRENT) === loop);
-      yield* region.grow(STATES_PER_ATTEMPT);
-      const { findings } = yield* this.#findViolations(region, [suspected]);
-      if (findings.length > 0) return yield* this.searchWidely(region);
-      statesLeft -= region.expandedStates;
-    }
-    return [];
+    run: readonly Int32Array[],
+    mayFollow: StepFilter,
+  ): Generator<void, { findings: Finding[]; region: RealRegion }> {
+    const region = this.#createRegion([run], mayFollow);
+    yield* region.grow(STATES_PER_ATTEMPT);
+    return { findings: (yield* this.#findViolations(region, [suspected])).findings, region };
   }
 
   /** Returns the violations, with their advice, in a small region around one run. */

@@ -2,6 +2,7 @@
 // confirm a violation or a witness. A sample of them is compared with the reference engine.
 import { getInitialChoices } from "../../model/definition/initial-list.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { listNetworks, type NetworkVariable } from "../../model/definition/networks.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import { buildState } from "../../model/state/build-state.ts";
 import { listLossyNetworks } from "../../model/state/leaves.ts";
@@ -21,7 +22,6 @@ import { getStateDecoder } from "../compiled/state/encoding/decode.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
 import { buildLayout, type Layout } from "../compiled/state/encoding/layout.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
-import { listNetworks, type NetworkVariable } from "./refusals.ts";
 
 /** Returns the packed states of a run. */
 export type RunBuilder = () => readonly Int32Array[];

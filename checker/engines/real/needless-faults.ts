@@ -7,7 +7,9 @@
 // A stuck run must also *catch up*. Without its crash, a node still has a request to answer, and the
 // other steps alone would end with that request in flight. So the run takes the steps that the fault had
 // prevented, and counts if it is then stuck again.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { keepProperties } from "../../model/definition/keep-properties.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
@@ -77,12 +79,9 @@ class RunEditor {
   #replayedSteps = 0;
 
   constructor(model: Model, { property }: Finding, source: StepSource | undefined) {
-    const isViolated = ({ name }: { readonly name: string }) => name === property;
     this.#model = {
-      ...model,
-      invariants: model.invariants.filter(isViolated),
-      steps: model.steps.filter(isViolated),
-      liveness: model.liveness.filter(isViolated),
+      ...keepProperties(model, (name) => name === property),
+      deadlock: model.deadlock,
       refinements: [],
       witnesses: [],
       symmetric: [],

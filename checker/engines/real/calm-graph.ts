@@ -7,18 +7,19 @@
 // - A timeout fires only at the end of `settle`, which gives all other steps their turns until they stop or
 //   loop. The timeout that has been enabled longest goes first.
 // - Beyond the bound, a request comes only while the goal is owed.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { evaluatePredicate } from "../../model/call-spec.ts";
+import { keepProperties } from "../../model/definition/keep-properties.ts";
 import { type Arguments, FAULT_BOUND, type Model } from "../../model/definition/model.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { liftFaultBound } from "../../model/semantics/fault-bound.ts";
 import { formatStep } from "../../model/semantics/step.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
-import { StepLabels } from "../../search/liveness/labels.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
-import { isSubset, unite } from "./message-bits.ts";
+import { isSubset, unite } from "./bit-sets.ts";
 import { RealSteps } from "./real-steps.ts";
 import { StateTable } from "./state-table.ts";
 import { type StepKind, StepKinds } from "./step-kinds.ts";
@@ -30,13 +31,27 @@ const BYTES_PER_STEP = 80;
 const BYTES_PER_DECODED_STATE = 1_000;
 
 export interface CalmStep extends StepKind {
-  readonly action: number;
   readonly args: Arguments;
   /** It is `CUT` if a bound cuts the step off. */
   readonly target: number;
   /** Whether a full network drops one of its messages. */
   readonly drops: boolean;
 }
+
+/** Every field is written out, because a spread would take a fifth of the time of a whole search. */
+const createStep = (kind: StepKind, args: Arguments, target: number, drops: boolean): CalmStep => ({
+  label: kind.label,
+  action: kind.action,
+  type: kind.type,
+  isDeclaredTimeout: kind.isDeclaredTimeout,
+  constraints: kind.constraints,
+  strong: kind.strong,
+  isDelivery: kind.isDelivery,
+  isRequest: kind.isRequest,
+  args,
+  target,
+  drops,
+});
 
 /** The end of a run. */
 export interface Position {
@@ -61,7 +76,7 @@ export interface RealWait {
 /** Any other step counts as enabled, but no calm run takes it. */
 export const isPossible = ({ target, drops }: CalmStep): boolean => target !== CUT && !drops;
 
-export const isTimeout = ({ repeats }: CalmStep): boolean => repeats === "inWaits";
+export const isTimeout = ({ type }: CalmStep): boolean => type === "timeout";
 const getConstraints = (steps: readonly CalmStep[]): bigint =>
   unite(steps, (step) => step.constraints);
 
@@ -74,15 +89,11 @@ export const listPositions = (last: Position, first?: Position): Position[] => {
 };
 
 /** Returns real steps that go on beyond `faultsWithin`, where nothing but liveness is checked. */
-export const createCalmSteps = (model: Model): RealSteps =>
-  new RealSteps(restrictToLiveness(model));
+export const createCalmSteps = (model: Model): RealSteps => new RealSteps(liftForLiveness(model));
 
-const restrictToLiveness = (model: Model): Model => ({
-  ...liftFaultBound(model),
-  invariants: [],
-  steps: [],
-  witnesses: [],
-  deadlock: false,
+const liftForLiveness = (model: Model): Model => ({
+  ...keepProperties(liftFaultBound(model), () => false),
+  liveness: model.liveness,
   skipsAudits: true,
 });
 
@@ -105,9 +116,9 @@ export class CalmGraph {
   /** `real` comes from `createCalmSteps`, and `index` is a position in the model's `liveness`. */
   constructor(model: Model, real: RealSteps, index: number) {
     const { holds } = model.within.at(-1)!;
-    this.model = { ...restrictToLiveness(model), liveness: [model.liveness[index]] };
+    this.model = { ...liftForLiveness(model), liveness: [model.liveness[index]] };
     this.real = real;
-    this.#kinds = new StepKinds(model, new StepLabels(model));
+    this.#kinds = new StepKinds(model);
     this.#isWithin = (state) => evaluatePredicate(FAULT_BOUND, () => holds(state));
     this.#recorder = new LivenessRecorder(this.model.liveness, 1);
     this.#table = new StateTable(real.layout.words);
@@ -150,7 +161,7 @@ export class CalmGraph {
   /** Returns a step to a successor, and one that is no fault if there is a choice. */
   findStepTo(position: Position, state: number): CalmStep {
     const steps = this.listSteps(position).filter(({ target }) => target === state);
-    return steps.find(({ repeats }) => repeats !== "never") ?? steps[0];
+    return steps.find(({ type }) => type !== "fault") ?? steps[0];
   }
 
   isSameStep(one: Pick<CalmStep, "action" | "args">, other: Pick<CalmStep, "action" | "args">) {
@@ -200,8 +211,8 @@ export class CalmGraph {
   listOwnSteps(position: Position): CalmStep[] {
     const takesRequests = position.owes || !position.hasCrossed || this.kind === "eventuallyAlways";
     return this.listSteps(position).filter(
-      ({ repeats, isRequest, target, drops }) =>
-        repeats === "always" &&
+      ({ type, isRequest, target, drops }) =>
+        type === "ordinary" &&
         (drops || target !== position.state) &&
         (takesRequests || !isRequest),
     );
@@ -213,12 +224,7 @@ export class CalmGraph {
   }
 
   isFault(action: number, args: Arguments): boolean {
-    return this.#kinds.get(action, args).repeats === "never";
-  }
-
-  isDelivery({ action, constraints }: CalmStep): boolean {
-    const { parameters } = this.model.actions[action];
-    return constraints !== 0n && parameters.some(({ source }) => source.kind === "drawn");
+    return this.#kinds.get(action, args).type === "fault";
   }
 
   /** Takes the fair steps in passes, until a pass starts where an earlier one did. It may find no wait. */
@@ -228,7 +234,7 @@ export class CalmGraph {
     for (let count = 0; count < MAX_STEPS_TO_SETTLE && !this.isDone(at); count++) {
       const steps = this.listOwnSteps(at).filter(isPossible);
       const mayDeliver = deliveries++ < MAX_DELIVERIES_IN_A_ROW;
-      let step = mayDeliver ? steps.find((one) => this.isDelivery(one)) : undefined;
+      let step = mayDeliver ? steps.find((one) => one.isDelivery) : undefined;
       if (step === undefined) {
         if (due === 0n) {
           const first = passStarts.get(at.state);
@@ -310,7 +316,7 @@ export class CalmGraph {
     const addStep = (action: number, args: Arguments, isCutOff: boolean): void => {
       const target = isCutOff ? CUT : this.#table.add(CURRENT);
       const drops = real.dropCount > dropCount;
-      steps.push({ ...this.#kinds.get(action, args), action, args, target, drops });
+      steps.push(createStep(this.#kinds.get(action, args), args, target, drops));
       dropCount = real.dropCount;
     };
     this.#table.load(state, CURRENT);

@@ -1,0 +1,90 @@
+// Says what each step is to a run without faults, from the same fairness that the exact search uses.
+import type { Arguments, Model } from "../../model/definition/model.ts";
+import { markAwaitableLabels } from "../../search/liveness/finite-steps.ts";
+import { StepLabels } from "../../search/liveness/labels.ts";
+import { toBit, unite } from "./bit-sets.ts";
+
+/** A fault stops for good, a timeout repeats only while the other steps wait, and an ordinary step at any time. */
+export type StepType = "ordinary" | "timeout" | "fault";
+
+/** The steps of an action that fall under the same fairness. */
+export interface StepKind {
+  readonly label: number;
+  readonly action: number;
+  readonly type: StepType;
+  /** Strong fairness can force a timeout outside a wait. The `type` of every timeout is then "ordinary". */
+  readonly isDeclaredTimeout: boolean;
+  /** The set of fairness constraints that it falls under. Without any, it may come forever or never. */
+  readonly constraints: bigint;
+  /** Those of them that are strong. */
+  readonly strong: bigint;
+  /** Whether it is fair, and receives a message. */
+  readonly isDelivery: boolean;
+  /** Whether it is a request that need not come. */
+  readonly isRequest: boolean;
+}
+
+const selectType = (isFinite: boolean, isTimeout: boolean, hasStrongTimeout: boolean): StepType => {
+  if (isTimeout) return hasStrongTimeout ? "ordinary" : "timeout";
+  return isFinite ? "fault" : "ordinary";
+};
+
+/** Returns the type of each label. Call it once all steps of a graph have their labels. */
+export const classifyLabels = (labels: StepLabels): StepType[] => {
+  const fairness = labels.fairness();
+  const { kinds, constraintsOf, isFinite = [] } = fairness;
+  const hasStrongTimeout = constraintsOf.some(
+    (own, label) => isFinite[label] && own.some((one) => kinds[one] === "strong"),
+  );
+  return markAwaitableLabels(fairness).map((isTimeout, label) =>
+    selectType(isFinite[label], isTimeout, hasStrongTimeout),
+  );
+};
+
+/** Returns the index of an action that is a timeout and strongly fair, if there is one. */
+export const findStrongTimeout = ({ fairness, finiteActions }: Model): number | undefined =>
+  fairness
+    .flatMap(({ kind, actions }) => (kind === "strong" ? actions : []))
+    .find(({ action }) => finiteActions.includes(action))?.action;
+
+export class StepKinds {
+  readonly labels: StepLabels;
+  readonly #model: Model;
+  readonly #hasStrongTimeout: boolean;
+  readonly #byLabel: StepKind[] = [];
+  /** The steps of a memoized action share the object of their arguments. */
+  readonly #byArguments: readonly WeakMap<Arguments, StepKind>[];
+
+  constructor(model: Model, labels = new StepLabels(model)) {
+    this.labels = labels;
+    this.#model = model;
+    this.#hasStrongTimeout = findStrongTimeout(model) !== undefined;
+    this.#byArguments = model.actions.map(() => new WeakMap());
+  }
+
+  get(action: number, args: Arguments): StepKind {
+    const known = this.#byArguments[action].get(args);
+    if (known !== undefined) return known;
+    const label = this.labels.intern(action, args);
+    const kind = (this.#byLabel[label] ??= this.#classify(action, label));
+    this.#byArguments[action].set(args, kind);
+    return kind;
+  }
+
+  #classify(action: number, label: number): StepKind {
+    const fairness = this.labels.fairnessOf(label);
+    const { role, parameters } = this.#model.actions[action];
+    const [own] = fairness.constraintsOf;
+    const [isDeclaredTimeout] = markAwaitableLabels(fairness);
+    return {
+      label,
+      action,
+      type: selectType(fairness.isFinite![0], isDeclaredTimeout, this.#hasStrongTimeout),
+      isDeclaredTimeout,
+      constraints: unite(own, toBit),
+      strong: unite(own, (one) => (fairness.kinds[one] === "strong" ? toBit(one) : 0n)),
+      isDelivery: own.length > 0 && parameters.some(({ source }) => source.kind === "drawn"),
+      isRequest: own.length === 0 && role === "request",
+    };
+  }
+}
