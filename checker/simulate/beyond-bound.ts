@@ -11,8 +11,8 @@ import { RandomCalmRuns } from "../engines/real/random-calm-runs.ts";
 import { RisingRuns } from "../engines/real/rising-runs.ts";
 import type { Model } from "../model/definition/model.ts";
 import { listNumberFields, type NumberField } from "../model/state/numbers.ts";
+import { createRandom } from "../platform/random.ts";
 import type { Finding } from "../search/search.ts";
-import { createRandom } from "./random.ts";
 
 /** A search from one run's faults costs about as much as this many runs. */
 const RUNS_PER_START = 10;

@@ -15,10 +15,10 @@
 import type { EnabledStep } from "../engines/compiled/search/successors.ts";
 import { StateTable } from "../engines/real/state-table.ts";
 import type { StepKind, StepKinds } from "../engines/real/step-kinds.ts";
+import type { Random } from "../platform/random.ts";
 import { CalmTurns } from "./calm-turns.ts";
 import type { Goals, Marks } from "./goals.ts";
 import type { StepPicker } from "./guide.ts";
-import type { Random } from "./random.ts";
 import type { RunEnd } from "./random-run.ts";
 import type { StateCache } from "./state-cache.ts";
 

@@ -6,7 +6,7 @@
 // taken only when weak fairness demands it.
 import type { StepKind } from "../engines/real/step-kinds.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { Random } from "./random.ts";
+import type { Random } from "../platform/random.ts";
 
 /** Messages that answer each other forever must not keep the other steps from their turn. */
 const MAX_DELIVERIES_IN_A_ROW = 64;

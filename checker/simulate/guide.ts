@@ -1,6 +1,6 @@
 // Guides: the strategies by which a random run picks its next step. See `SimulateOptions.guide`.
 
-import type { Random } from "./random.ts";
+import type { Random } from "../platform/random.ts";
 import type { StateCache } from "./state-cache.ts";
 
 export const GUIDES = ["mixed", "uniform", "rare", "swarm", "fresh"] as const;

@@ -2,10 +2,10 @@
 // (calm-run.ts), and has the suspects among them examined (stuck-runs.ts).
 
 import { StepKinds } from "../engines/real/step-kinds.ts";
+import { createRandom } from "../platform/random.ts";
 import type { Finding } from "../search/search.ts";
 import { CalmRun, createStorm } from "./calm-run.ts";
 import type { StepPicker } from "./guide.ts";
-import { createRandom } from "./random.ts";
 import type { RunEnd } from "./random-run.ts";
 import type { StateSpace } from "./state-space.ts";
 import { type StuckRun, type StuckRunOptions, StuckRuns } from "./stuck-runs.ts";

@@ -1,8 +1,8 @@
 // One random run through the state space, and the statistics of all finished runs.
 
 import type { Model } from "../model/definition/model.ts";
+import { createRandom, type Random } from "../platform/random.ts";
 import type { StepPicker } from "./guide.ts";
-import { createRandom, type Random } from "./random.ts";
 import type { RunFailure, StateSpace } from "./state-space.ts";
 
 /** Together with its number, these determine a run. */

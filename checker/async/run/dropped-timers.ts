@@ -4,7 +4,7 @@
 // are run out after each run. search/module-timers.ts finds out which those are.
 
 import { attempt } from "../../loader/project/lookups.ts";
-import { createRandom } from "../../simulate/random.ts";
+import { createRandom } from "../../platform/random.ts";
 import type { SourceLocation } from "../result.ts";
 import { findCallSite } from "../sandbox/call-site.ts";
 import { refuse } from "../sandbox/escapes.ts";

@@ -4,7 +4,7 @@
 // - processes: the process with the highest priority runs, and at about two points it drops to the
 //   lowest, as in probabilistic concurrency testing (PCT).
 
-import { createRandom, type Random } from "../../simulate/random.ts";
+import { createRandom, type Random } from "../../platform/random.ts";
 import type { Choice, Picker } from "../run/choice.ts";
 
 const STRATEGIES = ["uniform", "events", "processes"] as const;

@@ -13,8 +13,8 @@ import { buildState } from "../../model/state/build-state.ts";
 import type { StateLeaf } from "../../model/state/leaves.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { tryWithTimeout } from "../../model/timeout.ts";
+import { createRandom } from "../../platform/random.ts";
 import type { Search } from "../../search/search.ts";
-import { createRandom } from "../../simulate/random.ts";
 
 const SAMPLED_STATES = 200;
 const SAMPLED_RUNS = 16;

@@ -1,7 +1,6 @@
 // Suggests lower constants. It builds the spec with each whole number lowered, and sees which of the
 // parts that multiply the states get a smaller type.
 import { getSpecFunction, instance } from "../../../specs/language/instance.ts";
-import { mix } from "../../model/audit/novelty.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { formatConstantsArgument } from "../../model/definition/constants-text.ts";
 import { getDeclaredOptions } from "../../model/definition/declared-options.ts";
@@ -13,6 +12,7 @@ import { applyOrCut, CutStep, findBound } from "../../model/semantics/overflow.t
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import { buildState } from "../../model/state/build-state.ts";
 import { tryWithTimeout } from "../../model/timeout.ts";
+import { createRandom } from "../../platform/random.ts";
 import type { GrowthFactor } from "../../result.ts";
 import { PROBE_TIMEOUT_MS } from "./probes.ts";
 import { findLeaves, listStateTypes } from "./smaller-models.ts";
@@ -106,9 +106,8 @@ const countSingletons = (variables: Variables): number =>
  * and the error would then ask to raise it again.
  */
 const takeWalks = (model: Model): void => {
-  let draws = 0;
-  const choose = <T>(items: readonly T[]): T | undefined =>
-    items[mix(mix(1, ++draws), 1) % items.length];
+  const random = createRandom(1, 0);
+  const choose = <T>(items: readonly T[]): T | undefined => items[random.below(items.length)];
   const [initial] = model.initials;
   for (let walk = 0; walk < WALKS; walk++) {
     let state = buildState(model.variables, initial, "init");

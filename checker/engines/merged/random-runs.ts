@@ -1,7 +1,8 @@
 // Tests a complete merged graph on random real runs: it must cover each of their states. The runs are
 // the same every time. They also reach most witnesses and premises, and meet an overflow that is common.
-import { mix } from "../../model/audit/novelty.ts";
+
 import type { PlainState } from "../../model/state/plain-state.ts";
+import { createRandom } from "../../platform/random.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
 import type { RealSteps } from "../real/real-steps.ts";
 import type { MergedGraph } from "./merged-graph.ts";
@@ -17,8 +18,8 @@ export function* findUncoveredRun(
   graph: MergedGraph,
   checkGoals: (state: PlainState) => void,
 ): Generator<void, readonly Int32Array[] | undefined> {
-  let draws = 0;
-  const pick = <T>(items: readonly T[]): T => items[(mix(mix(1, ++draws), 1) >> 4) % items.length];
+  const random = createRandom(1, 0);
+  const pick = <T>(items: readonly T[]): T => items[random.below(items.length)];
   let run: Int32Array[] = [];
   const stepCount = Math.min(MAX_STEPS, Math.max(MIN_STEPS, graph.table.count));
   for (let step = 0; step < stepCount; step++) {

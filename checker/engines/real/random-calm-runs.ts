@@ -1,5 +1,5 @@
 // Random real runs that take faults within `faultsWithin`, and then go on calmly (calm-graph.ts).
-import { mix } from "../../model/audit/novelty.ts";
+import { createRandom, type Random } from "../../platform/random.ts";
 import { type CalmGraph, type CalmStep, isPossible, type Position } from "./calm-graph.ts";
 
 const MAX_CALM_MOVES = 30;
@@ -8,19 +8,18 @@ const MOVES_PER_TIMEOUT = 4;
 
 export class RandomCalmRuns {
   readonly #graph: CalmGraph;
-  readonly #seed: number;
-  #draws = 0;
+  readonly #random: Random;
 
   constructor(graph: CalmGraph, seed: number) {
     this.#graph = graph;
-    this.#seed = seed;
+    this.#random = createRandom(seed, 0);
   }
 
   /** Takes random steps, but none that crosses the bound or makes the rest pointless. */
   *takeFaults(initials: readonly Int32Array[], maxSteps: number): Generator<void, Position> {
     const graph = this.#graph;
     let at = graph.start([this.#pick(initials)!]);
-    for (let left = this.#draw(maxSteps + 1); left > 0; left--) {
+    for (let left = this.#random.below(maxSteps + 1); left > 0; left--) {
       const step = this.#pickStep(graph.listSteps(at));
       const next = step && graph.moveTo(at, step.target);
       if (next && !next.hasCrossed && !graph.isDone(next)) at = next;
@@ -34,7 +33,7 @@ export class RandomCalmRuns {
     let at = start;
     for (let moves = 0; moves < MAX_CALM_MOVES && !graph.isDone(at); moves++) {
       let step = this.#pickStep(graph.listOwnSteps(at));
-      if (step === undefined || this.#draw(MOVES_PER_TIMEOUT) === 0) {
+      if (step === undefined || this.#random.below(MOVES_PER_TIMEOUT) === 0) {
         const wait = yield* graph.settle(at);
         at = wait?.position ?? at;
         step = wait ? this.#pickStep(wait.timeouts) : step;
@@ -54,10 +53,6 @@ export class RandomCalmRuns {
   }
 
   #pick<T>(items: readonly T[]): T | undefined {
-    return items[this.#draw(items.length)];
-  }
-
-  #draw(count: number): number {
-    return (mix(mix(this.#seed, ++this.#draws), 1) >>> 4) % count;
+    return items[this.#random.below(items.length)];
   }
 }

@@ -6,7 +6,7 @@
 // no node leads without a majority.
 //
 // Nothing here is trusted, because every lemma that a proof uses is proved too.
-import type { Random } from "../../simulate/random.ts";
+import type { Random } from "../../platform/random.ts";
 import * as T from "../logic/terms.ts";
 import { createStateFact, type Fact } from "../system/system.ts";
 import type { Atom, Sample } from "./atoms.ts";

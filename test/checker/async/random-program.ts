@@ -1,7 +1,7 @@
 // Small random scenarios that use every feature of the world, and share no memory.
 import { EventEmitter } from "node:events";
 import type { ExploreOptions, Scenario } from "../../../checker/async/index.ts";
-import { createRandom } from "../../../checker/simulate/random.ts";
+import { createRandom } from "../../../checker/platform/random.ts";
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 

@@ -17,7 +17,7 @@ import {
   type Model,
   type ModelAction,
 } from "../../../checker/model/definition/model.ts";
-import { createRandom } from "../../../checker/simulate/random.ts";
+import { createRandom } from "../../../checker/platform/random.ts";
 import { StateCache } from "../../../checker/simulate/state-cache.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 

@@ -12,7 +12,7 @@ import {
 import { buildState } from "../../../checker/model/state/build-state.ts";
 import type { PlainState } from "../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../checker/model/state/state-key.ts";
-import { createRandom } from "../../../checker/simulate/random.ts";
+import { createRandom } from "../../../checker/platform/random.ts";
 import { lamportMutex } from "../../../specs/clocks/lamport-mutex/lamport-mutex.ts";
 import {
   casPaxosOpen,

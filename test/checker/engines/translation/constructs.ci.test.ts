@@ -11,7 +11,7 @@ import { buildLayout } from "../../../../checker/engines/compiled/state/encoding
 import { createTranslator } from "../../../../checker/engines/translation/translator.ts";
 import { tryPredicate } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { createRandom } from "../../../../checker/simulate/random.ts";
+import { createRandom } from "../../../../checker/platform/random.ts";
 import {
   instance,
   mapOf,

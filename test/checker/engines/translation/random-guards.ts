@@ -1,6 +1,6 @@
 // Generates small specs whose guards and properties are random JavaScript source. The effects are
 // fixed and symmetric. With `mayMisbehave`, a guard may also throw or return something else.
-import { createRandom, type Random } from "../../../../checker/simulate/random.ts";
+import { createRandom, type Random } from "../../../../checker/platform/random.ts";
 import {
   type AnySpec,
   boolean,

@@ -19,8 +19,8 @@ import type { Model } from "../../../../checker/model/definition/model.ts";
 import { isActionEnabled } from "../../../../checker/model/semantics/step.ts";
 import { listPermutations } from "../../../../checker/model/symmetry/permutation.ts";
 import { permuteArguments, permuteState } from "../../../../checker/model/symmetry/permute.ts";
+import { createRandom, type Random } from "../../../../checker/platform/random.ts";
 import type { Search } from "../../../../checker/search/search.ts";
-import { createRandom, type Random } from "../../../../checker/simulate/random.ts";
 import { isLarge, listSeeds, listSeedsUntil, seedCount } from "../../../large.ts";
 import {
   runReference,

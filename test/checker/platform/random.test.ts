@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createRandom } from "../../../checker/simulate/random.ts";
+import { createRandom } from "../../../checker/platform/random.ts";
 
 /** The first random numbers that a simulation with this seed draws in the given run. */
 const stream = (seed: number, run: number, length = 8) => {

@@ -1,4 +1,4 @@
-// The seeded random numbers of a simulation.
+// Seeded random numbers, so that every random run can be repeated.
 
 export interface Random {
   /** Returns an integer in [0, n). */
