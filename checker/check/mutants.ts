@@ -9,6 +9,15 @@ import type { CheckOptions, Result, Trace, Verdict } from "../result.ts";
 import { check, checkTrustingCatalogue } from "./check.ts";
 import { FAILING_VERDICTS } from "./verdict.ts";
 
+/**
+ * Whether the check has noticed the bug. Under `faultsWithin` a stuck election keeps timing out, so
+ * it has no loop, only a run whose term rises until its type ends. The verified base recovers within
+ * the same type, so that run is the mutation's doing.
+ */
+const isBrokenIn = (result: Result, property: string): boolean =>
+  FAILING_VERDICTS.includes(result.properties[property]?.verdict) ||
+  result.risingRun?.property === property;
+
 /** The properties that a mutant breaks besides the one in `breaks`. */
 export interface OtherFailures {
   readonly found: readonly string[];
@@ -49,8 +58,7 @@ export const findOtherFailures = async (
     states += result.states;
     seconds += result.seconds;
     const properties = Object.entries(result.properties);
-    for (const [name, { verdict }] of properties)
-      if (FAILING_VERDICTS.includes(verdict)) found.add(name);
+    for (const [name] of properties) if (isBrokenIn(result, name)) found.add(name);
     if (
       result.verdict !== "error" &&
       properties.every(([, { verdict }]) => verdict !== "incomplete")
@@ -118,6 +126,11 @@ export interface MutantResult {
   readonly expectedAfter?: number;
   /** The number of actions in the shortest counterexample. Absent for an unreached witness. */
   readonly foundAfter?: number;
+  /**
+   * Set if the property is broken by a run in which a number keeps rising, and not by a loop. That
+   * run is the `trace`, and the `verdict` is `"incomplete"`.
+   */
+  readonly rising?: true;
   /** The cost of the search for the broken property alone. */
   readonly cost: { readonly states: number; readonly seconds: number };
   /** The other properties that the mutant declares to break, and those that it does break. */
@@ -133,7 +146,7 @@ export interface MutantResult {
   readonly states: number;
   /** The duration of all searches together, including the base's. */
   readonly seconds: number;
-  /** The shortest counterexample. */
+  /** The shortest counterexample, or the rising run. */
   readonly trace?: Trace;
   /** How the outcome differs from what the mutant declares, or the error. */
   readonly message?: string;
@@ -156,12 +169,14 @@ export const checkMutant = async (
   const { base: knownBase, ...limits } = options;
   const base = knownBase ?? (await checkTrustingCatalogue(mutant.base, limits));
   const primary = await check(mutant, { ...limits, properties: [mutant.breaks] });
-  const isBroken = FAILING_VERDICTS.includes(primary.verdict);
+  const risingRun = base.verdict === "verified" ? primary.risingRun : undefined;
+  const isBroken = FAILING_VERDICTS.includes(primary.verdict) || risingRun !== undefined;
   const also: OtherFailures = isBroken
     ? await findOtherFailures(mutant, limits)
     : { found: [], states: 0, seconds: 0 };
-  const [trace] = primary.violations;
-  const foundAfter = trace && trace.steps.length - 1;
+  const [violation] = primary.violations;
+  const foundAfter = violation && violation.steps.length - 1;
+  const trace = violation ?? risingRun;
   const { after: expectedAfter, also: expected } = mutant;
   const failure = explainWhyNotKilled(base, primary, isBroken, expectedAfter, foundAfter);
   const message = failure ?? also.message ?? describeAlsoMismatch(expected, also.found);
@@ -175,6 +190,7 @@ export const checkMutant = async (
     asPromised: message === undefined,
     ...(expectedAfter === undefined ? {} : { expectedAfter }),
     ...(foundAfter === undefined ? {} : { foundAfter }),
+    ...(risingRun && { rising: true as const }),
     cost: { states: primary.states, seconds: primary.seconds },
     also: {
       expected,
@@ -201,6 +217,7 @@ const explainWhyNotKilled = (
   if (!isBroken)
     return primary.message ?? "the property still holds, so it does not detect this mutation";
   if (expectedAfter === undefined || expectedAfter === foundAfter) return undefined;
+  if (primary.risingRun) return "a rising run has no fixed length, so remove after from the mutant";
   return `expected a counterexample of length ${expectedAfter}, found ${foundAfter ?? "none"}`;
 };
 

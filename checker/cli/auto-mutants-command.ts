@@ -129,6 +129,7 @@ const mutateSpec = async (
   );
   const counts = { killed: 0, survived: 0, undecided: 0 };
   const killedBy = { property: 0, deadlock: 0, witness: 0, error: 0 };
+  let rising = 0;
   for (const [index, mutant] of mutants.entries()) {
     status.show((width) =>
       `${spec}: mutant ${index + 1} of ${mutants.length}, ${counts.survived} survived`.slice(
@@ -142,6 +143,7 @@ const mutateSpec = async (
     if (signal.aborted) break;
     counts[outcome.outcome]++;
     if (outcome.outcome === "killed") killedBy[outcome.killedBy]++;
+    if (outcome.outcome === "killed" && outcome.rising) rising++;
     const { site, operator, replacement } = mutant;
     const result: AutoMutantResult = {
       schema: 1,
@@ -165,6 +167,7 @@ const mutateSpec = async (
     mutants: mutants.length,
     ...counts,
     killedBy,
+    ...(rising > 0 && { rising }),
     maxStates: options.states,
     instances: plan.baselines.map(({ instance }) => instance.target),
     leftOut: plan.leftOut,

@@ -25,6 +25,8 @@ export interface Kill {
   readonly verdict: Verdict;
   readonly property?: string;
   readonly message?: string;
+  /** Set if the property is broken by a run in which a number keeps rising, and not by a loop. */
+  readonly rising?: true;
 }
 
 export type MutantOutcome =
@@ -55,6 +57,8 @@ export interface AutoMutantSummary {
   readonly undecided: number;
   /** Splits `killed` by its cause. */
   readonly killedBy: Readonly<Record<KillCause, number>>;
+  /** How many of the kills by a property are rising runs. Absent if none is. */
+  readonly rising?: number;
   /** The limit on the states of each search. */
   readonly maxStates: number;
   /** The instances that mutants were checked on, smallest first. */

@@ -258,6 +258,11 @@ const checkMutant = async (
         target,
         message: `a loop did not end after ${MAX_EVALUATIONS} evaluations`,
       };
+    } else if (result.risingRun !== undefined && original.verdict === "verified") {
+      // The original recovers within the same types, so this run is the mutant's doing.
+      const { verdict, risingRun } = result;
+      const property = risingRun.property!;
+      return { outcome: "killed", killedBy: "property", target, verdict, property, rising: true };
     } else if (result.verdict === "incomplete") {
       const message =
         result.stoppedBy === undefined

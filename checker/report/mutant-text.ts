@@ -2,6 +2,7 @@
 import { match } from "ts-pattern";
 import type { MutantResult } from "../check/mutants.ts";
 import type { AutoMutantResult, AutoMutantSummary, SurvivorKind } from "../mutation/results.ts";
+import type { RisingNumber } from "../result.ts";
 import type { Colors } from "./colors.ts";
 import { escapeControlCharacters, formatCount } from "./text-layout.ts";
 
@@ -13,10 +14,11 @@ export const getMutantStatus = ({
   base,
   killed,
   asPromised,
+  rising,
 }: MutantResult): MutantStatus => {
   if (verdict === "error" || base === "error") return "error";
   if (asPromised) return "killed";
-  if (verdict === "incomplete" || base === "incomplete") return "incomplete";
+  if ((verdict === "incomplete" && !rising) || base === "incomplete") return "incomplete";
   // "differs" means that the bug was detected, but not as declared: the verdict, the length of the
   // counterexample or the other broken properties differ.
   return killed || verdict !== "verified" ? "differs" : "survived";
@@ -56,12 +58,18 @@ export const formatMutantResult = (
   ];
   return [
     row.join("  ").trimEnd(),
+    ...(result.trace?.why?.rising ? [colors.dim(formatRise(result.trace.why.rising))] : []),
     ...(also.stoppedBy === undefined ? [] : [colors.dim(formatStop(also.stoppedBy))]),
     ...(message === undefined
       ? []
       : message.split("\n").map((line, i) => `${i === 0 ? "  × " : "    "}${line}`)),
   ];
 };
+
+const formatRise = ({ number, values }: RisingNumber): string =>
+  escapeControlCharacters(
+    `  no loop: ${number} rises to ${values.at(-1)} after the last fault, and the goal is still missed`,
+  );
 
 /** The rest of the error is left out. It advises a wider domain, which the bug would overflow too. */
 const formatStop = (error: string): string =>
@@ -70,7 +78,8 @@ const formatStop = (error: string): string =>
 const STATUS_WIDTH = "incomplete".length;
 const DETECTION_WIDTH = "after 10 actions".length;
 
-const formatDetection = ({ verdict, foundAfter }: MutantResult): string => {
+const formatDetection = ({ verdict, foundAfter, rising }: MutantResult): string => {
+  if (rising) return "by a rising run";
   // With an error, the trace leads to the error and not to a violation.
   if (foundAfter !== undefined && verdict !== "error")
     return `after ${formatCount(foundAfter, "action")}`;
@@ -140,6 +149,9 @@ export const formatAutoSummary = (summary: AutoMutantSummary): string[] => {
       ? [`left out, too large for the limits (${maxStates} states): ${leftOut.join(", ")}`]
       : []),
     `killed by a property ${property}, by a deadlock ${deadlock}, by a lost witness ${witness}, by an error ${error}`,
+    ...(summary.rising
+      ? [`of those by a property, ${summary.rising} by a rising run, not a loop`]
+      : []),
     `${spec}: killed ${killed} of ${formatCount(mutants, "mutant")}${rate}, ${survived} survived, ${undecided} undecided${notRun > 0 ? `, ${notRun} not run` : ""}`,
   ].map(escapeControlCharacters);
 };

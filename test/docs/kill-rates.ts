@@ -6,7 +6,7 @@ import type { AutoMutantSummary } from "../../checker/mutation/results.ts";
 
 export type KillRate = Omit<
   AutoMutantSummary,
-  "schema" | "type" | "spec" | "killedBy" | "simulated"
+  "schema" | "type" | "spec" | "killedBy" | "rising" | "simulated"
 > & {
   /** A hash of the code that was measured. */
   readonly source: string;
