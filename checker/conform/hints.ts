@@ -14,6 +14,7 @@ import type { Approximation } from "./approximation.ts";
 import type { ExpectedAction, ExpectedSteps } from "./expected-steps.ts";
 import { hasAllArguments, type NamedAction } from "./named-steps.ts";
 import { NOTHING_OBSERVED, type ObservedValues, parseView } from "./observation.ts";
+import { getRedeliveryAction, Redelivery } from "./redelivery.ts";
 import { type StatePart, splitIntoParts } from "./state-parts.ts";
 import type { InferredPaths } from "./step-search.ts";
 import { rejectWrongTypes } from "./wrong-types.ts";
@@ -125,6 +126,7 @@ export class HintParser {
   }
 
   private parseAction(hint: Untyped, location: string): ExpectedAction {
+    if (hint instanceof Redelivery) return this.parseRedelivery(hint, location);
     if (typeof hint === "string") return this.parseAction({ action: hint }, location);
     if (typeof hint !== "object" || hint === null || typeof hint.action !== "string") {
       throw new SpecError(
@@ -140,6 +142,12 @@ export class HintParser {
     return this.intern(action, args, mayRepeat);
   }
 
+  private parseRedelivery({ action: name, message }: Redelivery, location: string): ExpectedAction {
+    const [duplicate, parameters] = this.findAction(name, location);
+    const args = parseView(parameters, { [duplicate.parameters[0].name]: message }, location);
+    return this.intern(getRedeliveryAction(duplicate), args);
+  }
+
   private findAction(name: string, location: string): readonly [ModelAction, StatePart] {
     const found = this.actions.get(name);
     if (found) return found;
@@ -147,7 +155,9 @@ export class HintParser {
   }
 
   private intern(action: ModelAction, args: ObservedValues, mayRepeat = false): ExpectedAction {
-    const key = `${action.index}${mayRepeat ? "*" : ""}(${args.leaves.length === 0 ? "" : args.key})`;
+    const isRedelivery = action !== this.model.actions[action.index];
+    const mark = isRedelivery ? "^" : mayRepeat ? "*" : "";
+    const key = `${action.index}${mark}(${args.leaves.length === 0 ? "" : args.key})`;
     const cached = this.expectedByKey.get(key);
     if (cached) return cached;
     const expected = { action, args, allArgs: assembleArguments(action, args), mayRepeat, key };
