@@ -212,7 +212,10 @@ const findDuplicates = (steps: readonly ListedStep[]): Set<ListedStep> => {
 };
 
 /** Lists the latest steps of a run with the spec's moves, and then the step that has failed. */
-export const formatFollowedRun = (follower: MessageFollower, failed?: ListedStep): string[] => {
+export const formatFollowedRun = (
+  follower: Pick<MessageFollower, "history" | "candidates">,
+  failed?: ListedStep,
+): string[] => {
   const followed = follower.history.map(({ step }) => step);
   const duplicates = findDuplicates(failed ? [...followed, failed] : followed);
   const describe = (step: ListedStep): string =>

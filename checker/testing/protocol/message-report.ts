@@ -6,10 +6,12 @@ import { NO_COLORS } from "../../report/colors.ts";
 import {
   buildMismatchRows,
   formatFollowedRun,
+  formatSpecMessage,
   formatViewDifferences,
 } from "../../report/node-step-text.ts";
 import { formatList, formatRows, indent, type Row } from "../../report/text-layout.ts";
 import { type EarlyMessage, formatCodeValue } from "./durable-steps.ts";
+import type { SwappedSends } from "./message-order.ts";
 import type { MessageRun, RunFailure } from "./message-run.ts";
 
 const TRANSLATION_ADVICE =
@@ -66,6 +68,15 @@ export const formatFailure = (run: MessageRun, seed: number, notes: readonly Row
         ...formatRows([["too early", describeEarlyMessage(failure.early)], ...notes], NO_COLORS),
         ...formatFollowedRun(run.follower),
       ].join("\n");
+    case "order": {
+      const { history, candidates } = run.follower;
+      const untilSwap = history.slice(0, failure.swap.stepIndex + 1);
+      return [
+        `${title} when ${untilSwap.at(-1)!.step.describe()}`,
+        ...formatRows([...buildSwapRows(failure.swap), ...notes], NO_COLORS),
+        ...formatFollowedRun({ history: untilSwap, candidates }),
+      ].join("\n");
+    }
     case "step": {
       const { mismatch } = failure;
       const { step, limit } = mismatch;
@@ -84,6 +95,16 @@ export const formatFailure = (run: MessageRun, seed: number, notes: readonly Row
       ].join("\n");
     }
   }
+};
+
+const buildSwapRows = ({ overtaken, overtaking }: SwappedSends): Row[] => {
+  const [late, early] = [overtaken, overtaking].map(({ message }) => formatSpecMessage(message));
+  const { network } = overtaken.message;
+  const { name } = overtaken.taken.move.action;
+  return [
+    ["the code", `sends ${late} after ${early}`],
+    ["the design", `sends it first, in ${name}, and ${network.name} is ordered`],
+  ];
 };
 
 const describeEarlyMessage = ({ message, pending }: EarlyMessage): string =>

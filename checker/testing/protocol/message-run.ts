@@ -26,6 +26,7 @@ import {
   type EarlyMessage,
   type StepSink,
 } from "./durable-steps.ts";
+import { findSwappedSends, type SwappedSends } from "./message-order.ts";
 import type { RandomRuns } from "./simulated-spec.ts";
 import type { RunSource } from "./trials.ts";
 
@@ -45,6 +46,7 @@ export interface MessageRow extends Omit<DurableStepsOptions, "translate"> {
 export type RunFailure =
   | { readonly kind: "start"; readonly shown: ObservedValues }
   | { readonly kind: "step"; readonly mismatch: Mismatch }
+  | { readonly kind: "order"; readonly swap: SwappedSends }
   | { readonly kind: "early"; readonly early: EarlyMessage }
   | { readonly kind: "message"; readonly message: CodeMessage; readonly error: ForeignMessageError }
   | { readonly kind: "bound"; readonly step: NodeStep; readonly reason: string };
@@ -89,6 +91,9 @@ export class MessageRun {
         return describeOmissions(listOmissions(this.follower, (node) => !down.has(node)));
       },
     });
+    // Only the steps before any other failure are in the history, so a swap among them came first.
+    const swap = this.#follower && findSwappedSends(this.#follower, row.allowsResends);
+    if (swap) this.failure = { kind: "order", swap };
   }
 
   get follower(): MessageFollower {

@@ -3,6 +3,7 @@
 //
 // durable-steps.ts turns the simulator's events into steps, conform/messages/ follows them,
 // message-run.ts joins the two for one run, and message-report.ts describes a failure.
+// message-order.ts compares the order of the messages, and second-run.ts takes a seed's long run.
 import type { ScheduledStep } from "../../../impl/runtime/simulator/schedule.ts";
 import { shrinkSchedule } from "../../../impl/runtime/simulator/shrink-schedule.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -19,9 +20,11 @@ import type { ViewReader } from "../../conform/view-reader.ts";
 import type { ModelAction } from "../../model/definition/model.ts";
 import type { Row } from "../../report/text-layout.ts";
 import { DurableSteps, type StepSink } from "./durable-steps.ts";
+import { listReorderedNetworks } from "./message-order.ts";
 import { formatFailure, hasDuplicates, isDivergence } from "./message-report.ts";
 import { isBound, type MessageRow, MessageRun, type RunFailure } from "./message-run.ts";
 import type { ViewSpec } from "./row-spec.ts";
+import { takeSecondRun } from "./second-run.ts";
 import type { RandomRuns } from "./simulated-spec.ts";
 import { createClusterReader } from "./view-mapping.ts";
 
@@ -31,11 +34,27 @@ const MAX_SHRINK_WORK = 1_500_000;
 /** So many runs are searched for an invariant that a divergence goes on to break. */
 const MAX_CONSEQUENCE_SEEDS = 5;
 
+const SECOND_RUN = "the seed's second run, which is longer and looks for stalls";
+
 export interface MessageOptions {
   /** The table's `message`. */
   readonly toSpecForm: MessageRow["toSpecForm"];
   /** Whether the row's network may deliver a message twice. */
   readonly duplicates: boolean;
+}
+
+/** What the runs that have passed add up to. */
+interface RunTally {
+  /** The actions that some run has taken. */
+  readonly taken: Set<string>;
+  /** The types of message that only the code has sent again. */
+  readonly resent: Set<string>;
+  /** The ordered networks whose messages have arrived out of order. */
+  readonly reordered: Set<string>;
+  totalSteps: number;
+  /** The steps that the spec has not followed, and the reason in the first such run. */
+  skippedSteps: number;
+  skipReason?: string | undefined;
 }
 
 /** Returns the report of a failure, or what the runs left out. Throws if they are inconclusive. */
@@ -45,27 +64,46 @@ export const compareMessages = (
   options: MessageOptions,
 ): string | CoverageGaps => {
   const row = createMessageRow(spec, runs, options);
-  const taken = new Set<string>();
-  const resent = new Set<string>();
+  const tally: RunTally = {
+    taken: new Set(),
+    resent: new Set(),
+    reordered: new Set(),
+    totalSteps: 0,
+    skippedSteps: 0,
+  };
   let needsAllArguments = false;
   for (let seed = 0; seed < runs.seeds; seed++) {
     const run: MessageRun = new MessageRun(row, { seed }, { needsAllArguments });
     ({ needsAllArguments } = run.follower);
     if (run.failure) return reportFailure(row, runs, run, seed);
-    const failure = run.otherFailure ?? seekStall(row, runs, seed);
-    if (failure !== undefined) return `seed ${seed}: ${failure}`;
-    for (const candidate of listAncestry(run.follower.candidates[0])) {
-      for (const { action } of candidate.moves) taken.add(action.name);
-      addDiscards(run.moves, candidate, taken);
-      for (const { network, value } of candidate.resent)
-        if (!hasDuplicates(row.model, network.name)) resent.add(value.type);
-    }
+    if (run.otherFailure !== undefined) return `seed ${seed}: ${run.otherFailure}`;
+    addToTally(tally, run);
+    tally.totalSteps += run.recorder.steps.length;
+    if (!runs.hasSecondRun) continue;
+
+    const second = takeSecondRun(row, seed, needsAllArguments);
+    if (second.diverges) return reportFailure(row, runs, second.followed!, seed, SECOND_RUN);
+    if (second.otherFailure !== undefined) return `seed ${seed}: ${second.otherFailure}`;
+    if (second.followed) addToTally(tally, second.followed);
+    tally.totalSteps += second.stepCount;
+    tally.skippedSteps += second.rest?.stepCount ?? 0;
+    tally.skipReason ??= second.rest && `seed ${seed}: ${second.rest.reason}`;
   }
-  if (taken.size === 0)
+  if (tally.taken.size === 0)
     throw new SpecError(
       `no run took an action of ${row.model.target}. Check the table's \`message\` and \`view\`, and the row's commands.`,
     );
-  return findGaps(row, spec.source.reader, taken, resent);
+  return findGaps(row, spec.source.reader, tally);
+};
+
+const addToTally = ({ taken, resent, reordered }: RunTally, run: MessageRun): void => {
+  for (const candidate of listAncestry(run.follower.candidates[0])) {
+    for (const { action } of candidate.moves) taken.add(action.name);
+    addDiscards(run.moves, candidate, taken);
+    for (const { network, value } of candidate.resent)
+      if (!hasDuplicates(run.moves.model, network.name)) resent.add(value.type);
+  }
+  for (const network of listReorderedNetworks(run.follower)) reordered.add(network);
 };
 
 /** An ignored message counts as lost. But it has also taken an action that only discards it. */
@@ -110,18 +148,12 @@ const createMessageRow = (
   };
 };
 
-/** The second run of a seed is followed only once it has stalled, to find the cause. */
-const seekStall = (row: MessageRow, runs: RandomRuns, seed: number): string | undefined => {
-  const failure = runs.seekStall(seed);
-  if (failure === undefined) return undefined;
-  return new MessageRun(row, { seed, seeksStalls: true }).otherFailure ?? failure;
-};
-
 const reportFailure = (
   row: MessageRow,
   runs: RandomRuns,
   run: MessageRun,
   seed: number,
+  runName?: string,
 ): string => {
   if (isBound(run.failure!) && run.hasStalled) {
     const stall = `seed ${seed}: ${run.otherFailure}`;
@@ -134,6 +166,7 @@ const reportFailure = (
   const isWrong = isDivergence(shortest.failure!);
   const notes: Row[] = [
     ["leads to", isWrong && runs.shrinks ? findConsequence(row, runs, shortest, seed) : undefined],
+    ["found in", runName],
     ["shrunk", shortest === run ? undefined : `from ${run.recorder.steps.length} steps`],
   ];
   const report = formatFailure(shortest, seed, notes);
@@ -146,6 +179,7 @@ const getSymptom = (failure: RunFailure | undefined): string | undefined => {
   if (failure?.kind === "message")
     return failure.error.kind === "value" ? failure.message.type : undefined;
   if (failure?.kind === "early") return `early ${failure.early.message.type}`;
+  if (failure?.kind === "order") return `late ${failure.swap.overtaken.message.value.type}`;
   if (failure?.kind !== "step") return undefined;
   const { step, violation } = failure.mismatch;
   return [step.cause, step.received[0]?.value.type, violation?.invariants].join();
@@ -224,8 +258,7 @@ const findConsequence = (
 const findGaps = (
   { model, messages, getInvariants, showsMemory }: MessageRow,
   { gaps }: ViewReader,
-  taken: ReadonlySet<string>,
-  resent: ReadonlySet<string>,
+  { taken, resent, reordered, totalSteps, skippedSteps, skipReason }: RunTally,
 ): CoverageGaps => {
   const moves = new SpecMoves(model, messages);
   const isNetwork = (variable: string) => messages.networks.some(({ name }) => name === variable);
@@ -239,6 +272,8 @@ const findGaps = (
     notObserved: gaps.notObserved.filter((name) => !isNetwork(name)),
     messages: {
       resent: [...resent],
+      reordered: [...reordered],
+      notCompared: skipReason ? { steps: skippedSteps, totalSteps, reason: skipReason } : undefined,
       uncheckedInvariants: [...unchecked],
       neededFields,
       mayNeedMemory: !showsMemory() && !neededFields.every(isNetwork),

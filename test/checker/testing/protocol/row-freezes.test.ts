@@ -70,7 +70,7 @@ describe("a correct chain", () => {
   test("conforms although clients repeat their writes", async () => {
     const simulated = { ...row, seeds: 2, constants: { nodes: 3, writes: 120 } };
     expect(await runTable({ ...table, simulated })).toEqual([
-      "  never replied  last, wrongNode\n  never taken    remove\n  never changed  up",
+      "  never replied  last, wrongNode\n  replies        not checked, except for what the view shows of them: the table has no `model`\n  never taken    remove\n  never changed  up",
     ]);
   });
 

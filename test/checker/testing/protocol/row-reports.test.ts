@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { natural, protocol, schema, z } from "../../../../impl/entries/kit.ts";
 import { range, sentMessages, setOf, spec, subsets } from "../../../../specs/language/index.ts";
+import { createShopTable } from "./messages/shop.ts";
 import { runTable } from "./tables.ts";
 
 /** Each request stores one record for each of the lists that `getNext` returns. */
@@ -125,4 +126,18 @@ test.each([
   });
   await expect(result).rejects.toThrow(/shrunk from.*matches add.*is disabled: small/s);
   expect(explanations).toBe(1);
+});
+
+test("a pass says that replies are not checked if, and only if, the table has no model", async () => {
+  const table = createShopTable("plain", "lock");
+  const model = {
+    initial: 0,
+    apply: () => ({ state: 0, result: { type: "done" } }),
+    open: [],
+    partOf: () => "all",
+  };
+  expect((await runTable(table)).join("\n")).toMatch(
+    /replies +not checked, except for what the view shows of them: the table has no `model`/,
+  );
+  expect((await runTable({ ...table, model })).join("\n")).not.toContain("replies");
 });

@@ -195,7 +195,9 @@ describe.each([
   );
 
   test("needs no model, and still finds a bug without one", async () => {
-    expect(await run({ ...table, model: undefined })).toEqual([]);
+    expect(await run({ ...table, model: undefined })).toEqual([
+      expect.stringMatching(/^ +replies +not checked.*$/),
+    ]);
     await expect(
       run({ ...table, model: undefined, protocol: createCounter((count) => count + 2) }),
     ).rejects.toThrow("no step of the spec explains");

@@ -90,7 +90,9 @@ describe("an invariant over memory", () => {
 
   test("is checked if the view shows the memory", async () => {
     const shown = { ...options, showsMemory: true };
-    expect(await runForText(createLockTable("plain", shown))).not.toMatch(/not checked|not obs/);
+    expect(await runForText(createLockTable("plain", shown))).not.toMatch(
+      /^ +(not checked|not obs)/m,
+    );
     expect(await findFailure(createLockTable("needs only one grant", shown))).toMatch(
       /receives Grant.*\n +the code .*holds to true.*\n.*\n +leads to .* mutualExclusion does not hold/,
     );
