@@ -13,13 +13,15 @@ import {
   listExemptWitnesses,
 } from "../../model/definition/declared-options.ts";
 import { describeScenario } from "../../model/definition/scenario.ts";
+import { inheritBounds } from "./inherited-bounds.ts";
 import { type AnyInstance, isSpec } from "./module-exports.ts";
 import { matchesName, type ResolvedTarget } from "./resolve-targets.ts";
 
 /**
  * Instantiates the target's spec with other constants. If the target names an instance, the new one
  * keeps its bounds, but not its `expect`, which was measured with the old constants. If it names a
- * protocol, the new instance gets the bounds that the protocol's instances share.
+ * file or a protocol, inherited-bounds.ts chooses the bounds. A log is not held to a search's bounds,
+ * so with `isForLog` only a shared `bounds` function applies.
  *
  * The constants replace all of the target's own. `notify` reports those that are dropped.
  */
@@ -28,6 +30,7 @@ export const instantiateWithConstants = (
   constants: unknown,
   notify?: (message: string) => void,
   createSpec = findSpecFunction(resolved, constants),
+  { isForLog = false } = {},
 ): AnyInstance => {
   const { exports } = resolved;
   const { template, functionName } = findNamedExport(resolved);
@@ -51,7 +54,12 @@ export const instantiateWithConstants = (
   for (const note of describeUnexpectedStrings(resolved, spec, constants)) notify?.(note);
   const options: AnyInstance["options"] =
     template === undefined
-      ? { ...findSharedDeadlockReason(specInstances), ...findSharedBounds(specInstances) }
+      ? {
+          ...findSharedDeadlockReason(specInstances),
+          ...(isForLog
+            ? findSharedBounds(specInstances)
+            : inheritBounds(resolved, specInstances, constants, notify)),
+        }
       : adaptOptions(template, constants, notify);
   const { name: _name, expect: _expect, ...bounds } = options;
   return instancesOf(template?.address?.module ?? exports.module)(

@@ -33,7 +33,9 @@ export const findFollowedTarget = async (
   const constants = named.instance.constants as Record<string, unknown>;
   // The constants of a protocol's small instances are of no interest to someone who checks a log.
   const notify = resolved.name === undefined ? undefined : sources.notify;
-  const bounded = instantiateWithConstants(resolved, constants, notify, specOf as never);
+  const bounded = instantiateWithConstants(resolved, constants, notify, specOf as never, {
+    isForLog: true,
+  });
   // The defaults are left out of the name.
   const own = Object.fromEntries(Object.keys(given).map((key) => [key, constants[key]]));
   const { name, target: fullName } = instance(() => bounded.spec, own as never);
