@@ -39,7 +39,7 @@ export const suggestMergedEngine = (
 };
 
 /** The engine gives up at such an effect, which `findRefusal` cannot see. So this runs a sample. */
-const mayEffectReadNetwork = (model: Model, runs: SampledRuns): boolean => {
+export const mayEffectReadNetwork = (model: Model, runs: SampledRuns): boolean => {
   let hasRead = false;
   const networks = listNetworks(model);
   const watch = (network: Untyped) =>
