@@ -5,7 +5,7 @@ import {
   isPartEffect,
   PROGRAM_CHECKS,
 } from "../../specs/language/process-metadata.ts";
-import type { Model } from "../model/definition/model.ts";
+import { hasFaultBound, type Model } from "../model/definition/model.ts";
 import type { CheckOptions, Result } from "../result.ts";
 import type { Cost, Search, SearchTimes } from "../search/search.ts";
 import type { EngineRun } from "./engine-run.ts";
@@ -61,16 +61,24 @@ export const buildGrowth = async (
 export const buildMergedGrowth = async (
   model: Model,
   sampleStates: EngineRun["sampleMergedStates"],
-  { verdict, stoppedBy, merged }: Result,
+  { verdict, stoppedBy, merged, properties }: Result,
   options: CheckOptions,
 ): Promise<Result["growth"]> => {
   if (verdict !== "incomplete" || stoppedBy === undefined || NO_GROWTH_OPTION in options)
     return undefined;
-  if (merged === undefined || merged.isFinished || merged.states < MIN_STATES_FOR_GROWTH)
-    return undefined;
+  if (merged === undefined || merged.isFinished) return undefined;
+  // Even a few states within `faultsWithin` may have a long recovery.
+  if (merged.states < MIN_STATES_FOR_GROWTH && !hasFaultBound(model)) return undefined;
   const counter = sampleStates?.();
   if (counter === undefined) return undefined;
-  const { explainMergedGrowth } = await import("./growth/explain-growth.ts");
+  const { explainMergedGrowth, explainUnfinishedRecovery } = await import(
+    "./growth/explain-growth.ts"
+  );
+  const open = Object.values(properties).filter((one) => one.verdict === "incomplete");
+  const isOnlyLivenessOpen = open.length > 0 && open.every(({ kind }) => kind === "liveness");
+  if (counter.isSearchComplete && isOnlyLivenessOpen && hasFaultBound(model))
+    return explainUnfinishedRecovery(model, merged.states);
+  if (merged.states < MIN_STATES_FOR_GROWTH) return undefined;
   const sources = PROGRAM_CHECKS in model.spec ? await listSources(model) : undefined;
   return explainMergedGrowth(model, counter, sources);
 };

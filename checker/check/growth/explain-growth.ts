@@ -4,14 +4,15 @@
 // the locals that dead-locals.ts finds, and symmetry. The rest changes what is checked, so each line
 // says which bugs it hides. probes.ts lets the advice try the spec's code on sampled states.
 import { hasLiveness, type Model } from "../../model/definition/model.ts";
-import type { GrowthReport } from "../../result.ts";
+import type { GrowthFactor, GrowthReport } from "../../result.ts";
 import type { ProjectionCounter, Search, StatePart } from "../../search/search.ts";
 import { formatNewBound } from "./bound-text.ts";
 import { type DeadLocal, findDeadLocals } from "./dead-locals.ts";
 import { MIN_FACTOR, measureFactor, measureFactors } from "./factors.ts";
+import { listBoundedNumbers, suggestLowerFaultBound } from "./fault-bound-advice.ts";
 import { suggestMergedEngine } from "./merged-advice.ts";
 import { suggestFewerMessages } from "./network-advice.ts";
-import { sampleRuns, takeSampleRuns } from "./probes.ts";
+import { type SampledRuns, sampleRuns, takeSampleRuns } from "./probes.ts";
 import { suggestSmallerConstants } from "./smaller-constants.ts";
 import { listStateTypes, suggestSmallerVariables } from "./smaller-models.ts";
 import { suggestSymmetry } from "./symmetry-advice.ts";
@@ -39,8 +40,7 @@ export const explainGrowth = (
     ...suggestSymbolicEngine(model, search),
     ...suggestNoFaults(model, search),
     ...suggestFewerMessages(model, search, runs, factors),
-    ...suggestSmallerVariables(model, runs, factors),
-    ...suggestSmallerConstants(model, factors),
+    ...suggestSmallerModel(model, runs, factors),
   ];
   return { states: counter.states, factors, advice };
 };
@@ -55,10 +55,31 @@ export const explainMergedGrowth = (
   const factors = measureFactors({ ...model, variables }, counter);
   const advice = [
     ...(sources ? suggestResets(findDeadLocals(model, sources), counter) : []),
-    ...suggestSmallerVariables(model, takeSampleRuns(model), factors),
-    ...suggestSmallerConstants(model, factors),
+    ...suggestSmallerModel(model, takeSampleRuns(model), factors),
   ];
   return { states: counter.states, isMerged: true, factors, advice };
+};
+
+/** The states within `faultsWithin` are complete, so their factors would not say where the time went. */
+export const explainUnfinishedRecovery = (model: Model, states: number): GrowthReport => ({
+  states,
+  isMerged: true,
+  isRecoveryUnfinished: true,
+  factors: [],
+  advice: suggestLowerFaultBound(model, listBoundedNumbers(model, takeSampleRuns(model))),
+});
+
+const suggestSmallerModel = (
+  model: Model,
+  runs: SampledRuns,
+  factors: readonly GrowthFactor[],
+): string[] => {
+  const terms = listBoundedNumbers(model, runs);
+  return [
+    ...suggestLowerFaultBound(model, terms),
+    ...suggestSmallerVariables(model, runs, factors, terms),
+    ...suggestSmallerConstants(model, factors, terms),
+  ];
 };
 
 /** Returns the advice on resets as one line, if together they save a third of the states. */

@@ -13,6 +13,8 @@ const MIN_FACTORS = 3;
 export const MIN_FACTOR = 1.1;
 /** Advice that changes what is checked must promise at least this factor. */
 export const MIN_FACTOR_TO_CHANGE_MODEL = 1.5;
+/** A record with such a factor is most of the state, so only its fields say where to look. */
+export const MIN_FACTOR_OF_BULK = 100;
 
 export const measureFactor = (counter: ProjectionCounter, parts: readonly StatePart[]): number =>
   Number((counter.states / counter.countWithout(parts)).toFixed(1));
@@ -44,7 +46,7 @@ export const measureFactors = (
         ([name]) => !(isProcess && name === AT) && !isBookkeeping(spec, path[0], path[1] ?? name),
       )
       .flatMap(([name, field]) => measure([...path, name], field, isProcess ? "local" : kind))
-      .filter(({ factor }) => factor >= MIN_FACTOR);
+      .filter(({ factor }) => factor >= MIN_FACTOR || whole.factor >= MIN_FACTOR_OF_BULK);
     return fields.some(({ factor }) => factor >= whole.factor) ? fields : [whole, ...fields];
   };
   const all = variables

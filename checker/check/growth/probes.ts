@@ -2,15 +2,12 @@
 // it is given.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { evaluatePredicate } from "../../model/call-spec.ts";
-import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
-import { applyAction } from "../../model/semantics/step.ts";
+import type { Arguments, Model } from "../../model/definition/model.ts";
 import {
   createTransitionSystem,
   type Transition,
 } from "../../model/semantics/transition-system.ts";
 import { buildState } from "../../model/state/build-state.ts";
-import type { StateLeaf } from "../../model/state/leaves.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { tryWithTimeout } from "../../model/timeout.ts";
 import { createRandom } from "../../platform/random.ts";
@@ -79,36 +76,3 @@ export const listStepsWithinBounds = (
         evaluatePredicate(name, () => holds(before, state, { name: action, args })),
       ) && model.within.every(({ name, holds }) => evaluatePredicate(name, () => holds(state))),
   );
-
-const EDIT: Omit<ModelAction, "effect"> = {
-  name: "edit",
-  index: 0,
-  environment: true,
-  upon: undefined,
-  parameters: [],
-  conditions: [],
-  by: undefined,
-};
-
-/**
- * Returns a copy of the state with one leaf changed. `edit` returns the new value, or changes a
- * collection in place and returns nothing.
- */
-export const editLeaf = (
-  model: Model,
-  state: PlainState,
-  { group, keys }: StateLeaf,
-  edit: (value: Untyped) => unknown,
-): PlainState => {
-  // The group `node[].term` with the key 1 leads through `node`, 1 and `term`.
-  const mapKeys = keys.map(([, key]) => key as string);
-  const steps = group
-    .match(/\[\]|[^.[]+/g)!
-    .map((step) => (step === "[]" ? mapKeys.shift()! : step));
-  const effect = (draft: Untyped): void => {
-    const holder = steps.slice(0, -1).reduce((part, step) => part[step], draft);
-    const value = edit(holder[steps.at(-1)!]);
-    if (value !== undefined) holder[steps.at(-1)!] = value;
-  };
-  return applyAction(model, { ...EDIT, effect }, state, {});
-};

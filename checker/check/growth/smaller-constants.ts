@@ -11,6 +11,7 @@ import { buildVariables, type Variables } from "../../model/schema/variables.ts"
 import { applyOrCut, CutStep, findBound } from "../../model/semantics/overflow.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import { buildState } from "../../model/state/build-state.ts";
+import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
 import { tryWithTimeout } from "../../model/timeout.ts";
 import { createRandom } from "../../platform/random.ts";
 import type { GrowthFactor } from "../../result.ts";
@@ -31,13 +32,15 @@ interface Candidate {
   readonly gain: number;
 }
 
+/** `terms` are the numbers that `faultsWithin` reads. Their types must stay as wide as they are. */
 export const suggestSmallerConstants = (
   model: Model,
   factors: readonly GrowthFactor[],
+  terms: readonly NumberField[],
 ): string[] => {
   if (getSpecFunction(model.instance) === undefined) return [];
   return Object.entries(model.instance.constants ?? {})
-    .flatMap(([name, value]) => findCandidate(model, factors, name, value) ?? [])
+    .flatMap(([name, value]) => findCandidate(model, factors, terms, name, value) ?? [])
     .sort(
       (one, other) => Number(one.losesRaces) - Number(other.losesRaces) || other.gain - one.gain,
     )
@@ -56,6 +59,7 @@ const listLowerValues = (value: number): number[] => {
 const findCandidate = (
   model: Model,
   factors: readonly GrowthFactor[],
+  terms: readonly NumberField[],
   name: string,
   value: unknown,
 ): Candidate | undefined => {
@@ -65,6 +69,7 @@ const findCandidate = (
     const constants = { ...(model.instance.constants as object), [name]: lower };
     try {
       const smaller = buildVariables(createSpec(constants));
+      if (terms.some((term) => isNarrowed(term, smaller))) return undefined;
       const shrunk = factors.filter(
         ({ of }) => describeTypes(smaller, of) !== describeTypes(model.variables, of),
       );
@@ -86,6 +91,9 @@ const findCandidate = (
   }
   return undefined;
 };
+
+const isNarrowed = (term: NumberField, smaller: Variables): boolean =>
+  listNumberFields(smaller).some(({ name, end }) => name === term.name && end < term.end);
 
 /** The capacity of a network does not count, because network-advice.ts knows when to lower that. */
 const describeType = (schema: Schema): string =>

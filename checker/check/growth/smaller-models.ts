@@ -1,8 +1,9 @@
 // Suggests smaller types for the parts of the state that multiply it most.
-import type { Model } from "../../model/definition/model.ts";
+import { hasFaultBound, type Model } from "../../model/definition/model.ts";
 import { listChildSchemas, type Schema, type Untyped } from "../../model/schema/schema.ts";
 import type { Variables } from "../../model/schema/variables.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
+import type { NumberField } from "../../model/state/numbers.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import type { GrowthFactor } from "../../result.ts";
 import { MIN_FACTOR_TO_CHANGE_MODEL } from "./factors.ts";
@@ -18,11 +19,13 @@ export const suggestSmallerVariables = (
   model: Model,
   runs: SampledRuns,
   factors: readonly GrowthFactor[],
+  terms: readonly NumberField[],
 ): string[] =>
   factors.flatMap(({ of, kind, factor }) => {
     const leaves = findLeaves(model.variables, of).filter((leaf) => getLeafName(leaf) === of);
     if (factor < MIN_FACTOR_TO_CHANGE_MODEL || kind !== "variable" || leaves.length === 0)
       return [];
+    if (terms.some(({ name }) => name === `${leaves[0].group}.length`)) return [];
     return describeVariable(model, of, leaves, runs) ?? [];
   });
 
@@ -46,6 +49,8 @@ const describeVariable = (
   runs: SampledRuns,
 ): string | undefined => {
   const [{ schema }] = leaves;
+  // Any number may hold a copy of a term, or rise with it.
+  if (schema.kind === "range" && hasFaultBound(model)) return undefined;
   const grows = onlyGrows(leaves, runs);
   if (schema.kind === "range" && schema.values.length > 2) {
     if (!grows)

@@ -2,12 +2,14 @@
 //
 // An epoch and a count of requests both only go up. But if the epoch is lowered by one in some
 // state, other steps are enabled or other messages are sent, while nothing changes with the count.
+
 import type { Model } from "../../model/definition/model.ts";
 import type { ScalarSchema } from "../../model/schema/schema.ts";
+import { editLeaf } from "../../model/semantics/edit-leaf.ts";
 import type { StateLeaf } from "../../model/state/leaves.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
-import { editLeaf, listStepsWithinBounds, type SampledRuns, tryProbe } from "./probes.ts";
+import { listStepsWithinBounds, type SampledRuns, tryProbe } from "./probes.ts";
 
 const MAX_COMPARISONS = 32;
 
