@@ -7,8 +7,11 @@
 // A stuck run must also *catch up*. Without its crash, a node still has a request to answer, and the
 // other steps alone would end with that request in flight. So the run takes the steps that the fault had
 // prevented, and counts if it is then stuck again.
-
+//
+// A message that a full network drops is lost too, but looks like an artefact. So it is lost by a step of its
+// own where that is possible (explicit-losses.ts), and that loss is then left out if the bug does not need it.
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { ignoreSpecErrors } from "../../model/call-spec.ts";
 import { keepProperties } from "../../model/definition/keep-properties.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
@@ -17,7 +20,9 @@ import { formatStep, isActionEnabled, listArguments } from "../../model/semantic
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { Finding } from "../../search/search.ts";
-import { endsAsClaimed } from "../../trace/confirm-trace.ts";
+import { endsAsClaimed, violatesLiveness } from "../../trace/confirm-trace.ts";
+import { findLivenessCase } from "../../trace/explain/explain-violation.ts";
+import { listDroppedMessages, replaceDropsWithLosses } from "../../trace/explicit-losses.ts";
 import { type RunStep, reconstructRun, type SpecRun } from "../../trace/reconstruct-run.ts";
 import { RealLoops } from "./real-loops.ts";
 import { RealSteps, type StepSource } from "./real-steps.ts";
@@ -43,6 +48,10 @@ const listStates = ({ initial, steps }: SpecRun): PlainState[] => [
   ...steps.map(({ after }) => after),
 ];
 
+/** Counts the steps that lead up to the violation itself, which is a loop, a deadlock or a last step. */
+const countLeadingSteps = ({ kind, loop }: Finding, { steps }: SpecRun): number =>
+  loop ?? Math.max(0, kind === "deadlock" ? steps.length : steps.length - 1);
+
 /** Returns the finding with another run, or itself. It pauses after each attempt. */
 export function* omitNeedlessFaults(
   model: Model,
@@ -51,7 +60,8 @@ export function* omitNeedlessFaults(
 ): Generator<void, Finding> {
   const editor = new RunEditor(model, finding, source);
   for (let best = editor.preferOrdinarySteps(finding); ; ) {
-    const better = yield* editor.omitOneFault(best);
+    const better: Finding | undefined =
+      (yield* editor.omitOneFault(best)) ?? editor.replaceDrops(best);
     if (better === undefined) return best;
     best = better;
   }
@@ -118,6 +128,14 @@ class RunEditor {
   *omitOneFault(finding: Finding): Generator<void, Finding | undefined> {
     const run = this.#reconstruct(finding);
     const faults = run.steps.filter(isFault).length;
+    const drops = this.#countDrops(finding, run);
+    // Without a loss the network may be full, and then drop a message instead.
+    const isBetter = (other: Finding): boolean => {
+      const otherRun = this.#reconstruct(other);
+      return (
+        otherRun.steps.filter(isFault).length < faults && this.#countDrops(other, otherRun) <= drops
+      );
+    };
     for (let at = run.steps.length - 1; at >= 0; at--) {
       if (!isFault(run.steps[at])) continue;
       const ordinary = this.#listOrdinaryMoves(run.steps[at].before);
@@ -125,11 +143,58 @@ class RunEditor {
         if (this.#replayedSteps > MAX_REPLAYED_STEPS) return undefined;
         const found = yield* this.#tryInstead(finding, run, at, instead);
         const other = found && this.preferOrdinarySteps(found);
-        if (other && this.#reconstruct(other).steps.filter(isFault).length < faults) return other;
+        if (other && isBetter(other)) return other;
         yield;
       }
     }
     return undefined;
+  }
+
+  /** Returns undefined if there are no drops, or the violation seems to need them. */
+  replaceDrops(finding: Finding): Finding | undefined {
+    if (finding.needsFullNetwork) return undefined;
+    const old = this.#reconstruct(finding);
+    const run = replaceDropsWithLosses(this.#model, old, countLeadingSteps(finding, old));
+    if (run === undefined) return undefined;
+    const states = listStates(run);
+    const other: Finding = {
+      ...finding,
+      depth: states.length,
+      run: () => states,
+      ...(finding.loop !== undefined && {
+        loop: finding.loop + run.steps.length - old.steps.length,
+      }),
+      isTaken: (step, index, args) =>
+        this.#format({ action: this.#model.actions[index], args }) ===
+        this.#format(run.steps[step - 1]),
+    };
+    return ignoreSpecErrors(() => this.#isViolation(other, run))
+      ? this.preferOrdinarySteps(other)
+      : undefined;
+  }
+
+  /** A finite run must fail in its last step, and not before. */
+  #isViolation(finding: Finding, run: SpecRun): boolean {
+    const { property, choice, loop } = finding;
+    if (loop !== undefined) {
+      const violated = findLivenessCase(this.#model, property, choice);
+      const model = { ...this.#model, liveness: violated ? [violated] : [] };
+      return violatesLiveness(model, property, listStates(run), loop);
+    }
+    const failsAt = (_: RunStep, i: number): boolean =>
+      endsAsClaimed(
+        this.#model,
+        this.#evaluator,
+        { ...run, steps: run.steps.slice(0, i + 1) },
+        finding,
+      );
+    return run.steps.findIndex(failsAt) === run.steps.length - 1;
+  }
+
+  #countDrops(finding: Finding, run: SpecRun): number {
+    return run.steps
+      .slice(0, countLeadingSteps(finding, run))
+      .flatMap((step) => listDroppedMessages(this.#model, step)).length;
   }
 
   #reconstruct({ kind, property, run, isTaken }: Finding): SpecRun {
