@@ -23,6 +23,7 @@ import {
 } from "./source/error-location.ts";
 import { createOriginalTextFinder, type OriginalTextFinder } from "./source/original-text.ts";
 import { formatStuckWarning } from "./stuck-text.ts";
+import { escapeControlCharacters } from "./text-layout.ts";
 import { createMessageFormatter, type MessageLines } from "./trace-text.ts";
 import { listSpecWarnings } from "./warnings/spec-warnings.ts";
 
@@ -31,6 +32,8 @@ export interface ReportContext {
   readonly colors: Colors;
   /** Supplies the types that JSON lacks, to tell maps from records and sets from lists. */
   readonly spec?: AnySpec;
+  /** The constants, if the instance's name leaves out all of them. */
+  readonly unnamedConstants?: string | undefined;
   /** Variables and fields to omit from traces. */
   readonly hidden?: readonly string[];
   /** Witnesses that the instance need not reach. */
@@ -84,6 +87,7 @@ export const createReportContext = (
   return {
     colors,
     spec: instance.spec,
+    unnamedConstants: describeUnnamedConstants(instance),
     exemptWitnesses: listExemptWitnesses(instance.options),
     scenario: describeScenario(instance),
     formatMessages: createMessageFormatter(instance),
@@ -101,6 +105,18 @@ export const createReportContext = (
     },
   };
 };
+
+/** A name omits each constant that is false, and is "only" if none is left. Scripts and checkpoints rely on it. */
+const describeUnnamedConstants = ({ name, constants }: Instance<AnySpec>): string | undefined => {
+  const entries = Object.entries(constants ?? {});
+  return name === "only" && entries.length > 0 && entries.every(([, value]) => value === false)
+    ? entries.map(([constant]) => `${constant}=false`).join(", ")
+    : undefined;
+};
+
+/** The first line of a report. */
+export const formatHeading = (target: string, { unnamedConstants }: ReportContext): string =>
+  escapeControlCharacters(unnamedConstants ? `${target} (${unnamedConstants})` : target);
 
 /** A test shows that the catalogue has no warnings, so its files need not be parsed. */
 export const listSourceWarnings = (instance: Instance<AnySpec>, cwd: string): string[] =>

@@ -1,7 +1,7 @@
 // Formats the output of `quorate replay`.
 import type { ReplayResult } from "../check/replay.ts";
 import type { Trace } from "../result.ts";
-import type { ReportContext } from "./context.ts";
+import { formatHeading, type ReportContext } from "./context.ts";
 import { explainViolation } from "./explanation.ts";
 import { omitHiddenVariables } from "./shown-state.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
@@ -33,7 +33,7 @@ export const formatReplayResult = (
   const counts = `${escapeControlCharacters(trace.target)} ${subject} actions=${trace.steps.length - 1}`;
   const mutant = trace.mutant === undefined ? "" : ` mutant=${JSON.stringify(trace.mutant)}`;
   return [
-    escapeControlCharacters(trace.target),
+    formatHeading(trace.target, context),
     ...formatTrace(
       omitHiddenVariables(shownTrace, context.hidden),
       context.spec,

@@ -1,11 +1,12 @@
 // What a report says about the runs beyond `faultsWithin`: a proof of recovery, or a number that keeps rising.
-import type { Result, RisingNumber, ViolationExplanation } from "../result.ts";
+import type { Result, RisingNumber, Trace, ViolationExplanation } from "../result.ts";
 import type { ReportContext } from "./context.ts";
 import { formatFailedGuard, formatReads } from "./read-text.ts";
 import { escapeControlCharacters, formatList, indent, type Row } from "./text-layout.ts";
 import { formatAction } from "./value-text.ts";
 
 const MAX_REFUSED_MESSAGES = 4;
+const MIN_FOLDED_STEPS = 2;
 
 /** Qualifies a property in the `holds` row. */
 export const describeRecoveryScope = (hasOtherBounds = false): string =>
@@ -36,6 +37,33 @@ export const formatRise = ({ number, rounds, values, limit }: RisingNumber): str
   return escapeControlCharacters(`${rise}${end}. This may be a livelock`);
 };
 
+/** Cuts a rising run off after its typical round and the next. Any other trace stays whole. */
+export const foldLaterRounds = (trace: Trace): { shown: Trace; summary: string[] } => {
+  const { rounds = [], example, number, values } = trace.why?.rising ?? {};
+  const last = trace.steps.length - 1;
+  const end = rounds.find((start) => start > example![1]) ?? last;
+  if (last - end < MIN_FOLDED_STEPS) return { shown: trace, summary: [] };
+  const goal =
+    values!.at(-1)! > values![rounds.indexOf(end)]
+      ? `, and raise ${number} to ${values!.at(-1)}`
+      : "";
+  return {
+    shown: { ...trace, steps: trace.steps.slice(0, end + 1) },
+    summary: [
+      escapeControlCharacters(
+        `  …  steps ${end + 1} to ${last} go on like this${goal}. quorate replay shows them`,
+      ),
+    ],
+  };
+};
+
+/** The messages of one action are mostly refused for one reason, so each action is shown before any repeats. */
+const selectRefusals = (all: RisingNumber["refusedMessages"]): RisingNumber["refusedMessages"] => {
+  const firsts = all.filter((one) => all.find(({ action }) => action === one.action) === one);
+  const selected = [...new Set([...firsts, ...all])].slice(0, MAX_REFUSED_MESSAGES);
+  return all.filter((one) => selected.includes(one));
+};
+
 /** Points to one round, and says how to tell a livelock from a long recovery. */
 export const formatRounds = (
   { rising, blocked = [] }: ViolationExplanation,
@@ -47,12 +75,10 @@ export const formatRounds = (
   const [first, last] = example;
   const guards = blocked.flatMap((step) => formatFailedGuard(step.action, step, context));
   const steps = first === last ? `step ${last}` : `steps ${first} to ${last}`;
-  const refused = refusedMessages
-    .slice(0, MAX_REFUSED_MESSAGES)
-    .flatMap(({ step, action, args, reads }) => [
-      `step ${step}: ${formatAction(action, args)}`,
-      ...indent(formatReads(reads, new Set(), spec), 2),
-    ]);
+  const refused = selectRefusals(refusedMessages).flatMap(({ step, action, args, reads }) => [
+    `step ${step}: ${formatAction(action, args)}`,
+    ...indent(formatReads(reads, new Set(), spec), 2),
+  ]);
   const change = limit?.action ? `remove that limit` : `widen the type of ${number}`;
   return [
     repeated.length > 0

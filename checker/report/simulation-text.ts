@@ -4,7 +4,7 @@ import type { AnySpec } from "../../specs/language/index.ts";
 import type { PropertyKind } from "../result.ts";
 import type { SimulateProgress, SimulateResult } from "../simulate/simulate-result.ts";
 import type { Colors } from "./colors.ts";
-import type { ReportContext } from "./context.ts";
+import { formatHeading, type ReportContext } from "./context.ts";
 import { formatJavaScriptHint } from "./javascript-page.ts";
 import { canSimulate } from "./open-liveness-text.ts";
 import { formatCounterexample, formatExplainedTrace } from "./result-text.ts";
@@ -25,7 +25,7 @@ export const formatSimulationResult = (
       ? []
       : [...formatTrace(result.shown, context.spec, context.formatMessages?.(result.shown)), ""];
   return [
-    result.target,
+    formatHeading(result.target, context),
     ...(result.found === undefined ? shown : formatFinding(result, context)),
     ...(result.risingRun ? formatExplainedTrace(result.risingRun, context) : []),
     ...formatRows(buildRows(result, context, formatRerun), context.colors),
@@ -113,6 +113,7 @@ const formatFound = ({
 }: NonNullable<SimulateResult["found"]>): string => {
   const notes = [`in run ${formatThousands(run)}, after ${formatCount(actions, "action")}`];
   if (shown < actions) notes.push(`shrunk to ${formatThousands(shown)}`);
+  if (shown > actions) notes.push(`rewritten to ${formatThousands(shown)} to show its cause`);
   if (stoppedBy !== undefined) notes.push("shrinking was interrupted");
   if (isShortest) notes.push("no shorter trace exists");
   return notes.join("; ");

@@ -8,10 +8,12 @@ import { findLivenessCase } from "../../trace/explain/explain-violation.ts";
 
 /**
  * Returns the step where the trouble starts: the first fault before the loop, or else the step after
- * which the goal stays false, or else the first step of the loop. Undefined for a finite run.
+ * which the goal stays false, or else the first step of the loop. A run whose term keeps rising opens
+ * at its typical round. Undefined for any other finite run.
  */
 export const findOpeningStep = (trace: Trace, model: Model): number | undefined => {
   const { steps, loop, property, why } = trace;
+  if (why?.rising) return why.rising.example[0];
   if (loop === undefined) return undefined;
   const stem = steps.slice(0, loop + 1);
   const faults = model.actions.filter(({ role }) => role === "fault").map(({ name }) => name);

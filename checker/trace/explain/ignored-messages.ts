@@ -58,7 +58,12 @@ export const listReceiverReads = (model: Model, step: Step): StateRead[] => {
   const { action, args, before } = step;
   const networks = listReceived(step).map(({ variable }) => variable);
   const isOutsideNetwork = ({ path }: StateRead) => !networks.includes(path[0]);
-  const ofEffect = recordEffectReads(model, action, before, args).filter(isOutsideNetwork);
+  // An effect may read a value again after it has changed it. The first read is the one of the state.
+  const isFirstRead = ({ path }: StateRead, i: number, all: readonly StateRead[]) =>
+    all.findIndex((one) => String(one.path) === String(path)) === i;
+  const ofEffect = recordEffectReads(model, action, before, args)
+    .filter(isOutsideNetwork)
+    .filter(isFirstRead);
   if (ofEffect.length > 0 || action.upon !== undefined) return ofEffect.slice(-MAX_READS);
   const ofGuard = recordStateReads(model, (watch) => {
     const watched = watch(before);

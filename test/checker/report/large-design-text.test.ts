@@ -1,6 +1,6 @@
 // The wording of results for designs that are too large to search.
 import { expect, test } from "vitest";
-import { simulate } from "../../../checker/index.ts";
+import { resultText, simulate } from "../../../checker/index.ts";
 import { EMPTY_CONTEXT } from "../../../checker/report/context.ts";
 import { describeFairnessAdvice } from "../../../checker/report/fairness-text.ts";
 import { buildGrowthRows } from "../../../checker/report/growth-text.ts";
@@ -8,7 +8,8 @@ import { buildSimulateRow } from "../../../checker/report/open-liveness-text.ts"
 import { formatSimulationResult } from "../../../checker/report/simulation-text.ts";
 import { formatWaiting } from "../../../checker/report/waiting-text.ts";
 import type { Result, Trace, ViolationExplanation } from "../../../checker/result.ts";
-import { boolean, mapOf, range, record, spec } from "../../../specs/language/index.ts";
+import { boolean, instance, mapOf, range, record, spec } from "../../../specs/language/index.ts";
+import { checkQuickly } from "../../support/check-quickly.ts";
 import { buildSplitNacks } from "../simulate/split-nacks.ts";
 import { incomplete } from "./sample-results.ts";
 
@@ -47,6 +48,37 @@ test("growth shows the fields of a variable that is the whole state, but not the
   expect(String(text).split("\n").slice(1)).toEqual([
     "2.5 times  variable node.term, with 40 values",
   ]);
+});
+
+test("growth omits a record that is nearly the whole state, and gives no digits for a huge factor", () => {
+  const factors = [
+    { of: "node", kind: "variable", factor: 100_000, values: 150_000 },
+    { of: "log", kind: "variable", factor: 412.3, values: 900 },
+    { of: "node.term", kind: "variable", factor: 2.5, values: 40 },
+  ] as const;
+  const growth = { states: 200_000, factors, advice: [] };
+  const [[, text]] = buildGrowthRows({ ...incomplete, growth });
+  expect(String(text).split("\n").slice(1)).toEqual([
+    "over 100 times  variable log, with 900 values",
+    "     2.5 times  variable node.term, with 40 values",
+  ]);
+});
+
+test.for([
+  [{ fixed: false }, "lamp/only (fixed=false)"],
+  [{ fixed: true }, "lamp/fixed"],
+  [{}, "lamp/only"],
+] as const)("the report on the constants %j is headed %s", async ([constants, heading]) => {
+  const lamp = (_: { fixed?: boolean }) =>
+    spec({
+      name: "lamp",
+      state: { on: boolean },
+      init: { on: false },
+      actions: { toggle: { effect: (s) => void (s.on = !s.on) } },
+    });
+  const lines = resultText(await checkQuickly(instance(lamp, constants))).split("\n");
+  expect(lines[0]).toBe(heading);
+  expect(lines.at(-1)).toContain(`verified ${heading.split(" ")[0]} states=`);
 });
 
 test("a simulation says that its runs came to rest, and why more steps are cut off than taken", async () => {

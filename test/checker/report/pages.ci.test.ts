@@ -39,6 +39,7 @@ import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { lock, server as lockServer, mapping } from "../conform/example/lock.ts";
 import { service } from "../search/liveness/retrying-designs.ts";
 import { openBrowser, openPage } from "./browser.ts";
+import { buildElection } from "./election.ts";
 import { withActions } from "./lost-update.ts";
 import { ring } from "./ring.ts";
 import { sending } from "./sending.ts";
@@ -90,6 +91,30 @@ describe("in Chromium", () => {
     browser = await openBrowser();
   });
   afterAll(() => browser?.close());
+
+  test("the page of a rising run opens at the round that repeats, and marks it", async () => {
+    const broken = buildElection({ keepsVote: true });
+    const run = (await checkQuickly(broken, { engine: "merged" })).risingRun!;
+    const [first, last] = run.why!.rising!.example;
+    const html = renderTracePage(
+      run,
+      broken,
+      createPageSources(broken, process.cwd()),
+      "quorate replay",
+    );
+    const { page, problems } = await openPage(browser, savePage("rising.html", html));
+    expect(await page.locator('li[aria-selected="true"]').getAttribute("id")).toBe(`step-${first}`);
+    expect(await page.locator("header").innerText()).toContain(`steps ${first} to ${last}`);
+    expect(await page.locator(".why > pre").innerText()).toContain("votedFor");
+    const [arrow, top, bottom] = await Promise.all(
+      [".loop:not(.head)", `#step-${first}`, `#step-${last}`].map(
+        async (selector) => (await page.locator(selector).boundingBox())!,
+      ),
+    );
+    expect(Math.abs(arrow.y - top.y)).toBeLessThan(10);
+    expect(Math.abs(arrow.y + arrow.height - bottom.y - bottom.height)).toBeLessThan(10);
+    expect(problems).toEqual([]);
+  });
 
   test("the trace page works by keyboard, and has enough contrast in both themes", async () => {
     const url = savePage(

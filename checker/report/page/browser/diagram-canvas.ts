@@ -76,11 +76,15 @@ const drawLanes = ({ data: { facts }, getLane, layout: { lanes, x, y, height } }
   }),
 ];
 
-/** Draws an arrow from the end of the trace back to the start of its loop. */
-const drawLoop = ({ data: { loop }, hasLoop, layout: { canvasWidth, tops, height } }: Scene) => {
-  if (loop === undefined || !hasLoop) return [];
+/** Draws an arrow from the end of a loop, or of the round that a rising run repeats, back to its start. */
+const drawLoop = ({ data, hasLoop, layout: { canvasWidth, tops, height } }: Scene) => {
+  if (!hasLoop) return [];
+  const [first, last] = data.why?.rising?.example ?? [data.loop! + 1, data.steps.length - 1];
   const right = canvasWidth - 14;
-  const [top, bottom] = [tops[loop + 1] + 4.5, height - 0.5];
+  const [top, bottom] = [
+    tops[first] + 4.5,
+    (last + 1 < data.steps.length ? tops[last + 1] : height) - 0.5,
+  ];
   return [
     svg("path", { class: "loop", d: `M${right - 17} ${bottom}H${right}V${top}H${right - 10}` }),
     svg("path", { class: "loop head", d: `M${right - 17} ${top}l9 -4v8z` }),

@@ -126,7 +126,8 @@ export const buildContent = (
   });
   return {
     isRace,
-    hasLoop: data.loop !== undefined && data.loop < steps.length - 1,
+    hasLoop:
+      data.why?.rising !== undefined || (data.loop !== undefined && data.loop < steps.length - 1),
     lanes,
     idleProcesses,
     getLane,

@@ -150,6 +150,20 @@ const describeFairness = ({ summary, literals }: FairnessAdvice): Child => [
   literals.length > 0 && el("pre", {}, literals.join("\n")),
 ];
 
+/** Says what the arrow beside a run whose term keeps rising means. */
+const linkRepeatedRound = ({ why }: TraceData): Child => {
+  if (why?.rising === undefined) return [];
+  const [first, last] = why.rising.example;
+  const steps = first === last ? `step ${first}` : `steps ${first} to ${last}`;
+  return el(
+    "p",
+    { class: "because" },
+    "The arrow marks the round that repeats with a higher number each time: ",
+    el("a", { href: `#step-${first}` }, steps),
+    ".",
+  );
+};
+
 /** A shorter trace fits the window. */
 const MIN_STEPS_FOR_LINKS = 9;
 const MAX_LINKED_STEPS = 5;
@@ -212,6 +226,7 @@ export const createHeader = (data: TraceData, showHelp: () => void): HTMLElement
         ],
     describeMeaning(data),
     data.annotations?.outcome === undefined && describeReasons(data),
+    linkRepeatedRound(data),
     linkEnvironmentSteps(data),
     quoteProperty(facts),
     command !== undefined &&

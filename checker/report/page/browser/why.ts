@@ -27,7 +27,9 @@ export const renderWhy = (data: TraceData): Child => {
     { class: "why" },
     el("h3", {}, "Why"),
     // An infinite run is explained first by what it waits for.
-    data.loop === undefined ? [values, reasons] : [reasons, values],
+    data.loop === undefined && data.why?.rising === undefined
+      ? [values, reasons]
+      : [reasons, values],
     fullExplanation.length > 0 &&
       el(
         "details",
