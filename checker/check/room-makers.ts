@@ -4,8 +4,9 @@
 // only a fault can remove them, so no run without faults gets further. But with `assumeRoom` the capacity
 // is no part of the design. In a larger network the copies would stay in flight, and the other replicas
 // would answer. A run that loses the copies stands for that run, provided that nothing looks at them.
-import { listNetworks } from "../engines/merged/refusals.ts";
+
 import type { Model, ModelAction } from "../model/definition/model.ts";
+import { listNetworks } from "../model/definition/networks.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import type { Goal } from "../model/semantics/reachability.ts";
 import { listArguments } from "../model/semantics/step.ts";
