@@ -1,5 +1,6 @@
 // A message that the code receives twice, in a design with or without `duplicates`.
 import { describe, expect, test } from "vitest";
+import { explore } from "../../../checker/async/index.ts";
 import { follow } from "../../../checker/follow/follow.ts";
 import {
   duplicates,
@@ -144,4 +145,16 @@ test.each([false, true])(
 
 test("a design that allows only one copy in flight rejects a second delivery", () => {
   expect(run({ copies: 1 }, [1], [1, 1]).text).toContain("received, and copy cannot copy it");
+});
+
+test("a scenario whose code gets a message twice is verified, and names the assumption", async () => {
+  const result = await explore((world) => {
+    const followed = follow(pingSpec, { copies: 2 });
+    world.process("b", () => {
+      followed.send({ round: 1 });
+      for (let i = world.choose([1, 2, 3]); i > 0; i--) followed.hear({ m: ping(1) });
+    });
+  });
+  expect(result.verdict).toBe("verified");
+  expect(JSON.stringify(result)).toContain("copy lets a message of network arrive again");
 });
