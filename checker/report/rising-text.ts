@@ -1,5 +1,11 @@
 // What a report says about the runs beyond `faultsWithin`: a proof of recovery, or a number that keeps rising.
-import type { Result, RisingNumber, Trace, ViolationExplanation } from "../result.ts";
+import type {
+  PropertyResult,
+  Result,
+  RisingNumber,
+  Trace,
+  ViolationExplanation,
+} from "../result.ts";
 import type { ReportContext } from "./context.ts";
 import { formatFailedGuard, formatReads } from "./read-text.ts";
 import { escapeControlCharacters, formatList, indent, type Row } from "./text-layout.ts";
@@ -9,8 +15,16 @@ const MAX_REFUSED_MESSAGES = 4;
 const MIN_FOLDED_STEPS = 2;
 
 /** Qualifies a property in the `holds` row. */
-export const describeRecoveryScope = (hasOtherBounds = false): string =>
-  `if faults end within the bound${hasOtherBounds ? ", in runs that stay within the other bounds" : ""}`;
+export const describeRecoveryScope = ({ recovery, boundedRunsOnly }: PropertyResult): string =>
+  escapeControlCharacters(
+    [
+      "if faults end within the bound",
+      ...(recovery?.stoppedClocks ?? []).map(
+        ({ action, number, value }) => `and if ${action} really stops at ${number} = ${value}`,
+      ),
+      ...(boundedRunsOnly ? ["in runs that stay within the other bounds"] : []),
+    ].join(", "),
+  );
 
 /** Says how high the terms may rise, and what is not checked there. */
 export const buildRecoveryRow = ({ properties }: Result): Row => {

@@ -6,9 +6,9 @@ import {
   listPositions,
   type Position,
 } from "../engines/real/calm-graph.ts";
-import { findNumberLimit, type SampleStep, selectBounded } from "../engines/real/number-limits.ts";
 import { RandomCalmRuns } from "../engines/real/random-calm-runs.ts";
 import { RisingRuns } from "../engines/real/rising-runs.ts";
+import { selectBounded } from "../engines/real/terms.ts";
 import type { Model } from "../model/definition/model.ts";
 import { listNumberFields, type NumberField } from "../model/state/numbers.ts";
 import { createRandom } from "../platform/random.ts";
@@ -18,7 +18,6 @@ import type { Finding } from "../search/search.ts";
 const RUNS_PER_START = 10;
 /** Each batch has a graph of its own, which limits the memory. */
 const STARTS_PER_BATCH = 10;
-const SAMPLES_PER_ACTION = 24;
 
 interface Plan {
   readonly seed: number;
@@ -43,11 +42,7 @@ export function* searchBeyondBound(model: Model, plan: Plan): Generator<void, Fi
       starts.push(yield* random.takeFaults(initials, i === 0 ? 0 : plan.depth));
       positions.push(...listPositions(yield* random.goOnCalmly(starts[i])));
     }
-    const { terms, highestWithin } = findTerms(model, graph, positions);
-    const samples = listSamples(graph, positions);
-    const rising = new RisingRuns(graph, terms, (highest) =>
-      findNumberLimit({ model, terms, highestWithin, samples }, highest),
-    );
+    const rising = new RisingRuns(graph, findTerms(model, graph, positions));
     const finding = yield* rising.search(starts, batch < cases.length);
     if (finding !== undefined) return finding;
   }
@@ -68,14 +63,5 @@ const findTerms = (model: Model, graph: CalmGraph, positions: readonly Position[
     .slice(0, 1)
     .concat(within.slice(0, 1))
     .map((at) => graph.decode(at));
-  const terms = selectBounded(model, rising, states);
-  return { terms, highestWithin: terms.map((term) => findHighest(term, within)) };
+  return selectBounded(model, rising, states);
 };
-
-const listSamples = (graph: CalmGraph, positions: readonly Position[]): SampleStep[] =>
-  graph.model.actions.flatMap((action) =>
-    positions
-      .filter(({ step }) => step?.action === action.index)
-      .slice(0, SAMPLES_PER_ACTION)
-      .map(({ step, previous }) => ({ action, args: step!.args, before: graph.decode(previous!) })),
-  );

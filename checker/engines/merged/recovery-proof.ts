@@ -1,11 +1,14 @@
 // What a proof of recovery (recovery.ts) has found, for the result to state.
+import type { StoppedClock } from "../../result.ts";
 
 export interface RecoveryProof {
   /** The highest value of each number that crosses the bound. */
   readonly highest: Readonly<Record<string, number>>;
-  readonly needsTurns: boolean;
-  /** The actions that were followed beyond the bound only while the goal was owed. */
-  readonly onlyWhileOwed: readonly string[];
+  /** The actions of which a timeout was left out, because it was another one's turn. */
+  readonly outOfTurn: readonly number[];
+  /** The requests and timeouts that were not followed after the recovery, by their actions. */
+  readonly leftOut: readonly number[];
+  readonly stoppedClocks: readonly StoppedClock[];
   /** Whether another bound has left out runs. */
   readonly isBounded: boolean;
   readonly idleActions: readonly string[];
@@ -16,8 +19,10 @@ export const joinProofs = (proofs: readonly RecoveryProof[]): RecoveryProof => (
   highest: Object.fromEntries(
     proofs.flatMap(({ highest }) => Object.entries(highest)).sort(([, a], [, b]) => a - b),
   ),
-  needsTurns: proofs.some((proof) => proof.needsTurns),
-  onlyWhileOwed: [...new Set(proofs.flatMap((proof) => proof.onlyWhileOwed))],
+  outOfTurn: proofs.flatMap((proof) => proof.outOfTurn),
+  leftOut: proofs.flatMap((proof) => proof.leftOut),
+  // The clocks are those of the graph within the bound, which all cases share.
+  stoppedClocks: proofs[0]?.stoppedClocks ?? [],
   isBounded: proofs.some((proof) => proof.isBounded),
   idleActions: proofs.flatMap((proof) => proof.idleActions),
 });

@@ -1,12 +1,26 @@
-// One stage of the proof in recovery.ts: the merged graph of what can happen between two timeouts, and the
-// timeouts that may end it.
+// One *stage* of the proof in recovery.ts: all that can happen between two timeouts, as a merged graph.
+//
+// Say that the votes of term 2 are split, and the network is quiet. Then the timer of `a` fires:
+//
+//     entry              the stage                                         exits
+//     stand(a)    ->     Ask is in flight -> b votes -> a leads            none, because the goal holds
+//                                         -> b refuses, and all is quiet   stand(b) and stand(c)
+//
+// An *entry* is the step that starts a stage. The graph has no faults and takes no timeout, so each of its runs ends in
+// a *wait*, in which only a timeout can change something. If the goal is still owed there, that timeout is an *exit*,
+// and an entry of the next stage. `stand(a)` is no exit here, because timeouts take turns, and the others' come first.
+//
+// A system that has recovered may time out too, or get a request that needs a new term. Those steps could go on
+// forever in a correct design, so they are no exits. The stage lists them apart, as its *later steps*.
+
 import type { Model } from "../../model/definition/model.ts";
 import { negateProperty, StemSearch } from "../../search/liveness/lasso.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
 import { CUT, listStates } from "../../search/state-graph.ts";
 import { isSubset, type MessageBits, toBit, unite } from "../real/bit-sets.ts";
+import { type CalmScope, mayRequest } from "../real/calm-graph.ts";
 import type { RealSteps } from "../real/real-steps.ts";
-import type { StepKinds } from "../real/step-kinds.ts";
+import type { StepKinds, StepType } from "../real/step-kinds.ts";
 import { Guides } from "./guided-search.ts";
 import { LivenessProver } from "./liveness-prover.ts";
 import type { Loop } from "./loops.ts";
@@ -24,6 +38,7 @@ interface Round {
   readonly owed: bigint;
 }
 const NEW_ROUND: Round = { fired: 0n, owed: 0n };
+const ALL_MESSAGES: MessageBits = -1n;
 
 /** A step that starts a stage. */
 export interface Entry {
@@ -55,12 +70,13 @@ export interface Goal {
   /** Both are about the state in `CURRENT`. */
   isRaised(): boolean;
   isMet(): boolean;
-  /** Set once a timeout has been left out, because it was another one's turn. */
-  needsTurns: boolean;
+  readonly scope: CalmScope;
+  /** The actions of which a timeout has been left out, because it was another one's turn. */
+  readonly outOfTurn: Set<number>;
   /** Set once another bound has cut off a step that need not happen. */
   isBounded: boolean;
-  /** The requests and timeouts that have been left out somewhere, because nothing was owed. */
-  readonly onlyWhileOwed: Set<string>;
+  /** The actions that have a later step in some stage. */
+  readonly laterActions: Set<number>;
 }
 
 export interface StageContext {
@@ -73,24 +89,28 @@ export interface StageContext {
 
 export class Stage implements CalmRules {
   readonly graph: MergedGraph;
+  /** For `listExits`, they must all have the same round. */
+  readonly entries: readonly Entry[];
+  /** The state to which each of them leads, or `CUT`. */
+  readonly entered: number[] = [];
   /** The first step that ends the proof. The graph is then incomplete. */
   cut: CutMove | undefined;
   prover: LivenessProver | undefined;
+  idleActions: readonly string[] = [];
   readonly #context: StageContext;
   readonly #goal: Goal;
-  /** They all have the same round. */
-  readonly #entries: readonly Entry[];
   readonly #met: number[] = [];
   /** Set for the states in which the premise may hold, or that a run may enter while it owes the goal. */
   readonly #raised: number[] = [];
   readonly #origins: Entry[] = [];
   #currentEntry: Entry;
+  #owing: Int32Array | undefined;
 
   constructor(context: StageContext, goal: Goal, entries: readonly Entry[]) {
     this.graph = new MergedGraph(context.steps, context.hasPairs, new Map(), this);
     this.#context = context;
     this.#goal = goal;
-    this.#entries = entries;
+    this.entries = entries;
     this.#currentEntry = entries[0];
   }
 
@@ -112,15 +132,14 @@ export class Stage implements CalmRules {
 
   /** Returns an entry from which the graph leads to a state. */
   findOrigin(state: number): Entry {
-    return this.#origins[state] ?? this.#entries[0];
+    return this.#origins[state] ?? this.entries[0];
   }
 
-  /** Each request may need a term of its own, so none comes while nothing is owed. */
-  classify({ action, step }: MergedInstance, state: number): ReturnType<CalmRules["classify"]> {
-    const { type, isRequest } = this.#context.kinds.get(action, step.args);
-    if (!isRequest || type === "fault" || this.#mayOwe(state)) return type;
-    this.#goal.onlyWhileOwed.add(step.name);
-    return "fault";
+  /** Like a timeout, a postponed request ends the stage. */
+  classify({ action, step }: MergedInstance, state: number): StepType {
+    const kind = this.#context.kinds.get(action, step.args);
+    if (!kind.isRequest) return kind.type;
+    return mayRequest(this.#goal.scope, kind, this.#mayOwe(state)) ? "ordinary" : "timeout";
   }
 
   isFinal(state: number): boolean {
@@ -144,9 +163,10 @@ export class Stage implements CalmRules {
   /** Finds all states, unless it meets a `cut` first. */
   *explore(): Generator<void, void> {
     const { graph } = this;
-    for (const entry of this.#entries) {
+    for (const entry of this.entries) {
       this.#currentEntry = entry;
       const state = graph.addEntry(entry.source, entry.possible, entry.instance);
+      this.entered.push(state);
       if (state !== CUT) this.#origins[state] ??= entry;
       if (state !== CUT && entry.owes) this.#raised[state] = 1;
       yield;
@@ -167,32 +187,80 @@ export class Stage implements CalmRules {
     const { model, steps, real, kinds } = this.#context;
     this.prover = new LivenessProver(model, steps, new Guides(real, this.graph), kinds.labels);
     yield* this.prover.graph.build();
-    return yield* this.prover.prove(this.#goal.index, this.table);
+    const attempt = yield* this.prover.prove(this.#goal.index, this.table);
+    this.idleActions = attempt.idleActions;
+    return attempt;
   }
 
   /** Lists the timeouts that may end this stage while the goal is owed. Call `prove` first. */
   *listExits(): Generator<void, Entry[]> {
-    const { prover, table } = this;
-    const { reached } = new StemSearch(prover!.graph, negateProperty(table));
-    if (table.kind === "leadsTo" || table.kind === "infinitelyOften")
-      yield* this.#noteTimeoutsAtRest(new Set(reached));
-    const createEntry = (state: number) => ({
-      source: this.graph.table.copy(state),
-      owes: true,
-      previous: this.findOrigin(state),
-    });
-    const { round } = this.#entries[0];
-    return yield* listTimeouts(this.#goal, prover!, table, reached, round, createEntry);
+    const createEntry = (state: number) => this.#createEntry(state, true);
+    const { round } = this.entries[0];
+    return yield* listTimeouts(
+      this.#goal,
+      this.prover!,
+      this.table,
+      this.#findOwing(),
+      round,
+      createEntry,
+    );
   }
 
-  /** A lease may expire again and again under a healthy leader, and take a term each time. */
-  *#noteTimeoutsAtRest(owing: ReadonlySet<number>): Generator<void, void> {
-    const { graph } = this.prover!;
-    const atRest = listStates(graph).filter((state) => !owing.has(state));
-    const table = { ...this.table, kind: "eventuallyAlways" } as const;
-    for (const { timeouts } of yield* this.prover!.findLastWaits(this.#goal.index, table, atRest))
-      for (const edge of timeouts)
-        this.#goal.onlyWhileOwed.add(graph.getMove(edge).instance.step.name);
+  /** Lists the later steps. Unless the proof follows them, one of each action is enough. Call `prove` first. */
+  *listLaterSteps(): Generator<void, Entry[]> {
+    const { graph, predicates } = this.prover!;
+    const { index, kind, scope, laterActions } = this.#goal;
+    const owing = new Set(this.#findOwing());
+    const entries: Entry[] = [];
+    const isWanted = (edge: number) =>
+      scope.followsAll || !laterActions.has(graph.getMove(edge).instance.action);
+    const addEntry = (edge: number, inFlight: MessageBits): void => {
+      const state = graph.findSource(edge);
+      const { instance, received } = graph.getMove(edge);
+      const possible = inFlight & graph.merged.sets.toBits(state);
+      if (!isSubset(received, possible)) return;
+      laterActions.add(instance.action);
+      entries.push({
+        ...this.#createEntry(state, owing.has(state)),
+        possible,
+        instance,
+        round: NEW_ROUND,
+      });
+    };
+    for (const state of scope.postponed.size > 0 ? listStates(graph) : []) {
+      for (const edge of graph.listEdges(state)) {
+        const { type, instance } = graph.getMove(edge);
+        const isPostponed = type !== "timeout" && this.classify(instance, state) === "timeout";
+        if (isPostponed && isWanted(edge)) addEntry(edge, ALL_MESSAGES);
+      }
+      yield;
+    }
+    if (kind !== "leadsTo" && kind !== "infinitelyOften") return entries;
+    const readsNetwork = this.#context.steps.hidden.goalReads[index].hasRead;
+    // A busy system owes its goal again and again, so a wait counts if any of its states owes nothing.
+    const mayRest = (state: number, possible: MessageBits | undefined) =>
+      !owing.has(state) ||
+      (possible === undefined ? readsNetwork : predicates.isSurelyMet(index, state, possible));
+    yield* this.prover!.visitLastWaits(
+      index,
+      { ...this.table, kind: "eventuallyAlways" },
+      listStates(graph),
+      ({ timeouts, possible }) => {
+        for (const edge of timeouts) addEntry(edge, possible);
+      },
+      ({ states, timeouts, possible }) =>
+        timeouts.some(isWanted) && states.some((state) => mayRest(state, possible)),
+    );
+    return entries;
+  }
+
+  #createEntry(state: number, owes: boolean): Pick<Entry, "source" | "owes" | "previous"> {
+    return { source: this.graph.table.copy(state), owes, previous: this.findOrigin(state) };
+  }
+
+  /** Returns the states in which a run may owe the goal. */
+  #findOwing(): Int32Array {
+    return (this.#owing ??= new StemSearch(this.prover!.graph, negateProperty(this.table)).reached);
   }
 
   #mayOwe(state: number): boolean {
@@ -200,14 +268,13 @@ export class Stage implements CalmRules {
   }
 
   /**
-   * The goal of `leadsTo` stays owed after its premise has passed. Requests are allowed in those states too,
+   * The goal of `leadsTo` stays owed after its premise has passed. Postponed requests come in those states too,
    * so they are expanded again. Returns whether there was such a state.
    */
   #spreadObligations(): boolean {
     const { graph } = this;
-    if (this.#goal.kind !== "leadsTo") return false;
-    const hasRequests = this.#context.model.actions.some(({ role }) => role === "request");
-    const owing = [...this.#met.keys()].filter((state) => hasRequests && this.#mayOwe(state));
+    if (this.#goal.kind !== "leadsTo" || this.#goal.scope.postponed.size === 0) return false;
+    const owing = [...this.#met.keys()].filter((state) => this.#mayOwe(state));
     for (const state of owing) {
       graph.visitSuccessors(state, (next) => {
         if (this.#met[next] !== 0 || this.#raised[next] === 1) return;
@@ -222,6 +289,7 @@ export class Stage implements CalmRules {
 
 /** Lists the steps without a fault that leave the graph within the bound. They start the first stage. */
 export function* listCrossings(
+  { kinds }: StageContext,
   goal: Goal,
   inner: LivenessProver,
   table: LivenessTable,
@@ -242,8 +310,14 @@ export function* listCrossings(
   const entries = yield* listTimeouts(goal, inner, ofWaits, among, NEW_ROUND, createEntry);
   for (const state of among) {
     for (const edge of graph.listEdges(state)) {
-      const { type, instance } = graph.getMove(edge);
-      if (graph.targets[edge] !== CUT || type !== "ordinary") continue;
+      if (graph.targets[edge] !== CUT) continue;
+      const { instance } = graph.getMove(edge);
+      const kind = kinds.get(instance.action, instance.step.args);
+      if (kind.type !== "ordinary" && !kind.isRequest) continue;
+      if (kind.isRequest && !mayRequest(goal.scope, kind, true)) {
+        goal.laterActions.add(kind.action);
+        if (!goal.scope.followsAll) continue;
+      }
       const possible = graph.merged.sets.toBits(state);
       entries.push({ ...createEntry(state), possible, instance, round: NEW_ROUND });
     }
@@ -269,7 +343,7 @@ function* listTimeouts(
     return owed === 0n ? { fired: 0n, owed: pending } : { fired: round.fired, owed };
   };
   const entries: Entry[] = [];
-  for (const wait of yield* prover.findLastWaits(goal.index, table, among)) {
+  yield* prover.visitLastWaits(goal.index, table, among, (wait) => {
     const { fired, owed } = continueRound(wait);
     for (const edge of wait.timeouts) {
       const state = graph.findSource(edge);
@@ -278,13 +352,12 @@ function* listTimeouts(
       const own = unite(constraints, toBit);
       if (!isSubset(received, possible)) continue;
       if (own !== 0n && isSubset(own, fired)) {
-        goal.needsTurns = true;
+        goal.outOfTurn.add(instance.action);
         continue;
       }
       const next = isSubset(owed, own) ? NEW_ROUND : { fired: fired | own, owed: owed & ~own };
       entries.push({ ...createEntry(state), possible, instance, round: next });
     }
-    yield;
-  }
+  });
   return entries;
 }

@@ -2,8 +2,9 @@
 import { isAwaitable } from "../../model/definition/fairness.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
+import type { StoppedClock } from "../../result.ts";
 import type { Finding } from "../../search/search.ts";
-import type { NumberLimit } from "../real/number-limits.ts";
+import type { NumberLimit } from "../real/retry-evidence.ts";
 import type { RecoveryProof } from "./recovery-proof.ts";
 
 const NO_REAL_RUN = "no real run was found to do so";
@@ -15,22 +16,35 @@ export const listRecoveryAssumptions = (
   model: Model,
   proofs: readonly RecoveryProof[],
 ): string[] => {
-  if (proofs.length === 0) return [];
-  const stopping = model.actions
-    .filter(({ role, index }) => role === "request" && model.finiteActions.includes(index))
-    .filter(({ index }) => !isAwaitable(model, index))
-    .map(({ name }) => name);
-  const ending = joinDistinct(proofs.flatMap((proof) => proof.onlyWhileOwed));
+  const name = (actions: readonly number[]): string =>
+    joinDistinct(actions.toSorted((a, b) => a - b).map((index) => model.actions[index].name));
+  const leftOut = proofs.flatMap((proof) => proof.leftOut);
+  const isRequest = (index: number) =>
+    model.actions[index].role === "request" &&
+    !(model.finiteActions.includes(index) && isAwaitable(model, index));
+  const outOfTurn = name(proofs.flatMap((proof) => proof.outOfTurn));
+  const requests = name(leftOut.filter(isRequest));
+  const ending = name(
+    leftOut.filter((index) => isRequest(index) && model.finiteActions.includes(index)),
+  );
+  const timeouts = name(leftOut.filter((index) => !isRequest(index)));
   return [
-    proofs.some((proof) => proof.needsTurns) &&
-      "timers are about equally fast: beyond faultsWithin, no timeout fires twice while another stays enabled",
-    ending !== "" && `beyond faultsWithin, these happen only while a goal is awaited: ${ending}`,
-    stopping.length > 0 &&
-      `like faults, these requests end within faultsWithin: ${stopping.join(", ")}`,
-    proofs.some(({ highest }) => Object.keys(highest).length === 0) &&
-      "no limit in the spec ends a livelock; that was not decided, because no number of the state rises across faultsWithin",
-  ].filter((line) => line !== false);
+    outOfTurn &&
+      `timers are about equally fast: beyond faultsWithin, no timeout (${outOfTurn}) fires twice while another stays enabled`,
+    requests &&
+      `requests after the recovery are not checked, because each may need a new term: ${requests}`,
+    ending && `like faults, these requests end within faultsWithin: ${ending}`,
+    timeouts &&
+      `beyond faultsWithin, these timeouts happen only while a goal is awaited: ${timeouts}`,
+  ].filter((line) => line !== "");
 };
+
+export const NOTHING_RISES =
+  "no step without a fault raises a number across faultsWithin, so a limit could hide a livelock. Let it bound a term that each attempt counts up, keep that term as a number in the state, and remove every other limit on it. To bound the number of faults, use within";
+
+export const STUCK_LATER = "a run gets stuck after it has recovered";
+
+export const TOO_MANY_STAGES = "the requests and timeouts after the recovery take ever more terms";
 
 export const NOTHING_CROSSES =
   "no step goes beyond faultsWithin. If a guard or within limits the same number, remove that limit, which would also end a livelock. Otherwise remove faultsWithin";
@@ -66,10 +80,30 @@ export const describeOverflow = (
   );
 };
 
-export const describeLimit = ({ field, action, end }: NumberLimit): string =>
-  action === undefined
-    ? `the recovery may raise ${field.name} almost to the end of its type, where a limit could have stopped a livelock. Widen the type beyond ${end}`
-    : `${action} acts differently once ${field.name} is above ${end}, and the recovery may get there. Such a limit would also stop a livelock, so remove it from ${action}`;
+const IF_IT_GIVES_UP =
+  "If the real system gives up there too, say so: keep the limit, remove faultsWithin, and let the goal also hold once it has given up";
+
+const describeStop = ({ field, action, end, times, guard }: NumberLimit): string => {
+  const stop =
+    times === undefined
+      ? `${action} stops raising ${field.name} at ${end}`
+      : `${action} stops raising ${field.name} after ${times} ${times === 1 ? "time" : "times"}`;
+  return guard === undefined ? stop : `${stop}, where its guard is false (${guard})`;
+};
+
+export const describeLimit = (limit: NumberLimit, clocks: readonly StoppedClock[] = []): string => {
+  const { field, action, end } = limit;
+  if (action === undefined)
+    return `the recovery may raise ${field.name} to the end of its type, where a limit could have stopped a livelock. Widen the type beyond ${end}`;
+  const [clock] = clocks;
+  const remedy = clock
+    ? `Remove it. It may be that ${clock.action} stops at ${clock.number} = ${clock.value}: then replace that clock by actions with role: "timeout"`
+    : "Remove it, whichever number or list it is on, and leave room in the types";
+  return `${describeStop(limit)}, and the recovery may get there. A limit in ${action} would also end a livelock. ${remedy}. ${IF_IT_GIVES_UP}`;
+};
+
+export const describeOtherLimit = (limit: NumberLimit): string =>
+  `${describeStop(limit)}, and no retry raises a number that faultsWithin reads. That limit would also end a livelock. Remove it, and bound ${limit.field.name} in faultsWithin. ${IF_IT_GIVES_UP}`;
 
 export const describeRisingRun = ({ number, limit }: NonNullable<Finding["rising"]>): string => {
   const rise = `${number} keeps rising after the faults have ended`;

@@ -12,44 +12,47 @@
 // from a wait is an *entry* of the next stage, which starts with only those messages, and the ones that the
 // timeout sends. Any other step that crosses the bound is an entry of stage 1, with all its state's messages.
 //
-// The goal is proved if some stage has no entry, no stage has a loop that a timeout need not end, and no step
-// leaves the types. headroom.ts then rules out that a limit has ended the recovery, and recovery-audit.ts
-// tests the graphs. Without a proof, rising-runs.ts looks for a real run that shows why.
+// The goal is proved if some stage has no exit, no stage has a loop that a timeout need not end, and no step leaves
+// the types (stage-walk.ts). Real runs must then show that no limit has ended the recovery (retry-evidence.ts), and
+// they test the graphs (recovery-audit.ts). Without a proof, rising-runs.ts looks for a real run that shows why.
 //
 // Weak fairness would let a node that cannot win use up any number of terms before another one tries. So the
 // timeouts *take turns* here, and the result says so if that has left out a run.
+//
+// Requests go on within the stages. But if each needs a new term, the stages would never end. Such a request is
+// *postponed*: like the timeouts of a system that has recovered, it is a *later step*. The first proof leaves those
+// out, and a second one follows them. If they take ever more terms, the result names them as not checked.
 //
 // "Recovery beyond a bound" in docs/explanation/how-the-checker-works.md has the theorem.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { FAULT_BOUND, type Model } from "../../model/definition/model.ts";
 import { EngineDifference } from "../../model/semantics/engine-difference.ts";
-import { findExhaustedNumber } from "../../model/semantics/fault-bound.ts";
+import { readHighest } from "../../model/state/numbers.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
 import type { Finding } from "../../search/search.ts";
 import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
-import { CalmGraph, createCalmSteps } from "../real/calm-graph.ts";
+import {
+  CalmGraph,
+  type CalmScope,
+  createCalmSteps,
+  FULL_SCOPE,
+  type Position,
+} from "../real/calm-graph.ts";
 import { RandomCalmRuns } from "../real/random-calm-runs.ts";
 import type { RealSteps } from "../real/real-steps.ts";
 import { RisingRuns } from "../real/rising-runs.ts";
 import { findStrongTimeout, StepKinds } from "../real/step-kinds.ts";
 import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";
-import { Headroom } from "./headroom.ts";
 import type { LivenessProver } from "./liveness-prover.ts";
 import type { MergedSteps } from "./merged-steps.ts";
 import { RecoveryAudit } from "./recovery-audit.ts";
+import { RecoveryLimits } from "./recovery-limits.ts";
 import type { RecoveryProof } from "./recovery-proof.ts";
-import {
-  type CutMove,
-  type Entry,
-  type Goal,
-  listCrossings,
-  Stage,
-  type StageContext,
-} from "./recovery-stage.ts";
+import { type Entry, type Goal, listCrossings, type StageContext } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
+import { findTerms, type InnerNumbers, RiseCounter } from "./rise-counter.ts";
+import { listEntries, Obstacle, StageWalk } from "./stage-walk.ts";
 
-const MAX_STAGES = 200;
-const BYTES_PER_ENTRY = 300;
 /** The cases of a property share these runs. */
 const AUDIT_RUNS = 60;
 const MAX_STEMS = 6;
@@ -57,6 +60,14 @@ const MAX_STATES_FOR_STEMS = 20_000;
 const RANDOM_STEMS = 40;
 const MAX_RANDOM_STEM_STEPS = 30;
 const STEM_SEED = 3;
+/** Of this many random runs with later steps, those that recover worst are searched for a bug. */
+const LATER_RUNS = 30;
+const SEARCHED_LATER_RUNS = 3;
+/** If such a run goes this far above the recovery, the later steps will hardly come to an end. */
+const ENDLESS_RISE = 3;
+/** Above the recovery, the proof of the later steps gives up after this many states. Without such a run, it gets more. */
+const MAX_STATES_IF_ENDLESS = 10_000;
+const MAX_STATES_ABOVE_RECOVERY = 200_000;
 
 export interface RecoveryFailure {
   /** Why the case is not proved. */
@@ -67,33 +78,24 @@ export interface RecoveryFailure {
   readonly finding?: Finding | undefined;
 }
 
-/** Ends a proof. A real run that shows why may go through `origin`. */
-class Obstacle extends Error {
-  readonly origin: Entry | undefined;
+type Outcome = RecoveryProof | RecoveryFailure;
 
-  constructor(message: string, origin?: Entry) {
-    super(message);
-    this.origin = origin;
-  }
+/** One case of a property, while it is being proved. */
+interface Case {
+  readonly index: number;
+  /** It is about the graph within the bound. */
+  readonly table: LivenessTable;
+  readonly calm: CalmGraph;
+  readonly numbers: InnerNumbers;
+  readonly limits: RecoveryLimits;
 }
 
-const getRoundKey = ({ round }: Entry): string => `${round.fired} ${round.owed}`;
-const getKey = (entry: Entry): string =>
-  `${entry.source} ${entry.possible.toString(32)} ${entry.instance.number} ${entry.owes} ${getRoundKey(entry)}`;
-
-const groupByRound = (entries: Iterable<Entry>): Entry[][] => {
-  const groups = new Map<string, Entry[]>();
-  for (const entry of entries) {
-    const key = getRoundKey(entry);
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(entry);
-  }
-  return [...groups.values()];
-};
-
-/** Lists the entries on the way to this one, from the step across the bound. */
-const listEntries = (last: Entry): Entry[] =>
-  last.previous === undefined ? [last] : [...listEntries(last.previous), last];
+/** A walk through the stages that has come to its end. */
+interface Attempt {
+  readonly goal: Goal;
+  readonly counter: RiseCounter;
+  readonly walk: StageWalk;
+}
 
 export class Recovery {
   /** Why the steps beyond the bound cannot be merged. The merged steps are then of no further use. */
@@ -102,12 +104,10 @@ export class Recovery {
   readonly #inner: LivenessProver;
   readonly #guides: Guides;
   readonly #calmSteps: RealSteps;
-  #headroom: Headroom | undefined;
+  #numbers: InnerNumbers | undefined;
   /** These hold the memory of the case that is being proved. */
-  #stage: Stage | undefined;
   #calm: CalmGraph | undefined;
-  #rising: RisingRuns | undefined;
-  #entryCount = 0;
+  #tasks: readonly { readonly bytes: number }[] = [];
 
   constructor(
     model: Model,
@@ -124,18 +124,24 @@ export class Recovery {
   }
 
   get bytes(): number {
-    const parts = [this.#stage, this.#calm, this.#rising];
-    return parts.reduce((sum, one) => sum + (one?.bytes ?? 0), BYTES_PER_ENTRY * this.#entryCount);
+    const numberBytes = 8 * this.#inner.graph.states * (this.#numbers?.columns.size ?? 0);
+    return this.#tasks.reduce(
+      (sum, { bytes }) => sum + bytes,
+      numberBytes + (this.#calm?.bytes ?? 0),
+    );
   }
 
   /** Call this only for a case that holds in the runs within the bounds. `table` is about their graph. */
-  *prove(index: number, table: LivenessTable): Generator<void, RecoveryProof | RecoveryFailure> {
+  *prove(index: number, table: LivenessTable): Generator<void, Outcome> {
     const { model, steps } = this.#context;
     const refusal = this.refusal ?? this.#findRefusal();
     if (refusal !== undefined) return { obstacle: refusal, isFinal: true };
-    this.#calm = new CalmGraph(model, this.#calmSteps, index);
+    const calm = (this.#calm = new CalmGraph(model, this.#calmSteps, index));
     try {
-      return yield* this.#tryProof(index, table);
+      if (this.#numbers === undefined) yield* this.#calmSteps.listInitialStates();
+      const numbers = (this.#numbers ??= yield* findTerms(this.#context, this.#guides.graph));
+      const limits = new RecoveryLimits(this.#context, this.#inner.graph, numbers, calm);
+      return yield* this.#proveCase({ index, table, calm, numbers, limits });
     } catch (error) {
       discardArrays();
       if (steps.hidden.refusal !== undefined) {
@@ -147,8 +153,8 @@ export class Recovery {
       if (!(error instanceof SpecError) || error instanceof EngineDifference) throw error;
       return { obstacle: text.describeError(error.message), isFinal: true };
     } finally {
-      this.#stage = this.#calm = this.#rising = undefined;
-      this.#entryCount = 0;
+      this.#calm = undefined;
+      this.#tasks = [];
     }
   }
 
@@ -160,161 +166,191 @@ export class Recovery {
     return this.#guides.graph.cut[FAULT_BOUND] === 0 ? text.NOTHING_CROSSES : undefined;
   }
 
-  *#tryProof(
-    index: number,
-    table: LivenessTable,
-  ): Generator<void, RecoveryProof | RecoveryFailure> {
-    const { model, steps, real } = this.#context;
-    if (this.#headroom === undefined) {
-      this.#headroom = new Headroom(model, steps);
-      yield* this.#headroom.findTerms(this.#inner.graph);
+  *#proveCase(one: Case): Generator<void, Outcome> {
+    const first = yield* this.#postponeRequests(one);
+    if (first instanceof Obstacle) return yield* this.#explain(one, first);
+    const { log } = first.counter;
+    if (log.raisers.size === 0 && first.goal.laterActions.size === 0)
+      return { obstacle: text.NOTHING_RISES, isFinal: true };
+    const obstacle = yield* one.limits.findObstacle(log);
+    if (obstacle !== undefined)
+      return { ...(yield* this.#explain(one, new Obstacle(obstacle))), obstacle, isFinal: true };
+    if (first.goal.laterActions.size === 0) return yield* this.#buildProof(one, first);
+
+    const recoveryTop = Math.max(...log.highest);
+    const { starts, top } = yield* this.#takeLaterRuns(one);
+    const isEndless =
+      top >= Math.min(recoveryTop + ENDLESS_RISE, ...log.fields.map(({ end }) => end));
+    const maxStates = isEndless ? MAX_STATES_IF_ENDLESS : MAX_STATES_ABOVE_RECOVERY;
+    const isHopeless = isEndless && first.walk.states > maxStates;
+    const scope = { ...first.goal.scope, followsAll: true };
+    const second = isHopeless
+      ? undefined
+      : yield* this.#attempt(
+          one,
+          scope,
+          ({ counter, walk }) =>
+            walk.states > first.walk.states + maxStates &&
+            Math.max(...counter.log.highest) > recoveryTop,
+        );
+    if (second !== undefined && !(second instanceof Obstacle))
+      if ((yield* one.limits.findObstacle(second.counter.log)) === undefined)
+        return yield* this.#buildProof(one, second);
+
+    // The later steps are left out of the proof, but a real run in which they do harm still counts.
+    if (second instanceof Obstacle && second.origin !== undefined)
+      starts.push(...(yield* this.#findStems(one, second.origin)));
+    const finding = yield* this.#createRisingRuns(one, recoveryTop).search(starts, false);
+    if (finding === undefined) return yield* this.#buildProof(one, first);
+    const reason = finding.rising ? text.describeRisingRun(finding.rising) : text.STUCK_LATER;
+    return { obstacle: reason, isFinal: true, finding };
+  }
+
+  /** Follows the stages with all requests. If that never ends, it postpones those that are the cause. */
+  *#postponeRequests(one: Case): Generator<void, Attempt | Obstacle> {
+    const attempt = (postponed: readonly number[]) =>
+      this.#attempt(one, { postponed: new Set(postponed), followsAll: false });
+    // A term may first overflow in a message, whose field has another name.
+    const needsEndlessTerms = (outcome: Attempt | Obstacle): boolean => {
+      const endless = outcome instanceof Obstacle ? outcome.endless : undefined;
+      return endless === "timeouts" || one.numbers.terms.some(({ end }) => end === endless?.end);
+    };
+    const withAll = yield* attempt([]);
+    const requests = this.#listPostponable(one.table.kind);
+    if (requests.length === 0 || !needsEndlessTerms(withAll)) return withAll;
+    let [best, postponed] = [yield* attempt(requests), requests];
+    for (const request of requests) {
+      if (best instanceof Obstacle || postponed.length === 1) break;
+      const fewer = postponed.filter((other) => other !== request);
+      const outcome = yield* attempt(fewer);
+      if (!needsEndlessTerms(outcome)) [best, postponed] = [outcome, fewer];
     }
-    const headroom = this.#headroom;
-    const audit = new RecoveryAudit(this.#calm!);
+    return best;
+  }
+
+  /** The goals of `eventually` and `eventuallyAlways` are always owed, so only a request that ends can wait there. */
+  #listPostponable(kind: Goal["kind"]): number[] {
+    const { actions, finiteActions } = this.#context.model;
+    const mayRest = kind === "leadsTo" || kind === "infinitelyOften";
+    return actions
+      .filter(({ role, index }) => role === "request" && (mayRest || finiteActions.includes(index)))
+      .map(({ index }) => index);
+  }
+
+  /** Follows the stages, and audits their graphs. It gives up after a stage if `isTooLong` says so. */
+  *#attempt(
+    { index, table, calm, numbers }: Case,
+    scope: CalmScope,
+    isTooLong: (attempt: Attempt) => boolean = () => false,
+  ): Generator<void, Attempt | Obstacle> {
+    const { model, real } = this.#context;
+    calm.scope = scope;
+    const audit = new RecoveryAudit(calm);
     const cases = model.liveness.filter(({ name }) => name === model.liveness[index].name);
     yield* audit.takeRuns(real.initials, Math.ceil(AUDIT_RUNS / cases.length));
     audit.addGraph(this.#guides.graph);
-    const goal = this.#createGoal(index, table.kind);
-    const highest = headroom.highestWithin;
-    const idleActions: string[] = [];
+    const goal = this.#createGoal(index, table.kind, scope);
+    const counter = new RiseCounter(this.#context, numbers.terms);
+    const walk: StageWalk = new StageWalk(this.#context, goal, function* (stage) {
+      yield* counter.addStage(stage);
+      audit.addGraph(stage.graph);
+      if (isTooLong({ goal, counter, walk })) throw new Obstacle(text.TOO_MANY_STAGES);
+    });
+    this.#tasks = [counter, walk];
     try {
-      const crossings = yield* listCrossings(goal, this.#inner, table);
-      yield* this.#followStages(goal, crossings, function* (stage, idle) {
-        for (const [i, value] of (yield* headroom.addGraph(stage.prover!.graph)).entries())
-          highest[i] = Math.max(highest[i], value);
-        idleActions.push(...idle);
-        audit.addGraph(stage.graph);
-      });
+      yield* counter.addInnerGraph(this.#inner.graph, numbers);
+      yield* walk.follow(yield* listCrossings(this.#context, goal, this.#inner, table));
     } catch (error) {
-      if (error instanceof Obstacle) return yield* this.#explain(error);
+      if (error instanceof Obstacle) return error;
       throw error;
     }
     audit.rejectUncovered();
-    const limit = yield* headroom.findLimit(highest);
-    if (limit !== undefined) return yield* this.#explain(new Obstacle(text.describeLimit(limit)));
-    return {
-      highest: Object.fromEntries(headroom.terms.map(({ name }, i) => [name, highest[i]])),
-      needsTurns: goal.needsTurns,
-      onlyWhileOwed: [...goal.onlyWhileOwed],
-      isBounded: goal.isBounded,
-      idleActions,
-    };
+    return { goal, counter, walk };
   }
 
-  #createGoal(index: number, kind: Goal["kind"]): Goal {
+  #createGoal(index: number, kind: Goal["kind"], scope: CalmScope): Goal {
     const { model, steps } = this.#context;
     const { name, of } = steps.hidden.model.liveness[index];
     const memoize = (column: "raised" | "met") =>
       steps.memoize(name, (state) => of(state)[column], model.liveness[index].of);
     const [isRaised, isMet] = [memoize("raised"), memoize("met")];
-    const notes = { needsTurns: false, isBounded: false, onlyWhileOwed: new Set<string>() };
-    return { index, kind, isRaised, isMet, ...notes };
+    const notes = {
+      outOfTurn: new Set<number>(),
+      isBounded: false,
+      laterActions: new Set<number>(),
+    };
+    return { index, kind, isRaised, isMet, scope, ...notes };
   }
 
-  *#followStages(
-    goal: Goal,
-    crossings: Entry[],
-    visit: (stage: Stage, idleActions: readonly string[]) => Generator<void, void>,
-  ): Generator<void, void> {
-    const frontiers = new Set<string>();
-    // The goal of `eventuallyAlways` may hold through endless timeouts. These are the entries since the last
-    // stage in which it may be false, and coming back to one of them does no harm.
-    const harmless = new Set<string>();
-    for (let entries = crossings; ; ) {
-      const byKey = new Map(entries.map((entry) => [getKey(entry), entry]));
-      for (const key of harmless) byKey.delete(key);
-      if (byKey.size === 0) return;
-      const frontier = `${harmless.size} ${[...byKey.keys()].sort()}`;
-      if (frontiers.has(frontier) || frontiers.size >= MAX_STAGES)
-        throw this.#createEndlessObstacle(entries[0]);
-      frontiers.add(frontier);
+  *#buildProof({ limits }: Case, { goal, counter, walk }: Attempt): Generator<void, RecoveryProof> {
+    const { fields, highest } = counter.log;
+    return {
+      highest: Object.fromEntries(fields.map(({ name }, i) => [name, highest[i]])),
+      outOfTurn: [...goal.outOfTurn],
+      leftOut: goal.scope.followsAll ? [] : [...goal.laterActions],
+      stoppedClocks: yield* limits.listStoppedClocks(),
+      isBounded: goal.isBounded,
+      idleActions: [...walk.idleActions],
+    };
+  }
 
-      entries = [];
-      let mayMissGoal = false;
-      for (const group of groupByRound(byKey.values())) {
-        const { stage, idleActions } = yield* this.#proveStage(goal, group);
-        yield* visit(stage, idleActions);
-        for (const exit of yield* stage.listExits()) entries.push(exit);
-        mayMissGoal ||= stage.mayMissGoal;
-        this.#entryCount = byKey.size + entries.length;
-      }
-      yield* this.#followOneRun(goal, entries.at(-1));
-      if (mayMissGoal) harmless.clear();
-      else for (const key of byKey.keys()) harmless.add(key);
+  /** Takes random runs with later steps. Returns the ends of those that recover worst, and the highest term. */
+  *#takeLaterRuns({ calm, numbers }: Case): Generator<void, { starts: Position[]; top: number }> {
+    calm.scope = FULL_SCOPE;
+    const random = new RandomCalmRuns(calm, STEM_SEED);
+    const ends: { end: Position; failedWaits: number }[] = [];
+    for (let i = 0; i < LATER_RUNS; i++) {
+      const start = yield* random.takeFaults(this.#context.real.initials, MAX_RANDOM_STEM_STEPS);
+      const end = yield* random.goOnCalmly(start);
+      ends.push({ end, failedWaits: yield* random.countFailedWaits(end) });
     }
-  }
-
-  /** A stage with one entry is tiny, so this finds most livelocks long before the whole stages do. */
-  *#followOneRun(goal: Goal, first: Entry | undefined): Generator<void, void> {
-    const seen = new Set<string>();
-    for (let entry = first; entry !== undefined && !seen.has(getKey(entry)); ) {
-      if (seen.size >= MAX_STAGES) throw this.#createEndlessObstacle(entry);
-      seen.add(getKey(entry));
-      const { stage } = yield* this.#proveStage(goal, [entry]);
-      entry = (yield* stage.listExits()).at(-1);
-    }
-  }
-
-  /** Throws unless every run of the stage meets its goal, or goes on to a timeout. */
-  *#proveStage(goal: Goal, entries: readonly Entry[]) {
-    const stage = (this.#stage = new Stage(this.#context, goal, entries));
-    yield* stage.explore();
-    if (stage.cut !== undefined) throw this.#createCutObstacle(stage.cut);
-    const { suspects, obstacle, idleActions } = yield* stage.prove();
-    if (stage.graph.error !== undefined) throw new Obstacle(text.describeError(stage.graph.error));
-    const origin = stage.findOrigin(suspects[0]?.states[0] ?? 0);
-    if (obstacle !== undefined) throw new Obstacle(text.describeBeyond(obstacle), origin);
-    return { stage, idleActions };
-  }
-
-  #createEndlessObstacle(last: Entry): Obstacle {
-    const names = listEntries(last).map(({ instance }) => instance.step.name);
-    return new Obstacle(text.describeEndlessRun(names), last);
-  }
-
-  #createCutObstacle({ source, instance, leavesTypes, origin }: CutMove): Obstacle {
-    const { model, steps } = this.#context;
-    if (!leavesTypes) return new Obstacle(text.describeOtherBound(instance.step.name));
-    const { action, before, args } = steps.toRealStep(source, instance);
-    const field = findExhaustedNumber(model, action, before, args);
-    const names = [...listEntries(origin), { instance }].map((one) => one.instance.step.name);
-    return new Obstacle(text.describeOverflow(field, names), origin);
+    ends.sort((a, b) => b.failedWaits - a.failedWaits);
+    return {
+      starts: ends.slice(0, SEARCHED_LATER_RUNS).map(({ end }) => end),
+      top: Math.max(...ends.map(({ end }) => readHighest(numbers.terms, calm.decode(end)))),
+    };
   }
 
   /** A real run says more than the merged one, and it may be a violation. */
-  *#explain({ message, origin }: Obstacle): Generator<void, RecoveryFailure> {
-    const headroom = this.#headroom!;
-    this.#stage = undefined;
-    this.#rising = new RisingRuns(this.#calm!, headroom.terms, (top) => headroom.findLimit(top));
-    const [initial] = this.#context.real.initials;
-    const stems = origin === undefined ? [] : yield* this.#findStems(listEntries(origin)[0]);
-    const starts = [[initial], ...stems].map((run) => this.#calm!.start(run));
+  *#explain(one: Case, { message, origin }: Obstacle): Generator<void, RecoveryFailure> {
+    const { calm } = one;
+    const { initials } = this.#context.real;
+    const rising = this.#createRisingRuns(one);
+    const stems = origin === undefined ? [] : yield* this.#findStems(one, origin);
+    const starts = [calm.start([initials[0]]), ...stems];
     // No real run may follow the merged one, although other faults do lead to a livelock.
-    const random = new RandomCalmRuns(this.#calm!, STEM_SEED);
+    const random = new RandomCalmRuns(calm, STEM_SEED);
     for (let i = 0; i < RANDOM_STEMS; i++)
-      starts.push(yield* random.takeFaults(this.#context.real.initials, MAX_RANDOM_STEM_STEPS));
-    const finding = yield* this.#rising.search(starts);
-    const limit = finding ? undefined : this.#rising.limit;
-    const obstacle = finding?.rising
-      ? text.describeRisingRun(finding.rising)
-      : limit
-        ? text.describeLimit(limit)
+      starts.push(yield* random.takeFaults(initials, MAX_RANDOM_STEM_STEPS));
+    const finding = yield* rising.search(starts);
+    const { limit } = rising;
+    const obstacle = limit
+      ? text.describeLimit(limit)
+      : finding?.rising
+        ? text.describeRisingRun(finding.rising)
         : message;
     return { obstacle, isFinal: finding !== undefined || limit !== undefined, finding };
   }
 
-  /** Returns real runs to the merged state from which an entry crosses the bound. */
-  *#findStems({ source }: Entry): Generator<void, Int32Array[][]> {
+  #createRisingRuns({ calm, numbers, limits }: Case, maxLateRise?: number): RisingRuns {
+    calm.scope = FULL_SCOPE;
+    const rising = new RisingRuns(calm, numbers.terms, { evidence: limits.evidence, maxLateRise });
+    this.#tasks = [rising];
+    return rising;
+  }
+
+  /** Returns real runs to the merged state from which the way to an entry crosses the bound. */
+  *#findStems({ calm }: Case, entry: Entry): Generator<void, Position[]> {
     const { graph } = this.#guides;
-    const wanted = graph.table.find(source);
+    const wanted = graph.table.find(listEntries(entry)[0].source);
     const guide = yield* this.#guides.start([wanted], HASTY_WEIGHT);
-    const stems: Int32Array[][] = [];
+    const stems: Position[] = [];
     let visits = 0;
     for (let state = 0; state < MAX_STATES_FOR_STEMS && stems.length < MAX_STEMS; state++) {
       if (!(yield* guide.reach(state))) break;
       // The first real states of a merged one have nearly the same messages, so later ones are skipped.
       if (graph.findState(guide.table.copy(state)) === wanted && ++visits === 2 ** stems.length)
-        stems.push(guide.buildRun(state));
+        stems.push(calm.start(guide.buildRun(state)));
     }
     return stems;
   }

@@ -6,7 +6,7 @@
 // - It takes no fault, and no step whose message a full network drops.
 // - A timeout fires only at the end of `settle`, which gives all other steps their turns until they stop or
 //   loop. The timeout that has been enabled longest goes first.
-// - Beyond the bound, a request comes only while the goal is owed.
+// - Requests and timeouts go on after the recovery, unless its `scope` leaves them out.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { evaluatePredicate } from "../../model/call-spec.ts";
@@ -52,6 +52,20 @@ const createStep = (kind: StepKind, args: Arguments, target: number, drops: bool
   target,
   drops,
 });
+
+/** Says which of the steps that may each need a new term are followed beyond the bound. */
+export interface CalmScope {
+  /** These requests, by their actions, come only while the goal is owed. One that `finitelyOften` lists never does. */
+  readonly postponed: ReadonlySet<number>;
+  /** Whether those requests, and the timeouts of a system that has recovered, are followed too. */
+  readonly followsAll: boolean;
+}
+
+export const FULL_SCOPE: CalmScope = { postponed: new Set(), followsAll: true };
+
+/** Whether a request comes beyond the bound without `followsAll`. */
+export const mayRequest = ({ postponed }: CalmScope, kind: StepKind, owes: boolean): boolean =>
+  !postponed.has(kind.action) || (owes && kind.type === "ordinary");
 
 /** The end of a run. */
 export interface Position {
@@ -101,6 +115,7 @@ export class CalmGraph {
   /** It has only the case of liveness that the runs are about. */
   readonly model: Model;
   readonly real: RealSteps;
+  scope = FULL_SCOPE;
   readonly #kinds: StepKinds;
   readonly #isWithin: (state: PlainState) => boolean;
   readonly #recorder: LivenessRecorder;
@@ -188,7 +203,7 @@ export class CalmGraph {
     return this.kind === "eventually" && !owes;
   }
 
-  decode({ state }: Position): PlainState {
+  decode({ state }: Pick<Position, "state">): PlainState {
     return this.#getFacts(state).state;
   }
 
@@ -197,34 +212,35 @@ export class CalmGraph {
     return this.real.networks.reduce((sum, { name }) => sum + state[name].size, 0);
   }
 
-  pack({ state }: Position): Int32Array {
+  pack({ state }: Pick<Position, "state">): Int32Array {
     return this.#table.copy(state);
   }
 
+  /** Returns the number of a packed state, or -1 if no step has led there. */
+  find(words: Int32Array): number {
+    return this.#table.find(words);
+  }
+
   /** Lists all enabled steps, faults included. */
-  listSteps({ state }: Position): readonly CalmStep[] {
+  listSteps({ state }: Pick<Position, "state">): readonly CalmStep[] {
     if (this.#steps[state] === undefined) this.#steps[state] = this.#expand(state);
     return this.#steps[state] ?? [];
   }
 
   /** Lists the steps that a calm run may take at any time, which are all but its timeouts. */
   listOwnSteps(position: Position): CalmStep[] {
-    const takesRequests = position.owes || !position.hasCrossed || this.kind === "eventuallyAlways";
+    const { scope } = this;
+    const owes = position.owes || !position.hasCrossed || this.kind === "eventuallyAlways";
+    const isTaken = (step: CalmStep) =>
+      step.isRequest ? scope.followsAll || mayRequest(scope, step, owes) : step.type === "ordinary";
     return this.listSteps(position).filter(
-      ({ type, isRequest, target, drops }) =>
-        type === "ordinary" &&
-        (drops || target !== position.state) &&
-        (takesRequests || !isRequest),
+      (step) => isTaken(step) && (step.drops || step.target !== position.state),
     );
   }
 
   /** Returns the constraints that keep a run from stopping here, apart from those of timeouts. */
   findDue(position: Position): bigint {
     return getConstraints(this.listOwnSteps(position));
-  }
-
-  isFault(action: number, args: Arguments): boolean {
-    return this.#kinds.get(action, args).type === "fault";
   }
 
   /** Takes the fair steps in passes, until a pass starts where an earlier one did. It may find no wait. */
@@ -264,8 +280,9 @@ export class CalmGraph {
     const mayLoseGoal = this.kind === "eventuallyAlways";
     const missesGoal = mayLoseGoal ? loop.some((at) => at.owes) : loop.every((at) => at.owes);
     // While nothing is owed, only a timeout that stays enabled fires.
-    const stayEnabled = loop.map((at) => this.#findTimeouts(at)).reduce((all, one) => all & one);
-    const pending = mayLoseGoal || !position.hasCrossed ? stayEnabled : 0n;
+    const stayEnabled = loop.map((at) => this.findTimeouts(at)).reduce((all, one) => all & one);
+    const isFollowed = mayLoseGoal || this.scope.followsAll || !position.hasCrossed;
+    const pending = isFollowed ? stayEnabled : 0n;
     const [first = 0n] = this.#getQueue(position);
     const mayFire = ({ constraints }: CalmStep) =>
       missesGoal
@@ -275,7 +292,8 @@ export class CalmGraph {
     return { position, missesGoal, timeouts };
   }
 
-  #findTimeouts(position: Position): bigint {
+  /** Returns the constraints of the enabled timeouts. As for fairness, one that changes nothing is not enabled. */
+  findTimeouts(position: Position): bigint {
     const isEffective = ({ target, drops }: CalmStep) => drops || target !== position.state;
     return getConstraints(this.listSteps(position).filter(isTimeout).filter(isEffective));
   }
@@ -285,9 +303,9 @@ export class CalmGraph {
     const unknown: Position[] = [];
     let at = last;
     for (; at.step !== undefined && !this.#queues.has(at); at = at.previous!) unknown.push(at);
-    let queue = this.#queues.get(at) ?? [this.#findTimeouts(at)];
+    let queue = this.#queues.get(at) ?? [this.findTimeouts(at)];
     for (const position of unknown.reverse()) {
-      const enabled = this.#findTimeouts(position);
+      const enabled = this.findTimeouts(position);
       const kept = queue.map((group) => group & enabled & ~position.step!.constraints);
       const added = enabled & ~unite(kept, (group) => group);
       queue = [...kept, added].filter((group) => group !== 0n);

@@ -5,6 +5,7 @@ import { type CalmGraph, type CalmStep, isPossible, type Position } from "./calm
 const MAX_CALM_MOVES = 30;
 /** One move in this many lets the run settle, and then fires a timeout. */
 const MOVES_PER_TIMEOUT = 4;
+const MAX_WAITS = 10;
 
 export class RandomCalmRuns {
   readonly #graph: CalmGraph;
@@ -43,6 +44,21 @@ export class RandomCalmRuns {
       yield;
     }
     return at;
+  }
+
+  /** Says how badly one calm run recovers: it counts the waits in a row that miss the goal, at its end. */
+  *countFailedWaits(start: Position): Generator<void, number> {
+    const graph = this.#graph;
+    let failed = 0;
+    for (let [at, count] = [start, 0]; count < MAX_WAITS && !graph.isDone(at); count++) {
+      const wait = yield* graph.settle(at);
+      if (wait === undefined) return at.owes && graph.kind !== "eventually" ? failed + 1 : failed;
+      const step = this.#pickStep(wait.timeouts);
+      if (step === undefined) return wait.missesGoal ? MAX_WAITS : 0;
+      failed = wait.missesGoal ? failed + 1 : 0;
+      at = graph.take(wait.position, step);
+    }
+    return failed;
   }
 
   /** An action is picked before its arguments, or losses would crowd out everything else. */

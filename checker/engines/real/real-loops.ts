@@ -15,7 +15,7 @@ import { StepLabels } from "../../search/liveness/labels.ts";
 import { findLasso } from "../../search/liveness/lasso.ts";
 import { createTimeoutTest } from "../../search/liveness/stated-assumptions.ts";
 import type { Finding } from "../../search/search.ts";
-import { RealRegion, type StepFilter } from "./real-region.ts";
+import { type EdgeFilter, RealRegion, type StepFilter } from "./real-region.ts";
 import type { RealSteps } from "./real-steps.ts";
 
 const STATES_PER_ATTEMPT = 1_000;
@@ -62,10 +62,10 @@ export class RealLoops {
     return { findings: (yield* this.#findViolations(region, [suspected])).findings, region };
   }
 
-  /** Returns the violations, with their advice, in a small region around one run. */
-  *examineRun(run: readonly Int32Array[], mayFollow: StepFilter): Generator<void, Finding[]> {
-    const region = this.#createRegion([run], mayFollow);
-    yield* region.grow(STATES_PER_ATTEMPT);
+  /** Returns the violations, with their advice, in a small region that the steps of `mayTake` reach from one run. */
+  *examineRun(run: readonly Int32Array[], mayTake: EdgeFilter): Generator<void, Finding[]> {
+    const region = this.#createRegion([run], undefined, mayTake);
+    yield* region.grow(run.length + STATES_PER_ATTEMPT);
     return yield* this.#explainViolations(region);
   }
 
@@ -128,8 +128,12 @@ export class RealLoops {
     return this.#real.initials.map((initial) => [initial]);
   }
 
-  #createRegion(runs: readonly (readonly Int32Array[])[], mayFollow?: StepFilter): RealRegion {
-    this.#region = new RealRegion(this.#model, this.#real, mayFollow);
+  #createRegion(
+    runs: readonly (readonly Int32Array[])[],
+    mayFollow?: StepFilter,
+    mayTake?: EdgeFilter,
+  ): RealRegion {
+    this.#region = new RealRegion(this.#model, this.#real, mayFollow, mayTake);
     for (const run of runs) this.#region.addRun(run);
     return this.#region;
   }

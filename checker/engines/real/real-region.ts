@@ -27,10 +27,14 @@ interface RegionStep {
 /** Says whether the region may follow a step, whose successor is in `CURRENT`. */
 export type StepFilter = (action: number, args: Arguments) => boolean;
 
+/** Says whether a run may take a step at all. Its successor is in `CURRENT`. */
+export type EdgeFilter = (source: Int32Array, action: number) => boolean;
+
 export class RealRegion implements GraphSource {
   readonly #model: Model;
   readonly #real: RealSteps;
   readonly #mayFollow: StepFilter;
+  readonly #mayTake: EdgeFilter | undefined;
   readonly #view: Untyped;
   /** Every state that was seen. The graph has only the expanded ones, in the order of `#expanded`. */
   readonly #seen: StateTable;
@@ -43,10 +47,16 @@ export class RealRegion implements GraphSource {
   #stepCount = 0;
   #isCut = false;
 
-  constructor(model: Model, real: RealSteps, mayFollow: StepFilter = () => true) {
+  constructor(
+    model: Model,
+    real: RealSteps,
+    mayFollow: StepFilter = () => true,
+    mayTake?: EdgeFilter,
+  ) {
     this.#model = model;
     this.#real = real;
     this.#mayFollow = mayFollow;
+    this.#mayTake = mayTake;
     this.#view = getAccessors(real.layout.root, currentStore).view;
     this.#seen = new StateTable(real.layout.words);
   }
@@ -145,7 +155,10 @@ export class RealRegion implements GraphSource {
       () => this.#buildRun(state),
       (action, args) => {
         const target = this.#seen.add(CURRENT);
-        steps.push({ action, args, target });
+        const isTaken =
+          target === state || (this.#mayTake?.(this.#seen.copy(state), action) ?? true);
+        steps.push({ action, args, target: isTaken ? target : CUT });
+        if (!isTaken) return;
         if (this.#parents.has(target) || !this.#mayFollow(action, args)) return;
         const rank = this.#real.networks.reduce((sum, { name }) => sum + this.#view[name].size, 1);
         this.#enqueue(target, state, rank);

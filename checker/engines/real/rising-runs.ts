@@ -9,8 +9,8 @@
 // round starts there, and if that leads nowhere, the search tries another end. A run is reported when its term
 // runs out. That proves nothing, because a correct design may need more terms than the type has.
 //
-// If the search comes to a wait that no timeout seems to end, it asks the exact check of liveness for a fair
-// loop around it. That is a violation like any other.
+// If the search comes to a wait that no timeout seems to end, calm-loops.ts looks for a fair loop
+// around it. That is a violation like any other.
 import { findExhaustedNumber } from "../../model/semantics/fault-bound.ts";
 import { type NumberField, readHighest } from "../../model/state/numbers.ts";
 import { identifyCase } from "../../search/liveness/cases.ts";
@@ -24,8 +24,9 @@ import {
   type Position,
   type RealWait,
 } from "./calm-graph.ts";
-import type { NumberLimit } from "./number-limits.ts";
+import { findCalmLoop } from "./calm-loops.ts";
 import { isPowerOfTwo, RealLoops } from "./real-loops.ts";
+import { type NumberLimit, RetryEvidence } from "./retry-evidence.ts";
 
 /**
  * Each pass limits the positions that one round may expand, and tries the likeliest starts. A duel may need an early
@@ -54,17 +55,27 @@ const MAX_ROUNDS = 24;
 /** While messages are in flight, only one position in this many is settled. */
 const POSITIONS_PER_SETTLING = 16;
 
-/** Says which limit is near when the terms have these values. */
-export type LimitFinder = (highest: number[]) => Generator<void, NumberLimit | undefined>;
+export interface RisingOptions {
+  /** It must be about the same graph and terms. Sharing it saves its walks. */
+  readonly evidence?: RetryEvidence;
+  /**
+   * A system that has recovered may use up terms, so that a later recovery has no room. Such a run counts only if it
+   * rises by more than this. The default is half of the type.
+   */
+  readonly maxLateRise?: number | undefined;
+  /** Whether a run that a guard seems to stop is reported. That is a guess, which a proof may not share. */
+  readonly reportsGuards?: boolean;
+}
 
 export class RisingRuns {
-  /** Set if a run has got stuck, but perhaps only because of this limit. */
+  /** The limit that has stopped the rising run. Without such a run, one that may be why another has got stuck. */
   limit: NumberLimit | undefined;
   readonly #graph: CalmGraph;
   readonly #terms: readonly NumberField[];
-  readonly #findLimit: LimitFinder;
+  readonly #evidence: RetryEvidence;
+  readonly #maxLateRise: number;
+  readonly #reportsGuards: boolean;
   readonly #loops: RealLoops;
-  readonly #limits = new Map<string, NumberLimit | undefined>();
   readonly #roundStarts = new Set<number>();
   #pass = PASSES[0];
   #budget = 0;
@@ -72,10 +83,13 @@ export class RisingRuns {
   #stuckWaits = 0;
   #found: Finding | undefined;
 
-  constructor(graph: CalmGraph, terms: readonly NumberField[], findLimit: LimitFinder) {
+  constructor(graph: CalmGraph, terms: readonly NumberField[], options: RisingOptions = {}) {
     this.#graph = graph;
     this.#terms = terms;
-    this.#findLimit = findLimit;
+    this.#evidence = options.evidence ?? new RetryEvidence(graph, terms);
+    this.#maxLateRise =
+      options.maxLateRise ?? Math.min(MAX_ROUNDS - 2, ...terms.map(({ end }) => end / 2));
+    this.#reportsGuards = options.reportsGuards ?? true;
     this.#loops = new RealLoops(graph.model, graph.real);
   }
 
@@ -83,7 +97,7 @@ export class RisingRuns {
     return this.#loops.bytes;
   }
 
-  /** Returns a violation, or a finding with `rising`. Each start must be within the bound. */
+  /** Returns a violation, or a finding with `rising`. */
   *search(starts: readonly Position[], isThorough = true): Generator<void, Finding | undefined> {
     for (const pass of isThorough ? PASSES : PASSES.slice(0, 1)) {
       this.#pass = pass;
@@ -136,9 +150,10 @@ export class RisingRuns {
     if (rounds.length > MAX_ROUNDS)
       return this.#report(start.owes ? rounds : rounds.slice(0, -1), start, undefined);
     yield* this.#searchRound(rounds);
-    if (this.#found !== undefined || !start.owes) return;
+    if (this.#found !== undefined || !start.owes || !this.#reportsGuards) return;
     // A guard that stops the term leaves no step to be cut off.
-    const limit = rounds.length > MIN_ROUNDS ? yield* this.#getLimit(start) : undefined;
+    const limit =
+      rounds.length > MIN_ROUNDS ? yield* this.#evidence.findLimitOfRun(start) : undefined;
     if (limit?.action !== undefined) this.#report(rounds, start, limit);
   }
 
@@ -201,14 +216,12 @@ export class RisingRuns {
     const mayRaise = (step: CalmStep) =>
       step.target === CUT || this.#getSum(graph.take(position, step)) > this.#getSum(position);
     if (timeouts.some(mayRaise) || !isPowerOfTwo(++this.#stuckWaits)) return;
-    const run = listPositions(position).map((one) => graph.pack(one));
-    const [finding] = yield* this.#loops.examineRun(run, (...step) => !graph.isFault(...step));
-    if (finding === undefined) return;
-    // A design that stops only because it has run out of terms is not broken.
-    const last = finding.run()[finding.depth - 1];
-    const limit = yield* this.#findLimit(this.#terms.map((term) => term.readHighest(last)));
-    if (limit === undefined) this.#found ??= finding;
-    this.limit ??= limit;
+    const stuck = yield* findCalmLoop(graph, this.#loops, position);
+    if (stuck === undefined) return;
+    // A design that stops only because it has run out of terms is not broken. One that gives up is.
+    const limit = yield* this.#evidence.findLimitOfRun(stuck.end);
+    if (limit === undefined || limit.isOnOtherState) this.#found ??= stuck.finding;
+    else this.limit ??= limit;
   }
 
   #examineCut(rounds: readonly Position[], from: Position, { action, args }: CalmStep): void {
@@ -226,7 +239,8 @@ export class RisingRuns {
   /** Whether a round is calm, and misses the goal. */
   #missesGoal(start: Position, end: Position): boolean {
     const positions = listPositions(end, start);
-    if (positions.slice(1).some(({ step }) => step === undefined)) return false;
+    // A request that `finitelyOften` lists cannot come in every round.
+    if (positions.slice(1).some(({ step }) => (step?.type ?? "fault") === "fault")) return false;
     return this.#graph.kind === "eventuallyAlways"
       ? positions.some(({ owes }) => owes)
       : positions.every(({ owes }) => owes);
@@ -239,13 +253,6 @@ export class RisingRuns {
     for (const at of listPositions(end, rounds[rounds.length - 2]))
       starved &= this.#graph.findDue(at) & ~(at.step?.constraints ?? 0n);
     return starved === 0n;
-  }
-
-  *#getLimit(position: Position): Generator<void, NumberLimit | undefined> {
-    const highest = this.#terms.map((term) => term.readHighest(this.#graph.decode(position)));
-    const key = highest.join();
-    if (!this.#limits.has(key)) this.#limits.set(key, yield* this.#findLimit(highest));
-    return this.#limits.get(key);
   }
 
   #getHeight(position: Position): number {
@@ -262,12 +269,17 @@ export class RisingRuns {
     const graph = this.#graph;
     const { model } = graph;
     const positions = listPositions(last);
-    const states = positions.map((position) => graph.decode(position));
     const top = this.#getHeight(last);
+    const isLate = listPositions(rounds[0]).some(({ hasCrossed, owes }) => hasCrossed && !owes);
+    const isShort = top - this.#getHeight(rounds[0]) <= this.#maxLateRise;
+    if (this.#found !== undefined) return;
+    if (isLate && isShort && graph.kind !== "eventuallyAlways") return;
+    const states = positions.map((position) => graph.decode(position));
     const field =
       limit?.field ?? this.#terms.find((one) => one.readHighest(states.at(-1)!) === top);
     const steps = positions.map(({ step }) => step);
-    this.#found ??= {
+    this.limit = limit?.action === undefined ? undefined : limit;
+    this.#found = {
       ...identifyCase(model.liveness[0]),
       depth: states.length,
       run: () => states,

@@ -20,7 +20,7 @@ export interface StepKind {
   readonly strong: bigint;
   /** Whether it is fair, and receives a message. */
   readonly isDelivery: boolean;
-  /** Whether it is a request that need not come. */
+  /** Whether it is a request that need not come. If `finitelyOften` lists it, its `type` is "fault". */
   readonly isRequest: boolean;
 }
 
@@ -74,6 +74,7 @@ export class StepKinds {
   #classify(action: number, label: number): StepKind {
     const fairness = this.labels.fairnessOf(label);
     const { role, parameters } = this.#model.actions[action];
+    const isFaulty = this.labels.steps[label].isFaulty && fairness.isFinite![0];
     const [own] = fairness.constraintsOf;
     const [isDeclaredTimeout] = markAwaitableLabels(fairness);
     return {
@@ -84,7 +85,7 @@ export class StepKinds {
       constraints: unite(own, toBit),
       strong: unite(own, (one) => (fairness.kinds[one] === "strong" ? toBit(one) : 0n)),
       isDelivery: own.length > 0 && parameters.some(({ source }) => source.kind === "drawn"),
-      isRequest: own.length === 0 && role === "request",
+      isRequest: own.length === 0 && role === "request" && !isDeclaredTimeout && !isFaulty,
     };
   }
 }

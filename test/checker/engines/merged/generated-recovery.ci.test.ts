@@ -5,8 +5,14 @@ import { replayExactly } from "../../../../checker/check/replay.ts";
 import { MergedSearch } from "../../../../checker/engines/merged/merged-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { isLarge, listSeedsUntil, seedCount } from "../../../large.ts";
-import { generateElection, toInstance } from "./random-election.ts";
-import { decideRecovery } from "./recovery-oracle.ts";
+import {
+  addLimitedDuel,
+  addRequests,
+  type Election,
+  generateElection,
+  toInstance,
+} from "./random-election.ts";
+import { type Assumed, decideRecovery } from "./recovery-oracle.ts";
 
 const NO_LIMITS = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };
 
@@ -32,30 +38,83 @@ test("a run whose term is stopped by a guard while the goal holds is not shown a
   if (risingRun) expect(replayExactly(risingRun, election)).toMatchObject({ confirmed: true });
 });
 
-test("the verdicts on generated elections agree with a search of their real states", () => {
-  const counts = { verified: 0, violated: 0, rising: 0, open: 0, missed: 0 };
-  const isEnough = () => counts.verified >= 5 && counts.violated >= 1 && counts.rising >= 1;
-  for (const seed of listSeedsUntil(isLarge ? seedCount(600) : 40, isEnough)) {
-    const election = generateElection(seed);
-    const withTurns = decideRecovery(election, true);
-    if (withTurns === "loops within" || withTurns === "too large") continue;
-    const instance = toInstance(election);
-    const { verdict, violations, risingRun, assumptions = [], message } = search(instance);
-    const about = `seed ${seed}: ${message}`;
-    expect(verdict, about).not.toBe("error");
-    const [trace = risingRun] = violations;
-    if (trace) expect(replayExactly(trace, instance), about).toMatchObject({ confirmed: true });
-    if (verdict === "verified") {
-      const takesTurns = assumptions.some((line) => line.startsWith("timers are about"));
-      expect(["recovers", "too large"], about).toContain(decideRecovery(election, takesTurns));
-      counts.verified++;
-    } else if (verdict === "violated") {
-      expect(decideRecovery(election, false), about).not.toBe("recovers");
-      counts.violated++;
-    } else if (risingRun?.why?.rising?.limit?.action === undefined && risingRun) {
-      expect(withTurns, about).not.toBe("recovers");
-      counts.rising++;
-    } else counts[withTurns === "recovers" ? "missed" : "open"]++;
+test("a run in which an early timeout crosses the bound is no violation", () => {
+  const election = generateElection(18_850_277);
+  expect(decideRecovery(election, { takesTurns: false, omitsLaterTimeouts: true })).toBe(
+    "recovers",
+  );
+  const { verdict, message } = search(toInstance(election));
+  expect(verdict, message).not.toBe("violated");
+});
+
+const readAssumptions = (lines: readonly string[]): Assumed => {
+  const says = (text: string) => lines.some((line) => line.includes(text));
+  return {
+    takesTurns: says("timers are about"),
+    omitsLaterRequests: says("requests after the recovery"),
+    omitsLaterTimeouts: says("only while a goal is awaited"),
+  };
+};
+
+/** Returns what kind of result the election has, after comparing that with the oracle. */
+const compareWithOracle = (election: Election, seed: number) => {
+  const withTurns = decideRecovery(election, { takesTurns: true });
+  if (withTurns === "loops within" || withTurns === "too large") return "skipped";
+  const instance = toInstance(election);
+  const { verdict, violations, risingRun, assumptions = [], message } = search(instance);
+  const about = `seed ${seed}: ${message}`;
+  expect(verdict, about).not.toBe("error");
+  const [trace = risingRun] = violations;
+  if (trace) expect(replayExactly(trace, instance), about).toMatchObject({ confirmed: true });
+  if (verdict === "verified") {
+    const assumed = readAssumptions(assumptions);
+    expect(["recovers", "too large"], about).toContain(decideRecovery(election, assumed));
+    return assumed.omitsLaterRequests ? "verifiedWithoutRequests" : "verified";
   }
+  if (verdict === "violated") {
+    expect(withTurns, about).toBe("loops beyond");
+    return "violated";
+  }
+  if (risingRun === undefined || risingRun.why?.rising?.limit?.action !== undefined) return "open";
+  expect(withTurns, about).not.toBe("recovers");
+  return "rising";
+};
+
+const createCounts = () => ({
+  verified: 0,
+  verifiedWithoutRequests: 0,
+  violated: 0,
+  rising: 0,
+  open: 0,
+  skipped: 0,
+});
+
+test("the verdicts on generated elections agree with a search of their real states", () => {
+  const counts = createCounts();
+  const isEnough = () => counts.verified >= 5 && counts.violated >= 1 && counts.rising >= 1;
+  for (const seed of listSeedsUntil(isLarge ? seedCount(600) : 40, isEnough))
+    counts[compareWithOracle(generateElection(seed), seed)]++;
   expect(isEnough(), JSON.stringify(counts)).toBe(true);
+});
+
+test("the verdicts on generated elections with requests agree with a search of their real states", () => {
+  const counts = createCounts();
+  const isEnough = () =>
+    counts.verified >= 3 && counts.verifiedWithoutRequests >= 1 && counts.violated >= 1;
+  for (const seed of listSeedsUntil(isLarge ? seedCount(400) : 30, isEnough))
+    counts[compareWithOracle(addRequests(generateElection(seed), seed), seed)]++;
+  expect(isEnough(), JSON.stringify(counts)).toBe(true);
+});
+
+test("a generated duel is not verified if a limit on another number ends it", () => {
+  let refused = 0;
+  for (const seed of listSeedsUntil(isLarge ? seedCount(150) : 10, () => refused >= 3)) {
+    const election = addLimitedDuel(generateElection(seed), seed);
+    const assumed = { takesTurns: true, omitsLaterTimeouts: true };
+    if (decideRecovery(election, assumed) !== "leaves the types") continue;
+    const { verdict, message = "" } = search(toInstance(election));
+    expect(["incomplete", "violated"], `seed ${seed}: ${message}`).toContain(verdict);
+    if (message.includes("stops raising")) refused++;
+  }
+  expect(refused).toBeGreaterThanOrEqual(3);
 });

@@ -1,5 +1,5 @@
 // Generates elections of two nodes from tables of rules. Each starts as a correct election, and gets a few random
-// changes, of which some apply only beyond `faultsWithin`.
+// changes, of which some apply only beyond `faultsWithin`. Some then get requests, or a limit on their attempts.
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   eventually,
@@ -30,26 +30,35 @@ export interface Rule {
 export interface Election {
   kind: (typeof KINDS)[number];
   isLossy: boolean;
+  /** Whether `finitelyOften` lists the requests. */
+  requestsEnd?: boolean;
+  /** If set, fair steps raise a term only this often: each node, or both together. The oracle ignores it. */
+  limit?: { tries: number; isShared: boolean };
   /**
    * A table for each node within the bound, and then for each beyond it. It has 18 handlers by type, phase and
-   * comparison of terms, and then 3 timeouts, 3 ticks and 3 faults by phase.
+   * comparison of terms, and then 3 timeouts, 3 ticks, 3 faults and 3 requests by phase.
    */
   rules: (Rule | null)[][];
 }
-export const [TIMEOUT, TICK, FAULT] = [18, 21, 24];
+export const [TIMEOUT, TICK, FAULT, REQUEST] = [18, 21, 24, 27];
 export const findHandler = (type: number, phase: number, term: number, own: number) =>
   9 * type + 3 * phase + 1 + Math.sign(term - own);
 
-export const generateElection = (seed: number): Election => {
+const createPicker = (seed: number) => {
   let x = Math.imul(seed + 1, 2654435761) >>> 0;
-  const pick = (n: number) => ((x = (Math.imul(x, 1664525) + 1013904223) >>> 0) >>> 8) % n;
-  const rule = (phase: number, adopts = false, add = 0, send = -1): Rule => ({
-    phase,
-    adopts,
-    add,
-    send,
-  });
-  const base: (Rule | null)[] = Array(27).fill(null);
+  return (n: number) => ((x = (Math.imul(x, 1664525) + 1013904223) >>> 0) >>> 8) % n;
+};
+
+const rule = (phase: number, adopts = false, add = 0, send = -1): Rule => ({
+  phase,
+  adopts,
+  add,
+  send,
+});
+
+export const generateElection = (seed: number): Election => {
+  const pick = createPicker(seed);
+  const base: (Rule | null)[] = Array(30).fill(null);
   for (const phase of [0, 1, 2]) {
     base[findHandler(0, phase, 1, 0)] = rule(0, true, 0, 1);
     base[findHandler(1, phase, 1, 0)] = rule(0, true);
@@ -77,8 +86,29 @@ export const generateElection = (seed: number): Election => {
   return { kind, isLossy: pick(3) > 0, rules };
 };
 
-export const toInstance = ({ kind, isLossy, rules }: Election) => {
-  const [Node, Term] = [range(0, 1), range(0, LAST_TERM)];
+/** A request makes the leader a candidate, with or without a new term. It may do something else beyond the bound. */
+export const addRequests = (election: Election, seed: number): Election => {
+  const pick = createPicker(~seed);
+  const draw = () =>
+    [rule(1, false, 0, 0), rule(1, false, 1, 0), rule(2, false, 0, 0), rule(pick(2))][pick(4)];
+  const within = draw();
+  const beyond = pick(2) ? within : draw();
+  const rules = election.rules.map((table, i) => table.with(REQUEST + 2, i < 2 ? within : beyond));
+  return { ...election, rules, requestsEnd: election.kind === "eventuallyAlways" || pick(3) === 0 };
+};
+
+/** Makes a node that is outbid stand again at once, so that the nodes duel until the limit ends that. */
+export const addLimitedDuel = (election: Election, seed: number): Election => {
+  const pick = createPicker(~seed);
+  const rules = election.rules.map((table) =>
+    table.with(findHandler(0, 1, 1, 0), rule(1, true, 1, 0)),
+  );
+  const isShared = pick(2) === 0;
+  return { ...election, rules, limit: { tries: isShared ? 3 + pick(2) : 2, isShared } };
+};
+
+export const toInstance = ({ kind, isLossy, rules, requestsEnd, limit }: Election) => {
+  const [Node, Term] = [range(0, 1), range(0, limit ? 2 * LAST_TERM : LAST_TERM)];
   const fields = { from: Node, to: Node, term: Term };
   const network = unordered({ messages: { Ask: fields, Vote: fields }, atMost: 24 });
   const apply = (s: Untyped, n: number, rule: Rule | null, term = s.node[n].term) => {
@@ -96,14 +126,23 @@ export const toInstance = ({ kind, isLossy, rules }: Election) => {
     guard: (s: Untyped, { n }: Untyped) => getRules(s, n)[first + s.node[n].phase] !== null,
     effect: (s: Untyped, { n }: Untyped) => apply(s, n, getRules(s, n)[first + s.node[n].phase]),
   });
+  /** Once its tries are used up, a node gives way, and votes for the other. */
+  const useTry = (s: Untyped, n: number, found: Rule | null): Rule | null => {
+    if (limit === undefined || !found?.add) return found;
+    const owner = limit.isShared ? 0 : n;
+    if (s.tries[owner] === limit.tries) return rule(0, true, 0, 1);
+    s.tries[owner]++;
+    return found;
+  };
   const receive = (type: 0 | 1) => ({
     params: { m: network.any(TYPES[type]) },
     effect: (s: Untyped, { m }: Untyped) => {
       s.network.consume(m);
+      const { phase, term } = s.node[m.to];
       apply(
         s,
         m.to,
-        getRules(s, m.to)[findHandler(type, s.node[m.to].phase, m.term, s.node[m.to].term)],
+        useTry(s, m.to, getRules(s, m.to)[findHandler(type, phase, m.term, term)]),
         m.term,
       );
     },
@@ -117,17 +156,23 @@ export const toInstance = ({ kind, isLossy, rules }: Election) => {
   const election = () =>
     spec({
       name: "election",
-      state: { node: mapOf(Node, record({ term: Term, phase: range(0, 2) })), network },
-      init: { node: { term: 0, phase: 0 }, network: [] },
+      state: {
+        node: mapOf(Node, record({ term: Term, phase: range(0, 2) })),
+        network,
+        ...(limit && { tries: mapOf(Node, range(0, limit.tries)) }),
+      },
+      init: { node: { term: 0, phase: 0 }, network: [], ...(limit && { tries: 0 }) },
       actions: {
         ask: receive(0),
         vote: receive(1),
         timeout: { ...own(TIMEOUT), role: "timeout" },
         tick: own(TICK),
         fault: { ...own(FAULT), role: "fault", environment: true },
+        request: { ...own(REQUEST), role: "request" },
         ...(isLossy && { lose: loses(network) }),
       },
       assumeProgress: true,
+      finitelyOften: requestsEnd ? ["request"] : [],
       liveness: { goal },
     } as Untyped);
   return instance(

@@ -34,6 +34,7 @@ export const fault = (guard: Code, effect: Code) => ({
   environment: true,
 });
 export const timeout = (guard: Code, effect: Code) => step(guard, effect, "timeout");
+export const request = (guard: Code, effect: Code) => step(guard, effect, "request");
 const receive = (net: Untyped, type: string, guard: Code, effect: Code) => ({
   params: { m: net.any(type) },
   ...step(guard, (s, { m }) => {
@@ -91,6 +92,104 @@ const capBallots =
   };
 
 const Node = oneOf("a", "b");
+
+/** Two nodes outbid each other while `mayBid` allows it, unless they wait for a timeout. Faults raise the term too. */
+export const limitDuel =
+  (mayBid: (s: Untyped, n: string) => boolean) =>
+  (isBroken: boolean): Design => {
+    const isDue = (s: Untyped, { n }: Untyped) =>
+      isOpen(s) && s.last !== n && (!isBroken || mayBid(s, n));
+    const bid = (s: Untyped, { n }: Untyped) => [
+      nextTerm(s),
+      (s.last = n),
+      isBroken && s.tries[n]++,
+    ];
+    return {
+      parts: () => ({
+        state: { tries: mapOf(Node, range(0, 12)), last: optional(Node) },
+        init: { tries: 0, last: null },
+        actions: {
+          outbid: { params: { n: Node }, ...step(isDue, bid, isBroken ? undefined : "timeout") },
+          suspect: fault(isOpen, (s) => [nextTerm(s), (s.last = null)]),
+          win: step((s) => s.last !== null, finish),
+        },
+      }),
+    };
+  };
+
+/** In the broken design, a guard ends a duel of ballots, and only `raise` changes the number in the bound. */
+const boundOtherNumber =
+  (raise: object) =>
+  (isBroken: boolean): Design => ({
+    parts: () => ({
+      state: { ballot: range(0, 12) },
+      init: { ballot: 0 },
+      actions: {
+        crash: fault(always, (s) => (s.flag = true)),
+        raise,
+        outbid: isBroken
+          ? step(
+              (s) => s.ballot < 5,
+              (s) => s.ballot++,
+            )
+          : timeout(isOpen, nextTerm),
+        finish: step((s) => s.ballot === 5 || (!isBroken && s.term > 2), finish),
+      },
+    }),
+  });
+
+/** A request waits while `flag` is set. */
+export const ANSWERED = {
+  served: leadsTo(
+    (s: Untyped) => s.flag,
+    (s: Untyped) => !s.flag,
+  ),
+};
+
+/** The broken design closes its writer when it is idle in term 2. */
+export const serveRequests = (isBroken: boolean, members = {}, actions = {}): Design => ({
+  parts: () => ({
+    actions: {
+      ...CROSSING,
+      close: step((s) => s.term === 2 && !s.flag, finish),
+      submit: request(
+        (s) => !s.flag,
+        (s) => (s.flag = true),
+      ),
+      serve: step(
+        (s) => s.flag && !(isBroken && s.done),
+        (s) => (s.flag = false),
+      ),
+      ...actions,
+    },
+    liveness: ANSWERED,
+    ...members,
+  }),
+});
+
+/** Each rotation takes a new term, in which a request waits until the next node has taken over. */
+export const rotate = (
+  create: typeof timeout,
+  isStuck: (s: Untyped) => boolean,
+  actions = {},
+): Design => ({
+  parts: () => ({
+    init: { done: true },
+    actions: {
+      rotate: create(
+        (s) => s.done && (create === timeout || !s.flag),
+        (s) => [nextTerm(s), (s.done = false), (s.flag = true)],
+      ),
+      takeOver: step((s) => !isStuck(s), finish),
+      serve: step(
+        (s) => s.done,
+        (s) => (s.flag = false),
+      ),
+      ...actions,
+    },
+    liveness: ANSWERED,
+  }),
+});
 
 export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
   "a step that crosses the bound reaches the goal": (isBroken) => ({
@@ -218,6 +317,43 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       },
     }),
   }),
+  "no request comes after the recovery": (isBroken) => serveRequests(isBroken),
+  "no request comes after the recovery if finitelyOften lists it": (isBroken) =>
+    serveRequests(isBroken, { finitelyOften: ["submit"] }),
+  "no request crosses the bound if finitelyOften lists it": (isBroken) => ({
+    parts: () => ({
+      init: { term: 1 },
+      actions: {
+        submit: request(
+          (s) => s.term === 1,
+          (s) => [nextTerm(s), (s.flag = true)],
+        ),
+        serve: step(
+          (s) => s.flag && !isBroken,
+          (s) => (s.flag = false),
+        ),
+      },
+      finitelyOften: ["submit"],
+      liveness: ANSWERED,
+    }),
+  }),
+  "no request comes after the recovery if another kind needs a new term": (isBroken) =>
+    serveRequests(isBroken, {}, { reconfigure: request((s) => s.term > 1 && !s.flag, nextTerm) }),
+  "a request that needs a new term does no harm": (isBroken) =>
+    rotate(request, (s) => isBroken && s.term === 5),
+  "a timeout after the recovery does no harm": (isBroken) =>
+    rotate(timeout, (s) => isBroken && s.term === 5),
+  "a timeout does no harm to a system that is never idle": (isBroken) =>
+    rotate(timeout, (s) => isBroken && s.term === 5, {
+      poll: step(
+        (s) => !s.flag,
+        (s) => (s.flag = true),
+      ),
+    }),
+  "a timeout after the recovery starts no livelock": (isBroken) =>
+    rotate(timeout, (s) => isBroken && s.term >= 4, {
+      outbid: step((s) => isBroken && s.term >= 4, nextTerm),
+    }),
   "a goal that holds beyond the bound stays true": (isBroken) => ({
     parts: () => ({
       actions: {
@@ -357,8 +493,8 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
     parts: () => ({
       actions: {
         suspect: fault(always, nextTerm),
-        outbid: step((s) => isBroken && s.term < 3, nextTerm),
-        win: step((s) => !isBroken || s.term >= 3, finish),
+        outbid: isBroken ? step((s) => s.term < 3, nextTerm) : timeout(isOpen, nextTerm),
+        win: step((s) => s.term >= 3, finish),
       },
     }),
   }),
@@ -369,10 +505,126 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       init: { log: [] },
       actions: {
         append: step(
-          (s) => s.log.length < (isBroken ? 6 : 2),
+          (s) => (isBroken ? s.log.length < 6 : isOpen(s)),
           (s) => s.log.push(true),
+          isBroken ? undefined : "timeout",
         ),
-        finish: step((s) => s.log.length === (isBroken ? 6 : 2), finish),
+        finish: step((s) => s.log.length >= (isBroken ? 6 : 2), finish),
+      },
+    }),
+  }),
+  "a limit on another number does not end a duel": limitDuel((s) => s.tries.a + s.tries.b < 4),
+  "a limit for each node does not end a duel": limitDuel((s, n) => s.tries[n] < 2),
+  "a limit for one node does not end a duel": limitDuel((s, n) => n === "b" || s.tries.a < 2),
+  "a limit on the term does not end a duel that has larger steps than a retry": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        outbid: isBroken
+          ? step(
+              (s) => s.term < 6,
+              (s) => (s.term += s.flag ? 1 : 2),
+            )
+          : timeout(isOpen, nextTerm),
+        // Only a fault beyond the bound can slow the duel down, which gives it more rounds.
+        slowDown: fault(
+          (s) => s.term > 1,
+          (s) => (s.flag = true),
+        ),
+        finish: step((s) => s.term >= 6, finish),
+      },
+    }),
+  }),
+  "the type of a parameter does not end a duel": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        outbid: {
+          params: { term: range(1, isBroken ? 5 : 12) },
+          ...step(
+            (s, { term }) => term === s.term + 1 && isOpen(s),
+            nextTerm,
+            isBroken ? undefined : "timeout",
+          ),
+        },
+        finish: step((s) => s.term >= 5, finish),
+      },
+    }),
+  }),
+  "a limit does not end a duel in which each node bids once": (isBroken) => ({
+    parts: () => ({
+      actions: {
+        bid: {
+          params: { n: oneOf("a", "b", "c") },
+          by: "n",
+          ...step(
+            (s, { n }) => "abc"[s.term % 3] === n && (isBroken ? s.term < 3 : isOpen(s)),
+            nextTerm,
+            isBroken ? undefined : "timeout",
+          ),
+        },
+        finish: step((s) => s.term >= 3, finish),
+      },
+    }),
+  }),
+  "a limit does not end a duel if the bound counts faults": boundOtherNumber(
+    fault(always, nextTerm),
+  ),
+  "a limit does not end a duel if the bound counts restarts": boundOtherNumber(
+    step(
+      (s) => s.flag,
+      (s) => [nextTerm(s), (s.flag = false)],
+      "recovery",
+    ),
+  ),
+  "a stopped clock does not end a duel": (isBroken) => ({
+    options: { faultsWithin: (s: Untyped) => s.term <= 2 },
+    parts: () => ({
+      state: { now: range(0, 4), deadline: range(0, 5) },
+      init: { now: 0, deadline: 1 },
+      actions: {
+        tick: step(
+          (s) => s.now < 4,
+          (s) => s.now++,
+        ),
+        suspect: fault(isOpen, nextTerm),
+        outbid: isBroken
+          ? step(
+              (s) => s.now >= s.deadline,
+              (s) => [nextTerm(s), (s.deadline = s.now + 1)],
+            )
+          : timeout(isOpen, nextTerm),
+        finish: step((s) => s.term > 0 && s.now === 4, finish),
+      },
+    }),
+  }),
+  "a countdown does not end a duel": (isBroken) => ({
+    ...(isBroken && { options: { faultsWithin: (s: Untyped) => s.left >= 3 } }),
+    parts: () => ({
+      state: { left: range(0, 4) },
+      init: { left: 4 },
+      actions: {
+        outbid: isBroken
+          ? step(
+              (s) => s.left > 0,
+              (s) => s.left--,
+            )
+          : timeout(isOpen, nextTerm),
+        finish: step((s) => s.left === 0 || s.term > 2, finish),
+      },
+    }),
+  }),
+  "the keys of a map do not end a duel": (isBroken) => ({
+    ...(isBroken && { options: { faultsWithin: (s: Untyped) => !s.isUsed[2] } }),
+    parts: () => ({
+      state: { isUsed: mapOf(range(1, 4), boolean) },
+      init: { isUsed: false },
+      actions: {
+        outbid: isBroken
+          ? step(
+              (s) => !s.isUsed[4],
+              (s) => (s.isUsed[[1, 2, 3, 4].find((ballot) => !s.isUsed[ballot])!] = true),
+            )
+          : timeout(isOpen, nextTerm),
+        finish: step((s) => s.isUsed[4] || s.term > 2, finish),
       },
     }),
   }),

@@ -19,7 +19,9 @@ import {
   boolean,
   eventually,
   instance,
+  mapOf,
   mutant,
+  oneOf,
   range,
   spec,
 } from "../../../../specs/language/index.ts";
@@ -31,8 +33,12 @@ import {
   fault,
   finish,
   isOpen,
+  limitDuel,
   nextTerm,
   RECOVERY_TRAPS,
+  request,
+  rotate,
+  serveRequests,
   timeout,
 } from "./recovery-traps.ts";
 
@@ -75,29 +81,110 @@ describe("a proof of recovery", () => {
     expect(assumptions).toContainEqual(expect.stringMatching(/^timers are about equally fast/));
   });
 
-  test("names the requests that it follows only while the goal is awaited", async () => {
-    const { assumptions } = await check(
-      buildTrap("no request comes once the premise has passed", false),
+  const LATER = /recovery are not checked|goal is awaited|end within faultsWithin/;
+  const listLaterLines = async (design: Design) => {
+    const result = await check(buildTermDesign(design));
+    expect(result.verdict, resultText(result)).toBe("verified");
+    return result.assumptions!.filter((line) => LATER.test(line));
+  };
+
+  test.for([
+    "no request comes after the recovery",
+    "no request comes after the recovery if finitelyOften lists it",
+    "no request comes once the premise has passed",
+  ])("assumes nothing about requests that need no new term: %s", async (trap) => {
+    expect(await listLaterLines(RECOVERY_TRAPS[trap](false))).toEqual([]);
+  });
+
+  test("assumes nothing about a timeout after the recovery that needs no new term", async () => {
+    const refresh = timeout(
+      (s) => !s.flag,
+      (s) => (s.flag = true),
     );
-    expect(assumptions).toContainEqual(expect.stringMatching(/goal is awaited: cancel$/));
+    expect(await listLaterLines(serveRequests(false, {}, { refresh }))).toEqual([]);
   });
 
-  test("says that a request that stops coming ends within the bound", async () => {
-    const { parts } = RECOVERY_TRAPS["no request comes once the premise has passed"](true);
-    const design = { parts: (net: Untyped) => ({ ...parts(net), finitelyOften: ["cancel"] }) };
-    const { assumptions } = await check(buildTermDesign(design));
-    expect(`${assumptions}`).toMatch(/these requests end within faultsWithin: cancel/);
-    expect(`${assumptions}`).not.toContain("awaited");
+  test("names only the requests that need a new term as not checked", async () => {
+    const design =
+      RECOVERY_TRAPS["no request comes after the recovery if another kind needs a new term"](false);
+    expect(await listLaterLines(design)).toEqual([
+      "requests after the recovery are not checked, because each may need a new term: reconfigure",
+    ]);
   });
 
-  test("says that it has looked for no limit if no number rises", async () => {
-    const actions = {
-      mark: step(always, (s) => (s.flag = true)),
-      finish: step((s) => s.flag, finish),
+  test("says that a request under finitelyOften ends within the bound if it needs a new term", async () => {
+    const { parts } = rotate(request, () => false);
+    expect(
+      await listLaterLines({ parts: (net) => ({ ...parts(net), finitelyOften: ["rotate"] }) }),
+    ).toEqual([
+      expect.stringMatching(/^requests after the recovery are not checked.*: rotate$/),
+      "like faults, these requests end within faultsWithin: rotate",
+    ]);
+  });
+
+  test.for([
+    "a timeout after the recovery does no harm",
+    "a timeout does no harm to a system that is never idle",
+  ])("names a timeout that it leaves out: %s", async (trap) => {
+    expect(await listLaterLines(RECOVERY_TRAPS[trap](false))).toEqual([
+      "beyond faultsWithin, these timeouts happen only while a goal is awaited: rotate",
+    ]);
+  });
+
+  test("names a timeout after the recovery that only a guard on the term ends", async () => {
+    const { parts } = rotate(timeout, () => false);
+    const limitRotation = (net: Untyped) => {
+      const { actions, ...rest } = parts(net);
+      const guard = (s: Untyped) => s.done && s.term < 6;
+      return { ...rest, actions: { ...actions, rotate: { ...actions.rotate, guard } } };
     };
-    const options = { faultsWithin: (s: Untyped) => !s.flag };
-    const { assumptions } = await check(buildTermDesign({ parts: () => ({ actions }), options }));
-    expect(`${assumptions}`).toContain("no number of the state rises across faultsWithin");
+    expect(await listLaterLines({ parts: limitRotation })).toEqual([
+      expect.stringMatching(/awaited: rotate$/),
+    ]);
+  });
+
+  test("says beside the property that it rests on a stopped clock", async () => {
+    const result = await check(buildTrap("a stopped clock does not end a duel", false));
+    expect(resultText(result)).toContain(
+      "served (if faults end within the bound, and if tick really stops at now = 4)",
+    );
+  });
+
+  test("takes a timer that is set back for no stopped clock", async () => {
+    const actions = {
+      tick: step(
+        (s) => s.timer < 3,
+        (s) => s.timer++,
+      ),
+      retry: timeout(
+        (s) => isOpen(s) && s.timer === 3,
+        (s) => [nextTerm(s), (s.timer = 0)],
+      ),
+      finish: step((s) => s.term > 2, finish),
+    };
+    const parts = () => ({ actions, state: { timer: range(0, 3) }, init: { timer: 0 } });
+    const result = await check(buildTermDesign({ parts }));
+    expect(result.properties.served.recovery, resultText(result)).toEqual({ highest: { term: 3 } });
+  });
+
+  test("takes a step that each node takes once for no limit", async () => {
+    const Node = oneOf("a", "b", "c");
+    const start = step(
+      (s, { n }) => !s.started[n],
+      (s, { n }) => [nextTerm(s), (s.started[n] = true)],
+    );
+    const actions = {
+      start: { params: { n: Node }, ...start },
+      retry: timeout(isOpen, nextTerm),
+      finish: step((s) => s.term > 0, finish),
+    };
+    const parts = () => ({
+      actions,
+      state: { started: mapOf(Node, boolean) },
+      init: { started: false },
+    });
+    const result = await check(buildTermDesign({ parts }));
+    expect(result.verdict, resultText(result)).toBe("verified");
   });
 
   test("takes a backoff that stops growing for no limit on the term", async () => {
@@ -227,9 +314,25 @@ describe("faultsWithin", () => {
 
 describe("a recovery that is not proved", () => {
   test.for([
-    ["a guard far below the end of the type does not end a duel", /a limit in outbid stops it/],
-    ["a limit at the bound is harmless if a fault crosses it", /a limit in outbid/],
-    ["a limit on the length of a list does not end a duel", /Widen the type beyond 6|log\.length/],
+    [
+      "a guard far below the end of the type does not end a duel",
+      /outbid stops raising term at 4, where its guard is false \(.*s\.term ?< ?4/,
+    ],
+    ["a limit at the bound is harmless if a fault crosses it", /outbid stops raising term at 3/],
+    [
+      "a limit on another number does not end a duel",
+      /outbid stops raising term after 4 times.*remove faultsWithin/,
+    ],
+    [
+      "a limit does not end a duel if the bound counts restarts",
+      /outbid stops raising ballot.*bound ballot in faultsWithin/,
+    ],
+    ["a countdown does not end a duel", /no step without a fault raises a number/],
+    ["a stopped clock does not end a duel", /tick stops at now = 4/],
+    [
+      "a limit on the length of a list does not end a duel",
+      /append stops raising log\.length at 6/,
+    ],
     ["a guard at the bound does not end a duel", /no step goes beyond faultsWithin/],
     ["a run that another bound cuts off would recover", /cuts off decide, which must happen/],
     ["a strongly fair timeout fires only in a wait", /cancel is strongly fair/],
@@ -255,6 +358,44 @@ describe("a recovery that is not proved", () => {
     const result = await check(buildTermDesign({ parts }));
     expect(result.verdict, resultText(result)).toBe("incomplete");
     expect(result.message).toContain("retry");
+  });
+
+  test("is violated if the design gives up for a reason other than its term", async () => {
+    const actions = {
+      retry: timeout(
+        (s) => s.tries < 3,
+        (s) => [nextTerm(s), s.tries++],
+      ),
+      jam: fault(always, (s) => (s.flag = true)),
+      finish: step((s) => s.term > 0 && !s.flag, finish),
+    };
+    const parts = () => ({ actions, state: { tries: range(0, 3) }, init: { tries: 0 } });
+    expect((await check(buildTermDesign({ parts }))).verdict).toBe("violated");
+  });
+
+  test("is verified without faultsWithin if the design really gives up, as the refusal advises", async () => {
+    const design = limitDuel((s, n) => s.tries[n] < 2)(true);
+    const parts = (net: Untyped) => {
+      const {
+        actions: { suspect: _, ...actions },
+        ...rest
+      } = design.parts(net);
+      return { ...rest, actions };
+    };
+    expect((await check(buildTermDesign({ parts }))).message).toContain("remove faultsWithin");
+    expect(
+      (await check(buildTermDesign({ parts, options: { faultsWithin: undefined } }))).verdict,
+    ).toBe("verified");
+  });
+
+  test.for([
+    "no request comes after the recovery",
+    "no request comes after the recovery if finitelyOften lists it",
+    "a request that needs a new term does no harm",
+    "a timeout after the recovery does no harm",
+    "a timeout does no harm to a system that is never idle",
+  ])("is violated by a run that gets stuck after it: %s", async (trap) => {
+    expect((await check(buildTrap(trap, true))).verdict).toBe("violated");
   });
 
   test("is violated by a real loop beyond the bound", async () => {

@@ -1,0 +1,68 @@
+// Decides whether a limit in the spec, and not the design, may be what has ended a recovery (recovery.ts).
+import type { StoppedClock } from "../../result.ts";
+import type { CalmGraph } from "../real/calm-graph.ts";
+import { type NumberLimit, RetryEvidence } from "../real/retry-evidence.ts";
+import type { RiseLog } from "../real/terms.ts";
+import type { StageContext } from "./recovery-stage.ts";
+import * as text from "./recovery-text.ts";
+import { type InnerNumbers, RiseCounter } from "./rise-counter.ts";
+import type { StepGraph } from "./step-graph.ts";
+import { findStoppedClocks } from "./stopped-clocks.ts";
+
+export class RecoveryLimits {
+  readonly evidence: RetryEvidence;
+  readonly #context: StageContext;
+  readonly #inner: StepGraph;
+  readonly #numbers: InnerNumbers;
+  readonly #calm: CalmGraph;
+  #clocks: StoppedClock[] | undefined;
+
+  /** `inner` is the graph within the bound. */
+  constructor(context: StageContext, inner: StepGraph, numbers: InnerNumbers, calm: CalmGraph) {
+    this.evidence = new RetryEvidence(calm, numbers.terms);
+    this.#context = context;
+    this.#inner = inner;
+    this.#numbers = numbers;
+    this.#calm = calm;
+  }
+
+  /** Returns why the runs of this log give no pass, or undefined if there is evidence that their retries can go on. */
+  *findObstacle(log: RiseLog): Generator<void, string | undefined> {
+    const limit = yield* this.evidence.findLimit(log);
+    if (limit !== undefined) return text.describeLimit(limit, yield* this.listStoppedClocks());
+    const hasRetries = log.fields.some((field) => log.listRetries(field).length > 0);
+    const other = hasRetries ? undefined : yield* this.#findOtherLimit();
+    return other && text.describeOtherLimit(other);
+  }
+
+  *listStoppedClocks(): Generator<void, StoppedClock[]> {
+    return (this.#clocks ??= yield* findStoppedClocks(this.#context, this.#inner, this.#numbers));
+  }
+
+  /**
+   * If no retry raises a term, the bound may be on the wrong number, such as a count of restarts, while a guard
+   * limits the ballots. So the other numbers need evidence then. One that only catches up with another, as an index
+   * does with its log, is no ballot.
+   */
+  *#findOtherLimit(): Generator<void, NumberLimit | undefined> {
+    const { columns, terms } = this.#numbers;
+    const fields = [...columns.keys()].filter((field) => !terms.includes(field));
+    const counter = new RiseCounter(this.#context, fields);
+    yield* counter.addInnerGraph(this.#inner, this.#numbers);
+    const evidence = new RetryEvidence(this.#calm, fields);
+    const leaders = fields.filter((field) =>
+      columns
+        .get(field)!
+        .some(
+          (value, state) =>
+            value > 1 &&
+            [...columns].every(([other, values]) => other === field || values[state] < value),
+        ),
+    );
+    for (const field of leaders) {
+      const limit = yield* evidence.requireCounts(counter.log, field);
+      if (limit !== undefined) return limit;
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,157 @@
+// Follows the stages of recovery.ts, from the steps across the bound until no timeout is left.
+import { findExhaustedNumber } from "../../model/semantics/fault-bound.ts";
+import type { NumberField } from "../../model/state/numbers.ts";
+import { type CutMove, type Entry, type Goal, Stage, type StageContext } from "./recovery-stage.ts";
+import * as text from "./recovery-text.ts";
+
+const MAX_STAGES = 200;
+const BYTES_PER_ENTRY = 300;
+
+/** Ends a proof. */
+export class Obstacle extends Error {
+  /** A real run that shows why may go through this entry. */
+  readonly origin: Entry | undefined;
+  /** Set if a run may go on forever: to the number that it exhausts, or to "timeouts". */
+  readonly endless: NumberField | "timeouts" | undefined;
+
+  constructor(message: string, origin?: Entry, endless?: Obstacle["endless"]) {
+    super(message);
+    this.origin = origin;
+    this.endless = endless;
+  }
+}
+
+const getRoundKey = ({ round }: Entry): string => `${round.fired} ${round.owed}`;
+const getKey = (entry: Entry): string =>
+  `${entry.source} ${entry.possible.toString(32)} ${entry.instance.number} ${entry.owes} ${getRoundKey(entry)}`;
+
+const groupByRound = (entries: Iterable<Entry>): Entry[][] => {
+  const groups = new Map<string, Entry[]>();
+  for (const entry of entries) {
+    const key = getRoundKey(entry);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)!.push(entry);
+  }
+  return [...groups.values()];
+};
+
+/** Lists the entries on the way to this one, from the step across the bound. */
+export const listEntries = (last: Entry): Entry[] =>
+  last.previous === undefined ? [last] : [...listEntries(last.previous), last];
+
+/** Gets each stage once it is proved. */
+export type StageVisitor = (stage: Stage) => Generator<void, void>;
+
+export class StageWalk {
+  /** The states of all stages so far. */
+  states = 0;
+  /** The actions whose fairness a stage needs although they can also change nothing. */
+  readonly idleActions = new Set<string>();
+  readonly #context: StageContext;
+  readonly #goal: Goal;
+  readonly #visit: StageVisitor;
+  /** The keys of the entries that were followed, and the later steps that wait for that. */
+  readonly #followed = new Set<string>();
+  #laterSteps: Entry[] = [];
+  #stage: Stage | undefined;
+  #exitCount = 0;
+
+  constructor(context: StageContext, goal: Goal, visit: StageVisitor) {
+    this.#context = context;
+    this.#goal = goal;
+    this.#visit = visit;
+  }
+
+  get bytes(): number {
+    const entryCount = this.#exitCount + this.#followed.size + this.#laterSteps.length;
+    return (this.#stage?.bytes ?? 0) + BYTES_PER_ENTRY * entryCount;
+  }
+
+  /**
+   * Throws an `Obstacle` unless every run from these entries recovers. A run that misses its goal for good takes a
+   * last later step, if any. So it is enough to prove a recovery after each of those too, in any order.
+   */
+  *follow(crossings: Entry[]): Generator<void, void> {
+    for (let [entries, count] = [crossings, 0]; entries.length > 0; count++) {
+      if (count >= MAX_STAGES) throw createEndlessObstacle(entries[0]);
+      yield* this.#followExits(entries);
+      entries = this.#laterSteps.filter((entry) => !this.#followed.has(getKey(entry)));
+      this.#laterSteps = [];
+    }
+  }
+
+  *#followExits(first: Entry[]): Generator<void, void> {
+    const frontiers = new Set<string>();
+    // The goal of `eventuallyAlways` may hold through endless timeouts. These are the entries since the last
+    // stage in which it may be false, and coming back to one of them does no harm.
+    const harmless = new Set<string>();
+    for (let entries = first; ; ) {
+      const byKey = new Map(entries.map((entry) => [getKey(entry), entry]));
+      for (const key of harmless) byKey.delete(key);
+      if (byKey.size === 0) return;
+      const frontier = `${harmless.size} ${[...byKey.keys()].sort()}`;
+      if (frontiers.has(frontier) || frontiers.size >= MAX_STAGES)
+        throw createEndlessObstacle(entries[0]);
+      frontiers.add(frontier);
+      if (this.#goal.scope.followsAll) for (const key of byKey.keys()) this.#followed.add(key);
+
+      entries = [];
+      let mayMissGoal = false;
+      for (const group of groupByRound(byKey.values())) {
+        const stage = yield* this.#proveStage(group);
+        yield* this.#addStage(stage);
+        for (const exit of yield* stage.listExits()) entries.push(exit);
+        mayMissGoal ||= stage.mayMissGoal;
+        this.#exitCount = byKey.size + entries.length;
+      }
+      yield* this.#followOneRun(entries.at(-1));
+      if (mayMissGoal) harmless.clear();
+      else for (const key of byKey.keys()) harmless.add(key);
+    }
+  }
+
+  *#addStage(stage: Stage): Generator<void, void> {
+    this.states += stage.graph.table.count;
+    for (const action of stage.idleActions) this.idleActions.add(action);
+    yield* this.#visit(stage);
+    const laterSteps = yield* stage.listLaterSteps();
+    if (this.#goal.scope.followsAll) for (const entry of laterSteps) this.#laterSteps.push(entry);
+  }
+
+  /** A stage with one entry is tiny, so this finds most livelocks long before the whole stages do. */
+  *#followOneRun(first: Entry | undefined): Generator<void, void> {
+    const seen = new Set<string>();
+    for (let entry = first; entry !== undefined && !seen.has(getKey(entry)); ) {
+      if (seen.size >= MAX_STAGES) throw createEndlessObstacle(entry);
+      seen.add(getKey(entry));
+      const stage = yield* this.#proveStage([entry]);
+      entry = (yield* stage.listExits()).at(-1);
+    }
+  }
+
+  /** Throws unless every run of the stage meets its goal, or goes on to a timeout. */
+  *#proveStage(entries: readonly Entry[]): Generator<void, Stage> {
+    const stage = (this.#stage = new Stage(this.#context, this.#goal, entries));
+    yield* stage.explore();
+    if (stage.cut !== undefined) throw this.#createCutObstacle(stage.cut);
+    const { suspects, obstacle } = yield* stage.prove();
+    if (stage.graph.error !== undefined) throw new Obstacle(text.describeError(stage.graph.error));
+    const origin = stage.findOrigin(suspects[0]?.states[0] ?? 0);
+    if (obstacle !== undefined) throw new Obstacle(text.describeBeyond(obstacle), origin);
+    return stage;
+  }
+
+  #createCutObstacle({ source, instance, leavesTypes, origin }: CutMove): Obstacle {
+    const { model, steps } = this.#context;
+    if (!leavesTypes) return new Obstacle(text.describeOtherBound(instance.step.name));
+    const { action, before, args } = steps.toRealStep(source, instance);
+    const field = findExhaustedNumber(model, action, before, args);
+    const names = [...listEntries(origin), { instance }].map((one) => one.instance.step.name);
+    return new Obstacle(text.describeOverflow(field, names), origin, field);
+  }
+}
+
+const createEndlessObstacle = (last: Entry): Obstacle => {
+  const names = listEntries(last).map(({ instance }) => instance.step.name);
+  return new Obstacle(text.describeEndlessRun(names), last, "timeouts");
+};

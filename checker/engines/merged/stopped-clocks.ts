@@ -1,0 +1,98 @@
+// Finds a clock that a guard stops, such as `tick` with the guard `now < 6` and the effect `now++`.
+//
+// From then on no deadline passes, which could be what ends a duel. A spec has no other way to keep such a clock
+// finite, so this alone costs no proof. But the result must say that the proof rests on it.
+import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getValueKey } from "../../model/state/state-key.ts";
+import type { StoppedClock } from "../../result.ts";
+import { CUT } from "../../search/state-graph.ts";
+import { listGuardReads } from "../../trace/explain/failed-guard.ts";
+import type { StageContext } from "./recovery-stage.ts";
+import type { InnerNumbers } from "./rise-counter.ts";
+import type { Move, StepGraph } from "./step-graph.ts";
+
+const STATES_BETWEEN_PAUSES = 64;
+/** A step that happens once is no clock. */
+const MIN_TICKS = 2;
+
+/** `graph` is the one within the bound. */
+export function* findStoppedClocks(
+  context: StageContext,
+  graph: StepGraph,
+  { terms }: InnerNumbers,
+): Generator<void, StoppedClock[]> {
+  const { model, steps } = context;
+  const decode = (state: number) => steps.toRealState(graph.merged.table.copy(state));
+  const leaves = listLeaves(steps.variables);
+  const clocks = new Map<string, StoppedClock>();
+  for (const [move, edge] of findSilentSteps(graph)) {
+    const [before, after] = [decode(graph.findSource(edge)), decode(graph.targets[edge])];
+    const changed = leaves.filter((leaf) => getKey(leaf, before) !== getKey(leaf, after));
+    const action = model.actions[move.instance.action];
+    const isNumber = ({ schema }: StateLeaf) => schema.kind === "range";
+    if (clocks.has(action.name) || !(action.clock || changed.every(isNumber))) continue;
+    if (changed.some(({ group }) => terms.some(({ name }) => name === group))) continue;
+    for (const leaf of changed.filter(isNumber)) {
+      const direction = Math.sign(Number(leaf.read(after)) - Number(leaf.read(before)));
+      const last = yield* findLastState(
+        graph,
+        (state) => direction * Number(leaf.read(decode(state))),
+      );
+      if (last === undefined) continue;
+      // A guard such as `applied < log.length` only lets one number catch up with another.
+      const reads = action.conditions.flatMap((condition) =>
+        listGuardReads(model, action, move.instance.step.args, condition, decode(last)),
+      );
+      const counters = reads.filter(
+        ({ value }) => typeof value === "number" || Array.isArray(value),
+      );
+      if (new Set(counters.map(({ path }) => path.join())).size > 1) continue;
+      clocks.set(action.name, {
+        action: action.name,
+        number: leaf.group,
+        value: Number(leaf.read(decode(last))),
+      });
+    }
+  }
+  return [...clocks.values()];
+}
+
+const getKey = ({ schema, read }: StateLeaf, state: PlainState): string =>
+  getValueKey(schema, read(state));
+
+/** Returns one edge for each fair move that changes the state, but neither receives nor sends a message. */
+const findSilentSteps = (graph: StepGraph): Map<Move, number> => {
+  const isSilent = ({ constraints, received, sent }: Move) =>
+    constraints.length > 0 && (received | sent) === 0n;
+  const open = graph.moves.map(isSilent);
+  const edges = new Map<Move, number>();
+  for (let state = 0; state < graph.states; state++) {
+    for (let edge = graph.offsets[state] | 0; edge < graph.offsets[state + 1]; edge++) {
+      if (!open[graph.labels[edge]] || graph.targets[edge] === CUT || graph.targets[edge] === state)
+        continue;
+      open[graph.labels[edge]] = false;
+      edges.set(graph.getMove(edge), edge);
+    }
+  }
+  return edges;
+};
+
+/** Returns a state in which the time is latest, unless some step sets it back, as it would a timer. */
+function* findLastState(
+  graph: StepGraph,
+  readTime: (state: number) => number,
+): Generator<void, number | undefined> {
+  const times: number[] = [];
+  const getTime = (state: number) => (times[state] ??= readTime(state));
+  let last = 0;
+  for (let state = 0; state < graph.states; state++) {
+    if (state % STATES_BETWEEN_PAUSES === 0) yield;
+    if (!graph.merged.isWithinBounds(state)) continue;
+    if (getTime(state) > getTime(last)) last = state;
+    for (const edge of graph.listEdges(state))
+      if (graph.targets[edge] !== CUT && getTime(graph.targets[edge]) < getTime(state))
+        return undefined;
+  }
+  return new Set(times.filter(Number.isFinite)).size > MIN_TICKS ? last : undefined;
+}

@@ -1,0 +1,218 @@
+// Asks for evidence that a recovery has not ended only because its retries ran out.
+//
+// Two proposers that outbid each other forever would pass if a guard gave them five ballots, or a log of five
+// entries, because nobody can outbid the last one. Nothing in the code tells such a limit from any other guard.
+// But a limit also holds in the runs that have more faults, and a real recovery does not:
+//
+//                            the runs of the proof           a real run with any faults
+//     a correct election     stand(a) 3 times, up to term 4    stand(a) 4 times, and from term 5
+//     a duel with a limit    outbid(p) 3 times, up to 5        outbid(p) 3 times, and never from 5
+//
+// So for each step that can raise a term again and again, retry-walks.ts must find a real run in which it
+//
+// 1. raises the term from above the highest value of the recovery,
+// 2. raises it more often than in any run of the proof, and
+// 3. leaves out no single term on the way, as with the guard `term !== 3`.
+//
+// Walks that miss such a run can only cost a proof. This is a safeguard, and no part of the theorem, which is about
+// the spec as it is written.
+import { ignoreSpecErrors } from "../../model/call-spec.ts";
+import type { GuardCondition } from "../../model/definition/model.ts";
+import { isActionEnabled } from "../../model/semantics/step.ts";
+import type { NumberField } from "../../model/state/numbers.ts";
+import { describeCondition, listGuardReads } from "../../trace/explain/failed-guard.ts";
+import { type CalmGraph, listPositions, type Position } from "./calm-graph.ts";
+import { RetryWalks, type WalkAim, type WalkEnd } from "./retry-walks.ts";
+import { isPathTo, type Raiser, RiseLog } from "./terms.ts";
+
+const MAX_WALKS_WITHOUT_PROGRESS = 200;
+/** These show which steps raise a term, when there is no merged graph to tell. */
+const SURVEY_WALKS = 20;
+/** The most nodes that may take turns by a number, as in `view % nodes`, so that a step leaves out some values. */
+const MAX_PERIOD = 5;
+const MAX_WALKS_FOR_GAP = 60;
+
+/** What keeps a number from rising further. */
+export interface NumberLimit {
+  readonly field: NumberField;
+  /** The last value that it reaches. */
+  readonly end: number;
+  /** The action that stops. Without one, the type ends there. */
+  readonly action?: string;
+  /** Set if it stops after this many rises, whatever the value. */
+  readonly times?: number;
+  /** The condition of its guard that is false there, as it is written. */
+  readonly guard?: string;
+  /** Set if that guard reads no term, so that the limit may be part of the design. */
+  readonly isOnOtherState?: true;
+}
+
+const unionOf = (raisers: readonly Raiser[], side: "from" | "to"): Set<number> =>
+  new Set(raisers.flatMap((raiser) => [...raiser[side]]));
+
+/** A first proposal, which always takes the same ballot, cannot be part of a duel. */
+const hasSeveralResults = ({ to }: Raiser): boolean => to.size > 1;
+
+export class RetryEvidence {
+  readonly #graph: CalmGraph;
+  readonly #walks: RetryWalks;
+  /** The aims that the walks have given up. */
+  readonly #missed = new Set<string>();
+  #hasSurveyed = false;
+
+  constructor(graph: CalmGraph, fields: readonly NumberField[]) {
+    this.#graph = graph;
+    this.#walks = new RetryWalks(graph, fields);
+  }
+
+  /** Returns a limit that the runs of a log may have met. It must be about the same numbers. */
+  *findLimit(log: RiseLog): Generator<void, NumberLimit | undefined> {
+    for (const raiser of log.fields.flatMap((field) => log.select(field))) {
+      const limit = yield* this.#requireHeight(log, raiser);
+      if (limit !== undefined) return limit;
+    }
+    for (const field of log.fields) {
+      const limit = yield* this.requireCounts(log, field);
+      if (limit !== undefined) return limit;
+      for (const raiser of log.select(field).filter(hasSeveralResults)) {
+        const gap = yield* this.#rejectGap(log, raiser);
+        if (gap !== undefined) return gap;
+      }
+    }
+    const field = log.fields.find(({ end }, i) => log.highest[i] >= end);
+    return field && { field, end: field.end };
+  }
+
+  /** Returns a limit that one real run may have met. */
+  *findLimitOfRun(last: Position): Generator<void, NumberLimit | undefined> {
+    const { seen } = this.#walks;
+    for (let i = 0; !this.#hasSurveyed && i < SURVEY_WALKS * seen.fields.length; i++)
+      yield* this.#walks.walk({ field: seen.fields[i % seen.fields.length] });
+    this.#hasSurveyed = true;
+    const log = new RiseLog(seen.fields);
+    const steps = listPositions(last)
+      .slice(1)
+      .map(({ previous, state, step }) => ({
+        state: previous!.state,
+        step: step ?? this.#graph.findStepTo(previous!, state),
+      }));
+    this.#walks.logRun(log, steps);
+    // Faults may have taken this run to the limit, without any step of the action that it stops.
+    for (const raiser of seen.raisers.values())
+      if (raiser.isFair) for (const value of raiser.to) log.getRaiser(raiser).to.add(value);
+    return yield* this.findLimit(log);
+  }
+
+  /** Rule 1. If the processes raise a term once each, it is enough that any step goes on after them. */
+  *#requireHeight(log: RiseLog, raiser: Raiser): Generator<void, NumberLimit | undefined> {
+    const { field } = raiser;
+    if (unionOf(log.select(field, raiser.action), "to").size < 2) return undefined;
+    const wanted = hasSeveralResults(raiser) ? raiser : undefined;
+    const height = log.getHighest(field) + 1;
+    const listSeen = () => this.#walks.seen.select(field, wanted?.action);
+    const isSeen = () => Math.max(...unionOf(listSeen(), "from")) >= height;
+    const key = `${wanted?.action} ${field.name} from ${height}`;
+    if (yield* this.#walkUntil(isSeen, { field, raiser: wanted, height }, key)) return undefined;
+    const reached = unionOf(this.#walks.seen.select(field, raiser.action), "to");
+    return this.#describeStop(raiser, Math.max(...(reached.size > 0 ? reached : raiser.to)));
+  }
+
+  /** Rule 2, for each retry, for all processes that take its action, and for all fair steps together. */
+  *requireCounts(log: RiseLog, field: NumberField): Generator<void, NumberLimit | undefined> {
+    const raisers = log
+      .listRetries(field)
+      .flatMap((retry) => [
+        retry,
+        log.getRaiser({ ...retry, process: undefined }),
+        log.getRaiser({ field, action: undefined, process: undefined }),
+      ]);
+    for (const raiser of raisers.filter(({ times }) => Number.isFinite(times))) {
+      const seen = this.#walks.seen.getRaiser(raiser);
+      const key = `${raiser.key} ${raiser.times} times`;
+      if (yield* this.#walkUntil(() => seen.times > raiser.times, { field, raiser }, key)) continue;
+      const [retry] =
+        raiser.process === undefined ? log.listRetries(field, raiser.action) : [raiser];
+      return { ...this.#describeStop(retry, Math.max(...retry.to), raiser), times: raiser.times };
+    }
+    return undefined;
+  }
+
+  /** Rule 3. A gap that no walk finds to come again is no period. */
+  *#rejectGap(log: RiseLog, raiser: Raiser): Generator<void, NumberLimit | undefined> {
+    const { field, action } = raiser;
+    const listStarts = () =>
+      unionOf([...log.select(field, action), ...this.#walks.seen.select(field, action)], "from");
+    const top = Math.min(log.getHighest(field), field.end - MAX_PERIOD);
+    for (const gap of [...listStarts()].map((value) => value + 1).filter((one) => one <= top)) {
+      const key = `${action} ${field.name} gap ${gap}`;
+      for (
+        let i = 0;
+        i < MAX_WALKS_FOR_GAP && !this.#missed.has(key) && !listStarts().has(gap);
+        i++
+      )
+        yield* this.#walks.walk({ field, raiser, height: gap + (i % (MAX_PERIOD + 1)) });
+      this.#missed.add(key);
+      const starts = listStarts();
+      const later = Array.from({ length: MAX_PERIOD }, (_, i) => gap + 1 + i);
+      if (!starts.has(gap) && later.every((value) => starts.has(value)))
+        return this.#describeStop(raiser, gap);
+    }
+    return undefined;
+  }
+
+  /** Gives up once many walks in a row have come no nearer to their aim. */
+  *#walkUntil(isSeen: () => boolean, aim: WalkAim, key: string): Generator<void, boolean> {
+    let best = Number.NEGATIVE_INFINITY;
+    for (let left = MAX_WALKS_WITHOUT_PROGRESS; !isSeen(); left--) {
+      if (left === 0) this.#missed.add(key);
+      if (this.#missed.has(key)) return false;
+      yield* this.#walks.walk(aim);
+      const progress = this.#walks.measureProgress(aim);
+      if (progress > best) [best, left] = [progress, MAX_WALKS_WITHOUT_PROGRESS];
+    }
+    return true;
+  }
+
+  /** It examines the guard after the run in which `counted` has risen most often. */
+  #describeStop(raiser: Raiser, end: number, counted = raiser): NumberLimit {
+    const { model } = this.#graph;
+    const last = this.#walks.lastSteps.get(this.#walks.seen.getRaiser(counted));
+    const action = model.actions[last?.step.action ?? raiser.action!];
+    const limit = { field: raiser.field, end, action: action.name };
+    if (last === undefined || action.conditions.length === 0) return limit;
+    const states = this.#listStatesAfter(raiser, last.end).map((state) =>
+      this.#graph.decode({ state }),
+    );
+    const listFailures = (condition: GuardCondition) =>
+      states.filter((state) =>
+        ignoreSpecErrors(
+          () =>
+            !isActionEnabled(model, { ...action, conditions: [condition] }, state, last.step.args),
+        ),
+      );
+    // A condition such as "it is not the leader" is false only for a while, but a limit stays false.
+    const [[condition, failures]] = action.conditions
+      .map((one) => [one, listFailures(one)] as const)
+      .sort((a, b) => b[1].length - a[1].length);
+    if (failures.length === 0) return limit;
+    const { condition: name, text } = describeCondition(condition);
+    const reads = failures.flatMap((state) =>
+      listGuardReads(model, action, last.step.args, condition, state),
+    );
+    const readsTerm = reads.some(({ path }) =>
+      this.#walks.seen.fields.some((one) => isPathTo(path, one)),
+    );
+    return {
+      ...limit,
+      guard: name === undefined ? text : `${name}: ${text}`,
+      ...(!readsTerm && { isOnOtherState: true }),
+    };
+  }
+
+  #listStatesAfter({ field }: Raiser, end: WalkEnd): number[] {
+    const task = this.#walks.walk({ field }, end);
+    let step = task.next();
+    while (!step.done) step = task.next();
+    return step.value;
+  }
+}

@@ -1,0 +1,126 @@
+// The *terms* of a design are the numbers that cross `faultsWithin`. This file finds them, and records which
+// steps raise them.
+import type { Arguments, Model } from "../../model/definition/model.ts";
+import { getParameterSchema } from "../../model/definition/model.ts";
+import { isChoice } from "../../model/definition/roles.ts";
+import type { Untyped } from "../../model/schema/schema.ts";
+import type { NumberField } from "../../model/state/numbers.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getValueKey } from "../../model/state/state-key.ts";
+import { recordStateReads } from "../../trace/explain/state-reads.ts";
+
+/** Whether a read of the state, such as `node`, `a`, `term`, is one of this number or of the list that has it. */
+export const isPathTo = (path: readonly string[], { name }: NumberField): boolean => {
+  // In a name such as `node[].term`, `[]` stands for any key of the path.
+  const parts = name.split(/\.|(?=\[)/);
+  return path.every((key, i) => parts[i] === key || parts[i] === "[]");
+};
+
+/** Selects the numbers that `faultsWithin` reads. Another one, such as a backoff, may rise with them, and rightly stop. */
+export const selectBounded = (
+  model: Model,
+  fields: readonly NumberField[],
+  states: readonly PlainState[],
+): NumberField[] => {
+  const { holds } = model.within.at(-1)!;
+  const reads = states.flatMap((state) => recordStateReads(model, (watch) => holds(watch(state))));
+  return fields.filter((field) => reads.some(({ path }) => isPathTo(path, field)));
+};
+
+/** Names the process that takes a step, by the receiver of its message and the arguments that are no choices. */
+export const identifyProcess = (model: Model, index: number, args: Arguments): string => {
+  const action = model.actions[index];
+  const keys = action.parameters.flatMap((parameter) => {
+    const { name, source } = parameter;
+    if (source.kind === "drawn") return [String((args[name] as Untyped)?.to)];
+    if (isChoice(model.spec, action, parameter)) return [];
+    return [getValueKey(getParameterSchema(source), args[name])];
+  });
+  return keys.join();
+};
+
+/** The steps that raise the highest value of a number: those of `stand(a)`, of `stand`, or of all fair actions. */
+export interface Raiser {
+  /** It is the same in every log. */
+  readonly key: string;
+  /** These are undefined where any will do. */
+  readonly action: number | undefined;
+  readonly process: string | undefined;
+  readonly field: NumberField;
+  /** The highest values before its steps, and after them. */
+  readonly from: Set<number>;
+  readonly to: Set<number>;
+  /** The most of its steps in one run. It is infinite if the number can fall again. */
+  times: number;
+  /** Whether it may take two steps without a fault between them. */
+  repeats: boolean;
+  isFair: boolean;
+}
+
+export interface RisingStep {
+  readonly action: number;
+  readonly process: string;
+  readonly isFair: boolean;
+}
+
+const ANY_STEP = { action: undefined, process: undefined };
+
+/** What some runs do to some numbers. */
+export class RiseLog {
+  readonly fields: readonly NumberField[];
+  /** The highest value of each. */
+  readonly highest: number[];
+  readonly raisers = new Map<string, Raiser>();
+
+  constructor(fields: readonly NumberField[]) {
+    this.fields = fields;
+    this.highest = fields.map(() => Number.NEGATIVE_INFINITY);
+  }
+
+  getHighest(field: NumberField): number {
+    return this.highest[this.fields.indexOf(field)];
+  }
+
+  getRaiser({ action, process, field }: Pick<Raiser, "action" | "process" | "field">): Raiser {
+    const key = `${action} ${field.name} ${process}`;
+    if (!this.raisers.has(key)) {
+      const empty = { times: 0, repeats: false, isFair: false };
+      this.raisers.set(key, {
+        key,
+        action,
+        process,
+        field,
+        from: new Set(),
+        to: new Set(),
+        ...empty,
+      });
+    }
+    return this.raisers.get(key)!;
+  }
+
+  /** Records a rise. Several steps may use up one budget, so a fair one counts for three raisers, its own first. */
+  addRise(step: RisingStep, field: NumberField, from: number, to: number): Raiser[] {
+    const { action, process, isFair } = step;
+    const owners = [{ action, process }, { action, process: undefined }, ANY_STEP];
+    return owners.slice(0, isFair ? 3 : 1).map((owner) => {
+      const raiser = this.getRaiser({ ...owner, field });
+      raiser.from.add(from);
+      raiser.to.add(to);
+      raiser.isFair ||= isFair;
+      return raiser;
+    });
+  }
+
+  /** Lists the raisers of single processes, for one number and one action or all. */
+  select(field: NumberField, action?: number): Raiser[] {
+    return [...this.raisers.values()].filter(
+      (one) =>
+        one.field === field && one.process !== undefined && (action ?? one.action) === one.action,
+    );
+  }
+
+  /** Lists those that a run without faults may repeat. */
+  listRetries(field: NumberField, action?: number): Raiser[] {
+    return this.select(field, action).filter(({ isFair, repeats }) => isFair && repeats);
+  }
+}
