@@ -26,10 +26,12 @@ import { formatAction, formatForeignValue, formatValue } from "./value-text.ts";
 
 const MAX_STEPS_SHOWN = 30;
 const MAX_OMISSIONS_SHOWN = 3;
+/** In a run that has not been shrunk, an earlier crash is unlikely to be the cause. */
+const MAX_STEPS_SINCE_CRASH = 50;
 
 type ListedStep = Pick<NodeStep, "cause" | "describe" | "received" | "sent">;
 
-const formatMove = ({ action, args }: Move): string =>
+export const formatMove = ({ action, args }: Move): string =>
   formatAction(action.name, argumentsToJson(action, args));
 
 export const formatSpecMessage = ({ network, value }: SpecMessage): string =>
@@ -142,7 +144,9 @@ const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
   )
     return lines;
   const local = moves.localActions
-    .filter(({ role }) => (role === "fault") === (step.cause === "crash"))
+    // A node that has restarted may have been in the middle of any action.
+    .filter(({ role }) => step.hasRestarted || (role === "fault") === (step.cause === "crash"))
+    .filter((action) => !step.excludedActions?.has(action))
     .flatMap((action) => moves.listLocalMoves(state, action, options))
     .filter((move) => !isStrayTimeout(step, move));
   const own = (closest ?? from.mailboxes[step.node]).inbox
@@ -160,6 +164,7 @@ const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
   if (similar && (lines.length === 0 || isCloser(similar)))
     return [...lines, ...explainMove(moves, mismatch, state, similar)];
   if (lines.length > 0) return lines;
+  if (step.hasRestarted) return ["has no crash that leaves this state"];
   return [step.cause === "crash" ? "has no step for this crash" : "has no action that does this"];
 };
 
@@ -186,6 +191,23 @@ const describeViolation = (
     `the invariant ${invariants.join(", ")} does not hold in`,
     ...indent(formatState(stateToJson(variables, state), model.spec.state), 2),
   ].join("\n");
+};
+
+/** A run that has been shrunk keeps only the crashes that its failure needs. */
+export const describeUnmodelledCrash = (follower: MessageFollower, mismatch: Mismatch): string => {
+  const { node } = mismatch.step;
+  const { moves, history, candidates } = follower;
+  const ancestry = listAncestry(candidates[0]);
+  const hasCrashed = history.some(
+    ({ step }, index) =>
+      index >= history.length - MAX_STEPS_SINCE_CRASH &&
+      step.cause === "crash" &&
+      step.node === node &&
+      ancestry[index + 1].moves.length === 0,
+  );
+  const hasNodeFault = moves.localActions.some(({ role }) => role === "fault");
+  if (!hasCrashed && (mismatch.step.cause !== "crash" || hasNodeFault)) return "";
+  return `the design has no step for the crash of ${node}. If ${node} forgets something that the design keeps, store it on disk, or add the crash to the design with \`restarts\` and check that again.`;
 };
 
 /** Lists the fields in which a view differs from a state. */

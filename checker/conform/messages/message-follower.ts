@@ -217,7 +217,7 @@ export class MessageFollower {
     const context = this.#createContext(followed, index);
     for (const effort of efforts) {
       const ends = this.#dedupe(from.flatMap((one) => new StepMatcher(context, one, effort).run()));
-      const holding = ends.filter((end) => this.#keepsInvariants(end));
+      const holding = ends.filter((end) => this.#keepsInvariants(end, followed.step, index));
       for (const { moves } of holding)
         for (const { sent } of moves) for (const message of sent) this.moves.addToPool(message);
       if (holding.length > 0) return holding;
@@ -240,9 +240,11 @@ export class MessageFollower {
     };
   }
 
-  #keepsInvariants(candidate: Candidate): boolean {
+  #keepsInvariants(candidate: Candidate, step: NodeStep, index: number): boolean {
+    if (step.defersInvariants) return true;
     const { state, previous } = candidate;
-    if (state === previous?.state && previous.previous) return true;
+    const wasChecked = index > 0 && !this.history[index - 1].step.defersInvariants;
+    if (wasChecked && state === previous?.state) return true;
     const invariants = this.options.invariants.listViolated(state);
     if (invariants.length > 0) this.#violation ??= { candidate, invariants };
     return invariants.length === 0;

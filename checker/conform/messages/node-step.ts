@@ -1,4 +1,5 @@
 // The input of a `MessageFollower`: what one node of the code did in one step.
+import type { ModelAction } from "../../model/definition/model.ts";
 import type { ObservedValues } from "../observation.ts";
 import type { SpecMessage } from "./spec-messages.ts";
 
@@ -11,7 +12,18 @@ export interface NodeStep {
   /** Messages that the spec may handle in this step, but need not. */
   readonly offered?: readonly SpecMessage[];
   readonly sent: readonly SpecMessage[];
-  /** The view after the step. Every view of a run shows the same fields. */
+  /** The types of message that the code sends to itself through the network, like any other. */
+  readonly typesSentToSelf?: ReadonlySet<string>;
+  /** Actions that are known not to be part of the step, such as timeouts if no timer has fired. */
+  readonly excludedActions?: ReadonlySet<ModelAction>;
+  /** For a crash: whether the node is running again, so that the step includes its recovery. */
+  readonly hasRestarted?: boolean;
+  /**
+   * Whether another node is in the middle of a step of which others can already see a part. The
+   * spec's state is then none that the code has had, so the invariants wait for a later step.
+   */
+  readonly defersInvariants?: boolean;
+  /** The view after the step. Every view shows the same fields, unless a node stops for good. */
   readonly shown: ObservedValues;
   /** If the step stored several records or sent several replies: the views in between. */
   readonly listWaypoints?: () => readonly ObservedValues[];

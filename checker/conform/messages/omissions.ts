@@ -52,7 +52,9 @@ export const listOmissions = (
 
   const past: Omission[] = [];
   for (let index = history.length - 1; index >= 0; index--) {
-    const { node, sent } = history[index].step;
+    const { node, sent, received, cause } = history[index].step;
+    // A crash excuses what the node has not done about the messages that it was handling.
+    if (cause === "crash" && received.length > 0) continue;
     const { state, lost, moves: taken } = ancestry[index + 1];
     for (const move of taken)
       for (const message of move.sent)

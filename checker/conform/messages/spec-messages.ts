@@ -82,7 +82,7 @@ export class SpecMessages {
         const other = this.#byType.get(type);
         if (other)
           throw new SpecError(
-            `${other.name} and ${network.name} both have a message ${type}, so the table's \`message\` cannot name one of them. Rename one.`,
+            `${other.name} and ${network.name} both have a message ${type}, so a message of the code could be either. Rename one.`,
           );
         this.#byType.set(type, network);
       }
@@ -116,7 +116,7 @@ export class SpecMessages {
   /** Returns the node that a value stands for, if the row's constants have named it. */
   findNode(schema: Schema, value: unknown): string | undefined {
     if (!isScalar(schema)) return undefined;
-    const name = this.names.encodeKey(schema, value) as string;
+    const name = String(this.names.encodeKey(schema, value));
     return this.nodes.includes(name) ? name : undefined;
   }
 

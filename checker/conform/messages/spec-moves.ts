@@ -121,6 +121,11 @@ export class SpecMoves {
     );
   }
 
+  /** Lists the messages among a move's arguments. */
+  listHandled({ action, args }: Move): SpecMessage[] {
+    return action.parameters.filter(isDrawn).map(({ name }) => this.messages.wrap(args[name]));
+  }
+
   /** Whether the action has a parameter for messages of this type. */
   isHandler({ parameters }: ModelAction, message: SpecMessage): boolean {
     return parameters.some((parameter) => mayTake(parameter, message));

@@ -296,8 +296,10 @@ export class StepMatcher {
   }
 
   /** A timer or a client may start any action. A fault is no reaction to a message, though. */
-  #mayStart({ role }: ModelAction): boolean {
-    return role !== "fault" || ["timer", "request", "crash"].includes(this.context.step.cause);
+  #mayStart(action: ModelAction): boolean {
+    const { cause, excludedActions } = this.context.step;
+    if (excludedActions?.has(action)) return false;
+    return action.role !== "fault" || ["timer", "request", "crash"].includes(cause);
   }
 
   /** Part 3: ends a path that explains the step, after the moves that it probably includes. */
@@ -333,7 +335,7 @@ export class StepMatcher {
     const faults = path.moves.some(({ action }) => isFault(action))
       ? []
       : moves.localActions
-          .filter(isFault)
+          .filter((action) => isFault(action) && this.#mayStart(action))
           .flatMap((action) => moves.listLocalMoves(path.state, action, this.#getOptions(path)))
           .filter((move) => isTaken(move) && !this.#owners.namesOnlyOthers(move))
           .filter((move) => goal.listTouched(path.state, move.state).length === 0);
@@ -341,8 +343,21 @@ export class StepMatcher {
       move.action.upon !== undefined && this.#owners.listNamedNodes(move).includes(step.node);
     const doubt = Number(faults.some(isCertain));
     for (const move of faults)
-      this.#ends.push(this.#follow(path, { move }, isCertain(move) ? 0 : doubt));
-    this.#ends.push(addCost(path, doubt));
+      this.#ends.push(this.#recover(this.#follow(path, { move }, isCertain(move) ? 0 : doubt)));
+    this.#ends.push(this.#recover(addCost(path, doubt)));
+  }
+
+  /** The view need not show that a node is up, but after its restart the spec must know it. */
+  #recover(path: Path): Path {
+    const { moves, goal, step } = this.context;
+    const isRecovery = ({ role }: ModelAction) => role === "recovery";
+    if (!step.hasRestarted || path.moves.some(({ action }) => isRecovery(action))) return path;
+    const move = moves.localActions
+      .filter(isRecovery)
+      .flatMap((action) => moves.listLocalMoves(path.state, action, this.#getOptions(path)))
+      .filter((one) => isTaken(one) && !this.#owners.namesOnlyOthers(one))
+      .find((one) => goal.listTouched(path.state, one.state).length === 0);
+    return move ? this.#follow(path, { move }, 0) : path;
   }
 
   /** Appends a move to a path. */
@@ -356,8 +371,7 @@ export class StepMatcher {
       inbox = isUsedUp ? removeFromInbox(inbox, message) : addToInbox(inbox, message);
     }
     for (const one of move.sent)
-      if (this.#mayHandle(one))
-        inbox = addToInbox(inbox, one, isOwnMessage(one, this.context.step.node));
+      if (this.#mayHandle(one)) inbox = addToInbox(inbox, one, this.#isOwn(one));
     return {
       ...path,
       state: move.state,
@@ -374,8 +388,14 @@ export class StepMatcher {
    */
   #mayHandle(message: SpecMessage): boolean {
     const { step } = this.context;
-    if (isOwnMessage(message, step.node) || !message.isAddressed) return true;
+    if (this.#isOwn(message) || !message.isAddressed) return true;
     return message.receiver === undefined && !includesMessage(step.sent, message);
+  }
+
+  /** Whether the node handles this message of its own without the network. */
+  #isOwn(message: SpecMessage): boolean {
+    const { node, typesSentToSelf } = this.context.step;
+    return isOwnMessage(message, node) && !typesSentToSelf?.has(message.value.type);
   }
 
   #countNewlySent(path: Path, { sent }: Move): number {
@@ -414,7 +434,7 @@ export class StepMatcher {
     const { step } = this.context;
     const { state, lost, inbox } = end;
     const resent = this.#listUnsent(end);
-    const toOthers = end.sent.filter((message) => !isOwnMessage(message, step.node));
+    const toOthers = end.sent.filter((message) => !this.#isOwn(message));
     const owed = updateOwed(this.#mailbox.owed, toOthers, step.sent);
     const isSame = inbox === this.#mailbox.inbox && owed === this.#mailbox.owed;
     const { mailboxes, cost } = this.from;

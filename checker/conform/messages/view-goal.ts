@@ -23,9 +23,7 @@ export class ViewGoal {
     private readonly step: NodeStep,
     before: ObservedValues,
   ) {
-    const { shown } = step;
-    this.changed =
-      shown === before ? [] : shown.leaves.filter(({ key }, i) => key !== before.leaves[i].key);
+    this.changed = listChanged(before, step.shown);
   }
 
   /** Lists the fields in which a state differs from the view. `start` is where the step began. */
@@ -72,6 +70,14 @@ export class ViewGoal {
     return (this.#likelyValues = values);
   }
 }
+
+const listChanged = (before: ObservedValues, after: ObservedValues): ObservedPart[] => {
+  if (before === after) return [];
+  if (before.leaves.length === after.leaves.length)
+    return after.leaves.filter(({ key }, i) => key !== before.leaves[i].key);
+  const keysBefore = new Map(before.leaves.map(({ part, key }) => [part, key]));
+  return after.leaves.filter(({ part, key }) => (keysBefore.get(part) ?? key) !== key);
+};
 
 /** Whether a list has lost its first entry, which the view no longer has there, as in a queue. */
 const isDequeued = (leaf: ObservedPart, before: PlainState, after: PlainState): boolean => {

@@ -1,17 +1,17 @@
 // Writes the report of a run that a spec could not follow by its messages.
 import { getInitialStates } from "../../conform/followed-model.ts";
-import { listAncestry } from "../../conform/messages/candidate.ts";
-import type { Mismatch } from "../../conform/messages/message-follower.ts";
+import type { SwappedSends } from "../../conform/messages/message-order.ts";
+import { hasFault } from "../../conform/messages/run-limits.ts";
 import { NO_COLORS } from "../../report/colors.ts";
 import {
   buildMismatchRows,
+  describeUnmodelledCrash,
   formatFollowedRun,
   formatSpecMessage,
   formatViewDifferences,
 } from "../../report/node-step-text.ts";
 import { formatList, formatRows, indent, type Row } from "../../report/text-layout.ts";
 import { type EarlyMessage, formatCodeValue } from "./durable-steps.ts";
-import type { SwappedSends } from "./message-order.ts";
 import type { MessageRun, RunFailure } from "./message-run.ts";
 
 const TRANSLATION_ADVICE =
@@ -19,9 +19,6 @@ const TRANSLATION_ADVICE =
 const BOUND_ADVICE = "The run has outgrown the row's constants. Make them larger.";
 const LIMIT_ADVICE =
   "Let the view show the nodes' `memory`, so that fewer steps fit, or narrow large parameters with `from`.";
-
-/** In a run that has not been shrunk, an earlier crash is unlikely to be the cause. */
-const MAX_STEPS_SINCE_CRASH = 50;
 
 /** Whether the failure shows that the code is wrong. Otherwise the row is inconclusive. */
 export const isDivergence = (failure: RunFailure): boolean => {
@@ -83,7 +80,7 @@ export const formatFailure = (run: MessageRun, seed: number, notes: readonly Row
       const rows: Row[] = [
         ["not followed", isDivergence(failure) ? "" : `${limit}. ${LIMIT_ADVICE}`],
         ...buildMismatchRows(run.moves, mismatch),
-        ["crash", describeUnmodelledCrash(run, mismatch)],
+        ["crash", describeUnmodelledCrash(run.follower, mismatch)],
         ["network", mismatch.violation && describeNetworkGaps(run)],
         ["not tried", isDivergence(failure) ? mismatch.notTried.join("; ") : ""],
         ...notes,
@@ -110,23 +107,6 @@ const buildSwapRows = ({ overtaken, overtaking }: SwappedSends): Row[] => {
 const describeEarlyMessage = ({ message, pending }: EarlyMessage): string =>
   `${formatCodeValue(message)} leaves before ${formatList(pending.map(formatCodeValue), 3)} is on disk, but the design stores and sends in one step. A crash could undo the record after the message has arrived. Append first, and let the message wait for the disk.`;
 
-/** A run that has been shrunk keeps only the crashes that its failure needs. */
-const describeUnmodelledCrash = ({ follower }: MessageRun, mismatch: Mismatch): string => {
-  const { node } = mismatch.step;
-  const { moves, history, candidates } = follower;
-  const ancestry = listAncestry(candidates[0]);
-  const hasCrashed = history.some(
-    ({ step }, index) =>
-      index >= history.length - MAX_STEPS_SINCE_CRASH &&
-      step.cause === "crash" &&
-      step.node === node &&
-      ancestry[index + 1].moves.length === 0,
-  );
-  const hasFault = moves.localActions.some(({ role }) => role === "fault");
-  if (!hasCrashed && (mismatch.step.cause !== "crash" || hasFault)) return "";
-  return `the design has no step for the crash of ${node}. If ${node} forgets something that the design keeps, store it on disk, or add the crash to the design with \`restarts\` and check that again.`;
-};
-
 /** A design that was verified can break only on a larger instance, or on a worse network. */
 const describeNetworkGaps = ({ moves: { model, messages } }: MessageRun): string =>
   messages.networks
@@ -141,15 +121,5 @@ const describeNetworkGaps = ({ moves: { model, messages } }: MessageRun): string
     .join("\n");
 
 /** Whether the design was checked with messages that arrive twice in this network. */
-export const hasDuplicates = (
-  { spec, actions, variables }: MessageRun["moves"]["model"],
-  network: string,
-): boolean =>
-  variables.some(
-    ({ name, schema }) =>
-      name === network && schema.kind === "network" && schema.discipline === "sent",
-  ) ||
-  actions.some(
-    ({ name, upon }) =>
-      upon === network && (spec.actions[name] as { fault?: string }).fault === "duplicates",
-  );
+export const hasDuplicates = (model: MessageRun["moves"]["model"], network: string): boolean =>
+  hasFault(model, network, "duplicates");

@@ -6,9 +6,11 @@ import {
   MessageFollower,
   type Mismatch,
 } from "../../conform/messages/message-follower.ts";
+import { findSwappedSends, type SwappedSends } from "../../conform/messages/message-order.ts";
 import type { NodeStep } from "../../conform/messages/node-step.ts";
 import { listOmissions } from "../../conform/messages/omissions.ts";
 import type { RunInvariants } from "../../conform/messages/run-invariants.ts";
+import { findBound } from "../../conform/messages/run-limits.ts";
 import {
   ForeignMessageError,
   type SpecMessage,
@@ -17,7 +19,6 @@ import {
 import { SpecMoves } from "../../conform/messages/spec-moves.ts";
 import type { ObservedValues } from "../../conform/observation.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { fitsLargerBounds, isCausedByBound } from "../../model/schema/bounds.ts";
 import { describeOmissions } from "../../report/node-step-text.ts";
 import {
   type CodeMessage,
@@ -26,7 +27,6 @@ import {
   type EarlyMessage,
   type StepSink,
 } from "./durable-steps.ts";
-import { findSwappedSends, type SwappedSends } from "./message-order.ts";
 import type { RandomRuns } from "./simulated-spec.ts";
 import type { RunSource } from "./trials.ts";
 
@@ -120,7 +120,7 @@ export class MessageRun {
       follow: (step) => {
         const mismatch = this.failure ? undefined : this.follower.follow(step);
         if (!mismatch) return;
-        const reason = this.#findBound(mismatch);
+        const reason = findBound(this.moves, mismatch);
         this.failure = reason ? { kind: "bound", step, reason } : { kind: "step", mismatch };
       },
       tryAll: (steps, search) => this.failure !== undefined || this.follower.tryAll(steps, search),
@@ -139,18 +139,6 @@ export class MessageRun {
       this.failure ??= { kind: "message", message, error };
       return [];
     }
-  }
-
-  /** Says which value of the view, or of the handler's effect, is too large for the instance. */
-  #findBound({ step, goal, from }: Mismatch): string | undefined {
-    const outside = goal.changed.find(
-      ({ foreign, part, value }) => foreign !== undefined && fitsLargerBounds(part.schema, value),
-    );
-    if (outside) return `${outside.part.path} is ${outside.foreign}.`;
-    const options = { getLikelyValues: () => goal.getLikelyValues(from.state) };
-    return step.received
-      .flatMap((message) => this.moves.listHandlers(from.state, message, options))
-      .find(({ error }) => isCausedByBound(error))?.error?.message;
   }
 }
 

@@ -9,13 +9,14 @@
 //
 // The follower has chosen one of the design's ways through the run, and another may have the code's
 // order. So the code is blamed only if the design cannot send the two messages the other way round.
-import { includesMessage, listAncestry } from "../../conform/messages/candidate.ts";
-import type { FollowedStep, MessageFollower } from "../../conform/messages/message-follower.ts";
-import type { SpecMessage } from "../../conform/messages/spec-messages.ts";
-import type { Move, SpecMoves } from "../../conform/messages/spec-moves.ts";
+
 import { findEndpoint } from "../../model/schema/endpoints.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
+import { includesMessage, listAncestry } from "./candidate.ts";
+import type { FollowedStep, MessageFollower } from "./message-follower.ts";
+import type { SpecMessage } from "./spec-messages.ts";
+import type { Move, SpecMoves } from "./spec-moves.ts";
 
 /** Two messages of one queue that the code has sent in the wrong order. */
 export interface SwappedSends {
@@ -66,9 +67,10 @@ class Queues<Entry extends { readonly message: SpecMessage }> {
   }
 }
 
-const isOrdered = ({ network }: SpecMessage): boolean => network.schema.discipline === "ordered";
+export const isOrdered = ({ network }: SpecMessage): boolean =>
+  network.schema.discipline === "ordered";
 
-const nameQueue = ({ network: { name, schema }, value }: SpecMessage): string =>
+export const nameQueue = ({ network: { name, schema }, value }: SpecMessage): string =>
   `${name} ${findEndpoint(schema, value, "from")} ${findEndpoint(schema, value, "to")}`;
 
 /** Lists the ordered networks in which some message has arrived after one that was sent later. */
